@@ -20,7 +20,7 @@ bool aims_at_opener(const scenario::Fault& rule) {
 /// Reports the problems of one fault.
 struct Refusals {
   const scenario::Fault& fault;
-  std::vector<Problem>& problems;
+  std::vector<InputProblem>& problems;
 
   void whole(std::string_view why) const {
     problems.push_back({fault.where, fmt::format("fault {} {}", quote(fault.name), why)});
@@ -36,13 +36,13 @@ struct Refusals {
 
 void check_protocol(const Refusals& refuse) {
   const scenario::Fault& fault = refuse.fault;
-  const Target target = kind_of(fault).target;
-  if (target == Target::datagrams || fault.protocol == "udp")
+  const TargetTraffic target = kind_of(fault).target;
+  if (target == TargetTraffic::datagrams || fault.protocol == "udp")
     refuse.key("opened_by", "is only for TCP: UDP has no connections");
   if (fault.protocol.empty()) return;
-  if (target == Target::datagrams && fault.protocol != "udp" && fault.spares_a_protocol())
+  if (target == TargetTraffic::datagrams && fault.protocol != "udp" && fault.spares_a_protocol())
     refuse.key("protocol", fmt::format("must be \"udp\": TCP would hide {} from the program", fault.kind));
-  if (target == Target::connections && fault.protocol == "udp")
+  if (target == TargetTraffic::connections && fault.protocol == "udp")
     refuse.key("protocol", "must be \"tcp\" or \"http\": UDP has no connections to cut");
   if (drops_responses(fault) && fault.protocol != "http")
     refuse.key("protocol", "must be \"http\": only HTTP has responses to drop");
@@ -64,9 +64,9 @@ void check_one_process(const Refusals& refuse) {
 
 }  // namespace
 
-Aim::Aim(const scenario::Fault& rule)
+TrafficFilter::TrafficFilter(const scenario::Fault& rule)
     : is_narrow_(rule.spares_a_protocol() || rule.port != 0 || aims_at_opener(rule)), port_(rule.port) {
-  const Target target = kind_of(rule).target;
+  const TargetTraffic target = kind_of(rule).target;
   const bool any = !rule.spares_a_protocol();
   const bool tcp = rule.protocol == "tcp" || rule.protocol == "ip";
   const bool http = rule.protocol.empty() || rule.protocol == "http";
@@ -74,16 +74,17 @@ Aim::Aim(const scenario::Fault& rule)
     requests_ = true;
     return;
   }
-  datagrams_ = (any || rule.protocol == "udp") && target != Target::connections;
-  fragments_ = datagrams_ && !rule.limit && (target == Target::losses || rule.effect == Effect::separates);
-  if (target == Target::datagrams) return;
+  datagrams_ = (any || rule.protocol == "udp") && target != TargetTraffic::connections;
+  fragments_ =
+      datagrams_ && !rule.limit && (target == TargetTraffic::losses || rule.effect == Effect::separates);
+  if (target == TargetTraffic::datagrams) return;
   packets_ = any || tcp;
-  http_packets_ = tcp || (http && target == Target::packets);
-  requests_ = http && target != Target::packets;
-  needs_bytes_ = target == Target::connections;
+  http_packets_ = tcp || (http && target == TargetTraffic::packets);
+  requests_ = http && target != TargetTraffic::packets;
+  needs_bytes_ = target == TargetTraffic::connections;
 }
 
-bool Aim::takes(const Batch& batch) const {
+bool TrafficFilter::takes(const MessageBatch& batch) const {
   const Traffic& traffic = batch.traffic();
   if (port_ != 0 && traffic.from_port != port_ && traffic.to_port != port_) return false;
   if (traffic.unit == Traffic::Unit::datagram) return datagrams_;
@@ -93,7 +94,7 @@ bool Aim::takes(const Batch& batch) const {
   return traffic.unit == Traffic::Unit::packet ? packets_ : http_packets_;
 }
 
-void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
+void check_aims(const scenario::Scenario& scenario, std::vector<InputProblem>& problems) {
   const auto& server = scenario.programs.server;
   for (const scenario::Fault& fault : scenario.faults) {
     const Refusals refuse = {fault, problems};

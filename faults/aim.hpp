@@ -5,18 +5,18 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/batch.hpp"
 #include "base/errors.hpp"
+#include "base/message_batch.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::faults {
 
-class Aim {
+class TrafficFilter {
  public:
-  explicit Aim(const scenario::Fault& rule);
+  explicit TrafficFilter(const scenario::Fault& rule);
 
   /// For batches of servers, and of a model if the aim is narrow. Its initiator counts as a client on TCP.
-  bool takes(const Batch& batch) const;
+  bool takes(const MessageBatch& batch) const;
 
   /// Whether `protocol`, `port` or `opened_by` spare some traffic.
   bool is_narrow() const { return is_narrow_; }
@@ -39,6 +39,6 @@ class Aim {
 };
 
 /// Adds the faults that cannot apply to servers, or to one process, and those that need servers.
-void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& problems);
+void check_aims(const scenario::Scenario& scenario, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::faults

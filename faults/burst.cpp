@@ -39,7 +39,7 @@ Model of_runs(double loss, double length) {
 
 /// The least mean burst length that is possible at this loss rate. With shorter bursts, the good state would
 /// have to last less than one message.
-double least_length(double loss) { return loss >= 1 ? 1 : loss / (1 - loss); }
+double min_length(double loss) { return loss >= 1 ? 1 : loss / (1 - loss); }
 
 bool by_runs(const scenario::Fault& rule) { return rule.has("burst_length"); }
 
@@ -57,19 +57,19 @@ class Burst final : public MessageFault {
         ramped_(context.rule.ramp.has_value()),
         model_(model_at(context.rule.window.at)) {}
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects&) override {
     std::uint64_t hits = 0;
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (eligible[i] == 0 || !loses(scope_.of(batch.from()[i], batch.to()[i]), batch.at()[i])) continue;
-      batch.fate()[i] = mine;
+      batch.dropped_by()[i] = id;
       ++hits;
     }
     return hits;
   }
 
-  bool off() const override {
-    if (length_ != 0) return loss_.most() == 0;
-    return good_loss_.most() == 0 && (p_.most() == 0 || bad_loss_.most() == 0);
+  bool is_off() const override {
+    if (length_ != 0) return loss_.max() == 0;
+    return good_loss_.max() == 0 && (p_.max() == 0 || bad_loss_.max() == 0);
   }
   bool remembers() const override { return true; }
   std::optional<double> chance() const override {
@@ -94,30 +94,30 @@ class Burst final : public MessageFault {
     const Model model = ramped_ ? model_at(at) : model_;
     Chain& chain = chains_[scope];
     const std::uint64_t number = chain.messages++;
-    const Block drawn = key_.with(scope).block(static_cast<std::uint32_t>(number),
-                                               static_cast<std::uint32_t>(number >> 32), 0, 0);
+    const RandomBlock drawn = key_.with(scope).block(static_cast<std::uint32_t>(number),
+                                                     static_cast<std::uint32_t>(number >> 32), 0, 0);
     const double to_bad = number == 0 ? model.bad() : chain.bad ? 1 - model.r : model.p;
     chain.bad = Chance(to_bad).hits(drawn[0]);
     return Chance(chain.bad ? model.bad_loss : model.good_loss).hits(drawn[1]);
   }
 
-  Key key_;
-  Scope scope_;
+  RandomKey key_;
+  StateScope scope_;
   double length_;  // 0: the model is written as p and r
-  Strength loss_;
-  Strength p_;
-  Strength r_;
-  Strength bad_loss_;
-  Strength good_loss_;
+  RampedShare loss_;
+  RampedShare p_;
+  RampedShare r_;
+  RampedShare bad_loss_;
+  RampedShare good_loss_;
   bool ramped_;
   Model model_;
-  Memory<Chain> chains_;
+  StateByScope<Chain> chains_;
 };
 
 constexpr const char* kEitherModel =
     "\"probability\" with \"burst_length\", or \"p\" with \"r\" and optionally \"1-h\" and \"1-k\"";
 
-using Misfits = std::vector<scenario::Misfit>;
+using Misfits = std::vector<scenario::ParameterConflict>;
 
 /// Checks that a rule has either "probability" and "burst_length", or "p" and "r".
 Misfits check_burst(const scenario::Fault& rule) {
@@ -141,16 +141,16 @@ Misfits check_burst(const scenario::Fault& rule) {
   if (!runs) return {};
   const double loss =
       rule.ramps("probability") ? std::max(rule.ramp->from, rule.ramp->to) : rule.get<double>("probability");
-  if (rule.get<double>("burst_length") >= least_length(loss)) return {};
+  if (rule.get<double>("burst_length") >= min_length(loss)) return {};
   return {{"burst_length",
-           fmt::format("must be at least {:.6g} to drop {:g}% of messages", least_length(loss), loss * 100),
-           fmt::format("at least {:.6g}", least_length(loss))}};
+           fmt::format("must be at least {:.6g} to drop {:g}% of messages", min_length(loss), loss * 100),
+           fmt::format("at least {:.6g}", min_length(loss))}};
 }
 
-std::vector<Drawing> drawings_of_burst() {
-  return {{"bursts", "bursts of loss", [](const Draw& draw, const Stage&) {
-             return fmt::format("{}\nburst_length = {}", draw.probability(15, 50),
-                                draw.number("length", 2, 10));
+std::vector<FaultGenerator> generators_of_burst() {
+  return {{"bursts", "bursts of loss", [](const RandomSource& random, const GeneratorContext&) {
+             return fmt::format("{}\nburst_length = {}", random.probability(15, 50),
+                                random.number("length", 2, 10));
            }}};
 }
 
@@ -173,15 +173,15 @@ Kind burst() {
                            "the probability of dropping a message in the bad state"},
                           {"1-k", ParameterType::share, "0%",
                            "the probability of dropping a message in the good state"},
-                          Scope::parameter("which messages share a state")},
+                          StateScope::parameter("which messages share a state")},
                      .worlds = "sim, live, programs"},
                 .on_messages = true,
                 .lasting = true,
                 .ramps = {"probability", "p", "r", "1-h", "1-k"},
                 .check = check_burst,
                 .effect = Effect::drops},
-      .drawings = drawings_of_burst(),
-      .target = Target::losses,
+      .generators = generators_of_burst(),
+      .target = TargetTraffic::losses,
       .instruction = "Drop bursts of messages",
       .narration = "the network drops bursts of messages",
       .on_messages = new_fault<Burst>};

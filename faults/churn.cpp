@@ -34,7 +34,7 @@ class Departures {
   }
 
   /// Four random words for the next departure. `purpose` 0 is already in use.
-  Block words(std::uint32_t purpose) const {
+  RandomBlock words(std::uint32_t purpose) const {
     return key_.block(static_cast<std::uint32_t>(number_), static_cast<std::uint32_t>(number_ >> 32), purpose,
                       0);
   }
@@ -49,7 +49,7 @@ class Departures {
   }
 
   Window window_;
-  Key key_;
+  RandomKey key_;
   double mean_;  // of the gaps, in microseconds
   RandomDuration gap_;
   std::uint64_t number_ = 0;
@@ -71,7 +71,7 @@ class Churn final : public NodeFault {
 
   Tick next() const override { return std::min(next_departure(), restarts_.next()); }
   void heal(Tick now, NodeControl& control) override { restarts_.heal(now, control); }
-  std::uint64_t holding() const override { return restarts_.count(); }
+  std::uint64_t count_affected() const override { return restarts_.count(); }
 
   std::uint64_t act(Tick now, NodeControl& control) override {
     std::uint64_t left = 0;
@@ -89,7 +89,7 @@ class Churn final : public NodeFault {
   }
 
   bool kills() const override { return next_departure() != kNever; }
-  bool shared() const override { return true; }
+  bool is_shared() const override { return true; }
 
  private:
   static constexpr std::uint32_t kTries = 64;
@@ -125,10 +125,10 @@ class Churn final : public NodeFault {
 
   Window window_;
   Departures departures_;
-  Selection nodes_;
-  Span restart_after_;
+  NodeSelection nodes_;
+  RampedDuration restart_after_;
   bool wipe_;
-  Limit limit_;
+  NodeLimit limit_;
   std::optional<std::uint64_t> opening_;  // the opening that `candidates_` belongs to
   std::vector<NodeId> candidates_;        // the nodes that may leave
   Restarts restarts_;
@@ -156,7 +156,7 @@ Kind churn() {
                 .lasting = true,
                 .ramps = {kRestart},
                 .effect = Effect::stops},
-      .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
+      .takes_down = [](const scenario::Fault&) { return Takedown::Mode::kill; },
       .blocks = true,
       .instruction = "Kill and restart random nodes out of {nodes}",
       .on_nodes = new_fault<Churn>};

@@ -4,15 +4,15 @@
 namespace hearsay::faults {
 namespace {
 
-/// Marks messages as garbled. What arrives is then not a version, and the receiver rejects it.
+/// Marks messages as corrupted. What arrives is then not a version, and the receiver rejects it.
 class Corrupt final : public ChanceFault {
  public:
   using ChanceFault::ChanceFault;
 
  private:
-  void hit(Batch& batch, Picked hits, Fate mine, Effects&) override {
+  void hit(MessageBatch& batch, MessageMask hits, FaultId id, Effects&) override {
     for (std::size_t i = 0; i < hits.size(); ++i)
-      if (hits[i] != 0) batch.garble(i, mine);
+      if (hits[i] != 0) batch.corrupt(i, id);
   }
 };
 
@@ -29,11 +29,12 @@ Kind corrupt() {
                     .lasting = true,
                     .ramps = {"probability"},
                     .effect = Effect::damages},
-          .drawings = {{.name = "damage",
-                        .noun = "damaged datagrams",
-                        .keys = [](const Draw& draw, const Stage&) { return draw.probability(5, 30); },
-                        .place = Drawing::Place::last_round}},
-          .target = Target::datagrams,
+          .generators = {{.name = "damage",
+                          .noun = "damaged datagrams",
+                          .keys = [](const RandomSource& random,
+                                     const GeneratorContext&) { return random.probability(5, 30); },
+                          .place = FaultGenerator::Position::last_round}},
+          .target = TargetTraffic::datagrams,
           .instruction = "Corrupt {probability} of the messages",
           .narration = "the network corrupts {probability} of the messages",
           .on_messages = new_fault<Corrupt>};

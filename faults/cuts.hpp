@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "faults/aim.hpp"
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
 #include "scenario/scenario.hpp"
@@ -18,7 +18,7 @@ namespace hearsay::faults {
 class Cuts {
  public:
   /// `faults` must outlive this object.
-  Cuts(const scenario::Scenario& scenario, Layer& faults) : faults_(faults) {
+  Cuts(const scenario::Scenario& scenario, FaultLayer& faults) : faults_(faults) {
     replace(scenario.faults, scenario);
   }
 
@@ -32,7 +32,7 @@ class Cuts {
   void add(const scenario::Fault& fault, const scenario::Scenario& scenario) {
     const bool drops_all =
         fault.drops_uniformly() && fault.has("probability") && fault.get<double>("probability") == 1;
-    if (!drops_all || fault.limit || Aim(fault).is_narrow() || scenario::is_cued(fault)) return;
+    if (!drops_all || fault.limit || TrafficFilter(fault).is_narrow() || scenario::is_cued(fault)) return;
     const Context context = context_of(fault, scenario.seed, scenario.cluster.nodes);
     drops_.push_back({Window(fault.window), {fault.from, context, "from"}, {fault.to, context, "to"}});
   }
@@ -43,8 +43,8 @@ class Cuts {
  private:
   struct Drop {
     Window window;
-    Selection from;
-    Selection to;
+    NodeSelection from;
+    NodeSelection to;
   };
 
   bool cut(NodeId from, NodeId to, Tick now) {
@@ -54,7 +54,7 @@ class Cuts {
            });
   }
 
-  Layer& faults_;
+  FaultLayer& faults_;
   std::vector<Drop> drops_;
 };
 

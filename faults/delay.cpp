@@ -16,39 +16,39 @@ class Delay final : public MessageFault {
   explicit Delay(const Context& context)
       : key_(context.key), delay_(context.rule.get<DurationModel>("delay")) {}
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects&) override {
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId, Effects&) override {
     if (!delay_.constant()) batch.draw(key_);
     delay_.add(batch.drawn(), eligible, batch.delay());
     return sum_of_bytes(eligible);
   }
 
-  bool off() const override { return delay_.most() == 0; }
+  bool is_off() const override { return delay_.max() == 0; }
   bool delays() const override { return true; }
 
  private:
-  Key key_;
+  RandomKey key_;
   RandomDuration delay_;
 };
 
 /// A delay that changes with time. All messages that are sent at the same time have the same delay.
 class RampedDelay final : public MessageFault {
  public:
-  explicit RampedDelay(const Context& context) : delay_(Ramping::of_duration(context.rule)) {}
+  explicit RampedDelay(const Context& context) : delay_(RampValue::of_duration(context.rule)) {}
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects&) override {
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId, Effects&) override {
     for (std::size_t i = 0; i < batch.size(); ++i)
       if (eligible[i] != 0) batch.delay()[i] += static_cast<std::uint32_t>(delay_.at(batch.at()[i]));
     return sum_of_bytes(eligible);
   }
 
-  bool off() const override { return delay_.most() == 0; }
+  bool is_off() const override { return delay_.max() == 0; }
   bool delays() const override { return true; }
 
  private:
-  Ramping delay_;
+  RampValue delay_;
 };
 
-double correlation(const Context& context) { return Strength(context.rule, "correlation").most(); }
+double correlation(const Context& context) { return RampedShare(context.rule, "correlation").max(); }
 
 /// A random word gives each message its delay. With the chance `correlation`, a message takes the word of the
 /// message before it on its link, instead of its own. So messages that are k apart have the k-th power of
@@ -61,7 +61,7 @@ class CorrelatedDelay final : public MessageFault {
         repeat_(correlation(context)),
         delay_(context.rule.get<DurationModel>("delay")) {}
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects&) override {
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId, Effects&) override {
     batch.draw(repeat_key_);
     repeats_.assign(batch.drawn().begin(), batch.drawn().end());
     batch.draw(key_);
@@ -75,18 +75,18 @@ class CorrelatedDelay final : public MessageFault {
     return sum_of_bytes(eligible);
   }
 
-  bool off() const override { return delay_.most() == 0; }
+  bool is_off() const override { return delay_.max() == 0; }
   bool delays() const override { return true; }
   bool remembers() const override { return true; }
 
  private:
-  Key key_;
-  Key repeat_key_;
+  RandomKey key_;
+  RandomKey repeat_key_;
   Chance repeat_;
   RandomDuration delay_;
-  Scope links_{"link"};
+  StateScope links_{"link"};
   std::vector<std::uint32_t> repeats_;  // a word for each message of the batch
-  Memory<std::uint32_t> last_words_;
+  StateByScope<std::uint32_t> last_words_;
 };
 
 std::unique_ptr<MessageFault> make(const Context& context) {
@@ -96,19 +96,20 @@ std::unique_ptr<MessageFault> make(const Context& context) {
   return std::make_unique<CorrelatedDelay>(context);
 }
 
-std::vector<Drawing> drawings_of_delay() {
+std::vector<FaultGenerator> generators_of_delay() {
   return {{"delays", "delays",
-           [](const Draw& draw, const Stage&) {
-             const std::uint64_t least = 50 * draw.number("least", 0, 10);
-             return fmt::format("delay = \"{}ms..{}ms\"", least, least + 50 * draw.number("more", 1, 20));
+           [](const RandomSource& random, const GeneratorContext&) {
+             const std::uint64_t min = 50 * random.number("least", 0, 10);
+             return fmt::format("delay = \"{}ms..{}ms\"", min, min + 50 * random.number("more", 1, 20));
            }},
           {.name = "last words",
            .noun = "delays",
            .keys =
-               [](const Draw&, const Stage& stage) {
-                 return fmt::format("from = {}\ndelay = \"{}\"", stage.focus, format_duration(stage.length));
+               [](const RandomSource&, const GeneratorContext& context) {
+                 return fmt::format("from = {}\ndelay = \"{}\"", context.focus,
+                                    format_duration(context.length));
                },
-           .place = Drawing::Place::prelude}};
+           .place = FaultGenerator::Position::prelude}};
 }
 
 }  // namespace
@@ -128,12 +129,12 @@ Kind delay() {
                     .ramps = {"delay"},
                     .effect = Effect::delays,
                     .is_uniform = true},
-          .drawings = drawings_of_delay(),
+          .generators = generators_of_delay(),
           .outlasts = [](const scenario::Fault& rule,
                          NodeId) { return rule.ramps("delay") ? 0 : rule.get<DurationModel>("delay").low; },
-          .longest_delay = [](const scenario::Fault& rule) -> Longest {
-            if (!rule.ramps("delay")) return Longest::of(rule.get<DurationModel>("delay"));
-            return {Ramping::of_duration(rule).most()};
+          .longest_delay = [](const scenario::Fault& rule) -> LongestDuration {
+            if (!rule.ramps("delay")) return LongestDuration::of(rule.get<DurationModel>("delay"));
+            return {RampValue::of_duration(rule).max()};
           },
           .delay_keys = {"delay", "ramp"},
           .instruction = "Add a delay of {delay} to the messages",

@@ -12,26 +12,26 @@ namespace hearsay::faults {
 namespace {
 
 NameFault name_fault_of(const scenario::Fault& rule) {
-  using How = NameFault::How;
+  using Mode = NameFault::Mode;
   const std::string how = rule.has("how")     ? rule.get<std::string>("how")
                           : rule.has("delay") ? "slow"
                                               : "missing";
   return {
       .id = rule.name,
-      .how = how == "slow"      ? How::slow
-             : how == "missing" ? How::missing
-             : how == "timeout" ? How::timeout
-                                : How::stale,
+      .how = how == "slow"      ? Mode::slow
+             : how == "missing" ? Mode::missing
+             : how == "timeout" ? Mode::timeout
+                                : Mode::stale,
       .names = rule.has("names") ? rule.get<std::vector<std::string>>("names") : std::vector<std::string>(),
       .delay = rule.has("delay") ? rule.get<Duration>("delay") : 0,
       .lingers = rule.window.length == kNever};
 }
 
-class Dns final : public Lasting {
+class Dns final : public LastingFault {
  public:
-  explicit Dns(const Context& context) : Lasting(context, "from"), fault_(name_fault_of(context.rule)) {}
+  explicit Dns(const Context& context) : LastingFault(context, "from"), fault_(name_fault_of(context.rule)) {}
 
-  bool off() const override { return fault_.how == NameFault::How::slow && fault_.delay == 0; }
+  bool is_off() const override { return fault_.how == NameFault::Mode::slow && fault_.delay == 0; }
 
  private:
   void begin(NodeId node, NodeControl& control) override { control.mislead(node, fault_, true); }
@@ -40,39 +40,44 @@ class Dns final : public Lasting {
   NameFault fault_;
 };
 
-std::string names_of_focus(const Stage& stage) {
-  return fmt::format("names = [\"{}\"]\n",
-                     fmt::join(scenario::own_names_of(stage.program, stage.focus), "\", \""));
+std::string names_of_focus(const GeneratorContext& generator_context) {
+  return fmt::format(
+      "names = [\"{}\"]\n",
+      fmt::join(scenario::own_names_of(generator_context.program, generator_context.focus), "\", \""));
 }
 
 /// Most resolvers wait five seconds for an answer.
-std::string drawn_failure(const Draw& draw) {
-  return draw.one_of("how", {"how = \"missing\"", "how = \"missing\"\ndelay = \"4s\"", "how = \"timeout\""});
+std::string drawn_failure(const RandomSource& random) {
+  return random.one_of("how",
+                       {"how = \"missing\"", "how = \"missing\"\ndelay = \"4s\"", "how = \"timeout\""});
 }
 
-std::vector<Drawing> drawings_of_dns() {
-  return {{.name = "lookups",
-           .noun = "a failure of DNS",
-           .keys =
-               [](const Draw& draw, const Stage& stage) {
-                 return (draw.one_in(2, "from") ? fmt::format("from = {}\n", stage.focus)
-                                                : names_of_focus(stage)) +
-                        (draw.one_in(4, "slow") ? "delay = \"3s\"" : drawn_failure(draw));
-               },
-           .weight = 2},
-          {.name = "lost name",
-           .noun = "a lost name",
-           .keys = [](const Draw& draw,
-                      const Stage& stage) { return names_of_focus(stage) + drawn_failure(draw); },
-           .place = Drawing::Place::companion,
-           .has_length = false},
-          {.name = "old address",
-           .noun = "a stale name",
-           .keys = [](const Draw&, const Stage&) { return std::string("how = \"stale\""); },
-           .place = Drawing::Place::companion}};
+std::vector<FaultGenerator> generators_of_dns() {
+  return {
+      {.name = "lookups",
+       .noun = "a failure of DNS",
+       .keys =
+           [](const RandomSource& random, const GeneratorContext& context) {
+             return (random.one_in(2, "from") ? fmt::format("from = {}\n", context.focus)
+                                              : names_of_focus(context)) +
+                    (random.one_in(4, "slow") ? "delay = \"3s\"" : drawn_failure(random));
+           },
+       .weight = 2},
+      {.name = "lost name",
+       .noun = "a lost name",
+       .keys =
+           [](const RandomSource& random, const GeneratorContext& context) {
+             return names_of_focus(context) + drawn_failure(random);
+           },
+       .place = FaultGenerator::Position::companion,
+       .has_length = false},
+      {.name = "old address",
+       .noun = "a stale name",
+       .keys = [](const RandomSource&, const GeneratorContext&) { return std::string("how = \"stale\""); },
+       .place = FaultGenerator::Position::companion}};
 }
 
-std::vector<scenario::Misfit> check_dns(const scenario::Fault& rule) {
+std::vector<scenario::ParameterConflict> check_dns(const scenario::Fault& rule) {
   if (rule.has("how") && rule.is("how", "slow") && !rule.has("delay"))
     return {{"how", "is \"slow\", so the fault needs \"delay\"", "a \"delay\""}};
   if (rule.has("how") && rule.is("how", "timeout") && rule.has("delay"))
@@ -103,7 +108,7 @@ Kind dns() {
                 .lasting = true,
                 .check = check_dns,
                 .effect = Effect::misleads},
-      .drawings = drawings_of_dns(),
+      .generators = generators_of_dns(),
       .milder = {{"delay", Duration{0}}},
       .outlasts = [](const scenario::Fault& rule, NodeId) { return name_fault_of(rule).delay; },
       .why_not_elsewhere = "other nodes look up no names",

@@ -19,11 +19,11 @@ class Drop final : public RandomFault {
     responses_ = what != "request";
   }
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects&) override {
     std::uint64_t hits = 0;
     if (requests_) {
       hits += draw(batch, key(), eligible);
-      if (hits != 0) take(batch, hits_, mine);
+      if (hits != 0) drop_messages(batch, hits_, id);
     }
     return responses_ ? hits + drop_responses(batch, eligible) : hits;
   }
@@ -35,38 +35,48 @@ class Drop final : public RandomFault {
   }
 
  private:
-  std::uint64_t drop_responses(Batch& batch, Picked eligible) {
+  std::uint64_t drop_responses(MessageBatch& batch, MessageMask eligible) {
     answered_.assign(eligible.begin(), eligible.end());
     for (std::size_t i = 0; i < batch.size(); ++i)
-      if (batch.fate()[i] != kGoesOn) answered_[i] = 0;
+      if (batch.dropped_by()[i] != kNoFault) answered_[i] = 0;
     const std::uint64_t hits = draw(batch, response_key_, answered_);
     if (hits != 0) mark(batch, hits_, kUnanswered);
     return hits;
   }
 
-  Key response_key_;
+  RandomKey response_key_;
   bool requests_;
   bool responses_;
   std::vector<std::uint8_t> answered_;
 };
 
-std::vector<Drawing> drawings_of_drop() {
+std::vector<FaultGenerator> generators_of_drop() {
   return {
       {.name = "loss",
        .noun = "loss",
-       .keys = [](const Draw& draw, const Stage&) { return draw.probability(5, 70); },
+       .keys = [](const RandomSource& random, const GeneratorContext&) { return random.probability(5, 70); },
        .weight = 2},
       {.name = "deaf",
        .noun = "a cut-off",
-       .keys = [](const Draw&,
-                  const Stage& stage) { return fmt::format("probability = \"100%\"\nto = {}", stage.focus); },
-       .fits = [](const Stage& stage) { return stage.program.server && stage.program.server->one_process; },
+       .keys =
+           [](const RandomSource&, const GeneratorContext& generator_context) {
+             return fmt::format("probability = \"100%\"\nto = {}", generator_context.focus);
+           },
+       .fits =
+           [](const GeneratorContext& generator_context) {
+             return generator_context.program.server && generator_context.program.server->one_process;
+           },
        .may_last = true},
       {.name = "firewall",
        .noun = "a closed port",
-       .keys = [](const Draw&,
-                  const Stage& stage) { return fmt::format("probability = \"100%\"\nto = {}", stage.focus); },
-       .fits = [](const Stage& stage) { return stage.program.server.has_value(); },
+       .keys =
+           [](const RandomSource&, const GeneratorContext& generator_context) {
+             return fmt::format("probability = \"100%\"\nto = {}", generator_context.focus);
+           },
+       .fits =
+           [](const GeneratorContext& generator_context) {
+             return generator_context.program.server.has_value();
+           },
        .is_narrow = true,
        .is_simple = true}};
 }
@@ -92,8 +102,8 @@ Kind drop() {
                 .ramps = {"probability"},
                 .effect = Effect::drops,
                 .is_uniform = true},
-      .drawings = drawings_of_drop(),
-      .target = Target::losses,
+      .generators = generators_of_drop(),
+      .target = TargetTraffic::losses,
       .instruction = "Drop {probability} of the {dropped}",
       .narration = "the network drops {probability} of the {dropped}",
       .on_messages = new_fault<Drop>};

@@ -15,16 +15,17 @@ class Duplicate final : public ChanceFault {
         copies_(static_cast<std::uint32_t>(context.rule.get<std::uint64_t>("copies"))) {}
 
  private:
-  void hit(Batch& batch, Picked hits, Fate, Effects& effects) override {
+  void hit(MessageBatch& batch, MessageMask hits, FaultId, Effects& effects) override {
     for (std::uint32_t k = 1; k <= copies_; ++k) effects.copy(batch, hits, key(), k);
   }
 
   std::uint32_t copies_;
 };
 
-std::vector<Drawing> drawings_of_duplicate() {
-  return {{"copies", "copies", [](const Draw& draw, const Stage&) {
-             return fmt::format("{}\ncopies = {}", draw.probability(30, 100), draw.number("copies", 1, 2));
+std::vector<FaultGenerator> generators_of_duplicate() {
+  return {{"copies", "copies", [](const RandomSource& random, const GeneratorContext&) {
+             return fmt::format("{}\ncopies = {}", random.probability(30, 100),
+                                random.number("copies", 1, 2));
            }}};
 }
 
@@ -42,8 +43,8 @@ Kind duplicate() {
                     .lasting = true,
                     .ramps = {"probability"},
                     .effect = Effect::copies},
-          .drawings = drawings_of_duplicate(),
-          .target = Target::datagrams,
+          .generators = generators_of_duplicate(),
+          .target = TargetTraffic::datagrams,
           .instruction = "Duplicate {probability} of the messages",
           .narration = "the network duplicates {probability} of the messages",
           .on_messages = new_fault<Duplicate>};

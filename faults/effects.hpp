@@ -11,19 +11,19 @@
 #include <utility>
 #include <vector>
 
-#include "base/batch.hpp"
 #include "base/ids.hpp"
+#include "base/message_batch.hpp"
 #include "base/random.hpp"
 #include "faults/holds.hpp"
 
 namespace hearsay::faults {
 
 /// Picks messages of a batch: a 1 for each picked message, a 0 for each other one.
-using Picked = std::span<const std::uint8_t>;
+using MessageMask = std::span<const std::uint8_t>;
 
 /// A version that has not settled.
 struct OpenVersion {
-  Slot slot;
+  VersionIndex index;
   Version version;
 };
 
@@ -32,47 +32,51 @@ struct OpenVersion {
 class Effects {
  public:
   /// Sets the first rule that will judge the copies made from now on.
-  void at(std::size_t rule) { next_rule_ = rule; }
+  void set_next_rule(std::size_t rule) { next_rule_ = rule; }
 
   /// Makes copy `k` (1..) of the picked messages of `of`. At least one must be picked. `fault` is the key of
   /// the fault that wants the copy. The copy's number follows from this key, the number of `of` and k, so
   /// other faults do not change it. The caller may still change the copy.
-  Batch& copy(const Batch& of, Picked picked, const Key& fault, std::uint32_t k);
+  MessageBatch& copy(const MessageBatch& of, MessageMask mask, const RandomKey& fault, std::uint32_t k);
 
   /// A batch of copies, and the first fault that is to judge it.
-  struct Made {
-    std::unique_ptr<Batch> batch;
+  struct CopiedBatch {
+    std::unique_ptr<MessageBatch> batch;
     std::size_t next_rule = 0;
   };
 
-  Holds& holds() { return holds_; }
-  const Holds& holds() const { return holds_; }
+  HeldMessages& holds() { return holds_; }
+  const HeldMessages& holds() const { return holds_; }
 
   /// A version entered under the next slot, or settled.
-  void opened(Slot slot, Version version) { open_.push_back({slot, version}); }
-  void settled(Slot slot);
+  void on_version_opened(VersionIndex version_index, Version version) {
+    open_.push_back({version_index, version});
+  }
+  void on_version_settled(VersionIndex version_index);
 
   /// From now on, `holds` says whether a node holds a version. By default, all nodes hold all versions.
-  void ask(std::function<bool(Slot, NodeId)> holds) { holds_version_ = std::move(holds); }
+  void set_holds_function(std::function<bool(VersionIndex, NodeId)> holds) {
+    holds_version_ = std::move(holds);
+  }
 
   /// Returns the unsettled versions that the node holds and that entered before `slot`, oldest first. The
   /// initiator holds all versions. Valid until the next call.
-  std::span<const OpenVersion> opened_before(Slot slot, NodeId node) const;
+  std::span<const OpenVersion> opened_before(VersionIndex version_index, NodeId node) const;
 
-  bool empty() const { return made_.empty(); }
+  bool empty() const { return copies_.empty(); }
 
   /// Takes the copies that were made first. There must be some. Valid until the next call.
-  Made& take();
+  CopiedBatch& take();
 
  private:
   std::size_t next_rule_ = 0;
-  Holds holds_;
+  HeldMessages holds_;
   std::vector<OpenVersion> open_;
-  std::function<bool(Slot, NodeId)> holds_version_ = [](Slot, NodeId) { return true; };
+  std::function<bool(VersionIndex, NodeId)> holds_version_ = [](VersionIndex, NodeId) { return true; };
   mutable std::vector<OpenVersion> found_;
-  std::deque<Made> made_;
-  Made taken_;
-  std::vector<std::unique_ptr<Batch>> spare_;
+  std::deque<CopiedBatch> copies_;
+  CopiedBatch taken_;
+  std::vector<std::unique_ptr<MessageBatch>> spare_;
 };
 
 }  // namespace hearsay::faults

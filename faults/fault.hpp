@@ -9,13 +9,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/batch.hpp"
 #include "base/ids.hpp"
+#include "base/message_batch.hpp"
 #include "base/random.hpp"
 #include "base/random_duration.hpp"
 #include "base/time.hpp"
-#include "faults/drawing.hpp"
 #include "faults/effects.hpp"
+#include "faults/fault_generator.hpp"
 #include "faults/node_control.hpp"
 #include "scenario/reader.hpp"
 #include "scenario/scenario.hpp"
@@ -25,7 +25,7 @@ namespace hearsay::faults {
 /// The arguments for making a fault: its rule in the scenario, and facts about the run.
 struct Context {
   const scenario::Fault& rule;
-  Key key;  ///< the key of all random draws of this fault, made from seed and name
+  RandomKey key;  ///< the key of all random draws of this fault, made from seed and name
   NodeId nodes;
   std::uint64_t seed;
   Tick since = 0;              ///< the fault does nothing to nodes before this instant
@@ -34,7 +34,7 @@ struct Context {
 
 /// The context of a rule in the run of `seed`.
 inline Context context_of(const scenario::Fault& rule, std::uint64_t seed, NodeId nodes, Tick since = 0) {
-  return {rule, Key(seed, "fault " + rule.name), nodes, seed, since};
+  return {rule, RandomKey(seed, "fault " + rule.name), nodes, seed, since};
 }
 
 /// A fault that decides about messages.
@@ -45,10 +45,10 @@ class MessageFault {
   /// Judges the eligible messages. A message is eligible if it is not dropped yet, matches the selectors, and
   /// is sent in the window. To drop a message, set its fate to `mine`. A fault may also add to a message's
   /// delay, mark the message, or copy it with `effects`. Returns how many messages were hit.
-  virtual std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects& effects) = 0;
+  virtual std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects& effects) = 0;
 
   /// Whether the fault is configured to do nothing.
-  virtual bool off() const { return false; }
+  virtual bool is_off() const { return false; }
 
   /// Whether the fault delays messages.
   virtual bool delays() const { return false; }
@@ -64,25 +64,25 @@ class MessageFault {
   virtual bool remembers() const { return false; }
 
   /// Called instead of `judge` once the fault's limit is used up. Must not hit any message.
-  virtual void let_pass(Batch& /*batch*/, Picked /*eligible*/, Effects& /*effects*/) {}
+  virtual void pass_through(MessageBatch& /*batch*/, MessageMask /*eligible*/, Effects& /*effects*/) {}
 
   /// Whether the fault has its own conditions for eligible messages, beyond window and selectors. If so,
   /// `narrow` clears `eligible` for messages that do not meet them. `opening`: how often the window had
   /// opened before.
   virtual bool narrows() const { return false; }
-  virtual void narrow(const Batch& /*batch*/, std::uint64_t /*opening*/, const Effects& /*effects*/,
+  virtual void narrow(const MessageBatch& /*batch*/, std::uint64_t /*opening*/, const Effects& /*effects*/,
                       std::span<std::uint8_t> /*eligible*/) {}
 
   /// Whether the fault makes a random draw that affects all versions of a run. Its choice of nodes does not
   /// count.
-  virtual bool shared() const { return false; }
+  virtual bool is_shared() const { return false; }
 
   /// The configured chance that an eligible message is hit. Nothing: no chance decides it.
   virtual std::optional<double> chance() const { return {}; }
 
   /// Whether each eligible message is hit with that chance, independently of the others. The number of hits
   /// is then binomial, and results are checked against this.
-  virtual bool independent() const { return false; }
+  virtual bool is_independent() const { return false; }
 };
 
 /// A fault that acts on nodes at instants of its own.
@@ -101,19 +101,19 @@ class NodeFault {
   virtual std::uint64_t act(Tick now, NodeControl& control) = 0;
 
   /// Lets the fault see what it waits for: that a node has left, or is up. This may change `next`.
-  virtual void look(Tick /*now*/, const NodeControl& /*control*/) {}
+  virtual void observe_nodes(Tick /*now*/, const NodeControl& /*control*/) {}
 
   /// How many nodes the fault affects now.
-  virtual std::uint64_t holding() const { return 0; }
+  virtual std::uint64_t count_affected() const { return 0; }
 
   /// Whether the fault may still take nodes down.
   virtual bool kills() const { return false; }
 
   /// Whether the fault is configured to do nothing.
-  virtual bool off() const { return false; }
+  virtual bool is_off() const { return false; }
 
   /// Whether the fault makes the versions of a run depend on each other. Its choice of nodes does not count.
-  virtual bool shared() const { return false; }
+  virtual bool is_shared() const { return false; }
 
   /// Returns the nodes that it has hit since the last call.
   std::vector<NodeId> take_victims() { return std::exchange(victims_, {}); }
@@ -126,17 +126,17 @@ class NodeFault {
 };
 
 /// The greatest value of a random duration.
-struct Longest {
+struct LongestDuration {
   Duration duration = 0;
   bool bounded = true;  ///< the user wrote a bound; false: only the random draw has one
 
-  static Longest of(const DurationModel& model) {
-    return {RandomDuration(model).most(), model.high != kNever};
+  static LongestDuration of(const DurationModel& model) {
+    return {RandomDuration(model).max(), model.high != kNever};
   }
 };
 
 /// What a fault on messages hits if nodes are servers.
-enum class Target : std::uint8_t {
+enum class TargetTraffic : std::uint8_t {
   packets,      ///< datagrams, and all packets of TCP
   losses,       ///< the same, but whole requests on connections of HTTP/1
   connections,  ///< requests of HTTP/1, and other packets of TCP that carry bytes
@@ -149,7 +149,7 @@ using scenario::Effect;
 struct Kind {
   scenario::FaultKind known;
   /// The ways in which a search may draw it.
-  std::vector<Drawing> drawings = {};
+  std::vector<FaultGenerator> generators = {};
   /// The key of a time that makes the fault milder if it is shorter; empty: there is none.
   std::string_view length_key = "for";
   /// Values of parameters, each of which makes the fault milder or simpler. A minimizer tries them.
@@ -161,15 +161,15 @@ struct Kind {
   /// For how long after that length a rule still acts, in a cluster of this size; null: not at all.
   Duration (*outlasts)(const scenario::Fault& rule, NodeId nodes) = nullptr;
   /// How long a rule of this kind delays messages at most; null: it does not.
-  Longest (*longest_delay)(const scenario::Fault& rule) = nullptr;
+  LongestDuration (*longest_delay)(const scenario::Fault& rule) = nullptr;
   /// The keys that set this delay. Errors are placed at the first of them that is written.
   std::vector<std::string_view> delay_keys = {};
-  Target target = Target::packets;
+  TargetTraffic target = TargetTraffic::packets;
   /// How a rule of this kind takes nodes down; null: it does not.
-  Takedown::How (*takes_down)(const scenario::Fault& rule) = nullptr;
+  Takedown::Mode (*takes_down)(const scenario::Fault& rule) = nullptr;
   /// Finds what does not fit the rest of the scenario; null: there can be nothing.
-  std::vector<scenario::Misfit> (*misfits)(const scenario::Fault& rule,
-                                           const scenario::Scenario& scenario) = nullptr;
+  std::vector<scenario::ParameterConflict> (*misfits)(const scenario::Fault& rule,
+                                                      const scenario::Scenario& scenario) = nullptr;
   /// Why it does not work in the worlds that its declaration lacks; may be empty.
   std::string_view why_not_elsewhere = {};
   /// While it lasts, it stops some node, link or name from working at all.
@@ -177,8 +177,8 @@ struct Kind {
   /// What a rule does, as an instruction for a report. {name} stands for a parameter, or for a word of
   /// `Wording::in`. Empty: the summary does.
   std::string_view instruction = {};
-  /// The same as a sentence of a story; {is} stands for "is" or "are". Empty: the story tells what becomes of
-  /// the nodes.
+  /// The same as a sentence of a timeline; {is} stands for "is" or "are". Empty: the timeline tells what
+  /// becomes of the nodes.
   std::string_view narration = {};
   std::unique_ptr<MessageFault> (*on_messages)(const Context& context) = nullptr;
   std::unique_ptr<NodeFault> (*on_nodes)(const Context& context) = nullptr;

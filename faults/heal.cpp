@@ -35,7 +35,7 @@ class Nodes final : public NodeControl {
   void unskew(NodeId, double) override {}
 
  private:
-  Bits down_;
+  BitSet down_;
 };
 
 bool restarts_nodes(const scenario::Fault& rule) { return rule.has(kRestart) || rule.ramps(kRestart); }
@@ -56,7 +56,7 @@ Tick last_restart(const scenario::Scenario& scenario) {
   for (const scenario::Fault& rule : scenario.faults) {
     if (kind_of(rule).on_nodes == nullptr) continue;
     all.push_back(kind_of(rule).on_nodes(context_of(rule, scenario.seed, scenario.cluster.nodes)));
-    if (all.back()->off())
+    if (all.back()->is_off())
       all.pop_back();
     else if (restarts_nodes(rule) && closing(rule))
       healing.push_back(all.back().get());
@@ -74,7 +74,7 @@ Tick last_restart(const scenario::Scenario& scenario) {
     const Tick at = next_of(all);
     for (const auto& fault : all) fault->heal(at, nodes);
     for (const auto& fault : all) fault->act(at, nodes);
-    for (const auto& fault : all) fault->look(at, nodes);
+    for (const auto& fault : all) fault->observe_nodes(at, nodes);
   }
   return last;
 }

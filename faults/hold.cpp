@@ -14,7 +14,7 @@ class Hold final : public MessageFault {
  public:
   explicit Hold(const Context& context) : window_(context.rule.window) {}
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects&) override {
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId, Effects&) override {
     for (std::size_t i = 0; i < batch.size(); ++i)
       if (eligible[i] != 0)
         batch.delay()[i] += static_cast<std::uint32_t>(window_.change_after(batch.at()[i]) - batch.at()[i]);
@@ -27,33 +27,33 @@ class Hold final : public MessageFault {
   Window window_;
 };
 
-std::vector<scenario::Misfit> check_hold(const scenario::Fault& rule) {
+std::vector<scenario::ParameterConflict> check_hold(const scenario::Fault& rule) {
   if (rule.window.length != kNever) return {};
   return {{"", "needs \"for\" or \"until\": its messages are released when it ends", "\"for\" or \"until\""}};
 }
 
-std::vector<Drawing> drawings_of_hold() {
-  const auto has_servers = [](const Stage& stage) { return stage.program.server.has_value(); };
-  return {
-      {.name = "old news",
-       .noun = "a hold",
-       .keys =
-           [](const Draw& draw, const Stage& stage) {
-             return fmt::format("from = {}\nlimit = {}", stage.focus, draw.one_of("limit", {1, 2, 4, 8, 16}));
-           },
-       .fits = has_servers,
-       .weight = 2,
-       .is_simple = true},
-      {.name = "held connection",
-       .noun = "a held connection",
-       .keys =
-           [](const Draw& draw, const Stage& stage) {
-             const std::vector<NodeId> pair = stage.order(draw);
-             const std::uint64_t sender = draw.number("sender", 0, 1);
-             return fmt::format("from = {}\nto = {}\nopened_by = {}", pair[sender], pair[1 - sender],
-                                pair[draw.number("opener", 0, 1)]);
-           },
-       .fits = has_servers}};
+std::vector<FaultGenerator> generators_of_hold() {
+  const auto has_servers = [](const GeneratorContext& context) { return context.program.server.has_value(); };
+  return {{.name = "old news",
+           .noun = "a hold",
+           .keys =
+               [](const RandomSource& random, const GeneratorContext& context) {
+                 return fmt::format("from = {}\nlimit = {}", context.focus,
+                                    random.one_of("limit", {1, 2, 4, 8, 16}));
+               },
+           .fits = has_servers,
+           .weight = 2,
+           .is_simple = true},
+          {.name = "held connection",
+           .noun = "a held connection",
+           .keys =
+               [](const RandomSource& random, const GeneratorContext& context) {
+                 const std::vector<NodeId> pair = context.order(random);
+                 const std::uint64_t sender = random.number("sender", 0, 1);
+                 return fmt::format("from = {}\nto = {}\nopened_by = {}", pair[sender], pair[1 - sender],
+                                    pair[random.number("opener", 0, 1)]);
+               },
+           .fits = has_servers}};
 }
 
 }  // namespace
@@ -68,9 +68,9 @@ Kind hold() {
                     .lasting = true,
                     .check = check_hold,
                     .effect = Effect::delays},
-          .drawings = drawings_of_hold(),
+          .generators = generators_of_hold(),
 
-          .longest_delay = [](const scenario::Fault& rule) -> Longest {
+          .longest_delay = [](const scenario::Fault& rule) -> LongestDuration {
             return {rule.spread ? rule.spread->earliest.length + rule.spread->length : rule.window.length};
           },
           .delay_keys = {"for", "until"},

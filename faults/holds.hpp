@@ -10,26 +10,26 @@
 #include <utility>
 #include <vector>
 
-#include "base/batch.hpp"
 #include "base/ids.hpp"
+#include "base/message_batch.hpp"
 #include "base/time.hpp"
 
 namespace hearsay::faults {
 
-class Holds {
+class HeldMessages {
  public:
   /// Identifies a held message.
   using Number = std::uint64_t;
 
   /// For faults: holds message `i` of the batch that is being judged, until `let_go`, or until `until` at
   /// most.
-  Number hold(Batch& batch, std::size_t i, Tick until);
+  Number hold(MessageBatch& batch, std::size_t i, Tick until);
 
   /// For faults: releases a message at `at`. Does nothing if it has left already, or if a fault dropped it.
   void let_go(Number number, Tick at) { released_.emplace_back(number, at); }
 
   /// For senders: stores the held messages of a batch. Call this after all faults have judged the batch.
-  void keep(const Batch& judged);
+  void keep(const MessageBatch& judged);
 
   /// When the next held message times out; kNever: no message is held.
   Tick next() const { return untils_.empty() ? kNever : untils_.top().first; }
@@ -39,7 +39,7 @@ class Holds {
 
   /// Moves the next released message to `into`, with its release time as its send time. Returns false if none
   /// is left.
-  bool depart(Batch& into);
+  bool depart(MessageBatch& into);
 
   /// How many messages wait.
   std::size_t size() const { return waiting_.size(); }
@@ -51,16 +51,16 @@ class Holds {
     Tick until;
   };
   struct Held {
-    Content what;
+    ContentId what;
     Version version;
     Round round;
     std::uint32_t copy;
     NodeId from;
-    Life life;
+    Incarnation incarnation;
     NodeId to;
     std::uint32_t delay;
-    Marks marks;
-    Fate garbled_by;
+    MessageMarks marks;
+    FaultId garbled_by;
   };
   using Until = std::pair<Tick, Number>;
 

@@ -13,7 +13,7 @@ namespace {
 
 std::vector<NodeId> nodes_that_join(const Context& context) {
   std::vector<NodeId> nodes =
-      Selection(context.rule.get<scenario::Selector>("nodes"), context, "nodes").nodes(0);
+      NodeSelection(context.rule.get<scenario::Selector>("nodes"), context, "nodes").nodes(0);
   nodes.resize(std::min<std::uint64_t>(nodes.size(), context.rule.limit.value_or(nodes.size())));
   return nodes;
 }
@@ -40,7 +40,7 @@ class Join final : public NodeFault {
     return done_ - before;
   }
 
-  void look(Tick now, const NodeControl& control) override {
+  void observe_nodes(Tick now, const NodeControl& control) override {
     if (!up_ || up_ == nodes_up(control)) return;
     up_.reset();
     waited_until_ = now;
@@ -61,7 +61,8 @@ class Join final : public NodeFault {
   Tick waited_until_ = 0;
 };
 
-std::vector<scenario::Misfit> misfits_of_join(const scenario::Fault&, const scenario::Scenario& scenario) {
+std::vector<scenario::ParameterConflict> misfits_of_join(const scenario::Fault&,
+                                                         const scenario::Scenario& scenario) {
   std::vector<NodeId> late;
   for (const LateNode& each : late_nodes(scenario)) late.push_back(each.node);
   std::ranges::sort(late);
@@ -98,17 +99,17 @@ Kind join() {
                 .lasting = false,
                 .effect = Effect::joins,
                 .changes_cluster = [](const scenario::Fault&) { return true; }},
-      .drawings = {{.name = "join",
-                    .noun = "a late join",
-                    .keys =
-                        [](const Draw&, const Stage& stage) {
-                          return stage.one() + (scenario::knows_only_listed_peers(stage.program)
-                                                    ? "\npeers = \"all\""
-                                                    : "");
-                        },
-                    .fits = [](const Stage& stage) { return stage.can_join(); },
-                    .has_length = false,
-                    .is_simple = true}},
+      .generators = {{.name = "join",
+                      .noun = "a late join",
+                      .keys =
+                          [](const RandomSource&, const GeneratorContext& context) {
+                            return context.one() + (scenario::knows_only_listed_peers(context.program)
+                                                        ? "\npeers = \"all\""
+                                                        : "");
+                          },
+                      .fits = [](const GeneratorContext& context) { return context.can_join(); },
+                      .has_length = false,
+                      .is_simple = true}},
       .length_key = "",
       .misfits = misfits_of_join,
       .why_not_elsewhere = "other nodes are told of all their peers at the start",

@@ -8,36 +8,42 @@
 namespace hearsay::faults {
 namespace {
 
-std::vector<Drawing> drawings_of_kill() {
-  using Place = Drawing::Place;
+std::vector<FaultGenerator> generators_of_kill() {
+  using Place = FaultGenerator::Position;
   return {
       {.name = "crash",
        .noun = "a downtime",
        .keys =
-           [](const Draw& draw, const Stage& stage) {
+           [](const RandomSource& random, const GeneratorContext& context) {
              return fmt::format("state = \"keep\"\nmoment = \"{}\"\n{}",
-                                draw.one_in(4, "exact") ? "exact" : "busy", stage.some(draw));
+                                random.one_in(4, "exact") ? "exact" : "busy", context.some(random));
            },
-       .fits = [](const Stage& stage) { return stage.is_durable; },
+       .fits = [](const GeneratorContext& context) { return context.is_durable; },
        .weight = 5,
-       .least_nodes = 1,
+       .min_nodes = 1,
        .is_simple = true},
       {.name = "outage",
        .noun = "a downtime",
-       .keys = [](const Draw& draw, const Stage& stage) { return "state = \"keep\"\n" + stage.some(draw); },
+       .keys = [](const RandomSource& random,
+                  const GeneratorContext& context) { return "state = \"keep\"\n" + context.some(random); },
        .fits = may_restart,
        .weight = 2,
        .is_simple = true},
       {.name = "death",
        .noun = "a dead node",
-       .keys = [](const Draw&, const Stage& stage) { return stage.one(); },
-       .fits = [](const Stage& stage) { return !stage.is_durable; },  // a plain kill excuses no lost version
+       .keys = [](const RandomSource&, const GeneratorContext& context) { return context.one(); },
+       .fits =
+           [](const GeneratorContext& context) {
+             return !context.is_durable;
+           },  // a plain kill excuses no lost version
        .place = Place::destruction,
        .has_length = false},
       {.name = "move",
        .noun = "a new address",
-       .keys = [](const Draw&,
-                  const Stage& stage) { return "state = \"keep\"\naddress = \"new\"\n" + stage.one(); },
+       .keys =
+           [](const RandomSource&, const GeneratorContext& context) {
+             return "state = \"keep\"\naddress = \"new\"\n" + context.one();
+           },
        .place = Place::last_round}};
 }
 
@@ -53,13 +59,13 @@ Kind kill() {
                     .lasting = false,
                     .effect = Effect::stops,
                     .changes_cluster = [](const scenario::Fault& rule) { return rule.is("address", "new"); }},
-          .drawings = drawings_of_kill(),
+          .generators = generators_of_kill(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
           .without_excuse = keeping_the_node,
-          .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
+          .takes_down = [](const scenario::Fault&) { return Takedown::Mode::kill; },
           .instruction = "Kill {nodes}{signal}",
-          .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::kill); }};
+          .on_nodes = [](const Context& context) { return taking_down(context, Takedown::Mode::kill); }};
 }
 
 }  // namespace hearsay::faults

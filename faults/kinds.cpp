@@ -15,10 +15,10 @@ namespace hearsay::faults {
 namespace {
 
 // Delays are counted in 32 bits of microseconds, which hold 71 minutes.
-constexpr Duration kMostDelay = kHour;
+constexpr Duration kMaxDelay = kHour;
 
 // The least `every` of a fault that acts on nodes or draws them anew. No world could keep up with less.
-constexpr Duration kLeastEvery = kMillisecond;
+constexpr Duration kMinEvery = kMillisecond;
 
 /// Whether a fault may be open at the instant at which another one opens.
 bool may_meet(const scenario::Fault& fault, const scenario::Fault& other) {
@@ -31,11 +31,12 @@ bool may_meet(const scenario::Fault& fault, const scenario::Fault& other) {
 
 /// The longest latency, then the longest delay of every fault that may be open when `last` opens. For one
 /// message, all of them may add up. Without `last`, there is only the latency.
-std::vector<Longest> longest_of(const scenario::Scenario& scenario, const scenario::Fault* last) {
-  Longest longest = Longest::of(scenario.network.latency.value_or(DurationModel{}));
+std::vector<LongestDuration> longest_of(const scenario::Scenario& scenario, const scenario::Fault* last) {
+  LongestDuration longest = LongestDuration::of(scenario.network.latency.value_or(DurationModel{}));
   for (const scenario::LatencyGroup& group : scenario.network.groups)
-    if (const Longest other = Longest::of(group.latency); other.duration > longest.duration) longest = other;
-  std::vector<Longest> all = {longest};
+    if (const LongestDuration other = LongestDuration::of(group.latency); other.duration > longest.duration)
+      longest = other;
+  std::vector<LongestDuration> all = {longest};
   for (const scenario::Fault& fault : scenario.faults)
     if (const auto longest_delay = kind_of(fault).longest_delay;
         longest_delay != nullptr && last != nullptr && may_meet(fault, *last))
@@ -54,14 +55,14 @@ Location place_of_delay(const scenario::Fault& fault) {
   return fault.where;
 }
 
-void check_delays(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
-  const auto [most, bounded] = longest_delay_in(scenario);
-  if (most <= kMostDelay) return;
+void check_delays(const scenario::Scenario& scenario, std::vector<InputProblem>& problems) {
+  const auto [max, bounded] = longest_delay_in(scenario);
+  if (max <= kMaxDelay) return;
   Location last = scenario.network.where;
   for (const scenario::Fault& fault : scenario.faults)
     if (kind_of(fault).longest_delay != nullptr) last = place_of_delay(fault);
   problems.push_back({last,
-                      "latency and delays add up to " + format_duration(most) + "; at most 1h is allowed" +
+                      "latency and delays add up to " + format_duration(max) + "; at most 1h is allowed" +
                           (bounded ? "" : "; a \"max\" would bound them"),
                       "at most 1h"});
 }
@@ -69,8 +70,8 @@ void check_delays(const scenario::Scenario& scenario, std::vector<Problem>& prob
 /// Whether one of the fault's sides is drawn anew for each opening.
 bool draws_sides(const scenario::Fault& fault) {
   for (const auto& [name, value] : fault.parameters)
-    if (const auto* all = std::get_if<std::vector<scenario::Sides>>(&value))
-      for (const scenario::Sides& sides : *all)
+    if (const auto* all = std::get_if<std::vector<scenario::PartitionSides>>(&value))
+      for (const scenario::PartitionSides& sides : *all)
         if (sides.a.drawn_anew() || sides.b.drawn_anew()) return true;
   return false;
 }
@@ -80,9 +81,9 @@ bool acts_or_draws(const scenario::Fault& fault) {
          draws_sides(fault);
 }
 
-void check_every(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
+void check_every(const scenario::Scenario& scenario, std::vector<InputProblem>& problems) {
   for (const scenario::Fault& fault : scenario.faults)
-    if (fault.window.every != 0 && fault.window.every < kLeastEvery && acts_or_draws(fault))
+    if (fault.window.every != 0 && fault.window.every < kMinEvery && acts_or_draws(fault))
       problems.push_back({place_of("every", fault),
                           "\"every\" in fault \"" + fault.name + "\" must be at least 1ms, not " +
                               format_duration(fault.window.every),
@@ -91,7 +92,7 @@ void check_every(const scenario::Scenario& scenario, std::vector<Problem>& probl
 
 /// Programs decide themselves what they send. In real time their clock is that of the machine.
 void check_world(const scenario::Fault& fault, const scenario::Scenario& scenario,
-                 std::vector<Problem>& problems) {
+                 std::vector<InputProblem>& problems) {
   const Kind& kind = kind_of(fault);
   const std::string_view worlds = kind.known.declaration.worlds;
   const bool has_programs = !scenario.programs.command.empty();
@@ -145,7 +146,7 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
   if (fault.effect == Effect::joins && !scenario::roles_in(fault).empty())
     return refuse("nodes", "cannot have a role: a node that has not joined has none");
   if (kind.misfits != nullptr)
-    for (const scenario::Misfit& misfit : kind.misfits(fault, scenario))
+    for (const scenario::ParameterConflict& misfit : kind.misfits(fault, scenario))
       refuse(misfit.key, misfit.why, misfit.allowed);
 }
 
@@ -175,10 +176,10 @@ const Kind& kind_named(std::string_view name) {
   HEARSAY_CHECK(false, "no such kind of fault: " + std::string(name));
 }
 
-std::pair<const Kind*, const Drawing*> drawing_named(std::string_view name) {
+std::pair<const Kind*, const FaultGenerator*> generator_named(std::string_view name) {
   for (const Kind& kind : kinds())
-    for (const Drawing& drawing : kind.drawings)
-      if (drawing.name == name) return {&kind, &drawing};
+    for (const FaultGenerator& generator : kind.generators)
+      if (generator.name == name) return {&kind, &generator};
   return {};
 }
 
@@ -192,24 +193,24 @@ std::optional<Takedown> takedown_in(const scenario::Fault& rule) {
   return how == nullptr ? std::nullopt : std::optional(takedown_of(rule, how(rule)));
 }
 
-Longest longest_delay_in(const scenario::Scenario& scenario) {
-  Longest most = {0};
+LongestDuration longest_delay_in(const scenario::Scenario& scenario) {
+  LongestDuration max = {0};
   const auto look_at = [&](const scenario::Fault* last) {
     Duration sum = 0;
-    for (const Longest& longest : longest_of(scenario, last)) {
+    for (const LongestDuration& longest : longest_of(scenario, last)) {
       sum += longest.duration;
-      most.bounded = most.bounded && longest.bounded;
+      max.bounded = max.bounded && longest.bounded;
     }
-    most.duration = std::max(most.duration, sum);
+    max.duration = std::max(max.duration, sum);
   };
   look_at(nullptr);
   for (const scenario::Fault& fault : scenario.faults)
     if (kind_of(fault).longest_delay != nullptr) look_at(&fault);
-  return most;
+  return max;
 }
 
-std::vector<Problem> problems(const scenario::Scenario& scenario) {
-  std::vector<Problem> problems;
+std::vector<InputProblem> problems(const scenario::Scenario& scenario) {
+  std::vector<InputProblem> problems;
   check_delays(scenario, problems);
   check_every(scenario, problems);
   for (const scenario::Fault& fault : scenario.faults) check_world(fault, scenario, problems);

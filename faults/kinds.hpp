@@ -17,8 +17,8 @@ const std::vector<Kind>& kinds();
 const Kind& kind_named(std::string_view name);
 const Kind& kind_of(const scenario::Fault& rule);
 
-/// The drawing with this name, and its kind. Both are null if there is none.
-std::pair<const Kind*, const Drawing*> drawing_named(std::string_view name);
+/// The generator with this name, and its kind. Both are null if there is none.
+std::pair<const Kind*, const FaultGenerator*> generator_named(std::string_view name);
 
 /// Returns the nodes on both sides of each pair of a partition, in the first opening of its window. Empty for
 /// other kinds of faults.
@@ -26,11 +26,11 @@ std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& 
                                                          NodeId nodes, std::uint64_t opening = 0);
 
 /// Returns the most that the latency and the delays of a scenario add up to, for messages of one version.
-Longest longest_delay_in(const scenario::Scenario& scenario);
+LongestDuration longest_delay_in(const scenario::Scenario& scenario);
 
 /// Returns the problems of a scenario's faults that the scenario reader does not check, such as the sum of
 /// their delays.
-std::vector<Problem> problems(const scenario::Scenario& scenario);
+std::vector<InputProblem> problems(const scenario::Scenario& scenario);
 
 /// Whether the rule acts as long as its window is open, and not at one moment.
 bool is_lasting(const scenario::Fault& rule);

@@ -4,15 +4,15 @@
 
 namespace hearsay::faults {
 
-Lasting::Lasting(const Context& context, std::string_view key)
+LastingFault::LastingFault(const Context& context, std::string_view key)
     : window_(context.rule.window),
       nodes_(context.rule.get<scenario::Selector>(key), context, key),
       limit_(context.rule.limit),
       opening_(window_.opening(context.since).value_or(window_.first_from(context.since))) {}
 
-Tick Lasting::next() const { return std::min(closes_, next_opening()); }
+Tick LastingFault::next() const { return std::min(closes_, next_opening()); }
 
-void Lasting::heal(Tick now, NodeControl& control) {
+void LastingFault::heal(Tick now, NodeControl& control) {
   if (closes_ > now) return;
   for (const NodeId node : affected_) end(node, control);
   affected_.clear();
@@ -20,7 +20,7 @@ void Lasting::heal(Tick now, NodeControl& control) {
   closes_ = kNever;
 }
 
-std::uint64_t Lasting::act(Tick now, NodeControl& control) {
+std::uint64_t LastingFault::act(Tick now, NodeControl& control) {
   if (next_opening() > now) return 0;
   closes_ = window_.change_after(next_opening());
   for (const NodeId node : nodes_.nodes(opening_++)) {

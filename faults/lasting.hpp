@@ -12,15 +12,15 @@ namespace hearsay::faults {
 
 /// A fault that affects nodes as long as its window is open. It selects these nodes at each opening, whether
 /// they are up or down.
-class Lasting : public NodeFault {
+class LastingFault : public NodeFault {
  public:
   /// `key` is the parameter that selects the nodes.
-  explicit Lasting(const Context& context, std::string_view key = "nodes");
+  explicit LastingFault(const Context& context, std::string_view key = "nodes");
 
   Tick next() const final;
   void heal(Tick now, NodeControl& control) final;
   std::uint64_t act(Tick now, NodeControl& control) final;
-  std::uint64_t holding() const final { return acted_; }
+  std::uint64_t count_affected() const final { return acted_; }
 
  private:
   virtual void begin(NodeId node, NodeControl& control) = 0;
@@ -29,8 +29,8 @@ class Lasting : public NodeFault {
   Tick next_opening() const { return limit_.spent() ? kNever : window_.begin(opening_); }
 
   Window window_;
-  Selection nodes_;
-  Limit limit_;
+  NodeSelection nodes_;
+  NodeLimit limit_;
   std::uint64_t opening_;         // the number of the next opening
   Tick closes_ = kNever;          // when the present opening ends
   std::vector<NodeId> affected_;  // the nodes that it affects

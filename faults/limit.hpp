@@ -7,11 +7,11 @@
 namespace hearsay::faults {
 
 /// On how many nodes a fault may still act.
-class Limit {
+class NodeLimit {
  public:
-  /// If `most` is empty, there is no limit.
-  explicit Limit(std::optional<std::uint64_t> most)
-      : left_(most.value_or(std::numeric_limits<std::uint64_t>::max())) {}
+  /// If `max` is empty, there is no limit.
+  explicit NodeLimit(std::optional<std::uint64_t> max)
+      : left_(max.value_or(std::numeric_limits<std::uint64_t>::max())) {}
 
   bool spent() const { return left_ == 0; }
   void count() { --left_; }

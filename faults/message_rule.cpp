@@ -8,8 +8,8 @@
 namespace hearsay::faults {
 namespace {
 
-HEARSAY_WIDE void mark_going_on(std::size_t count, const Fate* fate, std::uint8_t* marks) {
-  for (std::size_t i = 0; i < count; ++i) marks[i] = static_cast<std::uint8_t>(fate[i] == kGoesOn);
+HEARSAY_WIDE void mark_going_on(std::size_t count, const FaultId* dropped_by, std::uint8_t* marks) {
+  for (std::size_t i = 0; i < count; ++i) marks[i] = static_cast<std::uint8_t>(dropped_by[i] == kNoFault);
 }
 
 }  // namespace
@@ -24,9 +24,9 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
       narrows_(fault_->narrows()),
       limit_(context.rule.limit.value_or(kNoLimit)) {}
 
-bool MessageRule::shared() const { return fault_->shared() || remembers(); }
+bool MessageRule::is_shared() const { return fault_->is_shared() || remembers(); }
 
-std::uint64_t MessageRule::judge(Batch& batch, std::uint64_t opening, Effects& effects) {
+std::uint64_t MessageRule::apply(MessageBatch& batch, std::uint64_t opening, Effects& effects) {
   // The messages of a model have no ports. A fault hits them all, unless it names a protocol.
   const Traffic& traffic = batch.traffic();
   const bool is_of_servers = traffic.from_port != 0 || traffic.to_port != 0;
@@ -34,7 +34,7 @@ std::uint64_t MessageRule::judge(Batch& batch, std::uint64_t opening, Effects& e
   if (!openers_.matches(traffic.opener, opening)) return 0;
   const std::uint64_t eligible = mark(batch, opening, effects);
   if (eligible == 0) return 0;
-  effects.at(place_ + 1);
+  effects.set_next_rule(place_ + 1);
   const std::uint64_t hits = hit(batch, eligible, effects);
   eligible_count_ += eligible;
   hits_ += hits;
@@ -43,43 +43,43 @@ std::uint64_t MessageRule::judge(Batch& batch, std::uint64_t opening, Effects& e
 }
 
 /// A batch of servers has one message. If a request was hit and goes on, its response was dropped.
-void MessageRule::count_units(const Batch& batch, std::uint64_t hits) {
+void MessageRule::count_units(const MessageBatch& batch, std::uint64_t hits) {
   if (batch.traffic().unit == Traffic::Unit::datagram || batch.traffic().unit == Traffic::Unit::fragment)
     units_.datagrams += hits;
   else if (batch.traffic().unit != Traffic::Unit::request)
     units_.packets += hits;
   else
-    (batch.fate()[0] == kGoesOn ? units_.responses : units_.requests) += hits;
+    (batch.dropped_by()[0] == kNoFault ? units_.responses : units_.requests) += hits;
 }
 
-std::uint64_t MessageRule::mark(const Batch& batch, std::uint64_t opening, const Effects& effects) {
+std::uint64_t MessageRule::mark(const MessageBatch& batch, std::uint64_t opening, const Effects& effects) {
   eligible_.resize(batch.size());
-  mark_going_on(batch.size(), batch.fate().data(), eligible_.data());
+  mark_going_on(batch.size(), batch.dropped_by().data(), eligible_.data());
   ends_.from.mark(batch.from(), opening, eligible_);
   ends_.to.mark(batch.to(), opening, eligible_);
   if (narrows_) fault_->narrow(batch, opening, effects, eligible_);
   return sum_of_bytes(eligible_);
 }
 
-std::uint64_t MessageRule::hit(Batch& batch, std::uint64_t eligible, Effects& effects) {
+std::uint64_t MessageRule::hit(MessageBatch& batch, std::uint64_t eligible, Effects& effects) {
   const std::uint64_t left = limit_ - hits_;
-  if (eligible <= left) return fault_->judge(batch, eligible_, fate(), effects);
+  if (eligible <= left) return fault_->apply(batch, eligible_, id(), effects);
   if (left != 0) return hit_one_by_one(batch, effects);
-  fault_->let_pass(batch, eligible_, effects);
+  fault_->pass_through(batch, eligible_, effects);
   return 0;
 }
 
 // The fault may want to hit more messages than its limit allows. So it judges them one by one, in order.
-std::uint64_t MessageRule::hit_one_by_one(Batch& batch, Effects& effects) {
+std::uint64_t MessageRule::hit_one_by_one(MessageBatch& batch, Effects& effects) {
   std::uint64_t hits = 0;
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (eligible_[i] == 0) continue;
     one_.assign(batch.size(), 0);
     one_[i] = 1;
     if (hits_ + hits < limit_)
-      hits += fault_->judge(batch, one_, fate(), effects);
+      hits += fault_->apply(batch, one_, id(), effects);
     else
-      fault_->let_pass(batch, one_, effects);
+      fault_->pass_through(batch, one_, effects);
   }
   return hits;
 }

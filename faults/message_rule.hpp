@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "base/batch.hpp"
+#include "base/message_batch.hpp"
 #include "faults/aim.hpp"
 #include "faults/effects.hpp"
 #include "faults/fault.hpp"
@@ -23,27 +23,27 @@ class MessageRule {
 
   /// Judges those messages of a batch that go on and match the selectors. All must be sent in `opening` of
   /// the window. Returns how many were hit.
-  std::uint64_t judge(Batch& batch, std::uint64_t opening, Effects& effects);
+  std::uint64_t apply(MessageBatch& batch, std::uint64_t opening, Effects& effects);
 
   /// Whether any message of the batch is eligible.
-  bool matches(const Batch& batch, std::uint64_t opening, const Effects& effects) {
+  bool matches(const MessageBatch& batch, std::uint64_t opening, const Effects& effects) {
     return mark(batch, opening, effects) > 0;
   }
 
   std::size_t index() const { return index_; }
 
   /// Sets the rule's position in the order in which rules judge.
-  void stand_at(std::size_t place) { place_ = place; }
-  std::size_t place() const { return place_; }
+  void set_position(std::size_t place) { place_ = place; }
+  std::size_t position() const { return place_; }
   const Window& window() const { return window_; }
-  const Aim& aim() const { return aim_; }
+  const TrafficFilter& aim() const { return aim_; }
   const MessageFault& fault() const { return *fault_; }
 
   /// Whether the decision on a message depends on earlier messages.
   bool remembers() const { return limited() || fault_->remembers(); }
 
   /// Whether the rule makes the versions of a run depend on each other. Its choice of nodes does not count.
-  bool shared() const;
+  bool is_shared() const;
 
   /// Whether there is a limit to how many messages it may hit.
   bool limited() const { return limit_ != kNoLimit; }
@@ -58,19 +58,19 @@ class MessageRule {
  private:
   static constexpr std::uint64_t kNoLimit = std::numeric_limits<std::uint64_t>::max();
 
-  std::uint64_t mark(const Batch& batch, std::uint64_t opening, const Effects& effects);
-  std::uint64_t hit(Batch& batch, std::uint64_t eligible, Effects& effects);
-  std::uint64_t hit_one_by_one(Batch& batch, Effects& effects);
-  void count_units(const Batch& batch, std::uint64_t hits);
-  Fate fate() const { return static_cast<Fate>(index_ + 1); }
+  std::uint64_t mark(const MessageBatch& batch, std::uint64_t opening, const Effects& effects);
+  std::uint64_t hit(MessageBatch& batch, std::uint64_t eligible, Effects& effects);
+  std::uint64_t hit_one_by_one(MessageBatch& batch, Effects& effects);
+  void count_units(const MessageBatch& batch, std::uint64_t hits);
+  FaultId id() const { return static_cast<FaultId>(index_ + 1); }
 
   std::unique_ptr<MessageFault> fault_;
   std::size_t index_;
   std::size_t place_ = 0;
   Window window_;
-  Ends ends_;
-  Selection openers_;
-  Aim aim_;
+  LinkEnds ends_;
+  NodeSelection openers_;
+  TrafficFilter aim_;
   bool narrows_;
   std::uint64_t limit_;
   std::uint64_t eligible_count_ = 0;

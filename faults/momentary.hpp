@@ -10,9 +10,9 @@
 namespace hearsay::faults {
 
 /// A fault that does something to each of its nodes at each opening of its window.
-class Momentary : public NodeFault {
+class MomentaryFault : public NodeFault {
  public:
-  explicit Momentary(const Context& context)
+  explicit MomentaryFault(const Context& context)
       : window_(context.rule.window),
         nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
         limit_(context.rule.limit),
@@ -51,8 +51,8 @@ class Momentary : public NodeFault {
   virtual bool takes_substitutes() const { return false; }
 
   Window window_;
-  Selection nodes_;
-  Limit limit_;
+  NodeSelection nodes_;
+  NodeLimit limit_;
   std::uint64_t opening_;  // the number of the next opening
 };
 

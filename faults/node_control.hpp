@@ -22,13 +22,13 @@ class Slowness {
 
 /// How a fault takes a node down.
 struct Takedown {
-  enum class How : std::uint8_t {
+  enum class Mode : std::uint8_t {
     kill,
     stop,       ///< the node is asked to leave, and killed after `grace`
     power_off,  ///< its machine falls silent, and loses what was not synced
   };
 
-  How how = How::kill;
+  Mode how = Mode::kill;
   bool wipe = false;
   bool is_busy = false;  ///< the program may first go on until one of its next writes
   bool moves = false;    ///< the node comes back at another address
@@ -61,7 +61,9 @@ class NodeControl {
   virtual bool join(NodeId node) { return restart(node); }
 
   /// Runs an action of an operator on a node. Returns false if the node is not up.
-  virtual bool ask(NodeId, const std::string& /*action*/, std::optional<NodeId> /*target*/) { return false; }
+  virtual bool request(NodeId, const std::string& /*action*/, std::optional<NodeId> /*target*/) {
+    return false;
+  }
 
   /// Restarts a node that is down. Returns false if the node is up already.
   virtual bool restart(NodeId node) = 0;

@@ -28,25 +28,26 @@ HEARSAY_WIDE void keep(std::size_t count, const std::uint8_t* kept, std::uint8_t
 }
 
 struct Pair {
-  Selection a;
-  Selection b;
+  NodeSelection a;
+  NodeSelection b;
 };
 
 std::vector<Pair> pairs_of(const Context& context) {
   std::vector<Pair> pairs;
-  for (const scenario::Sides& sides : context.rule.get<std::vector<scenario::Sides>>("between")) {
+  for (const scenario::PartitionSides& sides :
+       context.rule.get<std::vector<scenario::PartitionSides>>("between")) {
     const std::size_t number = pairs.size();
-    pairs.push_back({Selection(sides.a, context, fmt::format("a{}", number)),
-                     Selection(sides.b, context, fmt::format("b{}", number))});
-    Selection::keep_apart(pairs.back().b, pairs.back().a);
+    pairs.push_back({NodeSelection(sides.a, context, fmt::format("a{}", number)),
+                     NodeSelection(sides.b, context, fmt::format("b{}", number))});
+    NodeSelection::keep_apart(pairs.back().b, pairs.back().a);
   }
   return pairs;
 }
 
 bool is_unreachable(const scenario::Fault& rule) { return rule.has("how") && rule.is("how", "unreachable"); }
 
-std::vector<scenario::Misfit> check_partition(const scenario::Fault& rule) {
-  if (!is_unreachable(rule) || !Aim(rule).is_narrow()) return {};
+std::vector<scenario::ParameterConflict> check_partition(const scenario::Fault& rule) {
+  if (!is_unreachable(rule) || !TrafficFilter(rule).is_narrow()) return {};
   return {{rule.port != 0              ? "port"
            : !rule.spares_a_protocol() ? "opened_by"
                                        : "protocol",
@@ -62,8 +63,8 @@ class Partition final : public MessageFault {
         fails_sends_(is_unreachable(context.rule)),
         pairs_(pairs_of(context)) {}
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
-    take(batch, eligible, mine);
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects&) override {
+    drop_messages(batch, eligible, id);
     return sum_of_bytes(eligible);
   }
 
@@ -71,7 +72,7 @@ class Partition final : public MessageFault {
   bool fails_sends() const override { return fails_sends_; }
 
   bool narrows() const override { return true; }
-  void narrow(const Batch& batch, std::uint64_t opening, const Effects&,
+  void narrow(const MessageBatch& batch, std::uint64_t opening, const Effects&,
               std::span<std::uint8_t> eligible) override {
     crossing_.assign(batch.size(), 0);
     for (Pair& pair : pairs_) {
@@ -112,16 +113,16 @@ std::string text_of_side(std::span<NodeId> nodes) {
   return nodes.size() == 1 ? fmt::to_string(nodes[0]) : fmt::format("[{}]", fmt::join(nodes, ", "));
 }
 
-std::string drawn_halves(const Draw& draw, const Stage& stage) {
-  std::vector<NodeId> half = stage.half(draw);
+std::string drawn_halves(const RandomSource& random, const GeneratorContext& context) {
+  std::vector<NodeId> half = context.half(random);
   return fmt::format("between = [{}, \"*\"]", text_of_side(half));
 }
 
 /// The key "between": the focus and `first` - 1 other nodes against `second` nodes; 0: against all others.
 /// With `is_focus_last`, the focus is among those others.
-std::string drawn_sides(const Draw& draw, const Stage& stage, std::uint64_t first, std::uint64_t second = 0,
-                        bool is_focus_last = false) {
-  std::vector<NodeId> all = stage.order(draw);
+std::string drawn_sides(const RandomSource& random, const GeneratorContext& context, std::uint64_t first,
+                        std::uint64_t second = 0, bool is_focus_last = false) {
+  std::vector<NodeId> all = context.order(random);
   if (is_focus_last) std::ranges::reverse(all);
   const std::string a = text_of_side(std::span(all).first(first));
   const std::string b = second == 0 ? "\"*\"" : text_of_side(std::span(all).subspan(first, second));
@@ -129,47 +130,50 @@ std::string drawn_sides(const Draw& draw, const Stage& stage, std::uint64_t firs
                                  : fmt::format("between = [{}, {}]", a, b);
 }
 
-std::vector<Drawing> drawings_of_partition() {
+std::vector<FaultGenerator> generators_of_partition() {
   return {
       {.name = "split", .noun = "a partition", .keys = drawn_halves, .weight = 2, .maelstrom_has_it = true},
       {.name = "alone",
        .noun = "a partition",
-       .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, 1); },
+       .keys = [](const RandomSource& random,
+                  const GeneratorContext& context) { return drawn_sides(random, context, 1); },
        .weight = 4,
        .may_last = true,
        .maelstrom_has_it = true,
        .is_simple = true},
       {.name = "link",
        .noun = "a cut link",
-       .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, 1, 1); },
+       .keys = [](const RandomSource& random,
+                  const GeneratorContext& context) { return drawn_sides(random, context, 1, 1); },
        .may_last = true,
        .maelstrom_has_it = true},
       {.name = "bridge",
        .noun = "a partition with a bridge",
        .keys =
-           [](const Draw& draw, const Stage& stage) {
-             const std::uint64_t first = draw.number("first", 1, stage.nodes - 2);
-             return drawn_sides(draw, stage, first, stage.nodes - 1 - first);
+           [](const RandomSource& random, const GeneratorContext& context) {
+             const std::uint64_t first = random.number("first", 1, context.nodes - 2);
+             return drawn_sides(random, context, first, context.nodes - 1 - first);
            },
-       .least_nodes = 3,
+       .min_nodes = 3,
        .maelstrom_has_it = true},
       {.name = "no route",
        .noun = "a missing route",
        .keys =
-           [](const Draw& draw, const Stage& stage) {
-             return (draw.one_in(2, "alone") ? drawn_sides(draw, stage, 1) : drawn_halves(draw, stage)) +
+           [](const RandomSource& random, const GeneratorContext& context) {
+             return (random.one_in(2, "alone") ? drawn_sides(random, context, 1)
+                                               : drawn_halves(random, context)) +
                     "\nhow = \"unreachable\"";
            },
        .crashes_many_programs = true},
       {.name = "one way",
        .noun = "a one-way partition",
        .keys =
-           [](const Draw& draw, const Stage& stage) {
-             if (stage.wants_simple)
-               return drawn_sides(draw, stage, stage.nodes - 1, 0, true) + "\ndirection = \"one-way\"";
-             const std::uint64_t first = draw.number("first", 1, stage.nodes - 1);
-             const std::uint64_t second = draw.one_in(3, "one") ? 1 : 0;
-             return drawn_sides(draw, stage, first, second, second == 0 && draw.one_in(2, "deaf")) +
+           [](const RandomSource& random, const GeneratorContext& context) {
+             if (context.wants_simple)
+               return drawn_sides(random, context, context.nodes - 1, 0, true) + "\ndirection = \"one-way\"";
+             const std::uint64_t first = random.number("first", 1, context.nodes - 1);
+             const std::uint64_t second = random.one_in(3, "one") ? 1 : 0;
+             return drawn_sides(random, context, first, second, second == 0 && random.one_in(2, "deaf")) +
                     "\ndirection = \"one-way\"";
            },
        .weight = 2,
@@ -212,7 +216,7 @@ Kind partition() {
                 .on_links = false,
                 .check = check_partition,
                 .effect = Effect::separates},
-      .drawings = drawings_of_partition(),
+      .generators = generators_of_partition(),
       .milder = {{"how", "silent"}},
       .blocks = true,
       .instruction = "Cut the network between {between}",

@@ -4,21 +4,22 @@
 namespace hearsay::faults {
 namespace {
 
-class Pause final : public Lasting {
+class Pause final : public LastingFault {
  public:
-  using Lasting::Lasting;
+  using LastingFault::LastingFault;
 
  private:
   void begin(NodeId node, NodeControl& control) override { control.pause(node); }
   void end(NodeId node, NodeControl& control) override { control.resume(node); }
 };
 
-std::vector<Drawing> drawings_of_pause() {
+std::vector<FaultGenerator> generators_of_pause() {
   return {{.name = "freeze",
            .noun = "a pause",
-           .keys = [](const Draw& draw, const Stage& stage) { return stage.some(draw); },
+           .keys = [](const RandomSource& random,
+                      const GeneratorContext& context) { return context.some(random); },
            .weight = 2,
-           .least_nodes = 1,
+           .min_nodes = 1,
            .is_simple = true}};
 }
 
@@ -35,7 +36,7 @@ Kind pause() {
                 .on_messages = false,
                 .lasting = true,
                 .effect = Effect::pauses},
-      .drawings = drawings_of_pause(),
+      .generators = generators_of_pause(),
       .blocks = true,
       .instruction = "Pause {nodes}",
       .narration = "{nodes} {is} paused",

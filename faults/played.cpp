@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "faults/kinds.hpp"
 #include "faults/selection.hpp"
 #include "faults/wording.hpp"
@@ -15,22 +15,23 @@ namespace {
 
 /// Whether a random kill has drawn a node that was down, so that its first draw does not name its victims.
 bool draws_again(const scenario::Fault& rule, const scenario::Scenario& scenario,
-                 const metrics::Journal& journal) {
+                 const metrics::RunLog& run_log) {
   if (kind_of(rule).takes_down == nullptr || !rule.has("nodes") ||
       !rule.get<scenario::Selector>("nodes").drawn_anew())
     return false;
-  Selection drawn(rule.get<scenario::Selector>("nodes"),
-                  context_of(rule, scenario.seed, scenario.cluster.nodes), "nodes");
+  NodeSelection drawn(rule.get<scenario::Selector>("nodes"),
+                      context_of(rule, scenario.seed, scenario.cluster.nodes), "nodes");
   return std::ranges::any_of(drawn.nodes(0), [&](NodeId node) {
-    return std::ranges::none_of(journal.lives, [&](const metrics::Journal::Life& life) {
-      return life.node == node && life.starts <= rule.window.at && life.ends >= rule.window.at;
+    return std::ranges::none_of(run_log.processes, [&](const metrics::RunLog::ProcessRun& incarnation) {
+      return incarnation.node == node && incarnation.starts <= rule.window.at &&
+             incarnation.ends >= rule.window.at;
     });
   });
 }
 
 }  // namespace
 
-scenario::Fault rule_of(const metrics::Journal::Step& step, const scenario::Scenario& scenario) {
+scenario::Fault rule_of(const metrics::RunLog::Step& step, const scenario::Scenario& scenario) {
   scenario::Fault rule = scenario.faults.at(step.fault - 1U);
   rule.window.at = step.at;
   rule.when.reset();
@@ -47,17 +48,18 @@ std::string narration_of(const scenario::Fault& rule, const scenario::Scenario& 
   if (kind.instruction.empty()) return fmt::format("a fault {}", kind.known.declaration.summary);
   return kind.narration.empty() || rule.effect == scenario::Effect::steps
              ? ""
-             : Wording(rule, scenario).in(std::string(kind.narration));
+             : FaultWording(rule, scenario).in(std::string(kind.narration));
 }
 
-std::vector<Instruction> instructions_for(const metrics::Journal& journal, const scenario::Scenario& scenario,
+std::vector<Instruction> instructions_for(const metrics::RunLog& run_log, const scenario::Scenario& scenario,
                                           Tick end) {
   std::vector<Instruction> all;
-  for (const metrics::Journal::Step& step : journal.steps) {
+  for (const metrics::RunLog::Step& step : run_log.steps) {
     if (step.at > end) continue;
     const scenario::Fault rule = rule_of(step, scenario);
-    std::string text = Wording(rule, scenario, !draws_again(rule, scenario, journal)).instruction() + '.';
-    if (const std::optional<scenario::When>& when = scenario.faults.at(step.fault - 1U).when)
+    std::string text =
+        FaultWording(rule, scenario, !draws_again(rule, scenario, run_log)).instruction() + '.';
+    if (const std::optional<scenario::LogTrigger>& when = scenario.faults.at(step.fault - 1U).when)
       text += fmt::format(" This starts {} after a log line that matches {}.", format_duration(when->after),
                           quote(when->log));
     all.push_back({step.at, rule.name, std::move(text)});

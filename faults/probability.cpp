@@ -15,16 +15,17 @@ HEARSAY_WIDE std::uint32_t hit(std::size_t count, const std::uint8_t* eligible, 
   return sum;
 }
 
-HEARSAY_WIDE void give(std::size_t count, const std::uint8_t* hits, Fate mine, Fate* fate) {
-  for (std::size_t i = 0; i < count; ++i) fate[i] = static_cast<Fate>(fate[i] | (hits[i] * mine));
+HEARSAY_WIDE void give(std::size_t count, const std::uint8_t* hits, FaultId id, FaultId* dropped_by) {
+  for (std::size_t i = 0; i < count; ++i)
+    dropped_by[i] = static_cast<FaultId>(dropped_by[i] | (hits[i] * id));
 }
 
 }  // namespace
 
 RandomFault::RandomFault(const Context& context)
-    : key_(context.key), share_(context.rule, "probability"), chance_(share_.most()) {}
+    : key_(context.key), share_(context.rule, "probability"), chance_(share_.max()) {}
 
-std::uint64_t RandomFault::draw(Batch& batch, const Key& key, Picked eligible) {
+std::uint64_t RandomFault::draw(MessageBatch& batch, const RandomKey& key, MessageMask eligible) {
   if (chance_.never()) return 0;
   batch.draw(key);
   hits_.resize(batch.size());
@@ -38,17 +39,17 @@ std::uint64_t RandomFault::draw(Batch& batch, const Key& key, Picked eligible) {
   return sum;
 }
 
-std::uint64_t ChanceFault::judge(Batch& batch, Picked eligible, Fate mine, Effects& effects) {
+std::uint64_t ChanceFault::apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects& effects) {
   const std::uint64_t count = draw(batch, key(), eligible);
-  if (count != 0) hit(batch, hits_, mine, effects);
+  if (count != 0) hit(batch, hits_, id, effects);
   return count;
 }
 
-void take(Batch& batch, Picked hits, Fate mine) {
-  give(batch.size(), hits.data(), mine, batch.fate().data());
+void drop_messages(MessageBatch& batch, MessageMask hits, FaultId id) {
+  give(batch.size(), hits.data(), id, batch.dropped_by().data());
 }
 
-void mark(Batch& batch, Picked hits, Marks marks) {
+void mark(MessageBatch& batch, MessageMask hits, MessageMarks marks) {
   for (std::size_t i = 0; i < hits.size(); ++i)
     if (hits[i] != 0) batch.mark(i, marks);
 }

@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/batch.hpp"
+#include "base/message_batch.hpp"
 #include "base/random.hpp"
 #include "faults/fault.hpp"
 #include "faults/ramping.hpp"
@@ -16,25 +16,25 @@ class RandomFault : public MessageFault {
  public:
   explicit RandomFault(const Context& context);
 
-  bool off() const override { return share_.most() == 0; }
-  bool independent() const override { return share_.constant(); }
+  bool is_off() const override { return share_.max() == 0; }
+  bool is_independent() const override { return share_.constant(); }
 
   /// The probability; nothing if it is ramped.
   std::optional<double> chance() const override {
-    return share_.constant() ? std::optional(share_.most()) : std::nullopt;
+    return share_.constant() ? std::optional(share_.max()) : std::nullopt;
   }
 
  protected:
-  const Key& key() const { return key_; }
+  const RandomKey& key() const { return key_; }
 
   /// Draws under `key` which eligible messages are hit, and marks them in `hits_`. Returns their number.
-  std::uint64_t draw(Batch& batch, const Key& key, Picked eligible);
+  std::uint64_t draw(MessageBatch& batch, const RandomKey& key, MessageMask eligible);
 
   std::vector<std::uint8_t> hits_;
 
  private:
-  Key key_;
-  Strength share_;
+  RandomKey key_;
+  RampedShare share_;
   Chance chance_;
 };
 
@@ -43,17 +43,17 @@ class ChanceFault : public RandomFault {
  public:
   using RandomFault::RandomFault;
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects& effects) final;
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects& effects) final;
 
  protected:
   /// Applies the fault to the messages that are picked in `hits`. At least one is picked.
-  virtual void hit(Batch& batch, Picked hits, Fate mine, Effects& effects) = 0;
+  virtual void hit(MessageBatch& batch, MessageMask hits, FaultId id, Effects& effects) = 0;
 };
 
 /// Drops the messages that are picked in `hits`: sets their fate to `mine`.
-void take(Batch& batch, Picked hits, Fate mine);
+void drop_messages(MessageBatch& batch, MessageMask hits, FaultId id);
 
 /// Adds `marks` to the messages that are picked in `hits`.
-void mark(Batch& batch, Picked hits, Marks marks);
+void mark(MessageBatch& batch, MessageMask hits, MessageMarks marks);
 
 }  // namespace hearsay::faults

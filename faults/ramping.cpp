@@ -17,19 +17,19 @@ double share_of(std::int64_t words) { return std::ldexp(static_cast<double>(word
 
 }  // namespace
 
-Ramping Ramping::of_share(const scenario::Fault& rule) {
+RampValue RampValue::of_share(const scenario::Fault& rule) {
   constexpr int kBits = 32;
   const scenario::Ramp& ramp = rule.ramp.value();
   const auto words = [](double share) { return std::int64_t{std::llround(std::ldexp(share, kBits))}; };
   return {rule.window, words(ramp.from), words(ramp.to), ramp.over};
 }
 
-Ramping Ramping::of_duration(const scenario::Fault& rule) {
+RampValue RampValue::of_duration(const scenario::Fault& rule) {
   const scenario::Ramp& ramp = rule.ramp.value();
   return {rule.window, std::llround(ramp.from), std::llround(ramp.to), ramp.over};
 }
 
-std::int64_t Ramping::at(Tick now) const {
+std::int64_t RampValue::at(Tick now) const {
   const Duration since = now - window_.begin(window_.opening(now).value_or(0));
   if (since <= 0) return from_;
   if (since >= over_) return to_;
@@ -37,20 +37,20 @@ std::int64_t Ramping::at(Tick now) const {
                      : from_ - portion(from_ - to_, since, over_);
 }
 
-Strength::Strength(const scenario::Fault& rule, std::string_view parameter, double fallback) {
+RampedShare::RampedShare(const scenario::Fault& rule, std::string_view parameter, double fallback) {
   if (rule.ramps(parameter))
-    ramp_ = Ramping::of_share(rule);
+    ramp_ = RampValue::of_share(rule);
   else
     share_ = rule.has(parameter) ? rule.get<double>(parameter) : fallback;
 }
 
-double Strength::at(Tick at) const { return ramp_ ? share_of(ramp_->at(at)) : share_; }
+double RampedShare::at(Tick at) const { return ramp_ ? share_of(ramp_->at(at)) : share_; }
 
-double Strength::most() const { return ramp_ ? share_of(ramp_->most()) : share_; }
+double RampedShare::max() const { return ramp_ ? share_of(ramp_->max()) : share_; }
 
-Span::Span(const scenario::Fault& rule, std::string_view parameter)
+RampedDuration::RampedDuration(const scenario::Fault& rule, std::string_view parameter)
     : drawn_(rule.ramps(parameter) ? DurationModel{} : rule.get<DurationModel>(parameter)) {
-  if (rule.ramps(parameter)) ramping_ = Ramping::of_duration(rule);
+  if (rule.ramps(parameter)) ramping_ = RampValue::of_duration(rule);
 }
 
 }  // namespace hearsay::faults

@@ -22,16 +22,16 @@ class ReorderByTime final : public ChanceFault {
         delay_key_(context.key.with("delay")),
         delay_(context.rule.get<DurationModel>("delay")) {}
 
-  bool off() const override { return ChanceFault::off() || delay_.most() == 0; }
+  bool is_off() const override { return ChanceFault::is_off() || delay_.max() == 0; }
   bool delays() const override { return true; }
 
  private:
-  void hit(Batch& batch, Picked hits, Fate, Effects&) override {
+  void hit(MessageBatch& batch, MessageMask hits, FaultId, Effects&) override {
     if (!delay_.constant()) batch.draw(delay_key_);
     delay_.add(batch.drawn(), hits, batch.delay());
   }
 
-  Key delay_key_;
+  RandomKey delay_key_;
   RandomDuration delay_;
 };
 
@@ -44,13 +44,13 @@ class ReorderBehind final : public RandomFault {
         behind_(context.rule.get<std::uint64_t>("behind")),
         at_most_(context.rule.get<Duration>("at_most")) {}
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate, Effects& effects) override {
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId, Effects& effects) override {
     const std::uint64_t count = draw(batch, key(), eligible);
     pass(batch, eligible, effects);
     return count;
   }
 
-  void let_pass(Batch& batch, Picked eligible, Effects& effects) override {
+  void pass_through(MessageBatch& batch, MessageMask eligible, Effects& effects) override {
     hits_.assign(batch.size(), 0);
     pass(batch, eligible, effects);
   }
@@ -60,8 +60,9 @@ class ReorderBehind final : public RandomFault {
 
   /// A message that another fault already holds cannot wait here, too.
   bool narrows() const override { return true; }
-  void narrow(const Batch& batch, std::uint64_t, const Effects&, std::span<std::uint8_t> eligible) override {
-    for (std::size_t i = 0; batch.marked() && i < batch.size(); ++i)
+  void narrow(const MessageBatch& batch, std::uint64_t, const Effects&,
+              std::span<std::uint8_t> eligible) override {
+    for (std::size_t i = 0; batch.has_marks() && i < batch.size(); ++i)
       if ((batch.marks(i) & kHeldBack) != 0) eligible[i] = 0;
   }
 
@@ -70,13 +71,13 @@ class ReorderBehind final : public RandomFault {
   struct Line {
     struct Place {
       std::uint64_t goes_at;  // the message is released when `came` reaches this
-      Holds::Number number;
+      HeldMessages::Number number;
     };
     std::uint64_t came = 0;
     Fifo<Place> places;
   };
 
-  void pass(Batch& batch, Picked eligible, Effects& effects) {
+  void pass(MessageBatch& batch, MessageMask eligible, Effects& effects) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (eligible[i] == 0) continue;
       const Tick at = batch.at()[i];
@@ -91,27 +92,28 @@ class ReorderBehind final : public RandomFault {
     }
   }
 
-  Scope scope_;
+  StateScope scope_;
   std::uint64_t behind_;
   Duration at_most_;
-  Memory<Line> lines_;
+  StateByScope<Line> lines_;
 };
 
-std::vector<scenario::Misfit> check_reorder(const scenario::Fault& rule) {
+std::vector<scenario::ParameterConflict> check_reorder(const scenario::Fault& rule) {
   for (const std::string_view key : {"scope", "at_most"})
     if (rule.has("delay") && !rule.has("behind") && rule.written.find(key) != nullptr)
       return {{key, "belongs to \"behind\", not to \"delay\"", "neither \"scope\" nor \"at_most\""}};
   return scenario::exactly_one_of(rule, {"behind", "delay"});
 }
 
-std::vector<Drawing> drawings_of_reorder() {
+std::vector<FaultGenerator> generators_of_reorder() {
   return {{"late", "late messages",
-           [](const Draw& draw, const Stage& stage) {
-             return fmt::format("{}\ndelay = \"0s..{}\"", draw.probability(20, 50),
-                                format_duration(stage.length));
+           [](const RandomSource& random, const GeneratorContext& context) {
+             return fmt::format("{}\ndelay = \"0s..{}\"", random.probability(20, 50),
+                                format_duration(context.length));
            }},
-          {"disorder", "reordering", [](const Draw& draw, const Stage&) {
-             return fmt::format("{}\nbehind = {}", draw.probability(10, 50), draw.number("behind", 1, 10));
+          {"disorder", "reordering", [](const RandomSource& random, const GeneratorContext&) {
+             return fmt::format("{}\nbehind = {}", random.probability(10, 50),
+                                random.number("behind", 1, 10));
            }}};
 }
 
@@ -127,7 +129,7 @@ Kind reorder() {
                                          "a message waits for this many later messages of its scope"},
                                         {"delay", ParameterType::duration_range, "none",
                                          "how long a message waits; in place of behind"},
-                                        Scope::parameter("with \"behind\": among which messages"),
+                                        StateScope::parameter("with \"behind\": among which messages"),
                                         Parameter::duration("at_most", "1s", {kMicrosecond},
                                                             "with \"behind\": the longest time it waits")},
                          .worlds = "sim, live, programs"},
@@ -136,12 +138,13 @@ Kind reorder() {
                     .ramps = {"probability"},
                     .check = check_reorder,
                     .effect = Effect::reorders},
-          .drawings = drawings_of_reorder(),
-          .longest_delay = [](const scenario::Fault& rule) -> Longest {
-            return rule.has("delay") ? Longest::of(rule.get<DurationModel>("delay")) : Longest{};
+          .generators = generators_of_reorder(),
+          .longest_delay = [](const scenario::Fault& rule) -> LongestDuration {
+            return rule.has("delay") ? LongestDuration::of(rule.get<DurationModel>("delay"))
+                                     : LongestDuration{};
           },
           .delay_keys = {"delay"},
-          .target = Target::datagrams,
+          .target = TargetTraffic::datagrams,
           .instruction = "Reorder {probability} of the messages",
           .narration = "the network reorders {probability} of the messages",
           .on_messages = [](const Context& context) -> std::unique_ptr<MessageFault> {

@@ -10,15 +10,16 @@ class Reset final : public ChanceFault {
   using ChanceFault::ChanceFault;
 
  private:
-  void hit(Batch& batch, Picked hits, Fate mine, Effects&) override {
-    take(batch, hits, mine);
+  void hit(MessageBatch& batch, MessageMask hits, FaultId id, Effects&) override {
+    drop_messages(batch, hits, id);
     mark(batch, hits, kCut);
   }
 };
 
-std::vector<Drawing> drawings_of_reset() {
-  return {{"resets", "resets", [](const Draw& draw, const Stage&) { return draw.probability(5, 50); },
-           [](const Stage& stage) { return stage.program.server.has_value(); }}};
+std::vector<FaultGenerator> generators_of_reset() {
+  return {{"resets", "resets",
+           [](const RandomSource& random, const GeneratorContext&) { return random.probability(5, 50); },
+           [](const GeneratorContext& context) { return context.program.server.has_value(); }}};
 }
 
 }  // namespace
@@ -35,8 +36,8 @@ Kind reset() {
                     .lasting = true,
                     .ramps = {"probability"},
                     .effect = Effect::resets},
-          .drawings = drawings_of_reset(),
-          .target = Target::connections,
+          .generators = generators_of_reset(),
+          .target = TargetTraffic::connections,
           .instruction = "Reset the connection at {probability} of the messages",
           .narration = "the network resets the connection at {probability} of the messages",
           .on_messages = new_fault<Reset>};

@@ -15,9 +15,9 @@ namespace hearsay::faults {
 
 /// Which messages share a fault's state: all on one link, all from one sender, all to one receiver, or all
 /// messages.
-class Scope {
+class StateScope {
  public:
-  explicit Scope(std::string_view word)
+  explicit StateScope(std::string_view word)
       : from_(word == "link" || word == "from"), to_(word == "link" || word == "to") {
     HEARSAY_CHECK(from_ || to_ || word == "all", "no such scope");
   }
@@ -46,7 +46,7 @@ struct ScopeHash {
 
 /// What a fault remembers of each scope. It has no order, so no result may depend on one.
 template <typename T>
-using Memory = tsl::robin_map<std::uint64_t, T, ScopeHash>;
+using StateByScope = tsl::robin_map<std::uint64_t, T, ScopeHash>;
 
 /// A queue that takes no memory of its own while it is empty.
 template <typename T>

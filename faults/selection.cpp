@@ -23,7 +23,7 @@ std::uint64_t fold(std::string_view text) {
 
 /// Calls `each` with every node and its rank under `key`.
 template <typename Each>
-void rank(const Key& key, NodeId nodes, Each each) {
+void rank(const RandomKey& key, NodeId nodes, Each each) {
   constexpr NodeId kAtOnce = 256;
   using Column = std::array<std::uint32_t, kAtOnce>;
   constexpr Column kNone = {};
@@ -51,7 +51,8 @@ std::uint64_t rank_of(double share) {
 
 }  // namespace
 
-Selection::Selection(const scenario::Selector& selector, const Context& context, std::string_view field)
+NodeSelection::NodeSelection(const scenario::Selector& selector, const Context& context,
+                             std::string_view field)
     : selector_(selector),
       key_(context.key.with(fold(field))),
       seed_(context.seed),
@@ -59,7 +60,7 @@ Selection::Selection(const scenario::Selector& selector, const Context& context,
       chosen_(context.nodes),
       resolved_(kNoOpening) {}
 
-bool Selection::matches(NodeId node, std::uint64_t opening) {
+bool NodeSelection::matches(NodeId node, std::uint64_t opening) {
   if (everyone()) return true;
   if (node == kInitiator) return selector_.kind == scenario::Selector::Kind::initiator;
   resolve(opening);
@@ -67,7 +68,8 @@ bool Selection::matches(NodeId node, std::uint64_t opening) {
 }
 
 // This does not branch on random data, so it is fast.
-void Selection::mark(std::span<const NodeId> nodes, std::uint64_t opening, std::span<std::uint8_t> marks) {
+void NodeSelection::mark(std::span<const NodeId> nodes, std::uint64_t opening,
+                         std::span<std::uint8_t> marks) {
   if (everyone()) return;
   if (any_initiator(nodes.data(), nodes.size())) {
     for (std::size_t i = 0; i < nodes.size(); ++i)
@@ -79,27 +81,27 @@ void Selection::mark(std::span<const NodeId> nodes, std::uint64_t opening, std::
     marks[i] = static_cast<std::uint8_t>(marks[i] & static_cast<std::uint8_t>(chosen_.test(nodes[i])));
 }
 
-std::vector<NodeId> Selection::nodes(std::uint64_t opening) {
+std::vector<NodeId> NodeSelection::nodes(std::uint64_t opening) {
   std::vector<NodeId> meant;
   for (NodeId node = 0; node < nodes_; ++node)
     if (matches(node, opening)) meant.push_back(node);
   return meant;
 }
 
-void Selection::resolve(std::uint64_t opening) {
+void NodeSelection::resolve(std::uint64_t opening) {
   if (!selector_.drawn_anew()) opening = 0;
   if (resolved_ == opening) return;
   resolved_ = opening;
-  chosen_ = Bits(nodes_);
+  chosen_ = BitSet(nodes_);
   for (const scenario::NodeRange range : selector_.ranges)
     for (NodeId node = range.first; node <= range.last; ++node) chosen_.set(node);
   for (const scenario::RandomGroup& group : selector_.groups)
-    draw(Key(seed_, "group " + group.name), size(group.count, group.share));
+    draw(RandomKey(seed_, "group " + group.name), size(group.count, group.share));
   if (selector_.drawn_anew()) draw(key_.with(opening), size(selector_.count, selector_.share));
   if (selector_.drawn_anew() && avoided_) replace_avoided(opening);
 }
 
-void Selection::replace_avoided(std::uint64_t opening) {
+void NodeSelection::replace_avoided(std::uint64_t opening) {
   std::vector<NodeId> shared = avoided_->nodes(opening);
   std::erase_if(shared, [this](NodeId node) { return !chosen_.test(node); });
   if (shared.empty()) return;
@@ -111,30 +113,30 @@ void Selection::replace_avoided(std::uint64_t opening) {
     }
 }
 
-void Selection::keep_apart(Selection& yielding, Selection& other) {
+void NodeSelection::keep_apart(NodeSelection& yielding, NodeSelection& other) {
   if (yielding.everyone() || other.everyone()) return;
   if (yielding.selector_.drawn_anew())
-    yielding.avoided_ = std::make_shared<Selection>(other);
+    yielding.avoided_ = std::make_shared<NodeSelection>(other);
   else if (other.selector_.drawn_anew())
-    other.avoided_ = std::make_shared<Selection>(yielding);
+    other.avoided_ = std::make_shared<NodeSelection>(yielding);
 }
 
-Ends::Ends(const Context& context)
+LinkEnds::LinkEnds(const Context& context)
     : from(context.rule.from, context, "from"), to(context.rule.to, context, "to") {
   const auto is_one_node = [](const scenario::Selector& end) {
     return end.groups.empty() && end.ranges.size() == 1 && end.ranges[0].first == end.ranges[0].last;
   };
   const scenario::Fault& rule = context.rule;
   if ((rule.from.random() && rule.to.random()) || is_one_node(rule.from) || is_one_node(rule.to))
-    Selection::keep_apart(from, to);
+    NodeSelection::keep_apart(from, to);
 }
 
-std::vector<NodeId> Selection::substitutes(std::uint64_t opening) {
+std::vector<NodeId> NodeSelection::substitutes(std::uint64_t opening) {
   if (!selector_.drawn_anew()) return {};
   resolve(opening);
   std::vector<std::pair<std::uint64_t, NodeId>> ranked;
-  rank(key_.with(opening), nodes_, [&](NodeId node, std::uint64_t place) {
-    if (!chosen_.test(node)) ranked.emplace_back(place, node);
+  rank(key_.with(opening), nodes_, [&](NodeId node, std::uint64_t index) {
+    if (!chosen_.test(node)) ranked.emplace_back(index, node);
   });
   std::ranges::sort(ranked);
   std::vector<NodeId> all;
@@ -143,14 +145,14 @@ std::vector<NodeId> Selection::substitutes(std::uint64_t opening) {
   return all;
 }
 
-std::uint32_t Selection::size(std::uint32_t count, double share) const {
+std::uint32_t NodeSelection::size(std::uint32_t count, double share) const {
   if (count != 0) return count;
   return static_cast<std::uint32_t>(std::max(1L, std::lround(share * nodes_)));
 }
 
 // All ranks together would take more memory than the rest of a large cluster. So this keeps and sorts only
 // ranks near the expected rank of the last chosen node. The real one is almost never far from there.
-void Selection::draw(const Key& key, std::uint32_t count) {
+void NodeSelection::draw(const RandomKey& key, std::uint32_t count) {
   constexpr double kDeviations = 7;
   double doubt = kDeviations * std::sqrt(count) + 1;
   while (!draw(key, count, doubt)) doubt *= 2;
@@ -158,10 +160,10 @@ void Selection::draw(const Key& key, std::uint32_t count) {
 
 /// Chooses the `count` nodes that rank first. This works only if the last of them ranks at most `doubt`
 /// places from where it does on average. Else this does nothing, and returns false.
-bool Selection::draw(const Key& key, std::uint32_t count, double doubt) {
+bool NodeSelection::draw(const RandomKey& key, std::uint32_t count, double doubt) {
   const std::uint64_t sure = rank_of((count - doubt) / nodes_);
   const std::uint64_t possible = rank_of((count + doubt) / nodes_);
-  Bits chosen = chosen_;
+  BitSet chosen = chosen_;
   std::uint32_t left = count;
   std::vector<std::pair<std::uint64_t, NodeId>> doubtful;
   rank(key, nodes_, [&](NodeId node, std::uint64_t rank) {

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/batch.hpp"
 #include "base/bits.hpp"
 #include "base/ids.hpp"
+#include "base/message_batch.hpp"
 #include "base/random.hpp"
 #include "faults/fault.hpp"
 #include "scenario/selector.hpp"
@@ -18,10 +18,10 @@ namespace hearsay::faults {
 /// The nodes that a fault's selector selects. A random selector is drawn anew for each opening of the fault's
 /// window, keyed by (fault, field, opening). The draw ranks all nodes and selects the first ones. So a
 /// greater count includes all nodes of a smaller one. A random group is keyed by its name alone.
-class Selection {
+class NodeSelection {
  public:
   /// A selector of the fault of `context`; `field` is the name of the parameter.
-  Selection(const scenario::Selector& selector, const Context& context, std::string_view field);
+  NodeSelection(const scenario::Selector& selector, const Context& context, std::string_view field);
 
   /// Whether all nodes and the initiator are always selected.
   bool everyone() const { return selector_.kind == scenario::Selector::Kind::all; }
@@ -41,7 +41,7 @@ class Selection {
 
   /// From now on, a drawn node that both select gives way to a substitute, as long as there is one. If both
   /// are drawn, `other` keeps its draw.
-  static void keep_apart(Selection& yielding, Selection& other);
+  static void keep_apart(NodeSelection& yielding, NodeSelection& other);
 
   /// The number of nodes that a random selector with this count or share draws.
   std::uint32_t size(std::uint32_t count, double share) const;
@@ -49,25 +49,25 @@ class Selection {
  private:
   void resolve(std::uint64_t opening);
   void replace_avoided(std::uint64_t opening);
-  void draw(const Key& key, std::uint32_t count);
-  bool draw(const Key& key, std::uint32_t count, double doubt);
+  void draw(const RandomKey& key, std::uint32_t count);
+  bool draw(const RandomKey& key, std::uint32_t count, double doubt);
 
   scenario::Selector selector_;
-  Key key_;
+  RandomKey key_;
   std::uint64_t seed_;
   NodeId nodes_;
-  Bits chosen_;
-  std::shared_ptr<Selection> avoided_;
+  BitSet chosen_;
+  std::shared_ptr<NodeSelection> avoided_;
   std::uint64_t resolved_;  // the opening that `chosen_` belongs to
 };
 
 /// The senders and the receivers of a fault on messages. A random end avoids the other one, if that is random
 /// or a single node. A wider fixed end leaves links to hit anyway.
-struct Ends {
-  explicit Ends(const Context& context);
+struct LinkEnds {
+  explicit LinkEnds(const Context& context);
 
-  Selection from;
-  Selection to;
+  NodeSelection from;
+  NodeSelection to;
 };
 
 }  // namespace hearsay::faults

@@ -23,8 +23,8 @@ class Settle final : public NodeFault {
   Tick at_;
 };
 
-std::vector<scenario::Misfit> misfits_of_settle(const scenario::Fault& rule,
-                                                const scenario::Scenario& scenario) {
+std::vector<scenario::ParameterConflict> misfits_of_settle(const scenario::Fault& rule,
+                                                           const scenario::Scenario& scenario) {
   if (rule.window.every != 0)
     return {{"every", "is not for settle: write one for each round", "no \"every\""}};
   const auto is_of_phase = [](const scenario::Expectation& each) { return !each.during.empty(); };

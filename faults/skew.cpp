@@ -5,11 +5,12 @@
 namespace hearsay::faults {
 namespace {
 
-class Skew final : public Lasting {
+class Skew final : public LastingFault {
  public:
-  explicit Skew(const Context& context) : Lasting(context), factor_(context.rule.get<double>("factor")) {}
+  explicit Skew(const Context& context)
+      : LastingFault(context), factor_(context.rule.get<double>("factor")) {}
 
-  bool off() const override { return factor_ == 1; }
+  bool is_off() const override { return factor_ == 1; }
 
  private:
   void begin(NodeId node, NodeControl& control) override { control.skew(node, factor_); }
@@ -18,11 +19,12 @@ class Skew final : public Lasting {
   double factor_;
 };
 
-class Step final : public Momentary {
+class Step final : public MomentaryFault {
  public:
-  explicit Step(const Context& context) : Momentary(context), step_(context.rule.get<Duration>("step")) {}
+  explicit Step(const Context& context)
+      : MomentaryFault(context), step_(context.rule.get<Duration>("step")) {}
 
-  bool off() const override { return step_ == 0; }
+  bool is_off() const override { return step_ == 0; }
 
  private:
   bool hit(NodeId node, Tick, NodeControl& control) override {
@@ -33,24 +35,24 @@ class Step final : public Momentary {
   Duration step_;
 };
 
-std::vector<Drawing> drawings_of_skew() {
+std::vector<FaultGenerator> generators_of_skew() {
   return {{.name = "clock",
            .noun = "a wrong clock",
            .keys =
-               [](const Draw& draw, const Stage& stage) {
-                 return fmt::format("{}\nfactor = {}", stage.some(draw),
-                                    draw.one_of("factor", {"0.25", "0.5", "0.9", "1.1", "2", "4"}));
+               [](const RandomSource& random, const GeneratorContext& generator_context) {
+                 return fmt::format("{}\nfactor = {}", generator_context.some(random),
+                                    random.one_of("factor", {"0.25", "0.5", "0.9", "1.1", "2", "4"}));
                },
-           .least_nodes = 1},
+           .min_nodes = 1},
           {.name = "step",
            .noun = "a step of a clock",
            .keys =
-               [](const Draw& draw, const Stage& stage) {
-                 return fmt::format("{}\nstep = \"{}{}\"", stage.some(draw),
-                                    draw.one_in(2, "back") ? "-" : "",
-                                    draw.one_of("step", {"2s", "20s", "90s", "90s", "10m", "1h"}));
+               [](const RandomSource& random, const GeneratorContext& generator_context) {
+                 return fmt::format("{}\nstep = \"{}{}\"", generator_context.some(random),
+                                    random.one_in(2, "back") ? "-" : "",
+                                    random.one_of("step", {"2s", "20s", "90s", "90s", "10m", "1h"}));
                },
-           .least_nodes = 1,
+           .min_nodes = 1,
            .has_length = false}};
 }
 
@@ -81,7 +83,7 @@ Kind skew() {
            .effect = Effect::skews,
            .momentary_with = "step",
            .momentary_effect = Effect::steps},
-      .drawings = drawings_of_skew(),
+      .generators = generators_of_skew(),
       .instruction = "Make the clock of {nodes} wrong",
       .narration = "the clock of {nodes} is wrong",
       .on_nodes = [](const Context& context) -> std::unique_ptr<NodeFault> {

@@ -7,13 +7,13 @@
 namespace hearsay::faults {
 namespace {
 
-class Slow final : public Lasting, private Slowness {
+class Slow final : public LastingFault, private Slowness {
  public:
   explicit Slow(const Context& context)
-      : Lasting(context), key_(context.key), delay_(context.rule, "delay") {}
+      : LastingFault(context), key_(context.key), delay_(context.rule, "delay") {}
 
-  bool off() const override { return delay_.zero(); }
-  bool shared() const override { return true; }  // versions wait for each other
+  bool is_off() const override { return delay_.zero(); }
+  bool is_shared() const override { return true; }  // versions wait for each other
 
  private:
   void begin(NodeId node, NodeControl& control) override { control.slow(node, *this); }
@@ -26,9 +26,9 @@ class Slow final : public Lasting, private Slowness {
     return delay_.of(key_.block(node, low, high, 0)[0], at);
   }
 
-  Key key_;
-  Span delay_;
-  Memory<std::uint64_t> handled_;  // by node: messages so far
+  RandomKey key_;
+  RampedDuration delay_;
+  StateByScope<std::uint64_t> handled_;  // by node: messages so far
 };
 
 }  // namespace
@@ -47,13 +47,13 @@ Kind slow() {
                 .lasting = true,
                 .ramps = {"delay"},
                 .effect = Effect::slows},
-      .drawings =
-          {{.name = "slow node",
-            .noun = "a slow node",
-            .keys =
-                [](const Draw& draw, const Stage& stage) {
-                  return fmt::format("{}\ndelay = \"{}ms\"", stage.one(), draw.one_of("delay", {5, 20, 100}));
-                }}},
+      .generators = {{.name = "slow node",
+                      .noun = "a slow node",
+                      .keys =
+                          [](const RandomSource& random, const GeneratorContext& generator_context) {
+                            return fmt::format("{}\ndelay = \"{}ms\"", generator_context.one(),
+                                               random.one_of("delay", {5, 20, 100}));
+                          }}},
       .instruction = "Slow down {nodes}",
       .narration = "{nodes} {is} slow",
       .on_nodes = new_fault<Slow>};

@@ -20,26 +20,27 @@ class Stale final : public ChanceFault {
 
   /// A message is eligible only if its sender holds an older, unsettled version.
   bool narrows() const override { return true; }
-  void narrow(const Batch& batch, std::uint64_t, const Effects& effects,
+  void narrow(const MessageBatch& batch, std::uint64_t, const Effects& effects,
               std::span<std::uint8_t> eligible) override {
     for (std::size_t i = 0; i < batch.size(); ++i)
-      if (eligible[i] != 0 && effects.opened_before(batch.what(), batch.from()[i]).empty()) eligible[i] = 0;
+      if (eligible[i] != 0 && effects.opened_before(batch.content(), batch.from()[i]).empty())
+        eligible[i] = 0;
   }
 
  private:
-  void hit(Batch& batch, Picked hits, Fate, Effects& effects) override {
+  void hit(MessageBatch& batch, MessageMask hits, FaultId, Effects& effects) override {
     batch.draw(which_key_);
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (hits[i] == 0) continue;
-      const std::span<const OpenVersion> versions = effects.opened_before(batch.what(), batch.from()[i]);
+      const std::span<const OpenVersion> versions = effects.opened_before(batch.content(), batch.from()[i]);
       const OpenVersion& version = versions[scaled(versions.size(), batch.drawn()[i])];
       one_.assign(batch.size(), 0);
       one_[i] = 1;
-      effects.copy(batch, one_, key(), 1).rename(version.slot, version.version);
+      effects.copy(batch, one_, key(), 1).set_content(version.index, version.version);
     }
   }
 
-  Key which_key_;
+  RandomKey which_key_;
   std::vector<std::uint8_t> one_;  // marks a single message
 };
 

@@ -7,13 +7,13 @@
 namespace hearsay::faults {
 namespace {
 
-class Stalling final : public Lasting {
+class Stalling final : public LastingFault {
  public:
   explicit Stalling(const Context& context)
-      : Lasting(context),
+      : LastingFault(context),
         stall_{context.rule.get<double>("probability"), context.rule.get<Duration>("delay")} {}
 
-  bool off() const override { return stall_.probability == 0 || stall_.longest == 0; }
+  bool is_off() const override { return stall_.probability == 0 || stall_.longest == 0; }
 
  private:
   void begin(NodeId node, NodeControl& control) override { control.stall(node, stall_, true); }
@@ -23,9 +23,9 @@ class Stalling final : public Lasting {
 };
 
 /// Often and briefly, or seldom and for as long as a timeout.
-std::string drawn_stall(const Draw& draw, const Stage& stage) {
-  return fmt::format("{}\n{}", draw.one_in(2, "all") ? "nodes = \"*\"" : stage.one(),
-                     draw.one_of("how", {"", "probability = \"25%\"", "delay = \"2s\""}));
+std::string drawn_stall(const RandomSource& random, const GeneratorContext& generator_context) {
+  return fmt::format("{}\n{}", random.one_in(2, "all") ? "nodes = \"*\"" : generator_context.one(),
+                     random.one_of("how", {"", "probability = \"25%\"", "delay = \"2s\""}));
 }
 
 }  // namespace
@@ -47,8 +47,8 @@ Kind stall() {
            .on_messages = false,
            .lasting = true,
            .effect = Effect::stalls},
-      .drawings =
-          {{.name = "slow threads", .noun = "threads that stall", .keys = drawn_stall, .least_nodes = 1}},
+      .generators =
+          {{.name = "slow threads", .noun = "threads that stall", .keys = drawn_stall, .min_nodes = 1}},
       .why_not_elsewhere = "Hearsay sees all system calls only of servers",
       .instruction =
           "Delay single threads of {nodes} at {probability} of their system calls, by up to {delay}",

@@ -5,22 +5,24 @@ namespace hearsay::faults {
 
 namespace {
 
-std::vector<Drawing> drawings_of_stop() {
-  using Place = Drawing::Place;
+std::vector<FaultGenerator> generators_of_stop() {
+  using Place = FaultGenerator::Position;
   return {{.name = "restart",
            .noun = "a stop",
-           .keys = [](const Draw& draw, const Stage& stage) { return stage.some(draw); },
+           .keys = [](const RandomSource& random,
+                      const GeneratorContext& context) { return context.some(random); },
            .fits = may_restart,
            .weight = 2,
            .is_simple = true},
           {.name = "leave",
            .noun = "a leave",
-           .keys = [](const Draw&, const Stage& stage) { return stage.one(); },
+           .keys = [](const RandomSource&, const GeneratorContext& context) { return context.one(); },
            .place = Place::destruction,
            .has_length = false},
           {.name = "all move",
            .noun = "a move of all nodes",
-           .keys = [](const Draw&, const Stage&) { return std::string("nodes = \"*\"\naddress = \"new\""); },
+           .keys = [](const RandomSource&,
+                      const GeneratorContext&) { return std::string("nodes = \"*\"\naddress = \"new\""); },
            .place = Place::last_round}};
 }
 
@@ -36,14 +38,14 @@ Kind stop() {
                     .lasting = false,
                     .effect = Effect::stops,
                     .changes_cluster = [](const scenario::Fault&) { return true; }},
-          .drawings = drawings_of_stop(),
+          .generators = generators_of_stop(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}},
           .without_excuse = keeping_the_node,
-          .takes_down = [](const scenario::Fault&) { return Takedown::How::stop; },
+          .takes_down = [](const scenario::Fault&) { return Takedown::Mode::stop; },
           .why_not_elsewhere = "built-in nodes have no graceful shutdown; use kind = \"kill\"",
           .instruction = "Shut down {nodes} gracefully",
-          .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::stop); }};
+          .on_nodes = [](const Context& context) { return taking_down(context, Takedown::Mode::stop); }};
 }
 
 }  // namespace hearsay::faults

@@ -18,21 +18,21 @@ bool says(const scenario::Fault& rule, std::string_view key, std::string_view wo
   return rule.has(key) && rule.is(key, word);
 }
 
-class TakingDown final : public Momentary {
+class TakingDown final : public MomentaryFault {
  public:
-  TakingDown(const Context& context, Takedown::How how)
-      : Momentary(context), way_(takedown_of(context.rule, how)) {
+  TakingDown(const Context& context, Takedown::Mode how)
+      : MomentaryFault(context), way_(takedown_of(context.rule, how)) {
     if (context.rule.has(kRestart)) downtimes_.emplace(context);
   }
 
   Tick next() const override { return std::min(next_opening(), restarts_.next()); }
   void heal(Tick now, NodeControl& control) override { restarts_.heal(now, control); }
-  std::uint64_t holding() const override { return restarts_.count() + leaving_.size(); }
+  std::uint64_t count_affected() const override { return restarts_.count() + leaving_.size(); }
   bool kills() const override { return next_opening() != kNever; }
 
-  bool shared() const override { return downtimes_ && downtimes_->vary(); }
+  bool is_shared() const override { return downtimes_ && downtimes_->vary(); }
 
-  void look(Tick now, const NodeControl& control) override {
+  void observe_nodes(Tick now, const NodeControl& control) override {
     std::erase_if(leaving_, [&](NodeId node) { return plan_restart(node, now, control); });
   }
 
@@ -53,14 +53,14 @@ class TakingDown final : public Momentary {
   }
 
   Takedown way_;
-  std::optional<Downtimes> downtimes_;
+  std::optional<DowntimeSampler> downtimes_;
   std::vector<NodeId> leaving_;
   Restarts restarts_;
 };
 
 }  // namespace
 
-Takedown takedown_of(const scenario::Fault& rule, Takedown::How how) {
+Takedown takedown_of(const scenario::Fault& rule, Takedown::Mode how) {
   return {.how = how,
           .wipe = says(rule, "state", "wipe"),
           .is_busy = says(rule, "moment", "busy"),
@@ -70,7 +70,7 @@ Takedown takedown_of(const scenario::Fault& rule, Takedown::How how) {
           .syncs_first = says(rule, "state", kSynced)};
 }
 
-std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how) {
+std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::Mode how) {
   return std::make_unique<TakingDown>(context, how);
 }
 

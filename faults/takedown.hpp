@@ -13,12 +13,12 @@
 namespace hearsay::faults {
 
 /// What the parameters of a rule say. Those that its kind lacks keep their defaults.
-Takedown takedown_of(const scenario::Fault& rule, Takedown::How how);
+Takedown takedown_of(const scenario::Fault& rule, Takedown::Mode how);
 
 /// Draws how long each node stays down, as `restart_after` says.
-class Downtimes {
+class DowntimeSampler {
  public:
-  explicit Downtimes(const Context& context)
+  explicit DowntimeSampler(const Context& context)
       : model_(context.rule.get<DurationModel>(kRestart)),
         random_(model_),
         key_(context.key.with("downtimes")) {}
@@ -35,12 +35,12 @@ class Downtimes {
  private:
   DurationModel model_;
   RandomDuration random_;
-  Key key_;
+  RandomKey key_;
   std::uint32_t drawn_ = 0;
 };
 
 /// At each opening it takes its nodes down, and starts each again `restart_after` its end.
-std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::How how);
+std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::Mode how);
 
 /// The parameters that these kinds share. The first of `states` is the default.
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own);
@@ -48,8 +48,10 @@ std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> stat
 /// The same takedown, after which a node has its address, and all its files.
 scenario::Fault keeping_the_node(scenario::Fault rule);
 
-/// For Drawing::fits. A Maelstrom program need not survive a restart, unless the user says so.
-inline bool may_restart(const Stage& stage) { return stage.program.server || stage.is_durable; }
+/// For FaultGenerator::fits. A Maelstrom program need not survive a restart, unless the user says so.
+inline bool may_restart(const GeneratorContext& generator_context) {
+  return generator_context.program.server || generator_context.is_durable;
+}
 
 inline const Parameter kMoment = Parameter::choice(
     "moment", {"exact", "busy"},

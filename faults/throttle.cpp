@@ -43,15 +43,14 @@ Fine time_of_one(double per_second) {
   return {static_cast<Tick>(whole), static_cast<std::uint64_t>(parts)};
 }
 
-constexpr std::uint64_t kMostBytes = 19;  // the most digits of a version number
+constexpr std::uint64_t kMaxBytes = 19;  // the most digits of a version number
 
 bool by_bytes(const scenario::Fault& rule) { return rule.has("bytes"); }
 double rate_of(const scenario::Fault& rule) { return rule.get<double>(by_bytes(rule) ? "bytes" : "rate"); }
 
 /// The longest that a message of one version can wait: behind a full queue.
-Longest longest_wait(const scenario::Fault& rule) {
-  const double each =
-      static_cast<double>(kSecond) / rate_of(rule) * (by_bytes(rule) ? double{kMostBytes} : 1);
+LongestDuration longest_wait(const scenario::Fault& rule) {
+  const double each = static_cast<double>(kSecond) / rate_of(rule) * (by_bytes(rule) ? double{kMaxBytes} : 1);
   const double all = each * static_cast<double>(rule.get<std::uint64_t>("queue") + 1);
   return {all < static_cast<double>(kLongest) ? static_cast<Duration>(std::ceil(all)) + 1 : kLongest};
 }
@@ -63,18 +62,18 @@ class Throttle final : public MessageFault {
       : scope_(context.rule.get<std::string>("scope")),
         by_bytes_(by_bytes(context.rule)),
         each_(time_of_one(rate_of(context.rule))),
-        room_(context.rule.get<std::uint64_t>("queue")),
+        space_(context.rule.get<std::uint64_t>("queue")),
         other_delays_(context.longest_delay - longest_wait(context.rule).duration) {}
 
-  std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
+  std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects&) override {
     const std::uint64_t units = by_bytes_ ? batch.bytes() : 1;
     std::uint64_t hits = 0;
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (eligible[i] == 0) continue;
       if (servers_.size() >= forget_from_) forget_idle(batch.at()[i]);
       Server& server = servers_[scope_.of(batch.from()[i], batch.to()[i])];
-      const std::optional<Duration> wait = pass(server, batch.at()[i], units, most_wait(batch.delay()[i]));
-      if (!wait) batch.fate()[i] = mine;
+      const std::optional<Duration> wait = pass(server, batch.at()[i], units, max_wait(batch.delay()[i]));
+      if (!wait) batch.dropped_by()[i] = id;
       batch.delay()[i] += static_cast<std::uint32_t>(wait.value_or(0));
       hits += wait != 0 ? 1 : 0;
     }
@@ -92,7 +91,7 @@ class Throttle final : public MessageFault {
 
   /// An idle server acts like a new one. Most links of a large cluster are idle.
   void forget_idle(Tick now) {
-    Memory<Server> busy(servers_.bucket_count());
+    StateByScope<Server> busy(servers_.bucket_count());
     for (const auto& [scope, server] : servers_)
       if (server.free.up() > now) busy.emplace(scope, server);
     servers_ = std::move(busy);
@@ -101,36 +100,36 @@ class Throttle final : public MessageFault {
 
   /// Large bodies wait longer than the scenario has planned. The sum of all delays must still fit into a
   /// batch.
-  Duration most_wait(Duration earlier_delays) const {
-    const Duration room =
+  Duration max_wait(Duration earlier_delays) const {
+    const Duration space =
         Duration{std::numeric_limits<std::uint32_t>::max()} - std::max(earlier_delays, other_delays_);
-    return std::min(kHour, room);
+    return std::min(kHour, space);
   }
 
   /// How long a message that comes at `at` waits. Nothing: the queue is full, or would take longer than
-  /// `most`.
-  std::optional<Duration> pass(Server& server, Tick at, std::uint64_t units, Duration most) const {
+  /// `max`.
+  std::optional<Duration> pass(Server& server, Tick at, std::uint64_t units, Duration max) const {
     while (!server.waiting.empty() && server.waiting.front() <= at) server.waiting.pop();
     server.free = std::max(server.free, Fine{at});
     const Tick taken = server.free.up();
     if (taken > at) {
-      if (server.waiting.size() >= room_ || taken - at > most) return std::nullopt;
+      if (server.waiting.size() >= space_ || taken - at > max) return std::nullopt;
       server.waiting.push(taken);
     }
     server.free = server.free + units * each_;
     return taken - at;
   }
 
-  Scope scope_;
+  StateScope scope_;
   bool by_bytes_;
   Fine each_;
-  std::size_t room_;
+  std::size_t space_;
   Duration other_delays_;  // the most that the latency and the other faults add
-  Memory<Server> servers_;
+  StateByScope<Server> servers_;
   std::size_t forget_from_ = 1'000;  // forget_idle runs when there are this many servers
 };
 
-std::vector<scenario::Misfit> check_throttle(const scenario::Fault& rule) {
+std::vector<scenario::ParameterConflict> check_throttle(const scenario::Fault& rule) {
   return scenario::exactly_one_of(rule, {"rate", "bytes"});
 }
 
@@ -145,18 +144,18 @@ Kind throttle() {
                                          "how many bytes of message bodies may pass; in place of rate"},
                                         {"queue", ParameterType::count, "100",
                                          "how many messages may wait; further ones are dropped"},
-                                        Scope::parameter("which messages share one rate limit")},
+                                        StateScope::parameter("which messages share one rate limit")},
                          .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
                     .check = check_throttle,
                     .effect = Effect::drops},
-          .drawings =
+          .generators =
               {{.name = "throttle",
                 .noun = "a throttle",
                 .keys =
-                    [](const Draw& draw, const Stage&) {
-                      return fmt::format("rate = \"{}/s\"\nqueue = 20", draw.one_of("rate", {5, 20, 100}));
+                    [](const RandomSource& random, const GeneratorContext&) {
+                      return fmt::format("rate = \"{}/s\"\nqueue = 20", random.one_of("rate", {5, 20, 100}));
                     }}},
           .longest_delay = longest_wait,
           .delay_keys = {"queue", "rate", "bytes"},

@@ -12,8 +12,8 @@
 namespace hearsay::faults {
 namespace {
 
-Takedown::How how_of_upgrade(const scenario::Fault& rule) {
-  return rule.has("by") && rule.is("by", "stop") ? Takedown::How::stop : Takedown::How::kill;
+Takedown::Mode how_of_upgrade(const scenario::Fault& rule) {
+  return rule.has("by") && rule.is("by", "stop") ? Takedown::Mode::stop : Takedown::Mode::kill;
 }
 
 /// Each opening is one pass over the nodes, in the order of their ids. A pass waits for the one before it.
@@ -32,7 +32,7 @@ class Upgrade final : public NodeFault {
 
   Tick next() const override { return std::min(next_turn(), restarts_.next()); }
   void heal(Tick now, NodeControl& control) override { restarts_.heal(now, control); }
-  std::uint64_t holding() const override { return restarts_.count(); }
+  std::uint64_t count_affected() const override { return restarts_.count(); }
   bool kills() const override { return next_turn() != kNever; }
 
   /// A node that is down already gets its command, too. It stays down as long as the other fault wants.
@@ -50,12 +50,12 @@ class Upgrade final : public NodeFault {
       done_ = 0;
       ++opening_;
     }
-    look(now, control);
+    observe_nodes(now, control);
     return 1;
   }
 
   /// If a node never gets ready, the others keep their command, as an operator would let them.
-  void look(Tick now, const NodeControl& control) override {
+  void observe_nodes(Tick now, const NodeControl& control) override {
     if (awaited_ == Awaited::exit && !control.is_leaving(node_)) {
       restarts_.add(now + down_for_, node_, control);
       awaited_ = waits_for_ready_ ? Awaited::ready : Awaited::nothing;
@@ -74,14 +74,14 @@ class Upgrade final : public NodeFault {
   }
 
   Window window_;
-  Selection nodes_;
+  NodeSelection nodes_;
   std::string command_;
   Takedown way_;
-  Downtimes downtimes_;
+  DowntimeSampler downtimes_;
   Duration down_for_ = 0;  // of the node whose turn it was last
   Duration gap_;
   bool waits_for_ready_;
-  Limit limit_;
+  NodeLimit limit_;
   std::uint64_t opening_;
   Tick turn_ = 0;  // of the next node
   std::vector<NodeId> pass_;
@@ -116,14 +116,15 @@ Kind upgrade() {
                 .lasting = false,
                 .effect = Effect::stops,
                 .changes_cluster = [](const scenario::Fault& rule) { return rule.is("by", "stop"); }},
-      .drawings = {{.name = "rolling restart",
-                    .noun = "a rolling restart",
-                    .keys =
-                        [](const Draw&, const Stage&) {
-                          return std::string("by = \"stop\"\nwait = \"ready\"\ngap = \"4s\"");
-                        },
-                    .fits = [](const Stage& stage) { return stage.program.server.has_value(); },
-                    .has_length = false}},
+      .generators = {{.name = "rolling restart",
+                      .noun = "a rolling restart",
+                      .keys =
+                          [](const RandomSource&, const GeneratorContext&) {
+                            return std::string("by = \"stop\"\nwait = \"ready\"\ngap = \"4s\"");
+                          },
+                      .fits =
+                          [](const GeneratorContext& context) { return context.program.server.has_value(); },
+                      .has_length = false}},
       .length_key = "",
       .outlasts =
           [](const scenario::Fault& rule, NodeId nodes) {

@@ -8,7 +8,7 @@
 #include <cctype>
 #include <utility>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "faults/kinds.hpp"
 #include "faults/restarts.hpp"
 #include "faults/selection.hpp"
@@ -21,8 +21,8 @@ namespace {
 
 using scenario::Selector;
 
-// Words are not worth drawing the nodes of a larger cluster, or following its links.
-constexpr NodeId kMostNodesToName = 1'000;
+// Words are not worth generator the nodes of a larger cluster, or following its links.
+constexpr NodeId kMaxNodesToName = 1'000;
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kPhrases = {
     {{"target", ", with {} as its target"},
@@ -36,15 +36,15 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kPhrases 
 /// Returns the nodes that the selector of this field means in one opening.
 std::vector<NodeId> nodes_of_field(const Selector& selector, const Context& context, std::string_view field,
                                    std::uint64_t opening) {
-  if (&selector == &context.rule.from) return Ends(context).from.nodes(opening);
-  if (&selector == &context.rule.to) return Ends(context).to.nodes(opening);
-  return Selection(selector, context, field).nodes(opening);
+  if (&selector == &context.rule.from) return LinkEnds(context).from.nodes(opening);
+  if (&selector == &context.rule.to) return LinkEnds(context).to.nodes(opening);
+  return NodeSelection(selector, context, field).nodes(opening);
 }
 
 /// "node 3", "nodes 0..9, 12 and 14".
 std::string ranges_in_words(const std::vector<scenario::NodeRange>& ranges) {
-  constexpr std::size_t kMostParts = 12;
-  constexpr NodeId kMostInARow = 4;
+  constexpr std::size_t kMaxParts = 12;
+  constexpr NodeId kMaxInARow = 4;
   std::vector<std::string> parts;
   NodeId all = 0;
   NodeId unnamed = 0;
@@ -53,9 +53,9 @@ std::string ranges_in_words(const std::vector<scenario::NodeRange>& ranges) {
     while (range + 1 != ranges.end() && range[1].first == range->last + 1) ++range;
     const NodeId count = range->last - first + 1;
     all += count;
-    if (parts.size() >= kMostParts)
+    if (parts.size() >= kMaxParts)
       unnamed += count;
-    else if (count > kMostInARow)
+    else if (count > kMaxInARow)
       parts.push_back(fmt::format("{}..{}", first, range->last));
     else
       for (NodeId node = first; node <= range->last; ++node) parts.push_back(fmt::to_string(node));
@@ -66,8 +66,8 @@ std::string ranges_in_words(const std::vector<scenario::NodeRange>& ranges) {
   return fmt::format("nodes {} and {}", fmt::join(parts.begin(), parts.end() - 1, ", "), parts.back());
 }
 
-std::string span_in_words(Duration least, Duration more) {
-  return format_duration(least) + (more == 0 ? "" : ".." + format_duration(least + more));
+std::string span_in_words(Duration min, Duration more) {
+  return format_duration(min) + (more == 0 ? "" : ".." + format_duration(min + more));
 }
 
 bool ends_with_its_round(const scenario::Fault& rule, const scenario::Scenario& scenario) {
@@ -88,10 +88,10 @@ std::string time_in_words(const scenario::Fault& rule, const scenario::Scenario&
   });
   const bool ends_with_round = ends_with_its_round(rule, scenario);
   if (is_postponed) start += " (plus the waits of earlier rounds)";
-  if (const std::optional<scenario::When>& when = rule.when) {
+  if (const std::optional<scenario::LogTrigger>& when = rule.when) {
     start = fmt::format(
         "{} after the first log line{}{} that matches {}", format_duration(when->after),
-        when->on == Selector() ? "" : " of " + Wording(rule, scenario, false).words_for(when->on, ""),
+        when->on == Selector() ? "" : " of " + FaultWording(rule, scenario, false).words_for(when->on, ""),
         is_first ? "" : " since " + start, quote(when->log));
     if (when->within != kNever) start += " (if that comes within " + format_duration(when->within) + ")";
     is_first = false;
@@ -105,7 +105,7 @@ std::string time_in_words(const scenario::Fault& rule, const scenario::Scenario&
 
 }  // namespace
 
-Wording::Wording(scenario::Fault rule, const scenario::Scenario& scenario, bool is_one_run)
+FaultWording::FaultWording(scenario::Fault rule, const scenario::Scenario& scenario, bool is_one_run)
     : rule_(std::move(rule)),
       kind_(kind_of(rule_)),
       context_(context_of(rule_, scenario.seed, scenario.cluster.nodes)),
@@ -115,19 +115,19 @@ Wording::Wording(scenario::Fault rule, const scenario::Scenario& scenario, bool 
   rule_.written = scenario::table_of(rule_, kind_.known);  // the values as they were understood
 }
 
-std::string Wording::instruction() {
+std::string FaultWording::instruction() {
   return in(kind_.instruction.empty()
                 ? fmt::format("Apply {}, which {}", rule_.kind, kind_.known.declaration.summary)
                 : std::string(kind_.instruction));
 }
 
-std::string Wording::in(std::string text) {
+std::string FaultWording::in(std::string text) {
   const auto fill = [&text](std::string_view name, const auto& words) {
     if (const std::size_t at = text.find(fmt::format("{{{}}}", name)); at != std::string::npos)
       text.replace(at, name.size() + 2, words());
   };
   fill("is", [this] {
-    return Selection(rule_.get<Selector>("nodes"), context_, "nodes").nodes(0).size() == 1 ? "is" : "are";
+    return NodeSelection(rule_.get<Selector>("nodes"), context_, "nodes").nodes(0).size() == 1 ? "is" : "are";
   });
   fill("signal", [this] { return has_programs_ ? " with SIGKILL" : ""; });
   fill("sharing", [this] {
@@ -142,14 +142,14 @@ std::string Wording::in(std::string text) {
            : rule_.protocol == "ip" && has_programs_ ? "packets"
                                                      : "messages";
   });
-  if (rule_.protocol == "ip") told_.emplace("protocol");
+  if (rule_.protocol == "ip") notes_.emplace("protocol");
   for (const Parameter& parameter : kind_.known.declaration.parameters)
     fill(parameter.name, [&] { return take(parameter.name); });
   const std::string repeats =
-      rule_.limit && !is_lasting(rule_) ? ", for at most " + shown_count(*rule_.limit, "hit") : "";
-  if (!repeats.empty()) told_.emplace("limit");
+      rule_.limit && !is_lasting(rule_) ? ", for at most " + format_count(*rule_.limit, "hit") : "";
+  if (!repeats.empty()) notes_.emplace("limit");
   for (const auto& [key, form] : kPhrases)
-    if (rule_.written.find(key) != nullptr && !told_.contains(key))
+    if (rule_.written.find(key) != nullptr && !notes_.contains(key))
       text += fmt::format(fmt::runtime(form), take(key));
   if (says("direction", "one-way")) text += ", only in this direction";
   if (is_lasting(rule_) && rule_.window.length != kNever)
@@ -161,32 +161,32 @@ std::string Wording::in(std::string text) {
 
   std::vector<std::string> others;
   for (const scenario::Member& each : rule_.written.members)
-    if (!told_.contains(each.key))
+    if (!notes_.contains(each.key))
       others.push_back(is_of_type(each.key, ParameterType::rate)
                            ? each.key + " = " + take(each.key)
                            : std::string(trimmed(scenario::toml_lines({{each}}))));
   return text + (others.empty() ? "" : fmt::format(" ({})", fmt::join(others, ", ")));
 }
 
-bool Wording::is_of_type(std::string_view key, ParameterType type) const {
+bool FaultWording::is_of_type(std::string_view key, ParameterType type) const {
   return std::ranges::any_of(kind_.known.declaration.parameters,
                              [&](const Parameter& each) { return each.name == key && each.type == type; });
 }
 
-bool Wording::says(std::string_view key, std::string_view word) {
-  told_.emplace(key);
+bool FaultWording::says(std::string_view key, std::string_view word) {
+  notes_.emplace(key);
   return rule_.has(key) && rule_.is(key, word);
 }
 
-std::string Wording::length() const {
+std::string FaultWording::length() const {
   if (is_one_run_ || !rule_.spread) return "for " + format_duration(rule_.window.length);
-  const scenario::Spread& spread = *rule_.spread;
+  const scenario::RandomTimes& spread = *rule_.spread;
   return spread.keeps_end
              ? "until " + span_in_words(spread.earliest.at + spread.earliest.length, spread.length)
              : "for " + span_in_words(spread.earliest.length, spread.length);
 }
 
-std::string Wording::restart() {
+std::string FaultWording::restart() {
   const bool wipes = says("state", "wipe");
   const bool moves = says("address", "new");
   if (!rule_.has(kRestart) && !rule_.ramps(kRestart))
@@ -196,23 +196,23 @@ std::string Wording::restart() {
 }
 
 /// Whether the selector means the same known nodes each time that the fault starts.
-bool Wording::can_name(const Selector& selector) const {
-  if (selector.kind == Selector::Kind::role || context_.nodes > kMostNodesToName) return false;
+bool FaultWording::can_name(const Selector& selector) const {
+  if (selector.kind == Selector::Kind::role || context_.nodes > kMaxNodesToName) return false;
   return !selector.random() || (is_one_run_ && (!selector.drawn_anew() || rule_.window.every == 0));
 }
 
-std::string Wording::words_for(const Selector& selector, std::string_view field) const {
+std::string FaultWording::words_for(const Selector& selector, std::string_view field) const {
   if (selector.kind == Selector::Kind::all) return "all nodes";
   if (selector.kind == Selector::Kind::initiator) return "the initiator";
   if (can_name(selector))
     return ranges_in_words(Selector::of_nodes(nodes_of_field(selector, context_, field, 0)).ranges);
   if (selector.kind == Selector::Kind::role)
     return fmt::format("{} with the role {}{}",
-                       selector.count == 0 ? "the nodes" : shown_count(selector.count, "node"),
+                       selector.count == 0 ? "the nodes" : format_count(selector.count, "node"),
                        quote(selector.role), selector.of ? fmt::format(" of node {}", *selector.of) : "");
   if (selector.drawn_anew())
-    return shown_count(Selection(selector, context_, field).size(selector.count, selector.share),
-                       "random node");
+    return format_count(NodeSelection(selector, context_, field).size(selector.count, selector.share),
+                        "random node");
   std::vector<std::string> parts;
   if (!selector.ranges.empty()) parts.push_back(ranges_in_words(selector.ranges));
   for (const scenario::RandomGroup& group : selector.groups)
@@ -220,8 +220,8 @@ std::string Wording::words_for(const Selector& selector, std::string_view field)
   return fmt::format("{}", fmt::join(parts, " and "));
 }
 
-std::string Wording::take(std::string_view key) {
-  told_.emplace(key);
+std::string FaultWording::take(std::string_view key) {
+  notes_.emplace(key);
   if ((key == "from" || key == "to") && !rule_.has(key))
     return words_for(key == "to" ? rule_.to : rule_.from, key);
   if (key == "opened_by") return words_for(rule_.opened_by, "opener");
@@ -240,8 +240,8 @@ std::string Wording::take(std::string_view key) {
 }
 
 /// "0% (changing to 60% within 10s)".
-std::string Wording::ramp() {
-  told_.emplace("ramp");
+std::string FaultWording::ramp() {
+  notes_.emplace("ramp");
   const scenario::Ramp& ramp = rule_.ramp.value();
   const bool is_share = is_of_type(ramp.parameter, ParameterType::share);
   const auto amount = [is_share](double value) {
@@ -251,10 +251,10 @@ std::string Wording::ramp() {
                      amount(ramp.to), format_duration(ramp.over));
 }
 
-std::string Wording::sides() const {
-  const auto& written = rule_.get<std::vector<scenario::Sides>>("between");
-  const auto drawn = context_.nodes > kMostNodesToName ? decltype(sides_of(rule_, 0, 0))()
-                                                       : sides_of(rule_, context_.seed, context_.nodes);
+std::string FaultWording::sides() const {
+  const auto& written = rule_.get<std::vector<scenario::PartitionSides>>("between");
+  const auto drawn = context_.nodes > kMaxNodesToName ? decltype(sides_of(rule_, 0, 0))()
+                                                      : sides_of(rule_, context_.seed, context_.nodes);
   std::vector<std::string> pairs;
   for (std::size_t i = 0; i < written.size(); ++i) {
     const auto& [a, b] = written[i];
@@ -267,7 +267,7 @@ std::string Wording::sides() const {
     const std::string other = is_known  ? ranges_in_words(Selector::of_nodes(drawn[i][1]).ranges)
                               : is_rest ? "all other nodes"
                               : b.drawn_anew() && a.kind != Selector::Kind::role && !drawn.empty()
-                                  ? shown_count(drawn[i][1].size(), "random node")
+                                  ? format_count(drawn[i][1].size(), "random node")
                                   : words_for(b, fmt::format("b{}", i));
     const bool is_link = is_known && !is_rest && drawn[i][0].size() == 1 && drawn[i][1].size() == 1;
     pairs.push_back(is_link ? fmt::format("{} and {}", one, other)
@@ -282,7 +282,7 @@ bool cuts_without_splitting(const scenario::Fault& rule, const scenario::Scenari
   const auto is_unknown = [](const Selector* each) {
     return each->random() || each->kind == Selector::Kind::role;
   };
-  if (nodes > kMostNodesToName || std::ranges::any_of(scenario::selectors_in(rule), is_unknown)) return false;
+  if (nodes > kMaxNodesToName || std::ranges::any_of(scenario::selectors_in(rule), is_unknown)) return false;
   std::vector<bool> is_cut(nodes * nodes);
   for (const auto& [ones, others] : sides_of(rule, scenario.seed, scenario.cluster.nodes))
     for (const NodeId one : ones)
@@ -301,7 +301,7 @@ bool cuts_without_splitting(const scenario::Fault& rule, const scenario::Scenari
 std::string description_of(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run) {
   scenario::Fault played = rule;
   if (is_lasting(rule) && ends_with_its_round(rule, scenario)) played.window.length = kNever;
-  std::string what = Wording(std::move(played), scenario, is_one_run).instruction();
+  std::string what = FaultWording(std::move(played), scenario, is_one_run).instruction();
   what.front() = static_cast<char>(std::tolower(what.front()));
   if (!rule.role.empty()) what += ". This hits only nodes with the role " + quote(rule.role);
   if (rule.effect == Effect::separates && cuts_without_splitting(rule, scenario))
@@ -310,16 +310,16 @@ std::string description_of(const scenario::Fault& rule, const scenario::Scenario
 }
 
 std::string choices_in_words(const scenario::Fault& rule, const scenario::Scenario& scenario, Tick end) {
-  constexpr std::uint64_t kMostTurns = 8;
+  constexpr std::uint64_t kMaxTurns = 8;
   const NodeId nodes = scenario.cluster.nodes;
-  if (nodes > kMostNodesToName || scenario::is_cued(rule)) return "";
+  if (nodes > kMaxNodesToName || scenario::is_cued(rule)) return "";
   const Context context = context_of(rule, scenario.seed, nodes);
   const auto named = [](const std::vector<NodeId>& some) {
     return ranges_in_words(Selector::of_nodes(some).ranges);
   };
   const std::uint64_t turns = Window(rule.window).first_from(end);
   std::vector<std::string> all;
-  for (std::uint64_t turn = 0; turn < std::min(turns, kMostTurns); ++turn) {
+  for (std::uint64_t turn = 0; turn < std::min(turns, kMaxTurns); ++turn) {
     std::vector<std::string> parts;
     for (const auto& [one, other] : sides_of(rule, scenario.seed, nodes, turn))
       parts.push_back(named(one) + " against " + named(other));
@@ -329,7 +329,7 @@ std::string choices_in_words(const scenario::Fault& rule, const scenario::Scenar
         parts.push_back(fmt::format("{} {}", field, named(nodes_of_field(*selector, context, field, turn))));
     all.push_back(fmt::format("{}", fmt::join(parts, ", ")));
   }
-  if (turns > kMostTurns) all.emplace_back("…");
+  if (turns > kMaxTurns) all.emplace_back("…");
   return fmt::format("{}", fmt::join(all, "; "));
 }
 

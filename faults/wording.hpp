@@ -1,6 +1,6 @@
 #pragma once
 
-// Puts the rule of a fault into words. Stories, bug reports and the results of a run share them.
+// Puts the rule of a fault into words. Timelines, bug reports and the results of a run share them.
 
 #include <set>
 #include <string>
@@ -12,12 +12,12 @@
 namespace hearsay::faults {
 
 /// It tells each key of the rule once, so it serves for one sentence.
-class Wording {
+class FaultWording {
  public:
   /// With `is_one_run`, the words name the nodes and times that the seed of the scenario draws.
-  Wording(scenario::Fault rule, const scenario::Scenario& scenario, bool is_one_run = true);
-  Wording(const Wording&) = delete;
-  Wording& operator=(const Wording&) = delete;
+  FaultWording(scenario::Fault rule, const scenario::Scenario& scenario, bool is_one_run = true);
+  FaultWording(const FaultWording&) = delete;
+  FaultWording& operator=(const FaultWording&) = delete;
 
   /// Fills each {name} in `text` with that parameter, and appends the other keys.
   std::string in(std::string text);
@@ -44,8 +44,8 @@ class Wording {
   bool has_programs_;
   bool has_initiator_;
   bool is_one_run_;
-  std::set<std::string, std::less<>> told_ = {"name",  "kind",  "at",       "for",
-                                              "until", "every", "optional", "when"};
+  std::set<std::string, std::less<>> notes_ = {"name",  "kind",  "at",       "for",
+                                               "until", "every", "optional", "when"};
 };
 
 /// Whether a partition cuts links between nodes, but each node can still reach each other one through others.

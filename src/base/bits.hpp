@@ -8,10 +8,10 @@
 namespace hearsay {
 
 /// A flat set of small numbers, one bit each.
-class Bits {
+class BitSet {
  public:
-  Bits() = default;
-  explicit Bits(std::size_t size) : words_((size + 63) / 64) {}
+  BitSet() = default;
+  explicit BitSet(std::size_t size) : words_((size + 63) / 64) {}
 
   bool test(std::size_t i) const { return (words_[i / 64] >> (i % 64) & 1) != 0; }
 

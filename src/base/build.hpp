@@ -5,7 +5,7 @@
 namespace hearsay {
 
 /// What the file of a program says about detectors of races and of memory errors.
-enum class Build : std::uint8_t {
+enum class SanitizerBuild : std::uint8_t {
   other,  ///< it is an interpreter, or its file does not tell
   plain_go,
   plain_c,  ///< or C++

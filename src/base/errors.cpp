@@ -8,19 +8,19 @@
 namespace hearsay {
 namespace {
 
-std::vector<Problem> first(std::vector<Problem> problems) {
+std::vector<InputProblem> first(std::vector<InputProblem> problems) {
   std::stable_sort(problems.begin(), problems.end(),
-                   [](const Problem& a, const Problem& b) { return a.where < b.where; });
-  if (problems.size() <= kMostProblems) return problems;
-  problems.resize(kMostProblems);
-  Problem& more = problems.emplace_back();
-  more.what = "more is wrong; these are the first " + std::to_string(kMostProblems);
+                   [](const InputProblem& a, const InputProblem& b) { return a.where < b.where; });
+  if (problems.size() <= kMaxProblems) return problems;
+  problems.resize(kMaxProblems);
+  InputProblem& more = problems.emplace_back();
+  more.what = "more is wrong; these are the first " + std::to_string(kMaxProblems);
   return problems;
 }
 
-std::string lines(const std::vector<Problem>& problems) {
+std::string lines(const std::vector<InputProblem>& problems) {
   std::string text;
-  for (const Problem& problem : problems) {
+  for (const InputProblem& problem : problems) {
     if (!text.empty()) text += '\n';
     text += problem.where.file.empty() ? problem.what
                                        : fmt::format("{}: {}", to_string(problem.where), problem.what);
@@ -35,9 +35,9 @@ std::string to_string(const Location& where) {
   return fmt::format("{}:{}:{}", where.file, where.line, where.column);
 }
 
-InputError::InputError(std::vector<Problem> problems)
+InputError::InputError(std::vector<InputProblem> problems)
     : std::runtime_error(lines(first(problems))), problems_(first(std::move(problems))) {}
 
-InputError::InputError(std::string what) : InputError(std::vector<Problem>{{{}, std::move(what)}}) {}
+InputError::InputError(std::string what) : InputError(std::vector<InputProblem>{{{}, std::move(what)}}) {}
 
 }  // namespace hearsay

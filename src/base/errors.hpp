@@ -23,26 +23,26 @@ struct Location {
 std::string to_string(const Location& where);
 
 /// One thing that is wrong with what the user wrote.
-struct Problem {
+struct InputProblem {
   Location where;
   std::string what;          ///< what is wrong and what is allowed, for people
   std::string allowed = {};  ///< only what is allowed, for programs; empty: unknown
 };
 
 /// One error reports at most so many problems. A search for problems may stop when it has found one more.
-inline constexpr std::size_t kMostProblems = 20;
+inline constexpr std::size_t kMaxProblems = 20;
 
 /// Bad usage or a bad scenario: exit code 64. Nothing has started. what() is one line per problem, sorted by
 /// place: `lossy.toml:12:1: unknown key "probabilty" in fault "wifi"; did you mean "probability"?`
 class InputError : public std::runtime_error {
  public:
-  explicit InputError(std::vector<Problem> problems);
+  explicit InputError(std::vector<InputProblem> problems);
   explicit InputError(std::string what);
 
-  const std::vector<Problem>& problems() const { return problems_; }
+  const std::vector<InputProblem>& problems() const { return problems_; }
 
  private:
-  std::vector<Problem> problems_;
+  std::vector<InputProblem> problems_;
 };
 
 /// This machine cannot run the scenario (a port taken, too few descriptors): exit code 69.

@@ -30,20 +30,20 @@ constexpr std::uint32_t digits_of(Version number) {
 }
 
 /// The index of a version in the flat arrays of one run: 0, 1, … in the order in which versions enter.
-using Slot = std::uint32_t;
+using VersionIndex = std::uint32_t;
 
 /// Stands for what a message says: the slot of a single version, or the number of a text that is kept
 /// elsewhere.
-using Content = std::uint32_t;
+using ContentId = std::uint32_t;
 
 /// The most versions of one run; slots fit 20 bits.
-inline constexpr Slot kMaxVersions = 1'000'000;
+inline constexpr VersionIndex kMaxVersions = 1'000'000;
 
 /// The number of a round about a version. The initiator's tries count from 0, and the rounds of a node from
 /// 1.
 using Round = std::uint32_t;
 
 /// How often a node was wiped; part of the identity of what it sends.
-using Life = std::uint32_t;
+using Incarnation = std::uint32_t;
 
 }  // namespace hearsay

@@ -10,7 +10,7 @@ namespace hearsay {
 
 /// What a fault does to the lookups of a machine.
 struct NameFault {
-  enum class How : std::uint8_t {
+  enum class Mode : std::uint8_t {
     slow,  ///< the answer is right
     missing,
     timeout,
@@ -18,7 +18,7 @@ struct NameFault {
   };
 
   std::string id;
-  How how;
+  Mode how;
   std::vector<std::string> names;  ///< in small letters; empty: all
   Duration delay;
   bool lingers;  ///< after its end, it still hits a name while all machines of that name are down

@@ -33,16 +33,16 @@ enum class ParameterType {
   domains,         ///< a name of DNS, or a list of them
 };
 
-/// As Range::most: the range has no upper bound.
+/// As Range::max: the range has no upper bound.
 inline constexpr std::int64_t kNoBound = std::numeric_limits<std::int64_t>::max();
 
-/// As Range::most: the upper bound is the number of nodes. A greater default is lowered to it.
+/// As Range::max: the upper bound is the number of nodes. A greater default is lowered to it.
 inline constexpr std::int64_t kAllNodes = kMaxNodes;
 
 /// The values that a whole number may have, or a duration in microseconds.
 struct Range {
-  std::int64_t least;
-  std::int64_t most = kNoBound;
+  std::int64_t min;
+  std::int64_t max = kNoBound;
 };
 
 struct Parameter {

@@ -75,7 +75,7 @@ HEARSAY_AVX2 std::size_t philox_lanes(std::uint64_t key, std::size_t count, cons
                                       const std::array<std::uint32_t*, 4>& into) {
   const RoundKeys keys = round_keys(key);
   std::size_t i = 0;
-  for (; i + Key::kLanes <= count; i += Key::kLanes) {
+  for (; i + RandomKey::kLanes <= count; i += RandomKey::kLanes) {
     Four first = load(a + i, b + i, c, d);
     Four second = load(a + i + 4, b + i + 4, c, d);
     for (int round = 0; round < kRounds; ++round) {

@@ -26,23 +26,23 @@ std::uint64_t xxh64(std::uint64_t word, std::uint64_t seed) {
 
 }  // namespace
 
-Key::Key(std::uint64_t seed, std::string_view purpose)
+RandomKey::RandomKey(std::uint64_t seed, std::string_view purpose)
     : value_(XXH64(purpose.data(), purpose.size(), seed)) {}
 
-Key Key::with(std::uint64_t part) const { return Key(xxh64(part, value_)); }
+RandomKey RandomKey::with(std::uint64_t part) const { return RandomKey(xxh64(part, value_)); }
 
-void Key::blocks(std::size_t count, const std::uint32_t* a, const std::uint32_t* b, std::uint32_t c,
-                 std::uint32_t d, const std::array<std::uint32_t*, 4>& into) const {
+void RandomKey::blocks(std::size_t count, const std::uint32_t* a, const std::uint32_t* b, std::uint32_t c,
+                       std::uint32_t d, const std::array<std::uint32_t*, 4>& into) const {
   std::size_t i = 0;
   if (count > 1 && has_avx2()) i = philox_lanes(value_, count, a, b, c, d, into);
   for (; i < count; ++i) {
-    const Block drawn = block(a[i], b[i], c, d);
+    const RandomBlock drawn = block(a[i], b[i], c, d);
     for (std::size_t word = 0; word < 4; ++word)
       if (into[word] != nullptr) into[word][i] = drawn[word];
   }
 }
 
-Block Key::block(std::uint32_t a, std::uint32_t b, std::uint32_t c, std::uint32_t d) const {
+RandomBlock RandomKey::block(std::uint32_t a, std::uint32_t b, std::uint32_t c, std::uint32_t d) const {
   return philox(value_, {a, b, c, d});
 }
 

@@ -12,20 +12,20 @@
 namespace hearsay {
 
 /// Four draws, each uniform over all 32-bit words.
-using Block = std::array<std::uint32_t, 4>;
+using RandomBlock = std::array<std::uint32_t, 4>;
 
 /// A key for random draws. A value type; threads may share it.
-class Key {
+class RandomKey {
  public:
   /// The key of one purpose ("targets", the name of a fault) in the run of `seed`.
-  Key(std::uint64_t seed, std::string_view purpose);
+  RandomKey(std::uint64_t seed, std::string_view purpose);
 
   /// The key of one part of this purpose: a version, an attempt, an opening, or a part with a name.
-  Key with(std::uint64_t part) const;
-  Key with(std::string_view part) const { return Key(value_, part); }
+  RandomKey with(std::uint64_t part) const;
+  RandomKey with(std::string_view part) const { return RandomKey(value_, part); }
 
   /// The four draws of the identity (a, b, c, d).
-  Block block(std::uint32_t a, std::uint32_t b, std::uint32_t c, std::uint32_t d) const;
+  RandomBlock block(std::uint32_t a, std::uint32_t b, std::uint32_t c, std::uint32_t d) const;
 
   /// The same for a column of identities (a[i], b[i], c, d), i < count. Word w of draw i goes to into[w][i],
   /// unless into[w] is null.
@@ -34,7 +34,7 @@ class Key {
   static constexpr std::uint32_t kLanes = 8;
 
  private:
-  explicit Key(std::uint64_t value) : value_(value) {}
+  explicit RandomKey(std::uint64_t value) : value_(value) {}
 
   std::uint64_t value_;
 };

@@ -52,8 +52,8 @@ const Ends& standard_exponential() {
 }
 
 std::int64_t entry(double microseconds) {
-  constexpr auto kMost = static_cast<double>(kBeyond);
-  return static_cast<std::int64_t>(std::clamp(microseconds, -kMost, kMost) * (1 << kFractionBits));
+  constexpr auto kMax = static_cast<double>(kBeyond);
+  return static_cast<std::int64_t>(std::clamp(microseconds, -kMax, kMax) * (1 << kFractionBits));
 }
 
 template <typename Value>
@@ -96,57 +96,57 @@ std::int64_t interpolated(const std::int64_t* table, std::uint32_t drawn) {
   const std::uint32_t tail = drawn ^ (0 - upper);
   const auto bits = std::bit_cast<std::uint64_t>(static_cast<double>(std::int64_t{2} * tail + 1));
   const std::uint64_t cell = (bits >> kCellShift) - kFirstCell + upper * RandomDuration::kEndsOfHalf;
-  const auto place = static_cast<std::int64_t>(bits >> kPlaceShift & ((1U << kPlaceBits) - 1));
-  const std::int64_t step = (table[cell + 1] - table[cell]) * place >> kPlaceBits;
+  const auto index = static_cast<std::int64_t>(bits >> kPlaceShift & ((1U << kPlaceBits) - 1));
+  const std::int64_t step = (table[cell + 1] - table[cell]) * index >> kPlaceBits;
   return (table[cell] + step + (1 << (kFractionBits - 1))) >> kFractionBits;
 }
 
 // A uniform random duration.
 struct Uniform {
-  std::uint32_t least;
+  std::uint32_t min;
   std::uint32_t values;
 
   std::uint32_t of(std::uint32_t drawn) const {
-    return least + static_cast<std::uint32_t>(scaled(values, drawn));
+    return min + static_cast<std::uint32_t>(scaled(values, drawn));
   }
 };
 
 void add_uniform(Uniform uniform, std::size_t count, const std::uint32_t* drawn, std::uint32_t* onto) {
-  for (std::size_t i = add_scaled_lanes(uniform.values, uniform.least, count, drawn, onto); i < count; ++i)
+  for (std::size_t i = add_scaled_lanes(uniform.values, uniform.min, count, drawn, onto); i < count; ++i)
     onto[i] += uniform.of(drawn[i]);
 }
 
 void add_marked_uniform(Uniform uniform, std::size_t count, const std::uint32_t* drawn,
                         const std::uint8_t* marked, std::uint32_t* onto) {
-  std::size_t i = add_marked_lanes(uniform.values, uniform.least, count, drawn, marked, onto);
+  std::size_t i = add_marked_lanes(uniform.values, uniform.min, count, drawn, marked, onto);
   for (; i < count; ++i) onto[i] += (0 - std::uint32_t{marked[i]}) & uniform.of(drawn[i]);
 }
 
 }  // namespace
 
 RandomDuration::RandomDuration(const DurationModel& model)
-    : least_(model.low), most_(model.high), table_(make_table(model)) {
+    : min_(model.low), max_(model.high), table_(make_table(model)) {
   if (table_ == nullptr) return;
   const auto bounded = [&](std::uint32_t drawn) {
     return std::clamp(interpolated(table_->data(), drawn), model.low, model.high);
   };
-  least_ = bounded(0);
-  most_ = bounded(~0U);
+  min_ = bounded(0);
+  max_ = bounded(~0U);
 }
 
 // The loops have no branches and use local variables, so that compilers can vectorise them.
 template <typename Wanted>
 void RandomDuration::add_where(Wanted wanted, std::span<const std::uint32_t> drawn,
                                std::span<std::uint32_t> onto) const {
-  const std::uint32_t least = lowest();
+  const std::uint32_t min = lowest();
   const std::size_t count = onto.size();
   if (constant()) {
-    for (std::size_t i = 0; i < count; ++i) onto[i] += wanted(i) * least;
+    for (std::size_t i = 0; i < count; ++i) onto[i] += wanted(i) * min;
   } else {
     const std::int64_t* const table = table_->data();
     for (std::size_t i = 0; i < count; ++i)
       onto[i] +=
-          wanted(i) * static_cast<std::uint32_t>(std::clamp(interpolated(table, drawn[i]), least_, most_));
+          wanted(i) * static_cast<std::uint32_t>(std::clamp(interpolated(table, drawn[i]), min_, max_));
   }
 }
 
@@ -163,10 +163,10 @@ void RandomDuration::add(std::span<const std::uint32_t> drawn, std::span<const s
 }
 
 Duration RandomDuration::of(std::uint32_t drawn) const {
-  if (constant()) return least_;
-  if (!uniform()) return std::clamp(interpolated(table_->data(), drawn), least_, most_);
-  const auto range = static_cast<std::uint64_t>(most_ - least_) + 1;  // of two hours, this takes 33 bits
-  return least_ + static_cast<Duration>((range >> 32) * drawn + scaled(range & 0xFFFFFFFF, drawn));
+  if (constant()) return min_;
+  if (!uniform()) return std::clamp(interpolated(table_->data(), drawn), min_, max_);
+  const auto range = static_cast<std::uint64_t>(max_ - min_) + 1;  // of two hours, this takes 33 bits
+  return min_ + static_cast<Duration>((range >> 32) * drawn + scaled(range & 0xFFFFFFFF, drawn));
 }
 
 }  // namespace hearsay

@@ -44,11 +44,11 @@ class RandomDuration {
   explicit RandomDuration(const DurationModel& model);
 
   /// The least and the greatest duration that any word gives. More than two hours is given as two hours.
-  Duration least() const { return least_; }
-  Duration most() const { return most_; }
+  Duration min() const { return min_; }
+  Duration max() const { return max_; }
 
   /// Whether all words give the same duration, so that none needs to be drawn.
-  bool constant() const { return least_ == most_; }
+  bool constant() const { return min_ == max_; }
 
   /// Adds to onto[i] the duration of drawn[i], in microseconds. Both columns have the same length. If
   /// constant(), `drawn` is not read. Sums must fit 32 bits, so most() must be at most one hour.
@@ -70,13 +70,13 @@ class RandomDuration {
 
  private:
   bool uniform() const { return table_ == nullptr && !constant(); }
-  std::uint32_t lowest() const { return static_cast<std::uint32_t>(least_); }
-  std::uint32_t values() const { return static_cast<std::uint32_t>(most_ - least_ + 1); }
+  std::uint32_t lowest() const { return static_cast<std::uint32_t>(min_); }
+  std::uint32_t values() const { return static_cast<std::uint32_t>(max_ - min_ + 1); }
   template <typename Wanted>
   void add_where(Wanted wanted, std::span<const std::uint32_t> drawn, std::span<std::uint32_t> onto) const;
 
-  Duration least_;
-  Duration most_;
+  Duration min_;
+  Duration max_;
   std::shared_ptr<const Table> table_;  // null for uniform durations
 };
 

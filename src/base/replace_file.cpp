@@ -24,9 +24,9 @@ std::error_code last_error() { return {errno, std::generic_category()}; }
 
 /// Follows symbolic links to their end, even if there is no file.
 fs::path end_of_links(fs::path path) {
-  constexpr int kMostLinks = 40;  // as the kernel has it
+  constexpr int kMaxLinks = 40;  // as the kernel has it
   std::error_code error;
-  for (int links = 0; links < kMostLinks && fs::is_symlink(path, error); ++links)
+  for (int links = 0; links < kMaxLinks && fs::is_symlink(path, error); ++links)
     path = path.parent_path() / fs::read_symlink(path, error);
   return path;
 }
@@ -95,8 +95,8 @@ class Replacement {
   /// Gives the new file the first free name. Returns false and sets errno if `make` fails.
   template <typename Make>
   bool give_name(const Make& make) {
-    constexpr int kMostTries = 1000;
-    for (int i = 0; i < kMostTries; ++i) {
+    constexpr int kMaxTries = 1000;
+    for (int i = 0; i < kMaxTries; ++i) {
       std::string name = (folder_ / fmt::format(".hearsay.{}.{}", getpid(), i)).string();
       if (make(name.c_str())) {
         name_ = std::move(name);
@@ -129,9 +129,9 @@ std::error_code overwrite(const std::string& path, std::string_view text) {
   const int descriptor = open(path.c_str(), O_WRONLY | O_CLOEXEC);
   if (descriptor < 0) return last_error();
   const auto size = static_cast<off_t>(text.size());
-  const bool has_room =
+  const bool has_space =
       fallocate(descriptor, FALLOC_FL_KEEP_SIZE, 0, size) == 0 || (errno != ENOSPC && errno != EDQUOT);
-  const bool is_written = has_room && write_all(descriptor, text) && ftruncate(descriptor, size) == 0;
+  const bool is_written = has_space && write_all(descriptor, text) && ftruncate(descriptor, size) == 0;
   const std::error_code error = is_written ? std::error_code() : last_error();
   close(descriptor);
   return error;

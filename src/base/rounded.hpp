@@ -1,6 +1,6 @@
 #pragma once
 
-// Measured figures as people read them. JSON, CSV and scenarios keep all digits.
+// Measured metrics as people read them. JSON, CSV and scenarios keep all digits.
 
 #include <string>
 

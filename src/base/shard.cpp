@@ -13,7 +13,7 @@ std::optional<Shard> parse_shard(std::string_view text) {
   if (slash == std::string_view::npos) return {};
   const auto number = parse_number<std::uint32_t>(text.substr(0, slash));
   const auto count = parse_number<std::uint32_t>(text.substr(slash + 1));
-  if (!number || !count || *number < 1 || *number > *count || *count > kMostShards) return {};
+  if (!number || !count || *number < 1 || *number > *count || *count > kMaxShards) return {};
   return Shard{*number, *count};
 }
 

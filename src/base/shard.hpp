@@ -8,7 +8,7 @@
 
 namespace hearsay {
 
-inline constexpr std::uint32_t kMostShards = 10'000;
+inline constexpr std::uint32_t kMaxShards = 10'000;
 
 /// One of `count` equal shares of some work. Shards take the pieces of the work in turn.
 struct Shard {
@@ -26,7 +26,7 @@ struct Shard {
   std::uint64_t piece(std::uint64_t index) const { return index * count + number - 1; }
 };
 
-/// Reads "2/8". Nothing unless 1 <= number <= count <= kMostShards.
+/// Reads "2/8". Nothing unless 1 <= number <= count <= kMaxShards.
 std::optional<Shard> parse_shard(std::string_view text);
 
 std::string to_string(Shard shard);

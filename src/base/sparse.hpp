@@ -13,16 +13,16 @@ namespace hearsay {
 /// A map from nodes to values, for when few nodes or none have a value. One bit for each node makes it cheap
 /// to ask whether the node has a value. The values are in a hash table with open addressing.
 template <typename T>
-class Sparse {
+class SparseNodeMap {
  public:
-  explicit Sparse(NodeId nodes) : nodes_(nodes) {}
+  explicit SparseNodeMap(NodeId nodes) : nodes_(nodes) {}
 
   T operator[](NodeId node) const { return has(node) ? table_[place_of(node)].value : T(); }
   bool empty() const { return size_ == 0; }  ///< no node has a value
   bool has(NodeId node) const { return !empty() && set_.test(node); }
 
   void put(NodeId node, T value) {
-    if (empty()) set_ = Bits(nodes_);
+    if (empty()) set_ = BitSet(nodes_);
     if (!set_.test(node)) {
       set_.set(node);
       if (++size_ > table_.size() / 4 * 3) grow();
@@ -36,25 +36,25 @@ class Sparse {
     T value = T();
   };
   static constexpr NodeId kNobody = std::numeric_limits<NodeId>::max();
-  static constexpr std::size_t kLeast = 16;
+  static constexpr std::size_t kMin = 16;
 
   /// The place of a node's entry, or the place to put it.
   std::size_t place_of(NodeId node) const {
     const std::size_t mask = table_.size() - 1;
-    std::size_t place = node * std::uint64_t{0x9E3779B97F4A7C15} >> 32 & mask;
-    while (table_[place].node != node && table_[place].node != kNobody) place = (place + 1) & mask;
-    return place;
+    std::size_t index = node * std::uint64_t{0x9E3779B97F4A7C15} >> 32 & mask;
+    while (table_[index].node != node && table_[index].node != kNobody) index = (index + 1) & mask;
+    return index;
   }
 
   void grow() {
-    std::vector<Entry> before(table_.empty() ? kLeast : 2 * table_.size());
+    std::vector<Entry> before(table_.empty() ? kMin : 2 * table_.size());
     before.swap(table_);
     for (const Entry& entry : before)
       if (entry.node != kNobody) table_[place_of(entry.node)] = entry;
   }
 
   NodeId nodes_;
-  Bits set_;  // empty as long as no node has a value
+  BitSet set_;  // empty as long as no node has a value
   std::size_t size_ = 0;
   std::vector<Entry> table_;  // its size is a power of two, or 0
 };

@@ -13,13 +13,13 @@
 namespace hearsay {
 namespace {
 
-constexpr std::size_t kMostShown = 64;
-constexpr std::size_t kMostCompared = 100;
+constexpr std::size_t kMaxShown = 64;
+constexpr std::size_t kMaxCompared = 100;
 
-/// The first kMostShown characters of `text`, and "…" if it has more.
+/// The first kMaxShown characters of `text`, and "…" if it has more.
 std::string cut_short(std::string_view text) {
   std::size_t end = 0;
-  for (std::size_t shown = 0; end < text.size() && shown < kMostShown; ++shown)
+  for (std::size_t shown = 0; end < text.size() && shown < kMaxShown; ++shown)
     end += first_character(text.substr(end)).value_or(Character{0, 1}).bytes;
   return std::string(text.substr(0, end)) + (end < text.size() ? "…" : "");
 }
@@ -86,14 +86,14 @@ std::string listed(const std::vector<std::string_view>& words, std::string_view 
 
 std::string_view nearest(std::string_view written, const std::vector<std::string_view>& candidates) {
   std::string_view best;
-  if (written.size() > kMostCompared) return best;
+  if (written.size() > kMaxCompared) return best;
   const std::string word = lower_case(written);
-  std::size_t least = std::max<std::size_t>(2, word.size() / 3) + 1;
+  std::size_t min = std::max<std::size_t>(2, word.size() / 3) + 1;
   for (const std::string_view candidate : candidates) {
     const std::size_t edits = edit_distance(word, lower_case(candidate));
     const bool related = edits < std::min(word.size(), candidate.size());
-    if (related && edits < least) {
-      least = edits;
+    if (related && edits < min) {
+      min = edits;
       best = candidate;
     }
   }
@@ -116,7 +116,7 @@ std::string shell_word(const std::string& text) {
 }
 
 void fail(Location where, std::string what) {
-  throw InputError(std::vector<Problem>{{std::move(where), std::move(what)}});
+  throw InputError(std::vector<InputProblem>{{std::move(where), std::move(what)}});
 }
 
 bool continues_log_line(std::string_view line) {

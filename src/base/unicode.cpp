@@ -17,7 +17,7 @@ std::string escape_of(std::uint32_t code) {
 struct Lead {
   unsigned mask;
   unsigned bits;
-  std::uint32_t least;  ///< the first code that needs this many bytes
+  std::uint32_t min;  ///< the first code that needs this many bytes
 };
 
 constexpr Lead kLeads[] = {{0x80, 0x00, 0}, {0xE0, 0xC0, 0x80}, {0xF0, 0xE0, 0x800}, {0xF8, 0xF0, 0x10000}};
@@ -37,7 +37,7 @@ std::optional<Character> first_character(std::string_view text) {
       code = code << 6U | (code_of(letter) & 0x3FU);
     }
     const bool is_surrogate = code >= 0xD800 && code < 0xE000;
-    if (code < lead.least || is_surrogate || code > 0x10FFFF) return {};
+    if (code < lead.min || is_surrogate || code > 0x10FFFF) return {};
     return Character{code, size};
   }
   return {};

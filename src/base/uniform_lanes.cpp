@@ -44,10 +44,10 @@ HEARSAY_AVX2 std::size_t map_wide(std::uint32_t range, std::uint32_t biased, std
   return i;
 }
 
-HEARSAY_AVX2 std::size_t add_scaled_wide(std::uint32_t range, std::uint32_t least, std::size_t count,
+HEARSAY_AVX2 std::size_t add_scaled_wide(std::uint32_t range, std::uint32_t min, std::size_t count,
                                          const std::uint32_t* drawn, std::uint32_t* onto) {
   const __m256i ranges = everywhere(range);
-  const __m256i leasts = _mm256_set1_epi32(static_cast<std::int32_t>(least));
+  const __m256i leasts = _mm256_set1_epi32(static_cast<std::int32_t>(min));
   std::size_t i = 0;
   for (; i + kWide <= count; i += kWide) {
     const __m256i scaled = products(ranges, load_lanes(drawn + i)).high;
@@ -56,11 +56,11 @@ HEARSAY_AVX2 std::size_t add_scaled_wide(std::uint32_t range, std::uint32_t leas
   return i;
 }
 
-HEARSAY_AVX2 std::size_t add_marked_wide(std::uint32_t range, std::uint32_t least, std::size_t count,
+HEARSAY_AVX2 std::size_t add_marked_wide(std::uint32_t range, std::uint32_t min, std::size_t count,
                                          const std::uint32_t* drawn, const std::uint8_t* marked,
                                          std::uint32_t* onto) {
   const __m256i ranges = everywhere(range);
-  const __m256i leasts = _mm256_set1_epi32(static_cast<std::int32_t>(least));
+  const __m256i leasts = _mm256_set1_epi32(static_cast<std::int32_t>(min));
   std::size_t i = 0;
   for (; i + kWide <= count; i += kWide) {
     const __m256i added = _mm256_add_epi32(products(ranges, load_lanes(drawn + i)).high, leasts);
@@ -77,14 +77,14 @@ std::size_t map_lanes(std::uint32_t range, std::uint32_t biased, std::size_t cou
   return has_avx2() ? map_wide(range, biased, count, drawn, mapped, again) : 0;
 }
 
-std::size_t add_scaled_lanes(std::uint32_t range, std::uint32_t least, std::size_t count,
+std::size_t add_scaled_lanes(std::uint32_t range, std::uint32_t min, std::size_t count,
                              const std::uint32_t* drawn, std::uint32_t* onto) {
-  return has_avx2() ? add_scaled_wide(range, least, count, drawn, onto) : 0;
+  return has_avx2() ? add_scaled_wide(range, min, count, drawn, onto) : 0;
 }
 
-std::size_t add_marked_lanes(std::uint32_t range, std::uint32_t least, std::size_t count,
+std::size_t add_marked_lanes(std::uint32_t range, std::uint32_t min, std::size_t count,
                              const std::uint32_t* drawn, const std::uint8_t* marked, std::uint32_t* onto) {
-  return has_avx2() ? add_marked_wide(range, least, count, drawn, marked, onto) : 0;
+  return has_avx2() ? add_marked_wide(range, min, count, drawn, marked, onto) : 0;
 }
 
 #else

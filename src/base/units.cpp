@@ -58,9 +58,9 @@ std::optional<Decimal> parse_decimal(std::string_view text) {
 
 /// The fraction of a unit, if it is a whole number of microseconds.
 std::optional<Duration> fraction_of(Duration unit, std::string_view fraction) {
-  constexpr std::size_t kMostDigits = 15;  // more cannot be exact, and would overflow
+  constexpr std::size_t kMaxDigits = 15;  // more cannot be exact, and would overflow
   if (fraction.empty()) return 0;
-  if (fraction.size() > kMostDigits) return {};
+  if (fraction.size() > kMaxDigits) return {};
   Duration divisor = 1;
   for (std::size_t digit = 0; digit < fraction.size(); ++digit) {
     if (unit % 10 == 0) {

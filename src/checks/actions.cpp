@@ -5,10 +5,10 @@
 
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/bounds.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::checks {
@@ -20,7 +20,7 @@ constexpr std::string_view kSlowActions = "slow_actions";
 /// Returns the actions with a bound of this severity that some step asks for.
 std::set<std::string> timed_actions_in(const scenario::Scenario& scenario, bool warns) {
   std::set<std::string> names;
-  for (const scenario::Asks::value_type* action : scenario::told_actions(scenario))
+  for (const scenario::RequestSpecs::value_type* action : scenario::requested_actions(scenario))
     if (action->second.within > 0 && action->second.only_warns == warns) names.insert(action->first);
   return names;
 }
@@ -35,52 +35,52 @@ class Actions final : public Check {
  public:
   explicit Actions(const Context& context) : context_(context) {
     for (const std::string& name : timed_actions_in(context.scenario, kWarns))
-      bounds_.miss(bound_of_action(name), "no node ran the action " + shown(name));
+      bounds_.miss(bound_of_action(name), "no node ran the action " + quoted_output(name));
   }
 
-  void observe(const history::Record& record) override {
-    using Is = history::BoundAction::Is;
+  void observe(const history::HistoryEvent& record) override {
+    using Status = history::BoundAction::Status;
     const auto* const action = std::get_if<history::BoundAction>(&record);
     if (action == nullptr) return;
-    const scenario::Ask& ask =
+    const scenario::RequestSpec& request =
         scenario::server_of(context_.scenario.programs, action->node).actions.find(action->name)->second;
-    if (ask.only_warns != kWarns) return;
-    const std::string told =
-        fmt::format("node {} ran {} at {}", action->node, shown(action->name), shown_time(action->at));
+    if (request.only_warns != kWarns) return;
+    const std::string notes = fmt::format("node {} ran {} at {}", action->node, quoted_output(action->name),
+                                          format_time(action->at));
     const std::string bound = bound_of_action(action->name);
-    if (action->is == Is::not_judged)
-      bounds_.miss(bound, fmt::format("{}, but {}", told, action->why));
+    if (action->is == Status::not_judged)
+      bounds_.miss(bound, fmt::format("{}, but {}", notes, action->why));
     else if (action->overlaps &&
-             (action->is != Is::in_time || !context_.scenario.programs.haste.is_in_search))
-      bounds_.miss(bound, told + ", but another action overlapped it");
+             (action->is != Status::in_time || !context_.scenario.programs.shortcuts.is_in_search))
+      bounds_.miss(bound, notes + ", but another action overlapped it");
     else
       bounds_.judge(bound);
-    if (action->is != Is::late && action->is != Is::without_effect) return;
+    if (action->is != Status::late && action->is != Status::without_effect) return;
 
-    const bool is_late = action->is == Is::late;
+    const bool is_late = action->is == Status::late;
     const std::string mark = (is_late ? "" : "the effect of ") + std::string(action->name);
     if (marks_.emplace(mark, action->overlaps ? kInitiator : action->node).second)
       context_.found.add(
-          action->overlaps ? kWarning : kFigure,
-          {.text = fmt::format("{}, {}, and {} within {}: {}", told,
+          action->overlaps ? kWarning : kMetric,
+          {.text = fmt::format("{}, {}, and {} within {}: {}", notes,
                                action->overlaps ? "during another action" : "while no fault acted",
                                is_late ? "did not succeed" : "its effect did not show",
-                               format_duration(ask.within), action->why),
-           .flaw = {action->overlaps ? kLateOverlap : "late-action",
+                               format_duration(request.within), action->why),
+           .kind = {action->overlaps ? kLateOverlap : "late-action",
                     "an action should succeed, and take effect, in the time that \"within\" allows"},
            .node = action->node,
            .at = action->at,
            .scope = {.symptoms = {metrics::Symptom::silence},
                      .since = action->at,
-                     .until = action->at + ask.within},
+                     .until = action->at + request.within},
            .request = std::string(action->name),
            .mark = mark});
   }
 
-  void finish(metrics::Programs& found) const override { bounds_.report(kFigure, found); }
+  void finish(metrics::ProgramResult& found) const override { bounds_.report(kMetric, found); }
 
  private:
-  static constexpr std::string_view kFigure = kWarns ? kSlowActions : kLateActions;
+  static constexpr std::string_view kMetric = kWarns ? kSlowActions : kLateActions;
 
   Context context_;
   std::set<std::pair<std::string, NodeId>> marks_;
@@ -91,7 +91,7 @@ class Actions final : public Check {
 
 Kind actions() {
   return {.name = "actions",
-          .figures =
+          .metrics =
               {{.name = kLateActions,
                 .meaning =
                     "actions that did not succeed or take effect \"within\" their time, once for each node",
@@ -106,7 +106,7 @@ Kind actions() {
 
 Kind warning_actions() {
   return {.name = "actions that warn",
-          .figures = {wished(kSlowActions, "the same for actions with severity = \"warn\"",
+          .metrics = {wished(kSlowActions, "the same for actions with severity = \"warn\"",
                              "no action is slow", "An action on node {node} is slow")},
           .applies = has_bounds<true>,
           .make = make<Actions<true>>};

@@ -19,16 +19,16 @@ class TrafficAfterLoad final : public Check {
  public:
   explicit TrafficAfterLoad(const Context& context) : history_(context.history), count_(context) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (history::enters(record, history::Phase::wait) && end_ == kNever)
       end_ = history_.phase().at + kTimeAfterLoad;
     const bool is_open = end_ != kNever && history_.phase().phase != history::Phase::after;
     count_.observe(record, is_open ? kEver : kNever, end_);
     if (!is_open) return;
-    if (const auto* step = std::get_if<history::Step>(&record)) is_whole_ = step->at >= end_;
+    if (const auto* step = std::get_if<history::InstantEnd>(&record)) is_whole_ = step->at >= end_;
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (!is_whole_) return;
     found.measure(kPacketsAfterLoad).add(count_.total(TrafficCount::kPackets));
     found.measure(kBytesAfterLoad).add(count_.total(TrafficCount::kBytes));
@@ -43,13 +43,13 @@ class TrafficAfterLoad final : public Check {
   TrafficCount count_;
 };
 
-Figure figure_after_load(std::string_view name, std::string_view meaning, std::string_view label,
-                         std::string_view counted) {
+MetricSpec metric_after_load(std::string_view name, std::string_view meaning, std::string_view label,
+                             std::string_view counted) {
   return {.name = name,
           .meaning = meaning,
           .plain = label,
-          .total = Figure::Total::mean,
-          .zero = Figure::Zero::never,
+          .total = MetricSpec::Total::mean,
+          .zero = MetricSpec::Zero::never,
           .label = label,
           .none = R"(the run ended sooner; set watch = "30s" in [clients])",
           .is_traffic = true,
@@ -62,10 +62,10 @@ Figure figure_after_load(std::string_view name, std::string_view meaning, std::s
 Kind after_load() {
   return {
       .name = "after_load",
-      .figures = {figure_after_load(kPacketsAfterLoad,
+      .metrics = {metric_after_load(kPacketsAfterLoad,
                                     "the packets that servers send in the first 30 s of the recovery period",
                                     "packets after load", "packets"),
-                  figure_after_load(kBytesAfterLoad, "the bytes of these packets, without headers",
+                  metric_after_load(kBytesAfterLoad, "the bytes of these packets, without headers",
                                     "bytes after load", "bytes")},
       .applies = scenario::never_rests,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",

@@ -12,11 +12,11 @@
 #include <variant>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
-#include "checks/key_story.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/key_history.hpp"
 #include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
 #include "scenario/pattern.hpp"
@@ -29,9 +29,9 @@ class Circle {
  public:
   Circle(const history::History& history, NodeId first) : history_(history), first_(first) {}
 
-  void observe(const history::Record& record) {
+  void observe(const history::HistoryEvent& record) {
     const auto* round = std::get_if<history::Round>(&record);
-    if (const auto* said = std::get_if<history::Statement>(&record); said != nullptr && has(said->node))
+    if (const auto* said = std::get_if<history::AgreementReply>(&record); said != nullptr && has(said->node))
       matches_[said->node] = said->matches;
     else if (const auto* change = history::going_down(record))
       matches_.erase(change->node);
@@ -52,7 +52,7 @@ class Circle {
   bool has_answers() const { return !matches_.empty(); }
   bool are_all_empty() const { return has_answers() && are_alike_ && matches_.begin()->second.empty(); }
 
-  void conclude(metrics::Programs& found) const {
+  void conclude(metrics::ProgramResult& found) const {
     if (are_alike_) return;
     std::map<std::string, std::vector<NodeId>> givers;
     for (const auto& [node, matches] : matches_)
@@ -72,8 +72,8 @@ class Circle {
       finding.old_mark = *old_marks.begin();
       if (const std::optional<NodeId> node = newcomer_that_lacks(topic)) {
         finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
-                                   history_.lives().of(*node).novelty, finding.text);
-        finding.flaw = kNoCatchUp;
+                                   history_.lifecycles().of(*node).novelty, finding.text);
+        finding.kind = kNoCatchUp;
         found.add(kBehind, std::move(finding));
       } else {
         found.add(kDisagreements, std::move(finding));
@@ -124,23 +124,24 @@ class Circle {
   }
 
   metrics::Finding difference(const Givers& givers) const {
-    constexpr std::size_t kMostShown = 4;
+    constexpr std::size_t kMaxShown = 4;
     std::vector<std::string> parts;
     NodeId odd = kInitiator;
 
     for (const auto& [match, nodes] : givers) {
-      if (parts.size() == kMostShown) break;
+      if (parts.size() == kMaxShown) break;
       const std::vector<NodeId> others = all_but(nodes);
       const bool is_rare = nodes.size() <= others.size();
       const std::vector<NodeId>& few = is_rare ? nodes : others;
       if (parts.empty()) odd = few.front();
       parts.push_back(fmt::format("{}{} {}{} {}", is_rare ? "only " : "", nodes_in_words(few),
-                                  is_rare ? "give" : "lack", few.size() == 1 ? "s" : "", shown(match)));
+                                  is_rare ? "give" : "lack", few.size() == 1 ? "s" : "",
+                                  quoted_output(match)));
     }
     if (givers.size() > parts.size())
       parts.push_back(fmt::format("they differ in {} more", givers.size() - parts.size()));
     return {.text = fmt::format("nodes do not agree at the end: {}", fmt::join(parts, "; ")),
-            .flaw = {"disagrees", "all nodes should eventually give the same answer to \"agree\""},
+            .kind = {"disagrees", "all nodes should eventually give the same answer to \"agree\""},
             .node = odd,
             .at = history_.phase().at,
             .scope = {{metrics::Symptom::lack}, sides(givers)},
@@ -149,11 +150,12 @@ class Circle {
 
   /// A newcomer, if only newcomers lack anything, and an older member gives each of those matches.
   std::optional<NodeId> newcomer_that_lacks(const Givers& givers) const {
-    const auto is_new = [this](NodeId node) { return history_.lives().of(node).lacks_past; };
+    const auto is_new = [this](NodeId node) { return history_.lifecycles().of(node).lacks_past; };
     for (const auto& [match, nodes] : givers)
       for (const NodeId node : all_but(nodes)) {
         const auto is_older = [&](NodeId giver) {
-          return !is_new(giver) || history_.lives().of(giver).started < history_.lives().of(node).started;
+          return !is_new(giver) ||
+                 history_.lifecycles().of(giver).started < history_.lifecycles().of(node).started;
         };
         if (!is_new(node) || std::ranges::none_of(nodes, is_older)) return {};
       }
@@ -162,7 +164,7 @@ class Circle {
 
   const history::History& history_;
   NodeId first_;
-  std::map<NodeId, std::set<std::string>> matches_;  // of the last answer in each node's present life
+  std::map<NodeId, std::set<std::string>> matches_;  // of the last answer in each node's present incarnation
   bool are_alike_ = true;
 };
 
@@ -173,7 +175,7 @@ class Agreement final : public Check {
       if (history_.duties(node).agrees_with == node) circles_.emplace_back(history_, node);
   }
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     for (Circle& circle : circles_) circle.observe(record);
   }
 
@@ -183,7 +185,7 @@ class Agreement final : public Check {
     return std::ranges::all_of(circles_, &Circle::is_right) ? 0 : kNever;
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     if (std::ranges::none_of(circles_, &Circle::has_answers))
       found.cannot_judge(kDisagreements, "no node that is up answered \"agree\"");
     if (std::ranges::any_of(circles_, &Circle::are_all_empty))
@@ -200,14 +202,14 @@ class Agreement final : public Check {
 
 Kind agreement() {
   return {.name = "agreement",
-          .figures = {{.name = kDisagreements,
+          .metrics = {{.name = kDisagreements,
                        .meaning =
                            "1 if nodes that are up give different answers to \"agree\" at the end of the run",
                        .plain = "all nodes give the same answer",
                        .may_mend = true,
                        .title = "Nodes do not agree",
                        .is_symptom = true,
-                       .state = Figure::State::asked}},
+                       .state = MetricSpec::State::asked}},
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario.programs.server && scenario.programs.server->agree;

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "workload/generator.hpp"
 
 namespace hearsay::checks {
@@ -22,7 +22,7 @@ class Answers final : public Check {
  public:
   explicit Answers(const Context& context) : context_(context), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     const auto* operation = std::get_if<Operation>(&record);
     if (operation == nullptr) return;
     const bool has_failed = operation->result == Operation::Result::failed;
@@ -37,30 +37,31 @@ class Answers final : public Check {
       refusal_ = fmt::format("node {} {}", operation->node, operation->error);
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     const auto is_first = [&] { return found.count_of(kCrashes) == 0; };
-    const bool has_none = history_.holdings().acknowledged() == 0;
+    const bool has_none = history_.observed_versions().acknowledged() == 0;
     const std::string_view of_writes =
         has_none && context_.scenario.faults.empty() && is_first() ? kCrashes : kWarning;
     add_unanswered(true, of_writes, found);
     add_unanswered(false, kWarning, found);
     if (has_none && !refusal_.empty() && is_first())
-      found.add(of_writes, {.text = "no node accepted any write: " + refusal_, .flaw = kWritesRefused});
+      found.add(of_writes, {.text = "no node accepted any write: " + refusal_, .kind = kWritesRefused});
     for (const auto& [node, error] : last_errors_)
-      if (!error.empty() && history_.is_up(node) && history_.holdings().holder(node).blind_until == kNever)
+      if (!error.empty() && history_.is_up(node) &&
+          history_.observed_versions().holder(node).blind_until == kNever)
         found.add(kCrashes, {.text = fmt::format("node {} answered the last read, again and again, with {}",
                                                  node, error),
-                             .flaw = kUnreadable,
+                             .kind = kUnreadable,
                              .node = node,
                              .at = history_.phase().at,
                              .scope = {{metrics::Symptom::silence}},
-                             .counts_as = kUnreadable.kind});
+                             .counts_as = kUnreadable.name});
   }
 
  private:
   using Operation = history::Operation;
 
-  void add_unanswered(bool writes, std::string_view figure, metrics::Programs& found) const {
+  void add_unanswered(bool writes, std::string_view metric, metrics::ProgramResult& found) const {
     const auto is_unanswered = [&](const auto& each) {
       return each.second.writes() == writes &&
              history_.phase().at - each.second.invoked >= workload::kClientWaits;
@@ -69,12 +70,12 @@ class Answers final : public Check {
     if (count == 0) return;
     const Operation& first = std::ranges::find_if(open_, is_unanswered)->second;
     const history::Hint* stray = writes ? history_.hint(first.node, history::Hint::About::answers) : nullptr;
-    const metrics::Flaw& flaw = writes ? kWriteUnanswered : kReadUnanswered;
-    found.add(figure, {.text = fmt::format("{} never got an answer, first one to node {} at {}{}{}",
-                                           shown_count(count, writes ? "write" : "read"), first.node,
-                                           shown_time(first.invoked), stray == nullptr ? "" : stray->text,
+    const metrics::FindingKind& kind = writes ? kWriteUnanswered : kReadUnanswered;
+    found.add(metric, {.text = fmt::format("{} never got an answer, first one to node {} at {}{}{}",
+                                           format_count(count, writes ? "write" : "read"), first.node,
+                                           format_time(first.invoked), stray == nullptr ? "" : stray->text,
                                            history_.logged(first.node, first.invoked, first.invoked)),
-                       .flaw = stray == nullptr ? flaw : stray->flaw,
+                       .kind = stray == nullptr ? kind : stray->kind,
                        .node = first.node,
                        .at = first.invoked});
   }

@@ -10,12 +10,12 @@
 #include <string_view>
 #include <variant>
 
+#include "base/formatting.hpp"
 #include "base/json_text.hpp"
-#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
 #include "scenario/pattern.hpp"
@@ -23,7 +23,7 @@
 namespace hearsay::checks {
 namespace {
 
-constexpr std::size_t kMostDepthOfAssertion = 100;
+constexpr std::size_t kMaxDepthOfAssertion = 100;
 
 /// Returns the details of an assertion, and leaves null in their place. They need not be JSON: Python writes
 /// NaN, and C++ writes inf.
@@ -35,7 +35,7 @@ std::string cut_details(std::string& line) {
   std::string details = line.substr(begin, extent_of_json(std::string_view(line).substr(begin)).size);
   line.replace(begin, details.size(), "null");
   const auto parsed = nlohmann::json::parse(
-      extent_of_json(details).depth > kMostDepthOfAssertion ? "" : details, nullptr, false);
+      extent_of_json(details).depth > kMaxDepthOfAssertion ? "" : details, nullptr, false);
   return parsed.is_discarded() ? details : parsed.empty() ? "" : parsed.dump();
 }
 
@@ -53,12 +53,12 @@ class Assertions final : public Check {
         found_(context.found),
         may_have_none_(guards_an_assertion(context.scenario)) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     const auto* line = std::get_if<history::Assertion>(&record);
     if (line == nullptr || trimmed(line->line).empty()) return;
     std::string text(line->line);
     const std::string details = cut_details(text);
-    const Json all = extent_of_json(text).depth > kMostDepthOfAssertion
+    const Json all = extent_of_json(text).depth > kMaxDepthOfAssertion
                          ? Json()
                          : Json::parse(printable(text, "\t\r"), nullptr, false);
 
@@ -67,11 +67,11 @@ class Assertions final : public Check {
     try {
       take(all.at("antithesis_assert"), details, *line);
     } catch (const Json::exception&) {
-      doubt(*line, "that is none: " + shown(line->line));
+      doubt(*line, "that is none: " + quoted_output(line->line));
     }
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (!has_any_ && !may_have_none_) found.cannot_judge(kViolations, "no node wrote an assertion");
     found.sometimes = sometimes_;
   }
@@ -81,7 +81,7 @@ class Assertions final : public Check {
 
   /// A line without a hit only declares its assertion.
   void take(const Json& assertion, const std::string& details, const history::Assertion& line) {
-    constexpr std::size_t kMost = 10'000;
+    constexpr std::size_t kMax = 10'000;
     constexpr std::size_t kKeptOfMessage = 400;
     const std::string whole = assertion.at("message").get<std::string>();
     const std::string message = whole.substr(0, kKeptOfMessage);
@@ -90,16 +90,16 @@ class Assertions final : public Check {
     const bool is_place = type == "reachability";
     has_any_ = true;
     if (!is_place && type != "always" && type != "sometimes")
-      return doubt(line, "of the unknown type " + shown(type));
+      return doubt(line, "of the unknown type " + quoted_output(type));
     const bool holds = is_hit && (is_place || assertion.at("condition").get<bool>());
     if (type == "sometimes" || (is_place && assertion.value("must_hit", false))) {
-      if (sometimes_.size() == kMost && !sometimes_.contains(message))
+      if (sometimes_.size() == kMax && !sometimes_.contains(message))
         return doubt(line, "beyond the limit of 10,000 different ones");
       sometimes_[message] |= holds;
-    } else if (is_hit && holds == is_place && messages_.size() < kMost &&
+    } else if (is_hit && holds == is_place && messages_.size() < kMax &&
                messages_.insert(unmasked(whole)).second) {
       metrics::Finding finding = finding_of(assertion, details, message, is_place, line);
-      finding.old_signatures = {signature_of({.flaw = finding.flaw, .mark = masked(message)})};
+      finding.old_signatures = {signature_of({.kind = finding.kind, .mark = masked(message)})};
       finding.mark = unmasked(whole);
       found_.add(kViolations, std::move(finding));
     }
@@ -113,16 +113,16 @@ class Assertions final : public Check {
     };
     std::string text = fmt::format(
         "node {} {} {} {}", line.node, is_place ? "reached code marked unreachable" : "broke the assertion",
-        shown(message), history_.has_begun() ? "at " + shown_time(line.at) : "while it started");
+        quoted_output(message), history_.has_begun() ? "at " + format_time(line.at) : "while it started");
     const Json place = field(assertion, "location");
     if (const Json file = field(place, "file"); file.is_string()) {
       const Json number = field(place, "begin_line");
-      text += ", in " + shown(std::filesystem::path(file.get<std::string>()).filename().string() +
-                              (number.is_number() ? ":" + number.dump() : ""));
+      text += ", in " + quoted_output(std::filesystem::path(file.get<std::string>()).filename().string() +
+                                      (number.is_number() ? ":" + number.dump() : ""));
     }
-    if (!details.empty()) text += ", with " + shown(details);
+    if (!details.empty()) text += ", with " + quoted_output(details);
     return {.text = text,
-            .flaw = {"assertion", "a program should keep its own assertions"},
+            .kind = {"assertion", "a program should keep its own assertions"},
             .node = line.node,
             .at = history_.has_begun() ? line.at : 0,
             .old_mark = old_mark_of_line(message)};
@@ -132,11 +132,11 @@ class Assertions final : public Check {
     if (std::exchange(has_doubt_, true)) return;
     const std::string text = fmt::format("node {} wrote an assertion {}", line.node, why);
     found_.cannot_judge(kViolations, text);
-    found_.add(kWarning, {.text = "not checked: " + text, .flaw = kUnreadAssertion, .node = line.node});
+    found_.add(kWarning, {.text = "not checked: " + text, .kind = kUnreadAssertion, .node = line.node});
   }
 
   const history::History& history_;
-  metrics::Programs& found_;
+  metrics::ProgramResult& found_;
   bool may_have_none_;
   std::set<std::string> messages_;  // of those that are broken
   std::map<std::string, bool> sometimes_;
@@ -149,7 +149,7 @@ class Assertions final : public Check {
 Kind assertions() {
   return {
       .name = "assertions",
-      .figures = {{.name = kViolations,
+      .metrics = {{.name = kViolations,
                    .meaning =
                        "failed assertions of the program, including \"unreachable\" ones that were reached",
                    .plain = "no assertion fails",

@@ -121,10 +121,10 @@ void Beliefs::end_merge(Tick now) {
   add(*std::move(merge), is_broken_off, waits_.merges, waits_.merge);
 }
 
-void Beliefs::add(Case wait, bool is_broken_off, metrics::Tally& times, std::optional<Case>& longest) {
+void Beliefs::add(Case wait, bool is_broken_off, metrics::MetricStats& times, std::optional<Case>& longest) {
   const Duration time = wait.time();
   if (is_broken_off) wait.node = kInitiator;
-  if (!longest || time > std::max(times.greatest, times.greatest_censored)) longest = std::move(wait);
+  if (!longest || time > std::max(times.max, times.max_censored)) longest = std::move(wait);
   is_broken_off ? times.censor(time) : times.add(time);
 }
 
@@ -141,12 +141,13 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   const bool was_known = std::exchange(between.is_known, true);
   if (node == about || (std::exchange(between.is_alive, is_alive) == is_alive && was_known)) return;
   has_changed_ = true;
-  const bool lacked_new_life = std::exchange(between.lacks_new_life, false);
+  const bool lacked_new_incarnation = std::exchange(between.lacks_new_incarnation, false);
   if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
     // A peer that had marked a live node as dead may learn only just after its death that it was alive.
     constexpr Duration kToSpread = 2 * kSecond;
-    const bool is_late_news = lacked_new_life || now - poll_period_ - kToSpread <= nodes_[about].killed;
+    const bool is_late_news =
+        lacked_new_incarnation || now - poll_period_ - kToSpread <= nodes_[about].killed;
     if (const bool is_early = between.declared < nodes_[about].left;
         !are_partial_ && !nodes_[about].runs && between.declared != kNever && !(is_early && is_late_news)) {
       between.returns.push_back(now);
@@ -171,10 +172,10 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
     death_after_step_ = {node, about, step, now};
 }
 
-void Beliefs::lacks_new_life(NodeId node, NodeId about, Tick now) {
+void Beliefs::lacks_new_incarnation(NodeId node, NodeId about, Tick now) {
   Pair& between = pair(node, about);
   between.is_alive = false;
-  between.is_known = between.lacks_new_life = has_changed_ = true;
+  between.is_known = between.lacks_new_incarnation = has_changed_ = true;
   if (has_begun_ && !are_partial_) between.declared = now;
 }
 
@@ -184,10 +185,10 @@ void Beliefs::believes_itself(NodeId node, bool is_alive, Tick now) {
 }
 
 /// After a fault, nodes get the whole quiet time. After an exit, they must have had half of it.
-bool Beliefs::has_just_ended(NodeId node, Tick end, Tick calm_since) const {
+bool Beliefs::has_just_ended(NodeId node, Tick end, Tick fault_free_since) const {
   const auto ended = ended_.find(node);
-  return ended != ended_.end() && ended->second > calm_since &&
-         end - ended->second < std::max(kGrace, (end - calm_since) / 2);
+  return ended != ended_.end() && ended->second > fault_free_since &&
+         end - ended->second < std::max(kGrace, (end - fault_free_since) / 2);
 }
 
 bool Beliefs::is_wrong(NodeId node, NodeId about) const {
@@ -206,7 +207,7 @@ std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
 
 /// Call this when all nodes that are awake are right about a node. Ends the wait, and returns true, unless a
 /// paused node is still wrong. Its pause then does not count, but the time that it needs afterwards does.
-bool Beliefs::end_wait(NodeId about, Tick from, Tick now, metrics::Tally& times,
+bool Beliefs::end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                        std::optional<Case>& longest) {
   std::optional<Case>& of_awake = nodes_[about].of_awake;
   Case wait = {nodes_[about].last_to_see, about, from, now};
@@ -222,7 +223,7 @@ bool Beliefs::end_wait(NodeId about, Tick from, Tick now, metrics::Tally& times,
 }
 
 /// Ends a wait, since the node that it is about has changed again.
-void Beliefs::break_off(NodeId about, Tick from, Tick now, metrics::Tally& times,
+void Beliefs::break_off(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                         std::optional<Case>& longest) {
   const std::optional<Case> of_awake = std::exchange(nodes_[about].of_awake, std::nullopt);
   const bool has_ended = of_awake && wrong_about(about).empty();

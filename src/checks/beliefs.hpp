@@ -27,7 +27,7 @@ inline constexpr std::string_view kDeaths = "declared_deaths";
 inline constexpr std::string_view kUnnoticedPause = "unnoticed_pause";
 /// The same, but a pause that ends unnoticed within 30 s counts as 0.
 inline constexpr std::string_view kUnnoticedLongPause = "unnoticed_long_pause";
-/// This tally counts the false positives that come more than a minute after the last fault.
+/// This statistics counts the false positives that come more than a minute after the last fault.
 inline constexpr std::string_view kLateFalseDeaths = "late_false_deaths";
 
 class Beliefs {
@@ -84,7 +84,7 @@ class Beliefs {
   void believes(NodeId node, NodeId about, bool is_alive, Tick now);
 
   /// The node believes an earlier life of the other alive, and does not know the new one. That is no death.
-  void lacks_new_life(NodeId node, NodeId about, Tick now);
+  void lacks_new_incarnation(NodeId node, NodeId about, Tick now);
   void believes_itself(NodeId node, bool is_alive, Tick now);
 
   /// Call this when all changes of an instant are told.
@@ -94,10 +94,10 @@ class Beliefs {
   /// old suspicion or rumor can still come true. kNever: some belief is wrong.
   Tick settles() const;
 
-  /// Adds the figures, and what is still wrong at `end`. The beliefs of nodes that are `mute` are not known.
-  /// No fault has acted since `calm_since`.
+  /// Adds the metrics, and what is still wrong at `end`. The beliefs of nodes that are `mute` are not known.
+  /// No fault has acted since `fault_free_since`.
   void conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
-                metrics::Programs& found, Tick calm_since = 0) const;
+                metrics::ProgramResult& found, Tick fault_free_since = 0) const;
 
  private:
   static constexpr Tick kLongAgo = -kGrace;
@@ -144,18 +144,18 @@ class Beliefs {
     Tick healed = kLongAgo;
     Tick passed = kLongAgo;
     bool is_known = true;
-    bool lacks_new_life = false;     // If so, `declared` is the time at which that began.
-    std::vector<Tick> returns = {};  // when it took the dead node for alive again
-    bool was_early = false;          // It had marked that node as dead before it died, and then as alive.
+    bool lacks_new_incarnation = false;  // If so, `declared` is the time at which that began.
+    std::vector<Tick> returns = {};      // when it took the dead node for alive again
+    bool was_early = false;              // It had marked that node as dead before it died, and then as alive.
   };
 
-  /// The figures, and the longest case of each wait.
+  /// The metrics, and the longest case of each wait.
   struct Waits {
-    metrics::Tally detections = {};
-    metrics::Tally merges = {};
+    metrics::MetricStats detections = {};
+    metrics::MetricStats merges = {};
     std::optional<Case> detection = {};
     std::optional<Case> merge = {};
-    metrics::Tally joins = {};
+    metrics::MetricStats joins = {};
     std::optional<Case> join = {};
   };
 
@@ -165,12 +165,13 @@ class Beliefs {
   bool is_excused(NodeId node, NodeId about, Tick now) const;
   bool is_wrong(NodeId node, NodeId about) const;
   std::vector<NodeId> wrong_about(NodeId about) const;
-  bool end_wait(NodeId about, Tick from, Tick now, metrics::Tally& times, std::optional<Case>& longest);
-  void break_off(NodeId about, Tick from, Tick now, metrics::Tally& times, std::optional<Case>& longest);
+  bool end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times, std::optional<Case>& longest);
+  void break_off(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
+                 std::optional<Case>& longest);
   bool has_evicted_itself(NodeId node) const {
     return nodes_[node].watches() && nodes_[node].evicted != kNever;
   }
-  bool has_just_ended(NodeId node, Tick end, Tick calm_since) const;
+  bool has_just_ended(NodeId node, Tick end, Tick fault_free_since) const;
 
   /// Whether a restarted node has not yet told if it sees some node that is up. No merge is seen to end then.
   bool has_unknown_belief() const;
@@ -179,16 +180,16 @@ class Beliefs {
   void healed(const std::string& cause, Tick now);
   void end_merge(Tick now);
   void end_unnoticed_pause(NodeId node, Tick now);
-  static void add(Case wait, bool is_broken_off, metrics::Tally& times, std::optional<Case>& longest);
+  static void add(Case wait, bool is_broken_off, metrics::MetricStats& times, std::optional<Case>& longest);
   metrics::Finding mistake_about(NodeId about, const std::vector<NodeId>& nodes,
-                                 const history::Outages& outages, Tick end, Tick calm_since) const;
+                                 const history::Outages& outages, Tick end, Tick fault_free_since) const;
   std::string how_it_went(NodeId about, NodeId node, const history::Outages& outages) const;
   std::optional<metrics::Finding> stranger(NodeId about, NodeId node, const history::Outages& outages,
                                            Tick end) const;
-  void add_deaths(const history::Outages& outages, metrics::Programs& found) const;
-  std::optional<metrics::Finding> returns_of(NodeId about, Tick since, std::size_t least,
+  void add_deaths(const history::Outages& outages, metrics::ProgramResult& found) const;
+  std::optional<metrics::Finding> returns_of(NodeId about, Tick since, std::size_t min,
                                              const history::Outages& outages) const;
-  void add_cases(const Waits& waits, const history::Outages& outages, metrics::Programs& found) const;
+  void add_cases(const Waits& waits, const history::Outages& outages, metrics::ProgramResult& found) const;
 
   std::vector<Node> nodes_;
   std::vector<Pair> pairs_;
@@ -205,8 +206,8 @@ class Beliefs {
   std::optional<Case> merge_;  // since the last healing
   Waits waits_;
   std::int64_t deaths_ = 0;
-  metrics::Tally unnoticed_pauses_;
-  metrics::Tally unnoticed_long_pauses_;
+  metrics::MetricStats unnoticed_pauses_;
+  metrics::MetricStats unnoticed_long_pauses_;
   std::int64_t returns_ = 0;
   bool has_early_return_ = false;  // Release 0.10 did not count those.
   bool could_return_ = false;      // Some node has seen another one dead while that was down.

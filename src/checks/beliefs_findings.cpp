@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/beliefs.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -20,14 +20,14 @@ namespace {
 metrics::Finding eviction_of(NodeId node, Tick since, Tick end) {
   return {.text = fmt::format(
               "node {} is up, but no longer lists itself among its members: from {} until the end, at {}",
-              node, shown_time(since), shown_time(end)),
-          .flaw = kEvictsItself,
+              node, format_time(since), format_time(end)),
+          .kind = kEvictsItself,
           .node = node,
           .at = since,
           .scope = {{metrics::Symptom::belief}}};
 }
 
-std::string kill_of(NodeId node, const history::Outages& outages, std::set<Fate>& blamed) {
+std::string kill_of(NodeId node, const history::Outages& outages, std::set<FaultId>& blamed) {
   const history::Outages::Absence* down = outages.absence(node, kNever - 1);
   return down == nullptr ? fmt::format("node {} is down", node)
                          : outages.text_of(*down, fmt::format("node {}", node), blamed);
@@ -44,8 +44,8 @@ std::string Beliefs::how_it_went(NodeId about, NodeId node, const history::Outag
   if (down == nullptr || (nodes_[about].runs && down->from > declared + kSecond)) return "while it ran";
   constexpr std::array kWays = {"after a kill", "after a stop", "after a loss of power"};
   const bool has_crashed =
-      down->why == history::NodeChange::What::crashed || down->why == history::NodeChange::What::hung;
-  return has_crashed ? "after a crash" : kWays.at(static_cast<std::size_t>(down->way));
+      down->why == history::NodeChange::Type::crashed || down->why == history::NodeChange::Type::hung;
+  return has_crashed ? "after a crash" : kWays.at(static_cast<std::size_t>(down->direction));
 }
 
 /// For a live node that another one has never known, since one of them came late.
@@ -55,17 +55,17 @@ std::optional<metrics::Finding> Beliefs::stranger(NodeId about, NodeId node, con
   const Tick joined = nodes_[late].joined;
   if (joined == kNever || pair(node, about).declared != kNever) return {};
   std::string text = fmt::format("node {} never joins: it started at {}, and at {} ", late,
-                                 shown_time(joined), shown_time(end));
+                                 format_time(joined), format_time(end));
   text += late == about ? fmt::format("node {} still does not know it", node)
                         : fmt::format("it still does not know node {}", about);
   if (pair(about, node).is_alive) text += fmt::format(", though node {} knows node {}", about, node);
   const std::string observed = text;
-  std::set<Fate> blamed;
-  if (const std::string losses = outages.losses(late, history::Outages::Way::from, joined, blamed);
+  std::set<FaultId> blamed;
+  if (const std::string losses = outages.losses(late, history::Outages::Direction::from, joined, blamed);
       !losses.empty())
     text += ". " + losses;
   return metrics::Finding{.text = text,
-                          .flaw = kNeverJoins,
+                          .kind = kNeverJoins,
                           .node = late,
                           .at = joined,
                           .blamed = blamed,
@@ -74,67 +74,68 @@ std::optional<metrics::Finding> Beliefs::stranger(NodeId about, NodeId node, con
 }
 
 metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>& nodes,
-                                        const history::Outages& outages, Tick end, Tick calm_since) const {
+                                        const history::Outages& outages, Tick end,
+                                        Tick fault_free_since) const {
   const NodeId node = nodes.front();
-  std::set<Fate> blamed;
+  std::set<FaultId> blamed;
   const std::string others = nodes.size() == 1 ? ""
                                                : fmt::format(". So {} {}", nodes.size() == 2 ? "does" : "do",
-                                                             shown_count(nodes.size() - 1, "other node"));
+                                                             format_count(nodes.size() - 1, "other node"));
   if (const Tick killed = nodes_[about].killed; !nodes_[about].runs)
     return {.text = fmt::format("a dead node is {}: {}, and {} later node {} still marks it as alive{}",
                                 pair(node, about).returns.empty() ? "not detected" : "marked alive again",
-                                kill_of(about, outages, blamed), shown_time(end - killed), node, others),
-            .flaw = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
+                                kill_of(about, outages, blamed), format_time(end - killed), node, others),
+            .kind = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
             .node = node,
             .at = killed,
             .blamed = blamed};
   if (are_partial_) {
     std::string text =
         fmt::format("the views are split: at {}, no chain of views connects node {} with node {}",
-                    shown_time(end), about, node);
+                    format_time(end), about, node);
     if (const history::Outages::Absence* absence = outages.absence(about, 0, true))
       text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", about), blamed);
     return {.text = text,
-            .flaw = kNeverMerges,
+            .kind = kNeverMerges,
             .node = about,
-            .at = calm_since,
+            .at = fault_free_since,
             .blamed = blamed,
             .takes_out = about};
   }
   if (std::optional<metrics::Finding> unknown = stranger(about, node, outages, end))
     return *std::move(unknown);
   const Pair& between = pair(node, about);
-  if (!between.lacks_new_life && between.declared != kNever &&
-      between.declared > std::max(end - kGrace, calm_since))
+  if (!between.lacks_new_incarnation && between.declared != kNever &&
+      between.declared > std::max(end - kGrace, fault_free_since))
     return {.text = fmt::format("a live node is declared dead: node {} declared node {} dead at {}, when no "
                                 "fault had acted for {}{}",
-                                node, about, shown_time(between.declared),
-                                shown_time(between.declared - calm_since), others),
-            .flaw = kHasty,
+                                node, about, format_time(between.declared),
+                                format_time(between.declared - fault_free_since), others),
+            .kind = kHasty,
             .node = node,
             .at = between.declared};
   const Tick declared = between.declared == kNever ? nodes_[node].back : between.declared;
   const Tick since = std::max({declared, between.healed, nodes_[about].back, nodes_[node].back});
   const bool talks = between.passed > since + (end - since) / 2;
   const bool is_young = end - since < kGrace;
-  std::string text = !talks                       ? "the cluster never merges: "
-                     : between.lacks_new_life     ? "a restarted node stays unknown: "
-                     : between.declared == kNever ? "a live node stays unknown: "
-                     : is_young                   ? "a live node is still believed dead: "
-                                                  : "a live node is believed dead, and stays so: ";
-  if (between.lacks_new_life)
+  std::string text = !talks                          ? "the cluster never merges: "
+                     : between.lacks_new_incarnation ? "a restarted node stays unknown: "
+                     : between.declared == kNever    ? "a live node stays unknown: "
+                     : is_young                      ? "a live node is still believed dead: "
+                                                     : "a live node is believed dead, and stays so: ";
+  if (between.lacks_new_incarnation)
     text +=
-        fmt::format("at {} node {} still does not know the restarted node {}{}", shown_time(end), node, about,
-                    nodes.size() == 1 ? "" : ", like " + shown_count(nodes.size() - 1, "other node"));
+        fmt::format("at {} node {} still does not know the restarted node {}{}", format_time(end), node,
+                    about, nodes.size() == 1 ? "" : ", like " + format_count(nodes.size() - 1, "other node"));
   else if (between.declared != kNever)
     text += fmt::format("node {} declared node {} dead at {}, and still marks it dead at {}{}", node, about,
-                        shown_time(declared), shown_time(end), others);
+                        format_time(declared), format_time(end), others);
   else if (declared == kLongAgo)
-    text += fmt::format("at {} node {} still does not know node {}{}", shown_time(end), node, about,
-                        nodes.size() == 1 ? "" : ", like " + shown_count(nodes.size() - 1, "other node"));
+    text += fmt::format("at {} node {} still does not know node {}{}", format_time(end), node, about,
+                        nodes.size() == 1 ? "" : ", like " + format_count(nodes.size() - 1, "other node"));
   else
     text += fmt::format("node {} came back at {}, and at {} it still marks node {} as dead{}", node,
-                        shown_time(declared), shown_time(end), about, others);
+                        format_time(declared), format_time(end), about, others);
   const std::string observed = text;
   const Tick shortly_before = declared - kGrace;
   const NodeId absent = between.declared == kNever ? node : about;
@@ -142,26 +143,26 @@ metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
       absence != nullptr && absence->from <= declared)
     text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", absent), blamed);
   else if (const std::string losses =
-               outages.losses(about, history::Outages::Way::from, shortly_before, blamed);
+               outages.losses(about, history::Outages::Direction::from, shortly_before, blamed);
            !losses.empty())
     text += ". " + losses;
   if (is_young && talks)
     return {.text = text + ". A longer \"quiet\" may fix that",
-            .flaw = kStillDead,
+            .kind = kStillDead,
             .node = node,
             .at = declared,
             .blamed = blamed,
             .observed = observed};
   const std::string packets =
       talks ? ". Packets do pass between the two"
-            : fmt::format(". No packet has passed between the two since {}", shown_time(between.passed));
-  metrics::Flaw flaw = talks ? kStaysDead : kNeverMerges;
-  if (talks && between.lacks_new_life)
-    flaw.should = "a node should accept the new incarnation of a restarted peer";
+            : fmt::format(". No packet has passed between the two since {}", format_time(between.passed));
+  metrics::FindingKind kind = talks ? kStaysDead : kNeverMerges;
+  if (talks && between.lacks_new_incarnation)
+    kind.should = "a node should accept the new incarnation of a restarted peer";
   else if (between.declared == kNever)
-    flaw.should = "a node that starts should introduce itself until it and its peers know each other";
+    kind.should = "a node that starts should introduce itself until it and its peers know each other";
   return {.text = text + packets,
-          .flaw = flaw,
+          .kind = kind,
           .node = node,
           .at = declared,
           .blamed = blamed,
@@ -170,36 +171,37 @@ metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
 }
 
 /// Of the first node that has taken a dead one for alive again at least so often since that time.
-std::optional<metrics::Finding> Beliefs::returns_of(NodeId about, Tick since, std::size_t least,
+std::optional<metrics::Finding> Beliefs::returns_of(NodeId about, Tick since, std::size_t min,
                                                     const history::Outages& outages) const {
   for (NodeId node = 0; node < count(); ++node) {
     const std::vector<Tick>& times = pair(node, about).returns;
-    if (static_cast<std::size_t>(times.end() - std::ranges::lower_bound(times, since)) < least) continue;
+    if (static_cast<std::size_t>(times.end() - std::ranges::lower_bound(times, since)) < min) continue;
     const std::string when = times.front() == times.back()
-                                 ? "at " + shown_time(times.front())
+                                 ? "at " + format_time(times.front())
                                  : fmt::format("{} times, from {} to {}", times.size(),
-                                               shown_time(times.front()), shown_time(times.back()));
-    std::set<Fate> blamed;
+                                               format_time(times.front()), format_time(times.back()));
+    std::set<FaultId> blamed;
     const bool was_early = pair(node, about).was_early;
     metrics::Finding finding = {
         .text = fmt::format("a dead node comes back: {}. Node {} {}, but marked it alive again {}",
                             kill_of(about, outages, blamed), node,
                             was_early ? "had marked it dead even before" : "saw that", when),
-        .flaw = kComesBack,
+        .kind = kComesBack,
         .node = node,
         .at = times.front(),
         .blamed = blamed};
-    if (was_early && times.size() <= least) finding.set_former_signature(least == 1 ? "" : kComesBack.kind);
+    if (was_early && times.size() <= min) finding.set_former_signature(min == 1 ? "" : kComesBack.name);
     return finding;
   }
   return {};
 }
 
-void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, metrics::Programs& found) const {
-  std::set<Fate> blamed;
-  const auto add_case = [&](std::string_view figure, const Case& of, const std::string& text) {
-    found.add(figure, {.text = text,
-                       .flaw = {std::string(figure)},
+void Beliefs::add_cases(const Waits& waits, const history::Outages& outages,
+                        metrics::ProgramResult& found) const {
+  std::set<FaultId> blamed;
+  const auto add_case = [&](std::string_view metric, const Case& of, const std::string& text) {
+    found.add(metric, {.text = text,
+                       .kind = {std::string(metric)},
                        .node = of.about,
                        .at = of.from,
                        .blamed = std::exchange(blamed, {})});
@@ -213,46 +215,47 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, met
     else if (wait->node == kInitiator)
       add_case(kDetection, *wait,
                fmt::format("{}. It restarted at {}, before all had noticed its death", kill,
-                           shown_time(wait->until)));
+                           format_time(wait->until)));
     else if (wait->until == kNever)
       add_case(kDetection, *wait, fmt::format("{}, and node {} never saw that", kill, wait->node));
     else
       add_case(
           kDetection, *wait,
-          fmt::format("{}, and node {} saw that last, at {}", kill, wait->node, shown_time(wait->until)));
+          fmt::format("{}, and node {} saw that last, at {}", kill, wait->node, format_time(wait->until)));
   }
   if (const std::optional<Case>& wait = waits.merge) {
-    std::string text = fmt::format("{} at {}, and ", wait->cause, shown_time(wait->from));
+    std::string text = fmt::format("{} at {}, and ", wait->cause, format_time(wait->from));
     if (wait->until == kNever)
       text += "membership never converged";
     else if (wait->node == kInitiator)
-      text += fmt::format("the wait ended at {}", shown_time(wait->until));
+      text += fmt::format("the wait ended at {}", format_time(wait->until));
     else
-      text += fmt::format("node {} saw node {} only at {}", wait->node, wait->about, shown_time(wait->until));
+      text +=
+          fmt::format("node {} saw node {} only at {}", wait->node, wait->about, format_time(wait->until));
     add_case(kMerge, *wait, text);
   }
   if (const std::optional<Case>& wait = waits.join) {
     const std::string end =
         wait->until == kNever ? fmt::format("node {} never knew it", wait->node)
         : wait->node == kInitiator
-            ? fmt::format("the wait ended at {}", shown_time(wait->until))
-            : fmt::format("node {} knew it last, at {}", wait->node, shown_time(wait->until));
+            ? fmt::format("the wait ended at {}", format_time(wait->until))
+            : fmt::format("node {} knew it last, at {}", wait->node, format_time(wait->until));
     add_case(kJoining, *wait,
-             fmt::format("node {} started at {}, and {}", wait->about, shown_time(wait->from), end));
+             fmt::format("node {} started at {}, and {}", wait->about, format_time(wait->from), end));
   }
 }
 
-void Beliefs::add_deaths(const history::Outages& outages, metrics::Programs& found) const {
-  std::set<Fate> blamed;
+void Beliefs::add_deaths(const history::Outages& outages, metrics::ProgramResult& found) const {
+  std::set<FaultId> blamed;
   if (const std::optional<Case>& death = first_false_death_) {
-    const std::string losses =
-        outages.losses(death->about, history::Outages::Way::from, death->from - kGrace, blamed, death->from);
+    const std::string losses = outages.losses(death->about, history::Outages::Direction::from,
+                                              death->from - kGrace, blamed, death->from);
     found.add(
         kFalseDeaths,
         {.text = fmt::format("first node {} declared node {} dead at {}, though it was up and reachable{}{}",
-                             death->node, death->about, shown_time(death->from),
+                             death->node, death->about, format_time(death->from),
                              losses.empty() ? "" : ". Before that, ", losses),
-         .flaw = {std::string(kFalseDeaths)},
+         .kind = {std::string(kFalseDeaths)},
          .node = death->about,
          .at = death->from,
          .blamed = blamed});
@@ -260,9 +263,9 @@ void Beliefs::add_deaths(const history::Outages& outages, metrics::Programs& fou
   if (const std::optional<Case>& death = death_after_step_)
     found.add(kWarning, {.text = fmt::format("a wall clock jumped at {}, and at {} node {} declared node {} "
                                              "dead, though it was up and reachable",
-                                             shown_time(death->from), shown_time(death->until), death->node,
+                                             format_time(death->from), format_time(death->until), death->node,
                                              death->about),
-                         .flaw = kWallClock,
+                         .kind = kWallClock,
                          .node = death->node,
                          .at = death->until});
 }
@@ -270,34 +273,34 @@ void Beliefs::add_deaths(const history::Outages& outages, metrics::Programs& fou
 /// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
 /// warns.
 void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
-                       metrics::Programs& found, Tick calm_since) const {
+                       metrics::ProgramResult& found, Tick fault_free_since) const {
   Waits waits = waits_;
   std::optional<metrics::Finding> warning;
   for (NodeId about = 0; about < count(); ++about) {
     std::vector<NodeId> nodes = wrong_about(about);
-    const bool is_too_soon = has_just_ended(about, end, calm_since);
+    const bool is_too_soon = has_just_ended(about, end, fault_free_since);
     if (nodes_[about].is_awaited && !nodes.empty())
       add({nodes.front(), about, nodes_[about].killed, is_too_soon ? end : kNever}, is_too_soon,
           waits.detections, waits.detection);
     if (nodes_[about].is_new && !nodes.empty())
       add({nodes.front(), about, nodes_[about].joined, kNever}, false, waits.joins, waits.join);
     std::erase_if(nodes, [&](NodeId node) {
-      return is_too_soon || has_just_ended(node, end, calm_since) || std::ranges::count(mute, node) > 0;
+      return is_too_soon || has_just_ended(node, end, fault_free_since) || std::ranges::count(mute, node) > 0;
     });
     if (has_evicted_itself(about) && !is_too_soon && std::ranges::count(mute, about) == 0)
       found.add(kMistaken, eviction_of(about, nodes_[about].evicted, end));
     const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
 
-    std::optional<metrics::Finding> mistake = returns_of(about, calm_since + kGrace, 2, outages);
+    std::optional<metrics::Finding> mistake = returns_of(about, fault_free_since + kGrace, 2, outages);
     if (mistake)
       nodes.push_back(mistake->node);
     else if (!nodes.empty() && !is_starting)
-      mistake = mistake_about(about, nodes, outages, end, calm_since);
+      mistake = mistake_about(about, nodes, outages, end, fault_free_since);
     if (mistake) {
       mistake->scope = {{metrics::Symptom::belief}, {{about}, nodes}};
       mistake->mark = how_it_went(about, nodes.front(), outages);
       if (const Pair& between = pair(nodes.front(), about); between.was_early && between.returns.size() == 1)
-        mistake->set_former_signature(fmt::format("{}: {}", kNeverSeenDead.kind, mistake->mark));
+        mistake->set_former_signature(fmt::format("{}: {}", kNeverSeenDead.name, mistake->mark));
       found.add(kMistaken, *mistake);
     } else if (!warning) {
       warning = returns_of(about, 0, 1, outages);

@@ -18,37 +18,37 @@ class Blame {
   explicit Blame(const Context& context);
 
   /// For a version that no node holds in the end.
-  metrics::Finding why_gone(Slot slot) const;
+  metrics::Finding why_gone(VersionIndex index) const;
 
   /// For a version that these nodes lack, though others hold it.
-  metrics::Finding why_missing(Slot slot, const std::vector<NodeId>& lacking) const;
+  metrics::Finding why_missing(VersionIndex index, const std::vector<NodeId>& lacking) const;
 
  private:
   /// What was seen, as a clause. The log of `witness` from `from` to `to` may say more.
   struct Seen {
     std::string text;
-    metrics::Flaw flaw;
+    metrics::FindingKind kind;
     NodeId witness;
     Tick from;
     Tick to;
-    std::set<Fate> blamed = {};
+    std::set<FaultId> blamed = {};
   };
 
-  NodeId first_to_lack(Slot slot, const std::vector<NodeId>& lacking) const;
+  NodeId first_to_lack(VersionIndex index, const std::vector<NodeId>& lacking) const;
   bool forgets_all() const;
-  Seen what_was_seen(Slot slot, NodeId node) const;
-  Seen forgotten(Slot slot, NodeId node) const;
-  Seen told_in_vain(Slot slot, NodeId node) const;
-  Seen never_told(Slot slot, NodeId node) const;
-  Seen unexplained(Slot slot, NodeId node) const;
-  bool has_spread(Slot slot) const;
-  bool may_be_owned(Slot slot) const;
-  std::string losses_of(Slot slot, NodeId node, std::set<Fate>& blamed) const;
-  std::string name_of(Slot slot) const;
-  metrics::Finding finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const;
+  Seen what_was_seen(VersionIndex index, NodeId node) const;
+  Seen forgotten(VersionIndex index, NodeId node) const;
+  Seen told_in_vain(VersionIndex index, NodeId node) const;
+  Seen never_told(VersionIndex index, NodeId node) const;
+  Seen unexplained(VersionIndex index, NodeId node) const;
+  bool has_spread(VersionIndex index) const;
+  bool may_be_owned(VersionIndex index) const;
+  std::string losses_of(VersionIndex index, NodeId node, std::set<FaultId>& blamed) const;
+  std::string name_of(VersionIndex index) const;
+  metrics::Finding finding(const std::string& text, const Seen& seen, VersionIndex index, NodeId node) const;
 
   const history::History& history_;
-  const history::Holdings& holdings_;
+  const history::ObservedVersions& observed_;
   const history::Outages& outages_;
   bool hints_fit_;
   bool forgets_all_;
@@ -57,6 +57,6 @@ class Blame {
 };
 
 /// Tells when a node showed a version, and which fault had hit that node. With kNever, it never did.
-std::string arrival_in_words(const history::History& history, Slot slot, NodeId node, Tick at);
+std::string arrival_in_words(const history::History& history, VersionIndex index, NodeId node, Tick at);
 
 }  // namespace hearsay::checks

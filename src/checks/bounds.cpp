@@ -13,10 +13,10 @@ void JudgedBounds::miss(const std::string& bound, const std::string& why) {
   if (std::string& own = why_not_.try_emplace(bound, why).first->second; !own.empty()) own = why;
 }
 
-void JudgedBounds::report(std::string_view figure, metrics::Programs& found) const {
+void JudgedBounds::report(std::string_view metric, metrics::ProgramResult& found) const {
   found.bounds.insert(why_not_.begin(), why_not_.end());
   if (std::ranges::none_of(why_not_, [](const auto& each) { return each.second.empty(); }))
-    for (const auto& [bound, why] : why_not_) found.cannot_judge(figure, why);
+    for (const auto& [bound, why] : why_not_) found.cannot_judge(metric, why);
 }
 
 }  // namespace hearsay::checks

@@ -1,6 +1,6 @@
 #pragma once
 
-// Keeps account of the bounds that a run has judged. A figure may cover several actions or invariants, and
+// Keeps account of the bounds that a run has judged. A metric may cover several actions or invariants, and
 // must not speak for one that nobody looked at.
 
 #include <map>
@@ -11,7 +11,7 @@
 
 namespace hearsay::checks {
 
-/// Return the names under which measure::Programs::bounds has them.
+/// Return the names under which metrics::Programs::bounds has them.
 std::string bound_of_action(std::string_view name);
 std::string bound_of_invariant(std::string_view name);
 
@@ -22,8 +22,8 @@ class JudgedBounds {
   /// The last reason stays, unless the bound is judged at some other time.
   void miss(const std::string& bound, const std::string& why);
 
-  /// The figure is not judged if none of its bounds was.
-  void report(std::string_view figure, metrics::Programs& found) const;
+  /// The metric is not judged if none of its bounds was.
+  void report(std::string_view metric, metrics::ProgramResult& found) const;
 
  private:
   std::map<std::string, std::string> why_not_;

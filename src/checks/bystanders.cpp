@@ -8,7 +8,7 @@
 #include <utility>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
 
 namespace hearsay::checks {
@@ -22,13 +22,13 @@ class Bystanders final : public Check {
     for (NodeId node = 0; node < history_.nodes(); ++node) troubled_.insert(node);
   }
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (const auto* link = std::get_if<history::LinkChange>(&record)) {
       std::erase_if(troubled_, [&](NodeId node) { return node != link->one && node != link->other; });
       cut_ = link->is_cut ? cut_ + 1 : cut_ - 1;
     }
     const bool is_half_cut = cut_ > 0 && cut_ + 1 < history_.nodes() && !troubled_.empty();
-    was_half_cut_ |= is_half_cut && std::holds_alternative<history::Step>(record);
+    was_half_cut_ |= is_half_cut && std::holds_alternative<history::InstantEnd>(record);
     const auto* belief = std::get_if<history::Belief>(&record);
     if (belief == nullptr || belief->is_alive || !is_half_cut || !history_.is_up(belief->about)) return;
     const auto cause = std::ranges::find_if(
@@ -37,7 +37,7 @@ class Bystanders final : public Check {
     if (deaths_++ == 0) first_ = {*belief, *cause};
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (!first_ && !was_half_cut_)
       found.cannot_judge(kBystanders, "no node reached only a part of the cluster");
     if (!first_) return;
@@ -46,9 +46,9 @@ class Bystanders final : public Check {
         kBystanders,
         {.text = fmt::format("while node {} reached only a part of the cluster, healthy nodes declared each "
                              "other dead {}: first node {} declared node {} dead at {}",
-                             cause, deaths_ == 1 ? "once" : shown_count(deaths_, "time"), death.node,
-                             death.about, shown_time(death.at)),
-         .flaw = {"harms-bystanders",
+                             cause, deaths_ == 1 ? "once" : format_count(deaths_, "time"), death.node,
+                             death.about, format_time(death.at)),
+         .kind = {"harms-bystanders",
                   "a node should not declare a peer dead that it can reach, only because a third one cannot"},
          .node = death.about,
          .at = death.at});
@@ -75,13 +75,13 @@ bool has_only_partitions(const scenario::Scenario& scenario) {
 }  // namespace
 
 Kind bystanders() {
-  Figure figure = wished(
+  MetricSpec metric = wished(
       kBystanders,
       "1 if healthy nodes declare each other dead while another one reaches only a part of the cluster",
       "no healthy node is marked dead", "Node {node} is healthy, and is declared dead");
-  figure.story = Figure::Story::members;
+  metric.timeline = MetricSpec::TimelineKind::members;
   return {.name = "bystanders",
-          .figures = {figure},
+          .metrics = {metric},
           .applies = has_only_partitions,
           .needs = "this needs a server with \"members\", and partitions as its only faults",
           .make = make<Bystanders>};

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -19,25 +19,25 @@ class Changes final : public Check {
  public:
   explicit Changes(const Context& context) : context_(context) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     const auto* change = std::get_if<history::NodeChange>(&record);
-    if (change != nullptr && change->what == history::NodeChange::What::leaves)
+    if (change != nullptr && change->what == history::NodeChange::Type::leaves)
       asked_[change->node] = change->at;
-    has_lost_power_ |=
-        change != nullptr && change->way == history::NodeChange::Way::power_off && change->comes_back;
+    has_lost_power_ |= change != nullptr && change->stop_mode == history::NodeChange::StopMode::power_off &&
+                       change->comes_back;
     if (change == nullptr || !change->is_overdue) return;
     const Tick asked = asked_.at(change->node);
     context_.found.add(
         kOverdue,
         {.text = fmt::format("node {} was asked to leave at {}, and still ran {} later, so it was killed{}",
-                             change->node, shown_time(asked), shown_time(change->at - asked),
+                             change->node, format_time(asked), format_time(change->at - asked),
                              context_.history.logged(change->node, asked, change->at)),
-         .flaw = {"overdue", "a node should exit when it is asked to leave"},
+         .kind = {"overdue", "a node should exit when it is asked to leave"},
          .node = change->node,
          .at = asked});
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (asked_.empty()) found.cannot_judge(kOverdue, "no node was asked to leave");
     using Cause = history::Excuse::Cause;
     const history::History& history = context_.history;
@@ -48,11 +48,11 @@ class Changes final : public Check {
     if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
     bool has_newcomer = false;
     for (NodeId node = 0; node < history.nodes(); ++node)
-      has_newcomer |= history.lives().of(node).entered != kNever;
+      has_newcomer |= history.lifecycles().of(node).entered != kNever;
     const std::optional<scenario::Server>& server = context_.scenario.programs.server;
     if (!has_newcomer)
       found.inapplicable.emplace(kBehind, "no node entered the cluster as a new member");
-    else if (history.holdings().acknowledged() == 0 && !(server && server->agree))
+    else if (history.observed_versions().acknowledged() == 0 && !(server && server->agree))
       found.inapplicable.emplace(kBehind, "the cluster had no data");
   }
 
@@ -73,14 +73,14 @@ bool changes_cluster(const scenario::Scenario& scenario) {
 
 Kind changes() {
   static constexpr std::string_view kNoChange = "it does not apply to the faults of this scenario";
-  const auto mends = [](Figure figure) {
-    figure.may_mend = true;
-    figure.none = kNoChange;
-    return figure;
+  const auto mends = [](MetricSpec metric) {
+    metric.may_mend = true;
+    metric.none = kNoChange;
+    return metric;
   };
   return {
       .name = "changes",
-      .figures = {wished(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
+      .metrics = {wished(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
                          "nodes shut down in time", "Node {node} does not leave", kNoChange),
                   mends(wished(kBehind,
                                "new or wiped nodes that never exchange the writes from before they joined",

@@ -9,15 +9,15 @@
 
 #include "base/parameter.hpp"
 #include "history/history.hpp"
-#include "scenario/figure.hpp"
+#include "scenario/metric_spec.hpp"
 
 namespace hearsay::checks {
 
-using scenario::Figure;
+using scenario::MetricSpec;
 
 class Check : public history::Observer {
  public:
-  void observe(const history::Record& /*record*/) override {}
+  void observe(const history::HistoryEvent& /*record*/) override {}
 
   /// From when on the run may end, unless something changes. kNever: something is not right now. The run
   /// goes on until the check has been content for a stretch of time.
@@ -27,9 +27,9 @@ class Check : public history::Observer {
   /// over.
   virtual bool is_timing() const { return false; }
 
-  /// Adds what is wrong in the end, and the figures that only measure. A run that was broken off does not
+  /// Adds what is wrong in the end, and the metrics that only measure. A run that was broken off does not
   /// call it. `found` has the findings of the checks before it in the table.
-  virtual void conclude(metrics::Programs& /*found*/) const {}
+  virtual void conclude(metrics::ProgramResult& /*found*/) const {}
 
   /// After the end: until when it wants to see the cluster without writes.
   virtual Tick watches_until() const { return 0; }
@@ -39,7 +39,7 @@ class Check : public history::Observer {
   virtual bool is_in_doubt() const { return false; }
 
   /// Adds what it has learned after the end. Every run calls it last.
-  virtual void finish(metrics::Programs& /*found*/) const {}
+  virtual void finish(metrics::ProgramResult& /*found*/) const {}
 };
 
 /// What a check is made from. All outlive it. The history has taken a record in before the check hears it.
@@ -47,20 +47,20 @@ struct Context {
   const scenario::Scenario& scenario;
   const history::History& history;
 
-  /// Takes at once what is wrong whenever it happens. A figure without findings has held, unless the check
+  /// Takes at once what is wrong whenever it happens. A metric without findings has held, unless the check
   /// calls `cannot_judge`.
-  metrics::Programs& found;
+  metrics::ProgramResult& found;
 };
 
 struct Kind {
   std::string_view name;
-  std::vector<Figure> figures = {};
+  std::vector<MetricSpec> metrics = {};
   std::vector<Parameter> keys = {};  ///< of [nodes]; `scenario.programs.checks` has their values
 
   /// Whether it judges the programs of a scenario. Null: it does if their workload names it.
   bool (*applies)(const scenario::Scenario& scenario) = nullptr;
 
-  /// The error for an expectation on one of its figures where it does not apply. Empty: such an expectation
+  /// The error for an expectation on one of its metrics where it does not apply. Empty: such an expectation
   /// is only inconclusive.
   std::string_view needs = {};
 
@@ -74,21 +74,21 @@ struct Kind {
   std::string_view request = {};
 };
 
-/// A figure that counts findings which only warn.
-inline Figure wished(std::string_view name, std::string_view meaning, std::string_view plain,
-                     std::string_view title, std::string_view none = {}) {
+/// A metric that counts findings which only warn.
+inline MetricSpec wished(std::string_view name, std::string_view meaning, std::string_view plain,
+                         std::string_view title, std::string_view none = {}) {
   return {.name = name,
           .meaning = meaning,
           .plain = plain,
-          .zero = Figure::Zero::wished,
+          .zero = MetricSpec::Zero::wished,
           .title = title,
           .none = none};
 }
 
-/// The same figure, whose findings are about what nodes send or use over time.
-inline Figure of_usage(Figure figure) {
-  figure.story = Figure::Story::usage;
-  return figure;
+/// The same metric, whose findings are about what nodes send or use over time.
+inline MetricSpec of_usage(MetricSpec metric) {
+  metric.timeline = MetricSpec::TimelineKind::usage;
+  return metric;
 }
 
 /// For Kind::make.

@@ -1,13 +1,13 @@
 // A command of the user judges the history. harness/checker.cpp runs it, and adds its finding.
 
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 
 Kind checker() {
   return {.name = "checker",
-          .figures = {{.name = kObjections,
+          .metrics = {{.name = kObjections,
                        .meaning = "1 if the command \"check\" rejects the history of the run",
                        .plain = "the checker accepts the history",
                        .title = "The checker fails"}},

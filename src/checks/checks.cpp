@@ -4,18 +4,18 @@
 #include <algorithm>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/excusing.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/flood.hpp"
 #include "checks/same_failure.hpp"
 #include "checks/signature.hpp"
 
 namespace hearsay::checks {
 
-Checks::Checks(const scenario::Scenario& scenario, history::History& history, metrics::Programs& found)
+Checks::Checks(const scenario::Scenario& scenario, history::History& history, metrics::ProgramResult& found)
     : scenario_(scenario), history_(history), found_(found) {
-  found_.figures.resize(1);
+  found_.stats.resize(1);
   for (const Kind& kind : kinds())
     if (applies(kind, scenario)) {
       all_.push_back({&kind, kind.make({scenario, history, found})});
@@ -68,15 +68,15 @@ Tick Checks::content_since() const {
 }
 
 /// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in `found`.
-bool Checks::is_blinded(const Kind& kind, metrics::Programs& found) const {
+bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& found) const {
   const std::string error = history_.filter_errors().open_error(kind.request);
   if (error.empty()) return false;
-  for (const Figure& figure : kind.figures) found.cannot_judge(figure.name, error);
+  for (const MetricSpec& metric : kind.metrics) found.cannot_judge(metric.name, error);
   found.filter_error = error;
   return true;
 }
 
-void Checks::conclude(metrics::Programs& found) const {
+void Checks::conclude(metrics::ProgramResult& found) const {
   const std::size_t earlier = found.findings.size();
   for (const Entry& entry : all_)
     if (!is_blinded(*entry.kind, found)) entry.check->conclude(found);
@@ -84,7 +84,8 @@ void Checks::conclude(metrics::Programs& found) const {
       scenario_.faults, [](const scenario::Fault& each) { return each.effect != scenario::Effect::settles; });
   for (metrics::Finding& finding : std::span(found.findings).subspan(earlier)) {
     finding.scope.until = std::min(finding.scope.until, history_.phase().at);
-    if (const Figure* const figure = figure_named(finding.figure); figure != nullptr && figure->is_symptom)
+    if (const MetricSpec* const metric = metric_named(finding.metric);
+        metric != nullptr && metric->is_symptom)
       finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
   }
   limit_repairs(scenario_, history_.excuses().all(), found.findings);
@@ -96,17 +97,17 @@ void Checks::conclude() {
   has_concluded_ = true;
   if (!found_.waits.is_short) {
     for (auto each = found_.findings.begin() + earlier;
-         each != found_.findings.end() && scenario_.programs.haste.is_in_search; ++each)
-      found_.concluded.insert(lesson_of(*each, history_.excuses().all()));
+         each != found_.findings.end() && scenario_.programs.shortcuts.is_in_search; ++each)
+      found_.concluded.insert(hint_of(*each, history_.excuses().all()));
     return;
   }
   std::set<std::string> failing;
   for (const metrics::Finding& failure :
        judge(scenario_, found_.findings, history_.excuses().all()).failures())
-    failing.insert(failure.figure);
+    failing.insert(failure.metric);
   found_.findings.erase(
       std::remove_if(found_.findings.begin() + earlier, found_.findings.end(),
-                     [&](const metrics::Finding& each) { return !failing.contains(each.figure); }),
+                     [&](const metrics::Finding& each) { return !failing.contains(each.metric); }),
       found_.findings.end());
 }
 
@@ -117,43 +118,43 @@ void Checks::add_kept(std::vector<metrics::Finding>& findings) const {
     if (!present.contains(signature_of(finding))) findings.push_back(finding);
 }
 
-Open Checks::open() const {
+OpenProblems Checks::open() const {
   std::set<std::string> kept;
   for (const metrics::Finding& finding : kept_) kept.insert(signature_of(finding));
-  Open open;
-  for (Ruling& each : judge_now().all) {
-    open.has_lasting_failure |= each.standing == Standing::fails && !each.figure->may_mend;
-    if (each.standing <= Standing::known && each.figure->may_mend &&
+  OpenProblems open;
+  for (JudgedFinding& each : judge_now().all) {
+    open.has_lasting_failure |= each.status == FindingStatus::fails && !each.spec->may_mend;
+    if (each.status <= FindingStatus::known && each.spec->may_mend &&
         (kept.empty() || !kept.contains(signature_of(each.finding))))
       open.failures.push_back(std::move(each));
   }
   return open;
 }
 
-bool Checks::needs_full_ending(metrics::Memory& memory) const {
+bool Checks::needs_full_ending(metrics::HintSource& memory) const {
   if (scenario_.programs.checks.has("check") && settles() == kNever) return true;
-  const scenario::Haste& haste = scenario_.programs.haste;
-  metrics::Programs found = {found_.findings};
+  const scenario::RunShortcuts& shortcuts = scenario_.programs.shortcuts;
+  metrics::ProgramResult found = {found_.findings};
   conclude(found);
   return std::ranges::any_of(
       std::span(found.findings).subspan(found_.findings.size()), [&](const metrics::Finding& each) {
-        return haste.wanted.empty()
-                   ? haste.waits_for_news && !memory.recall({metrics::Lesson::Of::ending,
-                                                             lesson_of(each, history_.excuses().all())})
-                   : has_signature(each, haste.wanted);
+        return shortcuts.wanted.empty()
+                   ? shortcuts.waits_for_news && !memory.recall({metrics::SearchHint::Category::ending,
+                                                                 hint_of(each, history_.excuses().all())})
+                   : has_signature(each, shortcuts.wanted);
       });
 }
 
 void Checks::keep_open_failures() {
-  for (Ruling& failure : open().failures) {
+  for (JudgedFinding& failure : open().failures) {
     failure.finding.text +=
-        fmt::format(". This was seen when a round ended, at {}", shown_time(history_.phase().at));
+        fmt::format(". This was seen when a round ended, at {}", format_time(history_.phase().at));
     kept_.push_back(std::move(failure.finding));
   }
 }
 
-Rulings Checks::judge_now() const {
-  metrics::Programs found = {found_.findings};
+JudgedFindings Checks::judge_now() const {
+  metrics::ProgramResult found = {found_.findings};
   if (settles() == kNever) conclude(found);
   if (!kept_.empty()) add_kept(found.findings);
   return judge(scenario_, found.findings, history_.excuses().all());
@@ -170,17 +171,17 @@ bool Checks::are_in_doubt() const {
 }
 
 void Checks::judge_nothing(const Kind& kind, const std::string& why) {
-  for (const Figure& figure : kind.figures)
-    if (figure.counts_findings() || !has_concluded_) found_.cannot_judge(figure.name, why);
+  for (const MetricSpec& metric : kind.metrics)
+    if (metric.counts_findings() || !has_concluded_) found_.cannot_judge(metric.name, why);
 }
 
 /// While a jq filter failed, no answer could show a change. So the times of a check may be far too long.
 void Checks::drop_blind_times(const Kind& kind) {
   const std::string error = history_.filter_errors().first_error(kind.request);
-  for (const Figure& figure : kind.figures)
-    if (!error.empty() && figure.unit == Figure::Unit::time) {
-      found_.figures.front().erase(std::string(figure.name));
-      found_.cannot_judge(figure.name, error);
+  for (const MetricSpec& metric : kind.metrics)
+    if (!error.empty() && metric.unit == MetricSpec::Unit::time) {
+      found_.stats.front().erase(std::string(metric.name));
+      found_.cannot_judge(metric.name, error);
     }
 }
 
@@ -201,15 +202,15 @@ void Checks::finish(const std::string& why_broken_off) {
 /// A flood ends a run before its recovery period is over. What is wrong by then might still have mended, so
 /// it only warns.
 void Checks::warn_of_open_mistakes() {
-  const Tick calm_since = history_.disturbances().calm_since();
-  if (calm_since == kNever) return;
-  metrics::Programs open;
+  const Tick fault_free_since = history_.disturbances().fault_free_since();
+  if (fault_free_since == kNever) return;
+  metrics::ProgramResult open;
   conclude(open);
   std::set<std::string> kinds;
   for (metrics::Finding& mistake : judge(scenario_, open.findings, history_.excuses().all()).failures()) {
-    if (!kinds.insert(mistake.flaw.kind).second) continue;
+    if (!kinds.insert(mistake.kind.name).second) continue;
     mistake.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
-                               shown_time(history_.phase().at - calm_since),
+                               format_time(history_.phase().at - fault_free_since),
                                mistake.observed.empty() ? mistake.text : mistake.observed);
     mistake.lacking = 0;
     found_.add(kWarning, std::move(mistake));
@@ -217,25 +218,25 @@ void Checks::warn_of_open_mistakes() {
 }
 
 void Checks::count() {
-  for (const Figure* figure : figures()) {
-    const std::uint64_t count = figure->counts_findings() ? found_.count_of(figure->name) : 0;
+  for (const MetricSpec* metric : metric_specs()) {
+    const std::uint64_t count = metric->counts_findings() ? found_.count_of(metric->name) : 0;
     const bool is_declared = std::ranges::any_of(all_, [&](const Entry& entry) {
-      return std::ranges::count(entry.kind->figures, figure->name, &Figure::name) > 0;
+      return std::ranges::count(entry.kind->metrics, metric->name, &MetricSpec::name) > 0;
     });
-    if (count > 0) found_.unjudged.erase(std::string(figure->name));
-    if (count > 0 || (figure->counts_findings() && is_declared && !found_.unjudged.contains(figure->name)))
-      found_.measure(figure->name).add(static_cast<std::int64_t>(count));
+    if (count > 0) found_.unjudged.erase(std::string(metric->name));
+    if (count > 0 || (metric->counts_findings() && is_declared && !found_.unjudged.contains(metric->name)))
+      found_.measure(metric->name).add(static_cast<std::int64_t>(count));
   }
-  std::set<std::pair<std::string, std::string>> told;
-  const auto is_news = [&told](const metrics::Finding& each) {
-    return told.emplace(each.flaw.kind, each.excused ? "" : each.request).second;
+  std::set<std::pair<std::string, std::string>> notes;
+  const auto is_news = [&notes](const metrics::Finding& each) {
+    return notes.emplace(each.kind.name, each.excused ? "" : each.request).second;
   };
   for (const metrics::Finding& warning : found_.findings_of(kWarning)) is_news(warning);
   for (const metrics::Finding& finding : std::vector(found_.findings)) {
     if (!finding.excused) found_.lacking += finding.lacking;
-    if (const Figure* figure = figure_named(finding.figure);
-        figure != nullptr && figure->zero == Figure::Zero::wished &&
-        expectation_on(figure->name, scenario_) == nullptr && is_news(finding))
+    if (const MetricSpec* metric = metric_named(finding.metric);
+        metric != nullptr && metric->zero == MetricSpec::Zero::wished &&
+        expectation_on(metric->name, scenario_) == nullptr && is_news(finding))
       found_.add(kWarning, finding);
   }
 }

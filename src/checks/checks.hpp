@@ -8,13 +8,13 @@
 
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
-#include "metrics/memory.hpp"
+#include "metrics/search_hint.hpp"
 
 namespace hearsay::checks {
 
 /// What is wrong with a cluster while a run waits for it.
-struct Open {
-  std::vector<Ruling> failures =
+struct OpenProblems {
+  std::vector<JudgedFinding> failures =
       {};  ///< new or known, that time may mend. Those of earlier rounds are left out
   bool has_lasting_failure = false;  ///< a new one that no time mends
 };
@@ -22,7 +22,7 @@ struct Open {
 class Checks {
  public:
   /// Makes the checks that apply, and lets them observe the history. All arguments must outlive this object.
-  Checks(const scenario::Scenario& scenario, history::History& history, metrics::Programs& found);
+  Checks(const scenario::Scenario& scenario, history::History& history, metrics::ProgramResult& found);
 
   /// From when on all checks let the run end; kNever: some check does not yet.
   Tick settles() const;
@@ -51,11 +51,11 @@ class Checks {
   bool has_fresh_complaint(Tick now, Duration stretch) const;
 
   /// Judges all that would be wrong if the run ended now.
-  Rulings judge_now() const;
+  JudgedFindings judge_now() const;
 
   // ---- Rounds.
 
-  Open open() const;
+  OpenProblems open() const;
 
   /// The quiet time of a round is over, so these count, even if a later round mends them.
   void keep_open_failures();
@@ -64,7 +64,7 @@ class Checks {
 
   /// Whether a run in haste would lose something by a short ending now: a warning that the search has not
   /// had, the test of an excuse, or the verdict of a checker on a cluster that is not right.
-  bool needs_full_ending(metrics::Memory& memory) const;
+  bool needs_full_ending(metrics::HintSource& memory) const;
 
   /// Call this after the record of the end, unless the run was broken off. A short ending concludes only
   /// failures.
@@ -78,7 +78,7 @@ class Checks {
   /// Call this after the last record. `why_broken_off` is empty if the run has done all that it should.
   void finish(const std::string& why_broken_off);
 
-  /// Call this after the excuses. Counts the findings of each figure that was judged, and adds a plain
+  /// Call this after the excuses. Counts the findings of each metric that was judged, and adds a plain
   /// warning for each kind of finding that no expectation is about.
   void count();
 
@@ -91,17 +91,17 @@ class Checks {
     Duration was_content_for = 0;  // before that relapse
   };
 
-  void conclude(metrics::Programs& found) const;
+  void conclude(metrics::ProgramResult& found) const;
 
   void add_kept(std::vector<metrics::Finding>& findings) const;
-  bool is_blinded(const Kind& kind, metrics::Programs& found) const;
+  bool is_blinded(const Kind& kind, metrics::ProgramResult& found) const;
   void drop_blind_times(const Kind& kind);
   void warn_of_open_mistakes();
   void judge_nothing(const Kind& kind, const std::string& why);
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
-  metrics::Programs& found_;
+  metrics::ProgramResult& found_;
   std::vector<Entry> all_;
   std::vector<metrics::Finding> kept_;  // the failures of earlier rounds
   std::uint64_t relapses_ = 0;

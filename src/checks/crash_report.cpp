@@ -46,10 +46,10 @@ Report of_terminate(Lines lines) {
 }
 
 /// A program that gives up says so in one of its last lines. The very last one may just call it an error.
-Report of_giving_up(Lines lines, const Ending& ending) {
+Report of_giving_up(Lines lines, const ProcessExit& exit) {
   static const Pattern fatal(R"((?i)^[^"]*\b(?:fatal|unrecoverable)\b)");
   static const Pattern error(R"((?i)^(?:\S.*)?(?:error|exception)\b)");
-  const bool has_exited = ending.by == Ending::By::status;
+  const bool has_exited = exit.by == ProcessExit::Cause::status;
   std::size_t first = fatal.last_line_in(lines);
   if (first == lines.size() && has_exited && !lines.empty() && error.is_in(lines.back()))
     first = lines.size() - 1;
@@ -59,21 +59,21 @@ Report of_giving_up(Lines lines, const Ending& ending) {
 }
 
 /// In a shared log, the trace of an exception cannot be that of a tool such as grep, which also exits with 1.
-bool may_have_printed_exception(const Ending& ending) {
+bool may_have_printed_exception(const ProcessExit& exit) {
   static const Pattern runtime(R"((?:python|pypy|ruby|node|java)[^/]*$)");
-  return !ending.is_deliberate && (ending.output || ending.program.empty() || runtime.is_in(ending.program));
+  return !exit.is_deliberate && (exit.output || exit.program.empty() || runtime.is_in(exit.program));
 }
 
 /// A trace has ended the process if the status is that of its runtime. So has one whose thread went straight
 /// on to exit, as a panic hook of Rust may.
-Report of_trace(const Ending& ending, Lines lines, bool is_of_ending_thread) {
+Report of_trace(const ProcessExit& exit, Lines lines, bool is_of_ending_thread) {
   for (const Trace& trace : uncaught_traces_in(lines)) {
     if (trace.is_of_a_thread && !is_of_ending_thread) continue;
     const bool is_panic =
-        ending.by == Ending::By::status && ending.code != 0 &&
-        (trace.status == 1 ? ending.code == 1 && may_have_printed_exception(ending)
-                           : ending.code == trace.status || (is_of_ending_thread && !trace.frame.empty()));
-    if (!is_panic && !ending.has_signal(SIGABRT)) continue;
+        exit.by == ProcessExit::Cause::status && exit.code != 0 &&
+        (trace.status == 1 ? exit.code == 1 && may_have_printed_exception(exit)
+                           : exit.code == trace.status || (is_of_ending_thread && !trace.frame.empty()));
+    if (!is_panic && !exit.has_signal(SIGABRT)) continue;
     Report report = report_from(lines, trace.first_line, trace.reason, trace.frame);
     report->is_panic = is_panic;
     return report;
@@ -91,52 +91,53 @@ bool aborts_by_itself(std::span<const Frame> stack) {
 
 }  // namespace
 
-bool may_have_trace(const Ending& ending) {
-  return ending.by != Ending::By::hang && (ending.by != Ending::By::signal || ending.has_signal(SIGABRT));
+bool may_have_trace(const ProcessExit& exit) {
+  return exit.by != ProcessExit::Cause::hang &&
+         (exit.by != ProcessExit::Cause::signal || exit.has_signal(SIGABRT));
 }
 
-std::optional<CrashReport> report_without_trace(const Ending& ending, Lines lines) {
+std::optional<CrashReport> report_without_trace(const ProcessExit& exit, Lines lines) {
   static const Pattern on_purpose(R"(' is not true|Guru Meditation)");  // These assertions write to null.
-  if (ending.by == Ending::By::hang) return {};
-  if (!may_have_trace(ending))
+  if (exit.by == ProcessExit::Cause::hang) return {};
+  if (!may_have_trace(exit))
     return on_purpose.last_line_in(lines) < lines.size() ? of_assertion(lines) : std::nullopt;
   if (Report report = of_terminate(lines)) return report;
   if (Report report = of_assertion(lines)) return report;
-  return of_giving_up(lines, ending);
+  return of_giving_up(lines, exit);
 }
 
-std::optional<CrashReport> crash_report_of(const Ending& ending, Lines log) {
-  if (!ending.output) {
-    Report report = of_trace(ending, log, false);
-    return report ? report : report_without_trace(ending, log);
+std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log) {
+  if (!exit.output) {
+    Report report = of_trace(exit, log, false);
+    return report ? report : report_without_trace(exit, log);
   }
-  for (std::size_t thread = 0; thread < ending.output->threads.size(); ++thread) {
-    const std::vector<std::string>& own = ending.output->threads[thread];
-    if (Report report = of_trace(ending, std::vector<std::string_view>(own.begin(), own.end()),
-                                 ending.output->ending_thread == thread))
+  for (std::size_t thread = 0; thread < exit.output->threads.size(); ++thread) {
+    const std::vector<std::string>& own = exit.output->threads[thread];
+    if (Report report = of_trace(exit, std::vector<std::string_view>(own.begin(), own.end()),
+                                 exit.output->ending_thread == thread))
       return report;
   }
-  return report_without_trace(ending, ending.output->lines());
+  return report_without_trace(exit, exit.output->lines());
 }
 
-std::string place_of(const Ending& ending) {
+std::string place_of(const ProcessExit& exit) {
   static const Pattern helper(R"((?i)(?:^|[_:.])(?:die|must|bug|ensure|require|verify|expect)(?:$|[_:])|)"
                               R"(abort|assert|panic|fatal|crash|(?:^|[_:.])(?:check|fail(?:ed|ure)?)$)");
   // Such a helper always prints its reason. It may also end the program by a write to null.
   static const Pattern crasher(R"((?i)(?:^|[_:.])(?:die|bug)(?:$|[_:])|abort|assert|panic|fatal|crash)");
   static const Pattern complaint(
       R"((?i)fail|fatal|error|panic|abort|assert|\bbug\b|invalid|unexpected|corrupt)");
-  std::string place = own_frame_in(ending.stack);
-  if (place.empty() || ending.by != Ending::By::signal) return place;
-  const bool is_helper = ending.has_signal(SIGSEGV) ? crasher.is_in(place) : helper.is_in(place);
-  if (!is_helper && !(ending.has_signal(SIGABRT) && aborts_by_itself(ending.stack))) return place;
-  const std::string_view line = ending.output ? ending.output->last_line() : "";
-  std::span<const Frame> callers = callers_of_own_frame(ending.stack);
+  std::string location = own_frame_in(exit.stack);
+  if (location.empty() || exit.by != ProcessExit::Cause::signal) return location;
+  const bool is_helper = exit.has_signal(SIGSEGV) ? crasher.is_in(location) : helper.is_in(location);
+  if (!is_helper && !(exit.has_signal(SIGABRT) && aborts_by_itself(exit.stack))) return location;
+  const std::string_view line = exit.output ? exit.output->last_line() : "";
+  std::span<const Frame> callers = callers_of_own_frame(exit.stack);
   while (helper.is_in(own_frame_in(callers))) callers = callers_of_own_frame(callers);
-  if (const std::string caller = own_frame_in(callers); !caller.empty()) place += ", called by " + caller;
+  if (const std::string caller = own_frame_in(callers); !caller.empty()) location += ", called by " + caller;
   const bool has_message =
-      complaint.is_in(line) || (!line.empty() && crasher.is_in(own_frame_in(ending.stack)));
-  return has_message ? fmt::format("{}: {}", place, without_data(line)) : place;
+      complaint.is_in(line) || (!line.empty() && crasher.is_in(own_frame_in(exit.stack)));
+  return has_message ? fmt::format("{}: {}", location, without_data(line)) : location;
 }
 
 }  // namespace hearsay::checks

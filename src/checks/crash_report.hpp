@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/ending.hpp"
+#include "base/process_exit.hpp"
 #include "checks/trace.hpp"
 
 namespace hearsay::checks {
@@ -25,16 +25,16 @@ struct CrashReport {
 
 /// Returns nothing if no line announces this ending. It reads `log`, the last lines of all processes of the
 /// node, only if the ending has no output of its own. The report points into both.
-std::optional<CrashReport> crash_report_of(const Ending& ending, Lines log);
+std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log);
 
 /// The same for a failed assertion, an uncaught exception of C++, or a program that says that it gives up.
-std::optional<CrashReport> report_without_trace(const Ending& ending, Lines lines);
+std::optional<CrashReport> report_without_trace(const ProcessExit& exit, Lines lines);
 
 /// Whether a trace can be the cause of such an ending. A runtime ends a program by a status, or by SIGABRT.
-bool may_have_trace(const Ending& ending);
+bool may_have_trace(const ProcessExit& exit);
 
 /// Where the stack of an ending says that it happened; empty if it has no frame of the program itself. Many
 /// checks may abort in one helper, so this then also has their message or their caller.
-std::string place_of(const Ending& ending);
+std::string place_of(const ProcessExit& exit);
 
 }  // namespace hearsay::checks

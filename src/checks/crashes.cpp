@@ -12,11 +12,11 @@
 #include <variant>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/crash_report.hpp"
 #include "checks/crashes.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/frames.hpp"
 #include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
@@ -28,12 +28,12 @@ class Crashes final : public Check {
  public:
   explicit Crashes(const Context& context) : context_(context), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
     if (const auto* finding = std::get_if<metrics::Finding>(&record)) add(*finding);
 
     if (const auto* change = std::get_if<history::NodeChange>(&record);
-        change != nullptr && change->ending && !change->is_supervised_exit() && !is_of_description(*change))
+        change != nullptr && change->exit && !change->is_supervised_exit() && !is_of_description(*change))
       add(finding_of(*change));
     const auto* operation = std::get_if<history::Operation>(&record);
     if (operation != nullptr && operation->result == history::Operation::Result::open &&
@@ -51,19 +51,19 @@ class Crashes final : public Check {
   };
 
   void add(metrics::Finding finding) {
-    if (finding.ending) name(finding, *finding.ending);
+    if (finding.exit) name(finding, *finding.exit);
     context_.found.findings.push_back(std::move(finding));
   }
 
   /// Names a crash by what its process has printed, or else by how it ended. A forbidden line of that report
   /// is a part of the crash. An end that quotes a broken assertion is a part of that.
-  void name(metrics::Finding& crash, const Ending& ending) {
+  void name(metrics::Finding& crash, const ProcessExit& exit) {
     const history::LastLines& last = history_.last_lines(crash.node);
     const std::vector<std::string_view> log = last.before(crash.at);
-    crash.mark = ending.words;
+    crash.mark = exit.words;
     add_old_signatures(crash, log, last.last_burst(crash.at));
     std::set<std::string> reported;
-    if (const std::optional<CrashReport> report = crash_report_of(ending, log)) {
+    if (const std::optional<CrashReport> report = crash_report_of(exit, log)) {
       crash.mark = report->reason;
       crash.frame = report->frame;
       quote(*report, crash);
@@ -71,32 +71,32 @@ class Crashes final : public Check {
         for (const std::string_view line : report->lines) reported.insert(masked(line));
       reported.erase("");
     }
-    const std::vector<std::string_view> own = ending.output ? ending.output->lines() : log;
+    const std::vector<std::string_view> own = exit.output ? exit.output->lines() : log;
     for (metrics::Finding& other : context_.found.findings) {
       if (other.node != crash.node || crash.at - other.at >= kSecond) continue;
       const auto ends_mark = [&](const std::string& line) { return other.mark.ends_with(line); };
       const auto has_mark = [&](std::string_view line) { return line.find(other.mark) != line.npos; };
-      if (other.figure == kForbidden && std::ranges::any_of(reported, ends_mark))
+      if (other.metric == kForbidden && std::ranges::any_of(reported, ends_mark))
         other.part_of.emplace(kCrashes, crash.node);
-      if (other.figure == kViolations && may_have_trace(ending) && std::ranges::any_of(own, has_mark))
+      if (other.metric == kViolations && may_have_trace(exit) && std::ranges::any_of(own, has_mark))
         crash.part_of.emplace(kViolations, crash.node);
     }
   }
 
   /// A wrapper may have kept the report from the log.
   static void quote(const CrashReport& report, metrics::Finding& crash) {
-    constexpr std::size_t kMostLines = 20;
+    constexpr std::size_t kMaxLines = 20;
     const auto has_heading = [&](const std::string& line) {
       return line.find(report.lines.front()) != line.npos;
     };
     if (std::ranges::any_of(crash.log, has_heading) || report.lines.size() < 2) return;
-    const Lines first = Lines(report.lines).first(std::min(report.lines.size(), kMostLines));
+    const Lines first = Lines(report.lines).first(std::min(report.lines.size(), kMaxLines));
     crash.log.assign(first.begin(), first.end());
   }
 
   /// A command that exits before its node was ever ready is wrong. The client tells that.
   bool is_of_description(const history::NodeChange& end) const {
-    return !history_.has_formed() && !end.was_up && !end.ending.value().is_crash();
+    return !history_.has_formed() && !end.was_up && !end.exit.value().is_crash();
   }
 
   /// A repeated version is a likelier reason than a new one, so new ones do not replace it at once.
@@ -104,7 +104,8 @@ class Crashes final : public Check {
     if (message.line.empty()) return;
     Last& last = last_[message.to];
     const bool is_again =
-        !message.told.empty() && history_.holdings().trail(message.told.back(), message.to).is_told_again;
+        !message.carried.empty() &&
+        history_.observed_versions().trail(message.carried.back(), message.to).is_told_again;
     if (is_again || !last.is_again || message.at - last.at >= crash_within_)
       last = {message.from, std::string(message.line), message.at, is_again};
   }
@@ -120,7 +121,7 @@ class Crashes final : public Check {
       const nlohmann::json body = nlohmann::json::parse(last.line)["body"];
       finding.text +=
           fmt::format(", after node {} {} {}", last.from,
-                      body.contains("in_reply_to") ? "answered it:" : "sent it", shown(body.dump()));
+                      body.contains("in_reply_to") ? "answered it:" : "sent it", quoted_output(body.dump()));
       finding.quoted = metrics::Finding::Quoted{last.from, last.at};
     }
     finding.text += crash.last_words;
@@ -139,32 +140,32 @@ class Crashes final : public Check {
 metrics::Finding finding_of_end(const history::History& history, std::string_view who,
                                 const history::NodeChange& end) {
   constexpr Duration kToRead = 10 * kSecond;
-  const Ending& ending = end.ending.value();
+  const ProcessExit& exit = end.exit.value();
   metrics::Finding finding = {
-      .text = fmt::format("{}node {} {} {}", who, end.node, ending.words,
-                          history.has_begun() ? "at " + shown_time(end.at) : "before clients began"),
-      .flaw = ending.by == Ending::By::hang ? kHang : kCrash,
+      .text = fmt::format("{}node {} {} {}", who, end.node, exit.words,
+                          history.has_begun() ? "at " + format_time(end.at) : "before clients began"),
+      .kind = exit.by == ProcessExit::Cause::hang ? kHang : kCrash,
       .node = end.node,
       .at = history.has_begun() ? end.at : 0,
       .log = end.log,
-      .figure = std::string(kCrashes),
-      .scope = {{ending.is_crash() ? metrics::Symptom::crash : metrics::Symptom::exit}},
-      .ending = ending};
-  if (!end.was_up || end.at < history.lives().of(end.node).started + kToRead)
+      .metric = std::string(kCrashes),
+      .scope = {{exit.is_crash() ? metrics::Symptom::crash : metrics::Symptom::exit}},
+      .exit = exit};
+  if (!end.was_up || end.at < history.lifecycles().of(end.node).started + kToRead)
     finding.scope.symptoms.push_back(metrics::Symptom::failed_start);
   return finding;
 }
 
 void name_by_stack(metrics::Finding& crash) {
-  const Ending& ending = crash.ending.value();
-  add_old_frame(crash, own_frame_in(ending.stack));
+  const ProcessExit& exit = crash.exit.value();
+  add_old_frame(crash, own_frame_in(exit.stack));
   if (crash.frame) return;
-  if (std::string place = place_of(ending); !place.empty()) crash.frame = std::move(place);
+  if (std::string location = place_of(exit); !location.empty()) crash.frame = std::move(location);
 }
 
 Kind crashes() {
   return {.name = "crashes",
-          .figures = {{.name = kCrashes,
+          .metrics = {{.name = kCrashes,
                        .meaning = "nodes that crashed, exited, hung, did not answer at the end of the run, "
                                   "or violated their protocol",
                        .plain = "no node crashed or hung",

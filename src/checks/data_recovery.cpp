@@ -8,10 +8,10 @@
 #include <map>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/blame.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -21,13 +21,15 @@ constexpr std::string_view kSlowData = "slow_data";
 class DataRecovery final : public Check {
  public:
   explicit DataRecovery(const Context& context)
-      : scenario_(context.scenario), history_(context.history), holdings_(history_.holdings()) {}
+      : scenario_(context.scenario), history_(context.history), observed_(history_.observed_versions()) {}
 
-  void observe(const history::Record& record) override {
-    if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
-      calm_ = *calm;
-    if (const auto* calm = std::get_if<history::CalmWrites>(&record); calm != nullptr && !calm->loses_any)
-      calm_delay_ = calm->longest_delay;
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record);
+        fault_free != nullptr && fault_free->has_writes)
+      fault_free_ = *fault_free;
+    if (const auto* fault_free = std::get_if<history::FaultFreeWrites>(&record);
+        fault_free != nullptr && !fault_free->loses_any)
+      fault_free_delay_ = fault_free->longest_delay;
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
       longest_ = longest_recovery();
@@ -35,21 +37,21 @@ class DataRecovery final : public Check {
       last_belief_ = belief->at;
     if (const auto* change = history::going_down(record))
       std::erase_if(back_, [&](const auto& each) {
-        return each.first.second == change->node || holdings_.write(each.first.first).node == change->node;
+        return each.first.second == change->node || observed_.write(each.first.first).node == change->node;
       });
     if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && sample->is_whole)
       take(*sample);
   }
 
-  void conclude(metrics::Programs& found) const override {
-    if (calm_since() == kNever)
-      return found.cannot_judge(kDataRecovery, history_.disturbances().why_never_calm());
+  void conclude(metrics::ProgramResult& found) const override {
+    if (fault_free_since() == kNever)
+      return found.cannot_judge(kDataRecovery, history_.disturbances().why_never_fault_free());
     measure_refills(found);
-    if (holdings_.acknowledged() == 0 || holdings_.write(0).asked >= calm_since())
+    if (observed_.acknowledged() == 0 || observed_.write(0).asked >= fault_free_since())
       return found.cannot_judge(kDataRecovery, "no node acknowledged a write before the faults ended");
     const auto wrong = std::ranges::find_if(found.findings, [](const metrics::Finding& each) {
-      return each.figure == kGone || each.figure == kMissing || each.figure == kOrphans ||
-             each.figure == kDiverged || each.figure == kUndone;
+      return each.metric == kGone || each.metric == kMissing || each.metric == kOrphans ||
+             each.metric == kDiverged || each.metric == kUndone;
     });
     const bool stays_wrong = wrong != found.findings.end();
     if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
@@ -59,15 +61,15 @@ class DataRecovery final : public Check {
       found.worst_cases.push_back({std::string(kDataRecovery), text});
   }
 
-  bool is_in_doubt() const override { return gone_ && !calm_; }
+  bool is_in_doubt() const override { return gone_ && !fault_free_; }
 
   /// A program that spreads news slowly may also repair slowly.
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (!has_whole_reads_) found.cannot_judge(kSlowData, R"(this needs a fault, and a "read" with "every")");
     if (came_back_) found.add(kSlowData, *came_back_);
-    if (gone_ && calm_ && calm_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
-    if (!calm_ || calm_->loses_writes) return;
-    const Duration usual = std::max(calm_->spread, calm_delay_);
+    if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
+    if (!fault_free_ || fault_free_->loses_writes) return;
+    const Duration usual = std::max(fault_free_->spread, fault_free_delay_);
     if (const history::Arrivals::Delay& delay = history_.arrivals().longest_delay();
         delay.is_long_beside(usual))
       found.add(kSlowData, finding_of(delay, usual));
@@ -76,7 +78,7 @@ class DataRecovery final : public Check {
  private:
   struct Repair {
     Tick at = 0;
-    Slot slot = 0;
+    VersionIndex index = 0;
     NodeId node = 0;
   };
 
@@ -84,9 +86,9 @@ class DataRecovery final : public Check {
     return {
         .text = fmt::format("new writes arrive slowly: node {} acknowledged them from {}, while no fault "
                             "acted, and node {} showed none until {}. Without faults, they take at most {}",
-                            delay.writer, shown_time(delay.from), delay.reader, shown_time(delay.until),
-                            shown_time(spread)),
-        .flaw = {"slow-writes", "a node should send new writes as fast as it did before the faults"},
+                            delay.writer, format_time(delay.from), delay.reader, format_time(delay.until),
+                            format_time(spread)),
+        .kind = {"slow-writes", "a node should send new writes as fast as it did before the faults"},
         .node = delay.writer,
         .at = delay.until,
         .scope = {{metrics::Symptom::lack}, {{kInitiator}}, delay.from, delay.until}};
@@ -94,17 +96,21 @@ class DataRecovery final : public Check {
 
   /// A program that is not durable owes no older write. A comparison still shows if a restarted node no
   /// longer gets them.
-  void measure_refills(metrics::Programs& found) const {
-    const history::Debts debts = history_.debts();
+  void measure_refills(metrics::ProgramResult& found) const {
+    const history::RequiredWrites required_writes = history_.required_writes();
     for (const NodeId node : history_.witnesses()) {
-      const history::Holdings::Holder& holder = holdings_.holder(node);
+      const history::ObservedVersions::Holder& holder = observed_.holder(node);
       if (holder.killed == kNever) continue;
-      const Tick started = history_.lives().of(node).started;
-      std::vector<Slot> lacking;
-      for (Slot slot = 0; slot < holdings_.versions() && holdings_.write(slot).asked < started; ++slot) {
-        if (!holdings_.is_shown_since_kill(slot, node) && !debts.sources_of(slot).empty())
-          lacking.push_back(slot);
-        if (const auto& trail = holdings_.trail(slot, node); !holder.shows_all && trail.changed > trail.seen)
+      const Tick started = history_.lifecycles().of(node).started;
+      std::vector<VersionIndex> lacking;
+      for (VersionIndex version_index = 0;
+           version_index < observed_.versions() && observed_.write(version_index).asked < started;
+           ++version_index) {
+        if (!observed_.is_shown_since_kill(version_index, node) &&
+            !required_writes.sources_of(version_index).empty())
+          lacking.push_back(version_index);
+        if (const auto& trail = observed_.trail(version_index, node);
+            !holder.shows_all && trail.changed > trail.seen)
           found.redefined.emplace(kDataRecovery);
       }
       found.measure(kNotRefilled).add(lacking.empty() ? 0 : 1);
@@ -114,70 +120,74 @@ class DataRecovery final : public Check {
              fmt::format(
                  "node {} restarted at {}, and at {} it has not shown {} again, such as version {}, which "
                  "node {} has",
-                 node, shown_time(started), shown_time(history_.phase().at),
-                 shown_count(lacking.size(), "older write"), lacking.front() + 1,
-                 debts.sources_of(lacking.front()).front())});
+                 node, format_time(started), format_time(history_.phase().at),
+                 format_count(lacking.size(), "older write"), lacking.front() + 1,
+                 required_writes.sources_of(lacking.front()).front())});
     }
   }
 
   /// A version that a node has never had is a lost message, and no slow recovery.
   bool is_lasting_relapse(const metrics::Finding& finding) const {
-    if (finding.figure == kMissing && finding.version > 0 && finding.node < history_.nodes())
-      return holdings_.trail(static_cast<Slot>(finding.version - 1), finding.node).seen != kNever;
-    return finding.figure == kGone || finding.figure == kOrphans || finding.figure == kDiverged ||
-           finding.figure == kUndone;
+    if (finding.metric == kMissing && finding.version > 0 && finding.node < history_.nodes())
+      return observed_.trail(static_cast<VersionIndex>(finding.version - 1), finding.node).seen != kNever;
+    return finding.metric == kGone || finding.metric == kOrphans || finding.metric == kDiverged ||
+           finding.metric == kUndone;
   }
 
   /// Partial views may change for ever, so they do not say when the membership has recovered.
   bool has_full_views() const { return !scenario::has_partial_views(scenario_); }
 
-  Tick calm_since() const { return history_.disturbances().calm_since(); }
+  Tick fault_free_since() const { return history_.disturbances().fault_free_since(); }
 
   /// Returns when a node last got a version from before the end of the faults, or dropped an orphan.
   Repair last_repair() const {
     Repair last;
     for (const NodeId node : history_.witnesses())
-      for (Slot slot = 0; slot < holdings_.versions() && holdings_.write(slot).asked < calm_since(); ++slot)
-        if (const history::Holdings::Trail& trail = holdings_.trail(slot, node);
-            trail.changed > last.at && (trail.held || history_.debts().is_orphan(slot)))
-          last = {trail.changed, slot, node};
+      for (VersionIndex index = 0;
+           index < observed_.versions() && observed_.write(index).asked < fault_free_since(); ++index)
+        if (const history::ObservedVersions::Trail& trail = observed_.trail(index, node);
+            trail.changed > last.at && (trail.held || history_.required_writes().is_orphan(index)))
+          last = {trail.changed, index, node};
     return last;
   }
 
   Duration longest_recovery() const {
-    if (calm_since() == kNever) return longest_;
-    return std::max(longest_, (scenario::is_map(scenario_) ? keys_agreed_ : last_repair().at) - calm_since());
+    if (fault_free_since() == kNever) return longest_;
+    return std::max(longest_,
+                    (scenario::is_map(scenario_) ? keys_agreed_ : last_repair().at) - fault_free_since());
   }
 
   /// It is empty if nothing needed a repair after the last faults.
   std::string last_repair_in_words() const {
-    const std::string ended = ". The faults ended at " + shown_time(calm_since());
+    const std::string ended = ". The faults ended at " + format_time(fault_free_since());
     if (scenario::is_map(scenario_))
-      return keys_agreed_ <= calm_since() ? ""
-                                          : fmt::format("nodes differed in key {} until {}{}", last_key_,
-                                                        shown_time(keys_agreed_), ended);
+      return keys_agreed_ <= fault_free_since() ? ""
+                                                : fmt::format("nodes differed in key {} until {}{}",
+                                                              last_key_, format_time(keys_agreed_), ended);
     const auto [at, slot, node] = last_repair();
-    if (at <= calm_since()) return "";
-    if (holdings_.trail(slot, node).held) return arrival_in_words(history_, slot, node, at) + ended;
+    if (at <= fault_free_since()) return "";
+    if (observed_.trail(slot, node).held) return arrival_in_words(history_, slot, node, at) + ended;
     return fmt::format("node {} served version {} until {}, though its owner had gone down{}", node, slot + 1,
-                       shown_time(at), ended);
+                       format_time(at), ended);
   }
 
   /// A key is wrong if nodes differ in it before its first write after the faults, or since an older value
   /// has reached one of them late. It is right again when they agree, or all serve such a write.
   void follow_keys(Tick now) {
     const std::vector<NodeId> nodes = history_.witnesses();
-    const auto is_new = [this](Slot write) { return holdings_.write(write).asked >= calm_since(); };
+    const auto is_new = [this](VersionIndex write) {
+      return observed_.write(write).asked >= fault_free_since();
+    };
     for (const auto& [name, key] : history_.entries().keys()) {
       bool are_equal = true;
       bool are_new = true;
       bool has_late_value = false;
       for (const NodeId node : nodes) {
-        const std::vector<Slot>& values = history::Entries::served(key, node);
+        const std::vector<VersionIndex>& values = history::Entries::served(key, node);
         are_equal &= values == history::Entries::served(key, nodes.front());
         are_new &= std::ranges::any_of(values, is_new);
-        for (const Slot value : values)
-          has_late_value |= !is_new(value) && holdings_.trail(value, node).changed == now;
+        for (const VersionIndex value : values)
+          has_late_value |= !is_new(value) && observed_.trail(value, node).changed == now;
       }
       if (!are_equal && (has_late_value || !is_new(key.writes.back()))) wrong_keys_.insert(name);
       if ((are_equal || are_new) && wrong_keys_.erase(name) > 0) {
@@ -189,9 +199,9 @@ class DataRecovery final : public Check {
 
   void take(const history::Sample& sample) {
     has_whole_reads_ = true;
-    if (scenario::is_map(scenario_) && calm_since() != kNever) follow_keys(sample.at);
-    for (const auto& [slot, lacked] : holdings_.change().regained) {
-      if (lacked < history_.lives().of(sample.node).started) continue;
+    if (scenario::is_map(scenario_) && fault_free_since() != kNever) follow_keys(sample.at);
+    for (const auto& [slot, lacked] : observed_.change().regained) {
+      if (lacked < history_.lifecycles().of(sample.node).started) continue;
       if (const Tick deleted = deleted_at(slot); deleted <= lacked)
         back_[{slot, sample.node}] = sample.at;
       else if (deleted == kNever)
@@ -199,7 +209,7 @@ class DataRecovery final : public Check {
     }
     std::erase_if(back_, [&](const auto& each) {
       const auto [slot, node] = each.first;
-      if (holdings_.trail(slot, node).held) return false;
+      if (observed_.trail(slot, node).held) return false;
       note_return(slot, node, each.second);
       return true;
     });
@@ -207,101 +217,105 @@ class DataRecovery final : public Check {
 
   /// Returns when a client deleted the value, or when its owner went down and lost it. Else it returns
   /// kNever.
-  Tick deleted_at(Slot value) const {
-    const history::Holdings::Write& write = holdings_.write(value);
-    if (history_.debts().is_orphan(value)) return history_.lives().last_end(write.node).at;
+  Tick deleted_at(VersionIndex value) const {
+    const history::ObservedVersions::Write& write = observed_.write(value);
+    if (history_.required_writes().is_orphan(value)) return history_.lifecycles().last_end(write.node).at;
     if (write.key == 0) return kNever;
-    for (const Slot later : history_.entries().keys().at(write.key).writes)
-      if (later > value && holdings_.write(later).deletes && holdings_.is_acknowledged(later) &&
+    for (const VersionIndex later : history_.entries().keys().at(write.key).writes)
+      if (later > value && observed_.write(later).deletes && observed_.is_acknowledged(later) &&
           history_.entries().shown_before(value, later) != kNever)
-        return holdings_.write(later).asked;
+        return observed_.write(later).asked;
     return kNever;
   }
 
   /// Only the time after the faults counts, and only as far as reads have shown the gap.
-  void note_gap(Slot slot, Tick lacked, const history::Sample& sample) {
+  void note_gap(VersionIndex index, Tick lacked, const history::Sample& sample) {
     constexpr Duration kLong = 20 * kSecond;
-    if (calm_since() == kNever) return;
-    const Duration of_members = std::max<Duration>(last_belief_ - calm_since(), 0);
-    const Duration gap = sample.unchanged_until - std::max(lacked, calm_since());
+    if (fault_free_since() == kNever) return;
+    const Duration of_members = std::max<Duration>(last_belief_ - fault_free_since(), 0);
+    const Duration gap = sample.unchanged_until - std::max(lacked, fault_free_since());
     if (gap < kLong + 2 * of_members || gap <= longest_gap_) return;
     longest_gap_ = gap;
     gone_ = finding_of(
-        slot, sample.node, lacked, sample.at,
+        index, sample.node, lacked, sample.at,
         {"slow-recovery", "a node should get the data of a peer back as soon as it sees that peer again"});
     gone_->text = fmt::format(
         "data recovers slowly: node {} had served version {}, but lacked it from {} to {}. The "
         "faults ended at {}{}",
-        sample.node, slot + 1, shown_time(lacked), shown_time(sample.at), shown_time(calm_since()),
+        sample.node, index + 1, format_time(lacked), format_time(sample.at), format_time(fault_free_since()),
         scenario::has_members(scenario_) && has_full_views()
-            ? ", and membership took " + shown_time(of_members)
+            ? ", and membership took " + format_time(of_members)
             : "");
   }
 
   /// A value that only one read has shown again may have crossed its delete on the way.
-  void note_return(Slot slot, NodeId node, Tick from) {
-    const history::Holdings::Trail& trail = holdings_.trail(slot, node);
-    if (came_back_ || trail.kept < from + history::Entries::kToTakeIn || deleted_at(slot) == kNever) return;
+  void note_return(VersionIndex index, NodeId node, Tick from) {
+    const history::ObservedVersions::Trail& trail = observed_.trail(index, node);
+    if (came_back_ || trail.kept < from + history::Entries::kToTakeIn || deleted_at(index) == kNever) return;
     came_back_ =
-        finding_of(slot, node, from, trail.lacked,
+        finding_of(index, node, from, trail.lacked,
                    {"back-for-a-while", "a node should remember what it has dropped, and not take it again"});
     came_back_->text = fmt::format(
         "version {} is back for a while: {} at {}, and node {} dropped it, but served it again "
         "from {} to {}",
-        slot + 1, history_.debts().is_orphan(slot) ? "its owner went down" : "a client deleted it",
-        shown_time(deleted_at(slot)), node, shown_time(from), shown_time(trail.lacked));
+        index + 1,
+        history_.required_writes().is_orphan(index) ? "its owner went down" : "a client deleted it",
+        format_time(deleted_at(index)), node, format_time(from), format_time(trail.lacked));
   }
 
-  metrics::Finding finding_of(Slot slot, NodeId node, Tick from, Tick until, metrics::Flaw flaw) const {
-    return {.flaw = std::move(flaw),
-            .version = Version{slot} + 1,
+  metrics::Finding finding_of(VersionIndex index, NodeId node, Tick from, Tick until,
+                              metrics::FindingKind kind) const {
+    return {.kind = std::move(kind),
+            .version = Version{index} + 1,
             .node = node,
             .at = until,
-            .scope = {{metrics::Symptom::lack}, {{holdings_.write(slot).node}, {node}}, from, until}};
+            .scope = {{metrics::Symptom::lack}, {{observed_.write(index).node}, {node}}, from, until}};
   }
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
-  const history::Holdings& holdings_;
+  const history::ObservedVersions& observed_;
   bool has_whole_reads_ = false;
   Tick last_belief_ = 0;
   Duration longest_ = 0;  // An earlier round has needed so long.
   std::set<std::uint32_t> wrong_keys_;
   Tick keys_agreed_ = 0;
-  std::uint32_t last_key_ = 0;                    // The nodes have agreed on this key last.
-  std::map<std::pair<Slot, NodeId>, Tick> back_;  // A node has served a deleted value again since this time.
+  std::uint32_t last_key_ = 0;  // The nodes have agreed on this key last.
+  std::map<std::pair<VersionIndex, NodeId>, Tick>
+      back_;  // A node has served a deleted value again since this time.
   std::optional<metrics::Finding> came_back_;
   std::optional<metrics::Finding> gone_;
   Duration longest_gap_ = 0;
-  std::optional<history::Calm> calm_;
-  Duration calm_delay_ = kNever;  // The last writes take so long without faults.
+  std::optional<history::FaultFreeReference> fault_free_;
+  Duration fault_free_delay_ = kNever;  // The last writes take so long without faults.
 };
 
 }  // namespace
 
 Kind data_recovery() {
   constexpr std::string_view kNone = "this needs a server with writes, and faults";
-  Figure slow = wished(kSlowData,
-                       "1 for a write that was missing far longer than membership took to converge, 1 for a "
-                       "deleted one that came back for a while, and 1 for new writes that arrive slowly",
-                       "data recovers promptly", "The data of node {node} recovers slowly", kNone);
+  MetricSpec slow =
+      wished(kSlowData,
+             "1 for a write that was missing far longer than membership took to converge, 1 for a "
+             "deleted one that came back for a while, and 1 for new writes that arrive slowly",
+             "data recovers promptly", "The data of node {node} recovers slowly", kNone);
   slow.is_optional = true;
   return {
       .name = "data recovery",
-      .figures = {{.name = kDataRecovery,
+      .metrics = {{.name = kDataRecovery,
                    .meaning =
                        "the time from the end of the last fault until the data of all nodes has converged",
                    .plain = "data convergence time",
-                   .unit = Figure::Unit::time,
-                   .total = Figure::Total::greatest,
-                   .zero = Figure::Zero::never,
-                   .in_row = "data converged",
+                   .unit = MetricSpec::Unit::time,
+                   .total = MetricSpec::Total::max,
+                   .zero = MetricSpec::Zero::never,
+                   .in_test_row = "data converged",
                    .none = kNone},
                   slow,
                   {.name = kNotRefilled,
                    .meaning = "restarted nodes that have not shown again each older write that a peer has",
                    .plain = "restarted nodes without their older data",
-                   .zero = Figure::Zero::never,
+                   .zero = MetricSpec::Zero::never,
                    .none = "no node restarted"}},
       .applies =
           [](const scenario::Scenario& scenario) {

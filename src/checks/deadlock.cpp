@@ -8,10 +8,10 @@
 #include <map>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "checks/excusing.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/frames.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
@@ -107,7 +107,7 @@ Functions printed_threads_of(const SilentNode& silent) {
 }
 
 /// Releases before 0.7 named a deadlock by its symptoms. Whether those needed a fault is not tested any more.
-std::string entry_for_symptom(metrics::Finding symptom, const scenario::Search& search) {
+std::string entry_for_symptom(metrics::Finding symptom, const scenario::SearchConfig& search) {
   std::string entry = entry_for(symptom, search);
   if (!entry.empty() || !symptom.needs_a_fault) return entry;
   symptom.needs_a_fault = !*symptom.needs_a_fault;
@@ -116,7 +116,7 @@ std::string entry_for_symptom(metrics::Finding symptom, const scenario::Search& 
 
 /// More or fewer threads may queue up behind the same deadlock. So an entry accepts it if the functions of
 /// one are among those of the other, and are at least two.
-std::set<std::string> entries_like(const metrics::Finding& deadlock, const scenario::Search& search) {
+std::set<std::string> entries_like(const metrics::Finding& deadlock, const scenario::SearchConfig& search) {
   static const Pattern function(R"((?:^deadlock in | and )(\S+))");
   const auto functions_in = [](const std::string& signature) {
     const std::vector<std::string_view> all = function.all_in(signature);
@@ -135,9 +135,9 @@ std::set<std::string> entries_like(const metrics::Finding& deadlock, const scena
 metrics::Finding finding_of_deadlock(const SilentNode& silent, const std::string& functions) {
   return {.text = fmt::format("node {} is blocked in {}, and {}", silent.node, functions,
                               silent.since > 0
-                                  ? "has sent no other node anything since " + shown_time(silent.since)
+                                  ? "has sent no other node anything since " + format_time(silent.since)
                                   : "no longer answers"),
-          .flaw = kDeadlock,
+          .kind = kDeadlock,
           .node = silent.node,
           .at = silent.since > 0 ? silent.since : kNever,
           .scope = {{metrics::Symptom::crash}},
@@ -148,19 +148,19 @@ metrics::Finding finding_of_deadlock(const SilentNode& silent, const std::string
 
 /// A program with one thread is blocked wherever it waits, if it leaves its input unread.
 std::string blocked_in(const SilentNode& silent) {
-  constexpr std::size_t kMostFunctions = 6;
+  constexpr std::size_t kMaxFunctions = 6;
   const std::vector<ThreadStack>& threads = silent.stacks.threads;
   Functions functions = threads.empty() ? printed_threads_of(silent) : locking_threads_of(silent);
   if (functions.empty() && threads.size() == 1 && threads.front().has_no_timeout && silent.ignores_input)
     functions = {own_frame_in(threads.front().frames)};
   functions.erase("");
-  while (functions.size() > kMostFunctions) functions.erase(std::prev(functions.end()));
+  while (functions.size() > kMaxFunctions) functions.erase(std::prev(functions.end()));
   static const Pattern anonymous(R"(\(anonymous namespace\)::)");
   return printable(anonymous.replaced(fmt::format("{}", fmt::join(functions, " and ")), ""));
 }
 
 void name_deadlocks(const scenario::Scenario& scenario, const std::vector<SilentNode>& silent,
-                    metrics::Programs& found) {
+                    metrics::ProgramResult& found) {
   std::vector<history::Excuse> blocked;
   std::vector<metrics::Finding> deadlocks;
   for (const SilentNode& each : silent)
@@ -171,11 +171,11 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
   if (blocked.empty()) return;
 
   std::set<std::string_view> failing;
-  for (const Ruling& ruling : judge(scenario, found.findings).all)
-    if (ruling.standing <= Standing::follows) failing.insert(ruling.figure->name);
+  for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all)
+    if (judged_finding.status <= FindingStatus::follows) failing.insert(judged_finding.spec->name);
   std::map<std::size_t, std::set<std::string>> entries;  // For each deadlock, those that accept its symptoms.
   for (metrics::Finding& symptom : found.findings) {
-    if (!failing.contains(symptom.figure) || symptom.ending) continue;
+    if (!failing.contains(symptom.metric) || symptom.exit) continue;
     for (const history::Excuse* cause : excuses_for(symptom, blocked)) {
       symptom.part_of.emplace(kCrashes, cause->node.value());
       entries[static_cast<std::size_t>(cause - blocked.data())].insert(

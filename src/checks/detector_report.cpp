@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/frames.hpp"
 #include "checks/signature.hpp"
 #include "scenario/pattern.hpp"
@@ -152,12 +152,12 @@ std::optional<DetectorReport> read_report(ReportLines lines) {
   if (!is_more_than_a_remark(lines)) return {};
   const std::vector<std::string_view> heading = heading_of_sanitizer().groups_in(lines.front()).front();
   const bool is_race = heading[1].starts_with("data race");
-  const metrics::Flaw& flaw = is_race                           ? kDataRace
-                              : heading[0] == "ThreadSanitizer" ? kThreadError
-                                                                : kMemoryError;
+  const metrics::FindingKind& kind = is_race                           ? kDataRace
+                                     : heading[0] == "ThreadSanitizer" ? kThreadError
+                                                                       : kMemoryError;
   std::vector<Place> places = is_race ? places_of_race(lines) : std::vector{place_in(lines)};
   if (places.back().function.empty()) places.back().function = summary.first_in(lines.back());
-  return {{&flaw, std::string(heading[0]), without_data(heading[1]), std::move(places), lines.size()}};
+  return {{&kind, std::string(heading[0]), without_data(heading[1]), std::move(places), lines.size()}};
 }
 
 }  // namespace hearsay::checks

@@ -21,7 +21,7 @@ struct DetectorReport {
     friend auto operator<=>(const Place&, const Place&) = default;
   };
 
-  const metrics::Flaw* flaw;
+  const metrics::FindingKind* kind;
   std::string detector;       ///< "AddressSanitizer"
   std::string what;           ///< masked: "heap-use-after-free"
   std::vector<Place> places;  ///< one; of a race two, sorted

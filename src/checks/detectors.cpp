@@ -7,10 +7,10 @@
 #include <map>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/detector_report.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/old_signature.hpp"
 #include "checks/prefix.hpp"
 #include "checks/printed.hpp"
@@ -29,19 +29,19 @@ class Detectors final : public Check {
   explicit Detectors(const Context& context)
       : scenario_(context.scenario), history_(context.history), found_(context.found) {}
 
-  void observe(const history::Record& record) override {
-    if (const std::optional<history::Printed> line = printed_in(record, scenario_)) take(*line);
-    if (const auto* step = std::get_if<history::Step>(&record))
+  void observe(const history::HistoryEvent& record) override {
+    if (const std::optional<history::PrintedLine> line = printed_in(record, scenario_)) take(*line);
+    if (const auto* step = std::get_if<history::InstantEnd>(&record))
       for (auto each = open_.begin(); each != open_.end();)
         if (const auto& [writer, open] = *each++; std::abs(step->at - open.last_at) >= kSecond) close(writer);
     if (const auto* change = history::going_down(record)) note_end(change->node, change->at);
-    if (const auto* finding = std::get_if<metrics::Finding>(&record); finding != nullptr && finding->ending)
+    if (const auto* finding = std::get_if<metrics::Finding>(&record); finding != nullptr && finding->exit)
       note_end(finding->node, finding->at);
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     for (const auto& [writer, open] : open_) add(writer.first, open);
-    if (!found.builds.contains(Build::with_detector))
+    if (!found.builds.contains(SanitizerBuild::with_detector))
       found.cannot_judge(kReports, "no node is known to be built with a sanitizer or race detector");
   }
 
@@ -68,11 +68,11 @@ class Detectors final : public Check {
     int thread;
   };
 
-  void take(const history::Printed& line) {
-    constexpr std::size_t kMostLines = 200;
-    constexpr std::size_t kMostBytes = 1'000;
+  void take(const history::PrintedLine& line) {
+    constexpr std::size_t kMaxLines = 200;
+    constexpr std::size_t kMaxBytes = 1'000;
     const Writer writer = {line.node, line.thread};
-    const std::string_view text = line.text.substr(0, kMostBytes);
+    const std::string_view text = line.text.substr(0, kMaxBytes);
     if (const std::optional<std::string_view> prefix = prefix_of_report(text)) {
       close(writer);
       open_[writer] = {line.at, line.at, !history_.has_begun(), std::string(*prefix),
@@ -89,19 +89,19 @@ class Detectors final : public Check {
     open->second.last_at = line.at;
     if (!open->second.prefix.empty()) open->second.with_prefix.emplace_back(text);
     open->second.lines.emplace_back(after_prefix(text, open->second.prefix).value_or(text));
-    if (open->second.lines.size() == kMostLines || is_whole_report(open->second.lines)) close(writer);
+    if (open->second.lines.size() == kMaxLines || is_whole_report(open->second.lines)) close(writer);
   }
 
   /// Whether a wrapper prints a report that another thread has given it. The wrapper may have changed it.
-  bool is_copy(const history::Printed& line, std::string_view heading) {
-    constexpr std::size_t kMostRelayed = 100;
+  bool is_copy(const history::PrintedLine& line, std::string_view heading) {
+    constexpr std::size_t kMaxRelayed = 100;
     std::vector<std::pair<int, std::string>>& relayed = relayed_[line.node];
     const auto original = std::ranges::find_if(relayed, [&](const auto& each) {
       return each.first != line.thread && line.text.find(each.second) != std::string_view::npos;
     });
     const bool is_found = original != relayed.end();
     if (is_found) relayed.erase(original);
-    if (line.is_relayed && relayed.size() < kMostRelayed) relayed.emplace_back(line.thread, heading);
+    if (line.is_relayed && relayed.size() < kMaxRelayed) relayed.emplace_back(line.thread, heading);
     return is_found;
   }
 
@@ -115,13 +115,13 @@ class Detectors final : public Check {
     if (!open) return;
     if (const std::optional<metrics::Finding> finding = add(writer.first, open.mapped()))
       last_[writer.first] = {finding->counts_as, open.mapped().last_at,
-                             finding->flaw.kind == kMemoryError.kind, writer.second};
+                             finding->kind.name == kMemoryError.name, writer.second};
   }
 
   /// Adds the report unless this node has made one with its signature. Its forbidden lines become a part of
   /// it.
   std::optional<metrics::Finding> add(NodeId node, const Pending& open) const {
-    constexpr std::size_t kMostReports = 1'000;
+    constexpr std::size_t kMaxReports = 1'000;
     const std::optional<DetectorReport> report = read_report(open.lines);
     if (!report) return {};
     metrics::Finding finding = finding_of(*report, node, open);
@@ -134,7 +134,7 @@ class Detectors final : public Check {
     }
     std::set<std::string> marks;
     for (metrics::Finding& other : found_.findings) {
-      if (other.figure != kForbidden || other.node != node) continue;
+      if (other.metric != kForbidden || other.node != node) continue;
       if (marks.empty())
         for (const std::string& line : finding.log) marks.insert(masked(line));
       if (std::ranges::any_of(
@@ -144,23 +144,23 @@ class Detectors final : public Check {
     finding.counts_as = signature_of(finding);
     if (metrics::Finding* const earlier = report_with(finding.counts_as, node))
       earlier->places.insert(finding.places.begin(), finding.places.end());
-    else if (found_.count_of(kReports) < kMostReports)
+    else if (found_.count_of(kReports) < kMaxReports)
       found_.add(kReports, finding);
     return finding;
   }
 
   static metrics::Finding finding_of(const DetectorReport& report, NodeId node, const Pending& open) {
-    const std::string when = open.is_early ? "while it started" : "at " + shown_time(open.at);
+    const std::string when = open.is_early ? "while it started" : "at " + format_time(open.at);
     const DetectorReport::Place& first = report.places.front();
     const DetectorReport::Place& second = report.places.back();
     metrics::Finding finding = {
-        .flaw = *report.flaw,
+        .kind = *report.kind,
         .node = node,
         .at = open.is_early ? 0 : open.at,
         .log = {open.lines.begin(), open.lines.begin() + static_cast<std::ptrdiff_t>(report.lines)},
-        .figure = std::string(kReports),
+        .metric = std::string(kReports),
         .scope = {{metrics::Symptom::crash}}};
-    if (report.flaw == &kDataRace) {
+    if (report.kind == &kDataRace) {
       finding.text = fmt::format("node {} had a data race {}, between {} and {}", node, when,
                                  words_of(second), words_of(first));
       finding.places = {fmt::format("{} and {}", std::min(words_of(first), words_of(second)),
@@ -168,7 +168,7 @@ class Detectors final : public Check {
       finding.mark =
           printable(first.function.empty() ? second.function : first.function + " and " + second.function);
     } else {
-      finding.text = fmt::format("node {} reported {} by {} {}, in {}", node, shown(report.what),
+      finding.text = fmt::format("node {} reported {} by {} {}, in {}", node, quoted_output(report.what),
                                  report.detector, when, words_of(first));
       finding.mark = report.what;
       finding.frame = printable(first.function);
@@ -178,7 +178,7 @@ class Detectors final : public Check {
 
   metrics::Finding* report_with(const std::string& signature, NodeId node) const {
     const auto found = std::ranges::find_if(found_.findings, [&](const metrics::Finding& each) {
-      return each.figure == kReports && each.node == node && each.counts_as == signature;
+      return each.metric == kReports && each.node == node && each.counts_as == signature;
     });
     return found == found_.findings.end() ? nullptr : &*found;
   }
@@ -201,9 +201,8 @@ class Detectors final : public Check {
                                          : nullptr;
     if (report == nullptr) return;
     for (metrics::Finding& end : found_.findings)
-      if (end.ending && end.node == node && (end.at == at || !history_.has_begun()) &&
-          !end.ending->is_panic &&
-          (end.ending->by == Ending::By::status || end.ending->has_signal(SIGABRT))) {
+      if (end.exit && end.node == node && (end.at == at || !history_.has_begun()) && !end.exit->is_panic &&
+          (end.exit->by == ProcessExit::Cause::status || end.exit->has_signal(SIGABRT))) {
         adopt(*report, end);
         end.frame = "";  // the report has the stack
       }
@@ -211,7 +210,7 @@ class Detectors final : public Check {
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
-  metrics::Programs& found_;
+  metrics::ProgramResult& found_;
   std::map<Writer, Pending> open_;
   std::map<NodeId, std::vector<std::pair<int, std::string>>> relayed_;  // headings that a wrapper may copy
   std::map<NodeId, Last> last_;
@@ -221,7 +220,7 @@ class Detectors final : public Check {
 
 Kind detectors() {
   return {.name = "detectors",
-          .figures = {{.name = kReports,
+          .metrics = {{.name = kReports,
                        .meaning = "distinct reports of a sanitizer, or of Go's race detector",
                        .plain = "no sanitizer reports a bug",
                        .gravity = 11,

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <map>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -16,39 +16,39 @@ namespace {
 class DurableOwners final : public Check {
  public:
   explicit DurableOwners(const Context& context)
-      : history_(context.history), holdings_(history_.holdings()) {}
+      : history_(context.history), observed_(history_.observed_versions()) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (const auto* change = history::going_down(record);
-        change != nullptr && change->what == history::NodeChange::What::wiped)
+        change != nullptr && change->what == history::NodeChange::Type::wiped)
       wiped_[change->node] = change->at;
   }
 
   Tick settles() const override {
-    for (Slot slot = 0; slot < holdings_.versions(); ++slot)
-      if (must_survive(slot) && is_forgotten(slot)) return kNever;
+    for (VersionIndex index = 0; index < observed_.versions(); ++index)
+      if (must_survive(index) && is_forgotten(index)) return kNever;
     return 0;
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     bool has_judged = false;
-    for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
-      has_judged |= has_survived(slot);
-      if (!must_survive(slot)) continue;
+    for (VersionIndex index = 0; index < observed_.versions(); ++index) {
+      has_judged |= has_survived(index);
+      if (!must_survive(index)) continue;
       has_judged = true;
-      if (!is_forgotten(slot)) continue;
-      const history::Holdings::Write& write = holdings_.write(slot);
+      if (!is_forgotten(index)) continue;
+      const history::ObservedVersions::Write& write = observed_.write(index);
       found.add(
           kForgotten,
           {.text = write.deletes
                        ? fmt::format("node {} deleted key {} at {}, and serves it after a restart",
-                                     write.node, write.key, shown_time(write.acknowledged))
+                                     write.node, write.key, format_time(write.acknowledged))
                        : fmt::format("node {} acknowledged version {} at {}, and lacks it after a restart",
-                                     write.node, slot + 1, shown_time(write.acknowledged)),
-           .flaw = {"forgets-its-own", kAnswersEarly.should},
-           .version = Version{slot} + 1,
+                                     write.node, index + 1, format_time(write.acknowledged)),
+           .kind = {"forgets-its-own", kAnswersEarly.should},
+           .version = Version{index} + 1,
            .node = write.node,
-           .at = history_.lives().last_end(write.node).at,
+           .at = history_.lifecycles().last_end(write.node).at,
            .scope = {{metrics::Symptom::lack}}});
     }
     if (!has_judged) found.cannot_judge(kForgotten, "no owner of a write restarted with its data");
@@ -56,32 +56,32 @@ class DurableOwners final : public Check {
 
  private:
   /// Whether the owner has shown the version after a restart. It may have overwritten it since.
-  bool has_survived(Slot slot) const {
-    const history::Holdings::Trail& own = holdings_.trail(slot, holdings_.write(slot).node);
-    return own.kept != kNever && own.kept > own.killed && !wiped_.contains(holdings_.write(slot).node);
+  bool has_survived(VersionIndex index) const {
+    const history::ObservedVersions::Trail& own = observed_.trail(index, observed_.write(index).node);
+    return own.kept != kNever && own.kept > own.killed && !wiped_.contains(observed_.write(index).node);
   }
 
-  bool is_forgotten(Slot slot) const {
-    const history::Holdings::Write& write = holdings_.write(slot);
+  bool is_forgotten(VersionIndex index) const {
+    const history::ObservedVersions::Write& write = observed_.write(index);
     return write.deletes
                ? !history::Entries::served(history_.entries().keys().at(write.key), write.node).empty()
-               : history_.debts().is_orphan(slot);
+               : history_.required_writes().is_orphan(index);
   }
 
   /// Whether the owner of the version has been down since the write, and can show it now. Of a key, only the
   /// last write counts.
-  bool must_survive(Slot slot) const {
-    const history::Holdings::Write& write = holdings_.write(slot);
-    if (write.key != 0 && history_.entries().keys().at(write.key).writes.back() != slot) return false;
-    const history::NodeChange& end = history_.lives().last_end(write.node);
-    return holdings_.is_acknowledged(slot) && end.goes_down() && end.at >= write.asked &&
-           write.asked >= history_.lives().owed_from() &&
+  bool must_survive(VersionIndex index) const {
+    const history::ObservedVersions::Write& write = observed_.write(index);
+    if (write.key != 0 && history_.entries().keys().at(write.key).writes.back() != index) return false;
+    const history::NodeChange& end = history_.lifecycles().last_end(write.node);
+    return observed_.is_acknowledged(index) && end.goes_down() && end.at >= write.asked &&
+           write.asked >= history_.lifecycles().owed_from() &&
            (!wiped_.contains(write.node) || wiped_.at(write.node) < write.asked) &&
-           history_.serves_versions(write.node) && holdings_.holder(write.node).blind_until != kNever;
+           history_.serves_versions(write.node) && observed_.holder(write.node).blind_until != kNever;
   }
 
   const history::History& history_;
-  const history::Holdings& holdings_;
+  const history::ObservedVersions& observed_;
   std::map<NodeId, Tick> wiped_;
 };
 
@@ -89,14 +89,14 @@ class DurableOwners final : public Check {
 
 Kind durable_owners() {
   return {.name = "durable owners",
-          .figures = {{.name = kForgotten,
+          .metrics = {{.name = kForgotten,
                        .meaning = "writes that their owner lacks after a restart; only an expectation or try "
                                   "--crash asks for this",
                        .plain = "owners keep writes across restarts",
-                       .zero = Figure::Zero::wished,
+                       .zero = MetricSpec::Zero::wished,
                        .gravity = 2,
                        .may_mend = true,
-                       .story = Figure::Story::version,
+                       .timeline = MetricSpec::TimelineKind::version,
                        .title = "Node {node} forgets its version {version}",
                        .none = "this needs owned = true in [nodes], and writes"}},
           .applies =

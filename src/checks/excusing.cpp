@@ -6,9 +6,9 @@
 #include <iterator>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "checks/same_failure.hpp"
@@ -21,8 +21,8 @@ namespace {
 using history::Excuse;
 using metrics::Finding;
 
-/// The figure and the kind of the warning that an excuse gives.
-std::pair<std::string_view, const metrics::Flaw*> warning_of(const Excuse& excuse) {
+/// The metric and the kind of the warning that an excuse gives.
+std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Excuse& excuse) {
   switch (excuse.cause) {
     case Excuse::Cause::lost_data:
       return {kUnsynced, &kNotSynced};
@@ -68,8 +68,8 @@ std::optional<std::vector<const Excuse*>> excuses_of_side(const std::vector<Node
 
 /// A plain warning without a moment is advice about the description.
 bool is_mistake(const Finding& finding) {
-  const Figure* const figure = figure_named(finding.figure);
-  return figure == nullptr ? finding.at != kNever : figure->counts_findings();
+  const MetricSpec* const metric = metric_named(finding.metric);
+  return metric == nullptr ? finding.at != kNever : metric->counts_findings();
 }
 
 /// A warning names the likeliest cause. If another one explains the finding, too, a control run must show
@@ -77,7 +77,7 @@ bool is_mistake(const Finding& finding) {
 std::vector<Excuse> without_needless_causes(const Finding& finding, std::vector<Excuse> valid,
                                             const RunWithout& run_without) {
   const auto is_alike = [&finding](Finding other) {
-    if (other.excused) other.figure = other.excused->figure;
+    if (other.excused) other.metric = other.excused->metric;
     return is_same_symptom(finding, other);
   };
   for (;;) {
@@ -95,22 +95,22 @@ std::vector<Excuse> without_needless_causes(const Finding& finding, std::vector<
 void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scenario::Scenario& scenario) {
   std::set<std::string> faults;
   for (const Excuse* each : used)
-    for (const Fate fault : each->faults)
-      if (fault != kGoesOn) faults.insert(scenario.faults.at(fault - 1U).name);
-  finding.excused = {finding.figure, finding.flaw.kind, {faults.begin(), faults.end()}};
+    for (const FaultId fault : each->faults)
+      if (fault != kNoFault) faults.insert(scenario.faults.at(fault - 1U).name);
+  finding.excused = {finding.metric, finding.kind.name, {faults.begin(), faults.end()}};
   const std::string& lead = used.front()->text;
   finding.text = lead + (lead.ends_with(". ") ? capitalized(finding.text) : finding.text);
-  const auto [figure, flaw] = warning_of(*used.front());
-  finding.figure = figure;
+  const auto [metric, finding_kind] = warning_of(*used.front());
+  finding.metric = metric;
   finding.counts_as.clear();
   finding.needs_a_fault.reset();
   finding.old_mark.reset();
   finding.old_signatures.clear();
   if (finding.former_signature) finding.former_signature = "";
-  finding.ending.reset();
+  finding.exit.reset();
   finding.frame.reset();
-  finding.flaw = *flaw;
-  finding.mark = used.front()->cause == Excuse::Cause::lost_data && finding.excused->figure == kCrashes
+  finding.kind = *finding_kind;
+  finding.mark = used.front()->cause == Excuse::Cause::lost_data && finding.excused->metric == kCrashes
                      ? "no start"
                      : used.front()->mark;
 }
@@ -148,51 +148,52 @@ void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> e
     finding.scope.is_repairable = true;
     // Release 0.10 did not wait for new writes at such a node.
     if (!finding.former_signature)
-      finding.set_former_signature(finding.figure == kUndelivered ? "" : kNotSynced.kind);
+      finding.set_former_signature(finding.metric == kUndelivered ? "" : kNotSynced.name);
   }
 }
 
-std::string lesson_of(const Finding& finding, std::span<const Excuse> excuses) {
+std::string hint_of(const Finding& finding, std::span<const Excuse> excuses) {
   const std::vector<const Excuse*> used = excuses_for(finding, excuses);
   return used.empty() ? stem_of(finding)
                       : fmt::format("{} {} {}", static_cast<int>(used.front()->cause), used.front()->mark,
                                     stem_of(finding));
 }
 
-void apply_excuses(const scenario::Scenario& scenario, metrics::Memory& memory,
-                   std::span<const Excuse> excuses, const RunWithout& run_without, metrics::Programs& found) {
+void apply_excuses(const scenario::Scenario& scenario, metrics::HintSource& memory,
+                   std::span<const Excuse> excuses, const RunWithout& run_without,
+                   metrics::ProgramResult& found) {
   if (excuses.empty()) return;
-  std::set<std::string_view> failing;  // the figures that would fail without any excuse
-  for (const Ruling& ruling : judge(scenario, found.findings).all)
-    if (ruling.standing <= Standing::follows) failing.insert(ruling.figure->name);
+  std::set<std::string_view> failing;  // the metrics that would fail without any excuse
+  for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all)
+    if (judged_finding.status <= FindingStatus::follows) failing.insert(judged_finding.spec->name);
   for (Finding& finding : found.findings) {
     // Whoever writes an expectation on the writers means it also beside a dead node.
-    const scenario::Expectation* const expectation = expectation_on(finding.figure, scenario);
+    const scenario::Expectation* const expectation = expectation_on(finding.metric, scenario);
     const bool is_written = expectation != nullptr &&
                             expectation->source == scenario::Expectation::Source::written &&
-                            finding.figure != kUndelivered;
+                            finding.metric != kUndelivered;
     std::vector<Excuse> valid;
     std::ranges::copy_if(excuses, std::back_inserter(valid), [&](const Excuse& each) {
       return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);
     });
     if (excuses_for(finding, valid).empty() || !is_mistake(finding)) continue;
-    const scenario::Haste& haste = scenario.programs.haste;
-    const metrics::Lesson lesson = {metrics::Lesson::Of::excuse, lesson_of(finding, valid)};
-    const bool would_fail = failing.contains(finding.figure);
-    if ((would_fail ? haste.ends_at_failure && lesson_on(finding, memory) : haste.reuses_answers) &&
-        memory.recall({metrics::Lesson::Of::no_excuse, lesson.signature}))
+    const scenario::RunShortcuts& shortcuts = scenario.programs.shortcuts;
+    const metrics::SearchHint hint = {metrics::SearchHint::Category::excuse, hint_of(finding, valid)};
+    const bool would_fail = failing.contains(finding.metric);
+    if ((would_fail ? shortcuts.ends_at_failure && hint_on(finding, memory) : shortcuts.reuses_answers) &&
+        memory.recall({metrics::SearchHint::Category::no_excuse, hint.signature}))
       continue;
-    const bool is_tested = haste.wanted.empty() ? !(haste.reuses_answers && memory.recall(lesson))
-                                                : has_signature(finding, haste.wanted);
+    const bool is_tested = shortcuts.wanted.empty() ? !(shortcuts.reuses_answers && memory.recall(hint))
+                                                    : has_signature(finding, shortcuts.wanted);
     using Answer = ControlResult::Answer;
     const Answer answer = is_tested ? run_without(valid).answer_on(finding) : Answer::unknown;
     if (answer == Answer::same_failure) {
-      found.refuted.insert(lesson.signature);
+      found.refuted.insert(hint.signature);
       continue;
     }
     if (answer == Answer::failure_gone) {
       valid = without_needless_causes(finding, std::move(valid), run_without);
-      found.upheld.insert(lesson_of(finding, valid));
+      found.upheld.insert(hint_of(finding, valid));
     }
     // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
     if (would_fail || !is_tested || answer == Answer::failure_gone)

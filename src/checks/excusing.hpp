@@ -8,8 +8,8 @@
 
 #include "checks/same_failure.hpp"
 #include "history/excuses.hpp"
-#include "metrics/memory.hpp"
 #include "metrics/outcome.hpp"
+#include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
@@ -23,9 +23,9 @@ std::vector<const history::Excuse*> excuses_for(const metrics::Finding& finding,
 void limit_repairs(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
                    std::span<metrics::Finding> findings);
 
-/// Names a finding for a measure::Lesson: by its signature, and by the kind of the likeliest excuse that
+/// Names a finding for a metrics::SearchHint: by its signature, and by the kind of the likeliest excuse that
 /// explains it.
-std::string lesson_of(const metrics::Finding& finding, std::span<const history::Excuse> excuses);
+std::string hint_of(const metrics::Finding& finding, std::span<const history::Excuse> excuses);
 
 /// Runs the same seed without these excuses.
 using RunWithout = std::function<const ControlResult&(std::span<const history::Excuse> excuses)>;
@@ -33,8 +33,8 @@ using RunWithout = std::function<const ControlResult&(std::span<const history::E
 /// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it.
 /// Generated runs ask once for each signature and kind of excuse, and the minimizer only for the failure that
 /// it wants.
-void apply_excuses(const scenario::Scenario& scenario, metrics::Memory& memory,
+void apply_excuses(const scenario::Scenario& scenario, metrics::HintSource& memory,
                    std::span<const history::Excuse> excuses, const RunWithout& run_without,
-                   metrics::Programs& found);
+                   metrics::ProgramResult& found);
 
 }  // namespace hearsay::checks

@@ -5,18 +5,18 @@
 #include <algorithm>
 #include <variant>
 
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 
-bool is_flood(const metrics::Finding& finding) { return finding.flaw.kind == kFlood.kind; }
+bool is_flood(const metrics::Finding& finding) { return finding.kind.name == kFlood.name; }
 
-void FloodMeter::observe(const history::Record& record) {
+void FloodMeter::observe(const history::HistoryEvent& record) {
   if (const auto* packet = std::get_if<history::Message>(&record);
-      packet != nullptr && packet->what == history::Message::What::delivered && history_.has_begun()) {
+      packet != nullptr && packet->what == history::Message::Type::delivered && history_.has_begun()) {
     arrivals_.push_back(packet->at);
-    while (arrivals_.front() <= packet->at - history::Calm::kWindow) arrivals_.pop_front();
+    while (arrivals_.front() <= packet->at - history::FaultFreeReference::kWindow) arrivals_.pop_front();
   }
 }
 
@@ -27,33 +27,34 @@ std::uint64_t FloodMeter::arrivals_after(Tick at) const {
 /// A cluster may catch up on all writes at once. Each of them may then pass each link, and get an answer. A
 /// snapshot is a burst, too. So a flood must be huge, or have gone on in each of the last seconds.
 bool FloodMeter::exceeds(std::uint64_t usual, Tick now) const {
-  constexpr std::uint64_t kLeastPackets = 2'000;
+  constexpr std::uint64_t kMinPackets = 2'000;
   constexpr std::uint64_t kHuge = 50'000;
   constexpr std::uint64_t kTimesOfUsual = 30;
-  constexpr Duration kWindow = history::Calm::kWindow;
+  constexpr Duration kWindow = history::FaultFreeReference::kWindow;
   const std::uint64_t links = std::uint64_t{history_.nodes()} * history_.nodes();
-  const std::uint64_t most = std::max(kLeastPackets, kTimesOfUsual * usual);
+  const std::uint64_t max = std::max(kMinPackets, kTimesOfUsual * usual);
   const std::uint64_t arrived = arrivals_after(now - kWindow);
-  if (arrived <= most + 2 * links * history_.holdings().versions()) return false;
+  if (arrived <= max + 2 * links * history_.observed_versions().versions()) return false;
   bool lasts = true;
   for (Tick end = now; end > now - kWindow / 2; end -= kSecond)
-    lasts &= arrivals_after(end - kSecond) - arrivals_after(end) > most / (kWindow / kSecond);
+    lasts &= arrivals_after(end - kSecond) - arrivals_after(end) > max / (kWindow / kSecond);
   return lasts || arrived >= kHuge;
 }
 
-std::optional<metrics::Finding> FloodMeter::flood_beside(const history::Calm& calm, Tick now) const {
-  if (!exceeds(calm.packets, now)) return {};
+std::optional<metrics::Finding> FloodMeter::flood_beside(const history::FaultFreeReference& fault_free,
+                                                         Tick now) const {
+  if (!exceeds(fault_free.packets, now)) return {};
   metrics::Finding flood = {
       .text =
           fmt::format("the nodes flood each other: {} arrived in the {} before {}, when the run had spent "
                       "its budget of steps. Without faults, they send {} in such a time",
-                      shown_count(arrivals_after(now - history::Calm::kWindow), "packet"),
-                      shown_time(history::Calm::kWindow), shown_time(now),
-                      calm.packets == 0 ? "none" : fmt::format("at most {}", calm.packets)),
-      .flaw = {kFlood.kind, kEndlessExchange.should},
+                      format_count(arrivals_after(now - history::FaultFreeReference::kWindow), "packet"),
+                      format_time(history::FaultFreeReference::kWindow), format_time(now),
+                      fault_free.packets == 0 ? "none" : fmt::format("at most {}", fault_free.packets)),
+      .kind = {kFlood.name, kEndlessExchange.should},
       .at = now,
       .scope = {{metrics::Symptom::crash}}};
-  flood.set_former_signature(kEndlessExchange.kind);
+  flood.set_former_signature(kEndlessExchange.name);
   return flood;
 }
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
 #include "history/json_log.hpp"
@@ -25,21 +25,21 @@ class Forbid final : public Check {
         found_(context.found),
         pattern_(context.scenario.programs.checks.get<std::string>("forbid")) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     const auto* line = std::get_if<history::LogLine>(&record);
-    if (std::holds_alternative<history::FoundRight>(record) && !history_.excuses().may_end())
+    if (std::holds_alternative<history::ClusterRecovered>(record) && !history_.excuses().may_end())
       have_logged_.clear();  // the earlier lines may be excused
     if (line == nullptr || is_of_backtrace(*line) ||
         !pattern_.is_in(windows_[line->node].add(pattern_, line->text)))
       return;
-    constexpr std::size_t kMostMessages = 100;  // of one node
+    constexpr std::size_t kMaxMessages = 100;  // of one node
     std::set<std::string>& marks = have_logged_[line->node];
     const std::string mark = masked(line->text);
-    if (marks.size() == kMostMessages || !marks.insert(mark).second) return;
-    const std::string when = history_.has_begun() ? "at " + shown_time(line->at) : "while it started";
+    if (marks.size() == kMaxMessages || !marks.insert(mark).second) return;
+    const std::string when = history_.has_begun() ? "at " + format_time(line->at) : "while it started";
     found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when,
-                                                shown(history::readable_line(line->text))),
-                            .flaw = {"forbidden-line", "no log line should match \"forbid\""},
+                                                quoted_output(history::readable_line(line->text))),
+                            .kind = {"forbidden-line", "no log line should match \"forbid\""},
                             .node = line->node,
                             .at = history_.has_begun() ? line->at : 0,
                             .counts_as = std::to_string(line->node),
@@ -59,7 +59,7 @@ class Forbid final : public Check {
 
   std::set<NodeId> in_backtrace_;
   const history::History& history_;
-  metrics::Programs& found_;
+  metrics::ProgramResult& found_;
   scenario::Pattern pattern_;
   std::map<NodeId, std::set<std::string>> have_logged_;  // the marks of the lines
   std::map<NodeId, scenario::LineWindow> windows_;
@@ -70,7 +70,7 @@ class Forbid final : public Check {
 Kind forbid() {
   return {
       .name = "forbid",
-      .figures = {{.name = kForbidden,
+      .metrics = {{.name = kForbidden,
                    .meaning = "nodes that logged a line which matches \"forbid\"",
                    .plain = "no forbidden line is logged",
                    .gravity = 5,

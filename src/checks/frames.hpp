@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/ending.hpp"
+#include "base/process_exit.hpp"
 
 namespace hearsay::checks {
 

@@ -13,10 +13,10 @@
 #include <variant>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -26,54 +26,56 @@ constexpr std::string_view kBloat = "bloat";
 constexpr std::uint64_t kMebibyte = 1 << 20;
 
 struct Resource {
-  std::uint64_t metrics::Usage::*amount;
-  std::string_view figure;
-  std::string_view what;    // "its … grow"
-  double least_step;        // in each repeat
-  std::uint64_t least = 0;  // in all
-  double least_factor = 1;
+  std::uint64_t metrics::ResourceUsage::*amount;
+  std::string_view metric;
+  std::string_view what;  // "its … grow"
+  double min_step;        // in each repeat
+  std::uint64_t min = 0;  // in all
+  double min_factor = 1;
 };
 
 // A collector may let the heap double before it runs.
 constexpr std::array<Resource, 6> kResources = {
-    {{&metrics::Usage::sockets, kLeaks, "open sockets", 0.5},
-     {&metrics::Usage::files, kLeaks, "open files", 0.5},
-     {&metrics::Usage::threads, kLeaks, "threads", 0.5},
-     {&metrics::Usage::memory, kLeaks, "memory", 1 << 16, 16 * kMebibyte, 2},
-     {&metrics::Usage::largest, kBloat, "largest packet", 4},
-     {&metrics::Usage::packets, kBloat, "traffic", 1, 0, 1.5}}};
+    {{&metrics::ResourceUsage::sockets, kLeaks, "open sockets", 0.5},
+     {&metrics::ResourceUsage::files, kLeaks, "open files", 0.5},
+     {&metrics::ResourceUsage::threads, kLeaks, "threads", 0.5},
+     {&metrics::ResourceUsage::memory, kLeaks, "memory", 1 << 16, 16 * kMebibyte, 2},
+     {&metrics::ResourceUsage::largest, kBloat, "largest packet", 4},
+     {&metrics::ResourceUsage::packets, kBloat, "traffic", 1, 0, 1.5}}};
 
 class Growth final : public Check {
  public:
   explicit Growth(const Context& context)
       : context_(context), usage_(context.history.nodes()), last_hits_(context.scenario.faults.size() + 1) {}
 
-  void observe(const history::Record& record) override {
-    if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes) {
-      calm_.resize(usage_.size());
-      for (const metrics::Usage& usage : calm->usage) calm_[usage.node].push_back(usage);
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record);
+        fault_free != nullptr && fault_free->has_writes) {
+      fault_free_.resize(usage_.size());
+      for (const metrics::ResourceUsage& usage : fault_free->usage) fault_free_[usage.node].push_back(usage);
     }
     if (history::enters(record, history::Phase::end)) find_growth();
-    if (const auto* usage = std::get_if<metrics::Usage>(&record)) usage_[usage->node].push_back(*usage);
+    if (const auto* usage = std::get_if<metrics::ResourceUsage>(&record))
+      usage_[usage->node].push_back(*usage);
     if (const auto* message = std::get_if<history::Message>(&record))
       last_hits_.at(message->by) = message->at;
     if (const auto* change = std::get_if<history::NodeChange>(&record))
       last_hits_.at(change->by) = change->at;
   }
 
-  bool is_in_doubt() const override { return !grown_.empty() && calm_.empty(); }
+  bool is_in_doubt() const override { return !grown_.empty() && fault_free_.empty(); }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (fault_ == nullptr) found.cannot_judge(kLeaks, "no fault with \"every\" hit a server 12 times");
-    if (fault_ == nullptr || context_.history.holdings().versions() > 0)
+    if (fault_ == nullptr || context_.history.observed_versions().versions() > 0)
       found.cannot_judge(kBloat, "no fault with \"every\" hit a server 12 times in a run without writes");
     if (!has_steady_node_)
-      for (const std::string_view figure : {kLeaks, kBloat})
-        found.cannot_judge(figure, "no node stayed up while the fault repeated");
-    if (calm_.empty()) return;
+      for (const std::string_view metric_name : {kLeaks, kBloat})
+        found.cannot_judge(metric_name, "no node stayed up while the fault repeated");
+    if (fault_free_.empty()) return;
     for (const Grown& grown : grown_) {
-      const bool is_by_fault = is_beyond_calm(grown);
-      found.add(is_by_fault ? grown.resource->figure : kWarning, finding_of(grown, is_by_fault));
+      const bool is_by_fault = is_beyond_fault_free(grown);
+      found.add(is_by_fault ? grown.resource->metric : kWarning, finding_of(grown, is_by_fault));
     }
   }
 
@@ -88,20 +90,22 @@ class Growth final : public Check {
     Marks marks;
   };
 
-  std::optional<Marks> marks_of(const std::vector<metrics::Usage>& usages, const Resource& resource) const {
+  std::optional<Marks> marks_of(const std::vector<metrics::ResourceUsage>& usages,
+                                const Resource& resource) const {
     const scenario::Window& window = fault_->window;
     Marks marks = {};
     for (std::size_t i = 0; i < marks.size(); ++i) {
       const Tick from = window.at + window.every * static_cast<Tick>(i * (repeats_ - 2) / (marks.size() - 1));
-      const auto first = std::ranges::upper_bound(usages, from, {}, &metrics::Usage::at);
-      const auto end = std::ranges::upper_bound(usages, from + 2 * window.every, {}, &metrics::Usage::at);
+      const auto first = std::ranges::upper_bound(usages, from, {}, &metrics::ResourceUsage::at);
+      const auto end =
+          std::ranges::upper_bound(usages, from + 2 * window.every, {}, &metrics::ResourceUsage::at);
       if (first == end) return {};
       marks[i] = (*first).*resource.amount;
-      for (const metrics::Usage& usage : std::span(std::next(first), end)) {
+      for (const metrics::ResourceUsage& usage : std::span(std::next(first), end)) {
         const std::uint64_t amount = usage.*resource.amount;
-        marks[i] = resource.figure == kLeaks                     ? std::min(marks[i], amount)
-                   : resource.amount == &metrics::Usage::largest ? std::max(marks[i], amount)
-                                                                 : marks[i] + amount;
+        marks[i] = resource.metric == kLeaks                             ? std::min(marks[i], amount)
+                   : resource.amount == &metrics::ResourceUsage::largest ? std::max(marks[i], amount)
+                                                                         : marks[i] + amount;
       }
     }
     return marks;
@@ -114,21 +118,21 @@ class Growth final : public Check {
     };
     const auto steps = static_cast<double>(marks.size() - 1);
     for (std::size_t i = 1; i < marks.size(); ++i)
-      if (step(i) < resource.least_step * std::floor(static_cast<double>(repeats - 2) / steps)) return false;
+      if (step(i) < resource.min_step * std::floor(static_cast<double>(repeats - 2) / steps)) return false;
     const std::uint64_t total = marks.back() - marks.front();
-    return 2 * steps * step(marks.size() - 1) >= static_cast<double>(total) && total >= resource.least &&
-           static_cast<double>(marks.back()) >= resource.least_factor * static_cast<double>(marks.front());
+    return 2 * steps * step(marks.size() - 1) >= static_cast<double>(total) && total >= resource.min &&
+           static_cast<double>(marks.back()) >= resource.min_factor * static_cast<double>(marks.front());
   }
 
   /// Looks at the first fault that has repeated often enough.
   void find_growth() {
-    constexpr std::size_t kLeastRepeats = 12;
+    constexpr std::size_t kMinRepeats = 12;
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     for (std::size_t i = 0; i < faults.size() && fault_ == nullptr; ++i) {
       const scenario::Window& window = faults[i].window;
       if (window.every == 0 || last_hits_[i + 1] < window.at) continue;
       repeats_ = static_cast<std::size_t>((last_hits_[i + 1] - window.at) / window.every) + 1;
-      if (repeats_ >= kLeastRepeats) fault_ = &faults[i];
+      if (repeats_ >= kMinRepeats) fault_ = &faults[i];
     }
     if (fault_ == nullptr) return;
     for (NodeId node = 0; node < context_.history.nodes(); ++node)
@@ -139,8 +143,9 @@ class Growth final : public Check {
   /// Writes make packets grow, too. A detector keeps the memory that its program has freed.
   void add_first_to_grow(const Resource& resource) {
     const history::History& history = context_.history;
-    if (resource.figure == kBloat && history.holdings().versions() > 0) return;
-    if (resource.amount == &metrics::Usage::memory && context_.found.builds.contains(Build::with_detector))
+    if (resource.metric == kBloat && history.observed_versions().versions() > 0) return;
+    if (resource.amount == &metrics::ResourceUsage::memory &&
+        context_.found.builds.contains(SanitizerBuild::with_detector))
       return;
     for (NodeId node = 0; node < history.nodes(); ++node)
       if (const std::optional<Marks> marks = marks_of(usage_[node], resource);
@@ -150,22 +155,26 @@ class Growth final : public Check {
   }
 
   /// Whether nothing grows without faults, or the node still grows once that is taken off.
-  bool is_beyond_calm(const Grown& grown) const {
-    const Marks calm =
-        marks_of(calm_[calm_[grown.node].empty() ? 0 : grown.node], *grown.resource).value_or(Marks());
-    if (!grows(calm, *grown.resource, repeats_)) return true;
+  bool is_beyond_fault_free(const Grown& grown) const {
+    const Marks fault_free =
+        marks_of(fault_free_[fault_free_[grown.node].empty() ? 0 : grown.node], *grown.resource)
+            .value_or(Marks());
+    if (!grows(fault_free, *grown.resource, repeats_)) return true;
     Marks marks = grown.marks;
-    for (std::size_t i = 0; i < marks.size(); ++i) marks[i] -= std::min(marks[i], calm[i] - calm.front());
+    for (std::size_t i = 0; i < marks.size(); ++i)
+      marks[i] -= std::min(marks[i], fault_free[i] - fault_free.front());
     return grows(marks, *grown.resource, repeats_);
   }
 
   metrics::Finding finding_of(const Grown& grown, bool is_by_fault) const {
     const Resource& resource = *grown.resource;
-    const bool is_memory = resource.amount == &metrics::Usage::memory;
-    const std::uint64_t unit = is_memory ? kMebibyte : resource.amount == &metrics::Usage::packets ? 2 : 1;
+    const bool is_memory = resource.amount == &metrics::ResourceUsage::memory;
+    const std::uint64_t unit = is_memory                                             ? kMebibyte
+                               : resource.amount == &metrics::ResourceUsage::packets ? 2
+                                                                                     : 1;
     const std::string_view units = is_memory                   ? " MiB"
                                    : unit == 2                 ? " packets each time"
-                                   : resource.figure == kBloat ? " bytes"
+                                   : resource.metric == kBloat ? " bytes"
                                                                : "";
     const std::string what = fmt::format("the {} of node {} grow{}", resource.what, grown.node,
                                          resource.what.ends_with('s') ? "" : "s");
@@ -173,24 +182,24 @@ class Growth final : public Check {
                                             (grown.marks.back() + unit / 2) / unit, units);
     if (!is_by_fault)
       return {.text = fmt::format("{} {}, and about as much without faults", what, amounts),
-              .flaw = {"grows-anyway", "a node's resource use should not grow over time"},
+              .kind = {"grows-anyway", "a node's resource use should not grow over time"},
               .node = grown.node};
-    return {
-        .text = fmt::format("{} with each repeat of {}: {} in {} repeats", what, quote(fault_->name), amounts,
-                            repeats_),
-        .flaw =
-            resource.figure == kLeaks
-                ? metrics::Flaw{"leaks-" + std::string(resource.what.substr(resource.what.find(' ') + 1)),
-                                "a node should release what it holds for a peer or a connection that is gone"}
-                : metrics::Flaw{"packets-grow", "a node should forget members that have left"},
-        .node = grown.node,
-        .at = fault_->window.at};
+    return {.text = fmt::format("{} with each repeat of {}: {} in {} repeats", what, quote(fault_->name),
+                                amounts, repeats_),
+            .kind = resource.metric == kLeaks
+                        ? metrics::FindingKind{"leaks-" + std::string(resource.what.substr(
+                                                              resource.what.find(' ') + 1)),
+                                               "a node should release what it holds for a peer or a "
+                                               "connection that is gone"}
+                        : metrics::FindingKind{"packets-grow", "a node should forget members that have left"},
+            .node = grown.node,
+            .at = fault_->window.at};
   }
 
   Context context_;
-  std::vector<std::vector<metrics::Usage>> usage_;  // by node
-  std::vector<Tick> last_hits_;                     // by fate
-  std::vector<std::vector<metrics::Usage>> calm_;   // by node; empty: it is not known
+  std::vector<std::vector<metrics::ResourceUsage>> usage_;       // by node
+  std::vector<Tick> last_hits_;                                  // by fate
+  std::vector<std::vector<metrics::ResourceUsage>> fault_free_;  // by node; empty: it is not known
   const scenario::Fault* fault_ = nullptr;
   std::size_t repeats_ = 0;
   bool has_steady_node_ = false;
@@ -202,7 +211,7 @@ class Growth final : public Check {
 Kind growth() {
   return {
       .name = "growth",
-      .figures = {of_usage(wished(kLeaks,
+      .metrics = {of_usage(wished(kLeaks,
                                   "resources (sockets, open files, threads, memory) that grow with each of "
                                   "at least 12 repeats of a fault",
                                   "no node leaks resources", "Node {node} leaks",

@@ -11,20 +11,21 @@
 #include <utility>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
 #include "checks/old_signature.hpp"
 #include "checks/signature.hpp"
 
 namespace hearsay::checks {
 
-const scenario::Asks& invariants_of(const scenario::Scenario& scenario, NodeId node) {
+const scenario::RequestSpecs& invariants_of(const scenario::Scenario& scenario, NodeId node) {
   return scenario::server_of(scenario.programs, node).invariants;
 }
 
-bool has_invariants(const scenario::Scenario& scenario, bool (*is_such)(const scenario::Ask& ask)) {
+bool has_invariants(const scenario::Scenario& scenario,
+                    bool (*is_such)(const scenario::RequestSpec& request)) {
   for (NodeId node = 0; scenario.programs.server && node < scenario.cluster.nodes; ++node)
     for (const auto& [name, ask] : invariants_of(scenario, node))
       if (is_such(ask)) return true;
@@ -33,52 +34,52 @@ bool has_invariants(const scenario::Scenario& scenario, bool (*is_such)(const sc
 
 /// A command says why it fails, and so does an answer of plain words. Any other answer is state, which
 /// differs from run to run, and is no part of the signature.
-metrics::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask& ask,
+metrics::Finding finding_of(const history::InvariantReply& reply, const scenario::RequestSpec& request,
                             const std::string& when) {
-  const std::string_view first = inquiry.answer.substr(0, inquiry.answer.find('\n'));
-  const bool is_command = ask.form == scenario::Ask::Form::run && ask.match.empty();
+  const std::string_view first = reply.answer.substr(0, reply.answer.find('\n'));
+  const bool is_command = request.form == scenario::RequestSpec::Form::run && request.match.empty();
   const bool has_reason = !first.empty() && (is_command || 2 * phrase_of(first).size() > first.size());
   const auto mark_by = [&](auto mask) {
-    return std::string(inquiry.invariant) +
+    return std::string(reply.invariant) +
            (has_reason ? ": " + mask(is_command ? first : phrase_of(first)) : "");
   };
-  std::string answer(inquiry.answer);
+  std::string answer(reply.answer);
   std::ranges::replace(answer, '\n', ' ');
   return {
-      .text = fmt::format("node {} breaks the invariant {} {}: {}", inquiry.node, quote(inquiry.invariant),
-                          when, answer.empty() ? std::string(inquiry.failure) : shown(answer)),
-      .flaw = {"invariant", ask.is_always
+      .text = fmt::format("node {} breaks the invariant {} {}: {}", reply.node, quote(reply.invariant), when,
+                          answer.empty() ? std::string(reply.failure) : quoted_output(answer)),
+      .kind = {"invariant", request.is_always
                                 ? "the invariant should hold on each node at any time"
                                 : "the invariant should hold on each node once the cluster has converged"},
-      .node = inquiry.node,
-      .at = inquiry.at,
+      .node = reply.node,
+      .at = reply.at,
       .scope = {{metrics::Symptom::lack}},
-      .counts_as = fmt::format("{} {}", inquiry.node, inquiry.invariant),
-      .request = std::string(inquiry.invariant),
+      .counts_as = fmt::format("{} {}", reply.node, reply.invariant),
+      .request = std::string(reply.invariant),
       .mark = mark_by(masked),
       .old_mark = mark_by(old_mark_of_line)};
 }
 
 namespace {
 
-std::string why_unanswered(const history::Inquiry& inquiry) {
-  if (inquiry.has_filter_error)
-    return fmt::format("the invariant {} is unknown on node {}: {}", quote(inquiry.invariant), inquiry.node,
-                       inquiry.failure);
-  return fmt::format("node {} gave no answer to the invariant {}: {}", inquiry.node, quote(inquiry.invariant),
-                     inquiry.failure);
+std::string why_unanswered(const history::InvariantReply& reply) {
+  if (reply.has_filter_error)
+    return fmt::format("the invariant {} is unknown on node {}: {}", quote(reply.invariant), reply.node,
+                       reply.failure);
+  return fmt::format("node {} gave no answer to the invariant {}: {}", reply.node, quote(reply.invariant),
+                     reply.failure);
 }
 
 constexpr std::string_view kLapses = "lapses";
 
 /// An exception does not last beyond the end of a run.
-bool must_hold_in_the_end(const scenario::Ask& ask) {
-  return !ask.only_warns && (!ask.is_always || !ask.except.empty());
+bool must_hold_in_the_end(const scenario::RequestSpec& request) {
+  return !request.only_warns && (!request.is_always || !request.except.empty());
 }
 
 template <bool kWarns>
-bool must_always_hold(const scenario::Ask& ask) {
-  return ask.is_always && ask.only_warns == kWarns;
+bool must_always_hold(const scenario::RequestSpec& request) {
+  return request.is_always && request.only_warns == kWarns;
 }
 
 /// The invariants that must hold when the cluster has settled.
@@ -86,10 +87,10 @@ class Settled final : public Check {
  public:
   explicit Settled(const Context& context) : scenario_(context.scenario), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     const auto* round = std::get_if<history::Round>(&record);
-    if (const auto* inquiry = std::get_if<history::Inquiry>(&record))
-      take(*inquiry);
+    if (const auto* reply = std::get_if<history::InvariantReply>(&record))
+      take(*reply);
     else if (const auto* change = history::going_down(record))
       std::erase_if(last_, [&](const auto& each) { return each.first.second == change->node; });
     else if (history::enters(record, history::Phase::wait) || (round != nullptr && !round->is_settling))
@@ -106,7 +107,7 @@ class Settled final : public Check {
     return last_.size() == wanted && std::ranges::all_of(last_, holds) ? 0 : kNever;
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     if (last_.empty()) found.cannot_judge(kBroken, "no node was up to answer the invariants");
     for (const auto& [key, last] : last_) {
       if (!last.why_not.empty()) found.cannot_judge(kBroken, last.why_not);
@@ -120,14 +121,14 @@ class Settled final : public Check {
   /// What broke once after the faults may break again with a timer.
   Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kToRelapse : 0; }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     for (const auto& [name, relapse] : relapses_) {
       metrics::Finding finding = relapse.first;
       if (relapse.lasts_until > finding.at)
         finding.text += fmt::format(
             ". It was still broken at {}, when Hearsay stopped watching. If it stays so, a longer \"length\" "
             "in [run] makes the run fail",
-            shown_time(relapse.lasts_until));
+            format_time(relapse.lasts_until));
       found.add(kWarning, std::move(finding));
     }
   }
@@ -143,32 +144,33 @@ class Settled final : public Check {
     std::string why_not = {};  // it gave no answer
   };
 
-  void take(const history::Inquiry& inquiry) {
-    const auto& [name, ask] = *invariants_of(scenario_, inquiry.node).find(inquiry.invariant);
+  void take(const history::InvariantReply& reply) {
+    const auto& [name, ask] = *invariants_of(scenario_, reply.node).find(reply.invariant);
     if (!must_hold_in_the_end(ask)) return;
     if (history_.phase().phase >= history::Phase::end && !ask.is_always)
-      return note_relapse(inquiry, name, ask);
-    if (history_.phase().phase == history::Phase::wait && inquiry.holds == false && !ask.is_always)
-      broken_at_ = inquiry.at;
-    Last& last = last_[{name, inquiry.node}] = {};
-    if (!inquiry.holds)
-      last.why_not = why_unanswered(inquiry);
-    else if (!*inquiry.holds && (!ask.is_always || inquiry.is_excepted))
-      last.broken = finding_of(inquiry, ask, "at the end");
+      return note_relapse(reply, name, ask);
+    if (history_.phase().phase == history::Phase::wait && reply.holds == false && !ask.is_always)
+      broken_at_ = reply.at;
+    Last& last = last_[{name, reply.node}] = {};
+    if (!reply.holds)
+      last.why_not = why_unanswered(reply);
+    else if (!*reply.holds && (!ask.is_always || reply.is_excepted))
+      last.broken = finding_of(reply, ask, "at the end");
   }
 
-  void note_relapse(const history::Inquiry& inquiry, std::string_view name, const scenario::Ask& ask) {
+  void note_relapse(const history::InvariantReply& reply, std::string_view name,
+                    const scenario::RequestSpec& request) {
     if (const auto own = relapses_.find(name); own != relapses_.end() &&
-                                               own->second.first.node == inquiry.node &&
-                                               own->second.lasts_until != kEver && inquiry.holds)
-      own->second.lasts_until = *inquiry.holds ? kEver : inquiry.at;
-    if (inquiry.holds != false || history_.phase().phase != history::Phase::end || settles() != 0) return;
+                                               own->second.first.node == reply.node &&
+                                               own->second.lasts_until != kEver && reply.holds)
+      own->second.lasts_until = *reply.holds ? kEver : reply.at;
+    if (reply.holds != false || history_.phase().phase != history::Phase::end || settles() != 0) return;
     metrics::Finding finding =
-        finding_of(inquiry, ask,
-                   fmt::format("again at {}, after {}", shown_time(inquiry.at),
+        finding_of(reply, request,
+                   fmt::format("again at {}, after {}", format_time(reply.at),
                                history_.disturbances().has_any() ? "the cluster had recovered"
                                                                  : "it had held, and without any fault"));
-    finding.flaw = {"relapses", "an invariant should keep holding while no fault acts"};
+    finding.kind = {"relapses", "an invariant should keep holding while no fault acts"};
     finding.old_mark.reset();
     relapses_.try_emplace(name, Relapse{std::move(finding)});
   }
@@ -177,7 +179,7 @@ class Settled final : public Check {
   const history::History& history_;
   std::optional<Tick> broken_at_;  // The last violation in the recovery period.
   std::map<std::string_view, Relapse> relapses_;
-  std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present life
+  std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present incarnation
 };
 
 /// The invariants with `always`.
@@ -191,45 +193,44 @@ class Always final : public Check {
           unjudged_[name] = fmt::format("no node could be asked for the invariant {}", quote(name));
   }
 
-  void observe(const history::Record& record) override {
-    if (std::holds_alternative<history::FoundRight>(record) && !context_.history.excuses().may_end())
+  void observe(const history::HistoryEvent& record) override {
+    if (std::holds_alternative<history::ClusterRecovered>(record) && !context_.history.excuses().may_end())
       have_broken_.clear();  // the earlier findings may be excused
     if (const auto* change = history::going_down(record))
       std::erase_if(silent_, [&](const auto& each) { return each.first.second == change->node; });
-    const auto* inquiry = std::get_if<history::Inquiry>(&record);
-    if (inquiry == nullptr) return;
-    const auto& [name, ask] = *invariants_of(context_.scenario, inquiry->node).find(inquiry->invariant);
+    const auto* reply = std::get_if<history::InvariantReply>(&record);
+    if (reply == nullptr) return;
+    const auto& [name, ask] = *invariants_of(context_.scenario, reply->node).find(reply->invariant);
     if (!must_always_hold<kWarns>(ask)) return;
-    excepted_.erase({name, inquiry->node});
-    if (inquiry->is_excepted && inquiry->holds == false) {
-      if (inquiry->follows_other_step && silent_[{name, inquiry->node}].empty())
+    excepted_.erase({name, reply->node});
+    if (reply->is_excepted && reply->holds == false) {
+      if (reply->follows_other_step && silent_[{name, reply->node}].empty())
         note_doubt(context_.found, name,
                    fmt::format("node {} broke it at {}, after a step that \"except\" does not name. An "
                                "earlier step had suspended it",
-                               inquiry->node, shown_time(inquiry->at)));
-      if (kWarns && ask.within == 0)
-        excepted_[{name, inquiry->node}] = finding_of(*inquiry, ask, "at the end");
-      silent_[{name, inquiry->node}] =
+                               reply->node, format_time(reply->at)));
+      if (kWarns && ask.within == 0) excepted_[{name, reply->node}] = finding_of(*reply, ask, "at the end");
+      silent_[{name, reply->node}] =
           fmt::format("node {} has broken the invariant {} ever since a step that \"except\" names",
-                      inquiry->node, quote(name));
+                      reply->node, quote(name));
       return;
     }
-    if (inquiry->has_filter_error && !inquiry->is_excepted && context_.history.has_begun()) {
-      context_.found.cannot_judge(kFigure, why_unanswered(*inquiry));
-      if (kWarns) note_doubt(context_.found, name, why_unanswered(*inquiry));
+    if (reply->has_filter_error && !reply->is_excepted && context_.history.has_begun()) {
+      context_.found.cannot_judge(kMetric, why_unanswered(*reply));
+      if (kWarns) note_doubt(context_.found, name, why_unanswered(*reply));
     }
-    if (inquiry->holds)
+    if (reply->holds)
       unjudged_.erase(name);
     else if (unjudged_.contains(name))
-      unjudged_[name] = why_unanswered(*inquiry);
-    silent_[{name, inquiry->node}] = inquiry->holds ? "" : why_unanswered(*inquiry);
-    if (inquiry->holds != false) return;
+      unjudged_[name] = why_unanswered(*reply);
+    silent_[{name, reply->node}] = reply->holds ? "" : why_unanswered(*reply);
+    if (reply->holds != false) return;
     const bool has_begun = context_.history.has_begun();
     metrics::Finding finding =
-        finding_of(*inquiry, ask, has_begun ? "at " + shown_time(inquiry->at) : "before clients began");
+        finding_of(*reply, ask, has_begun ? "at " + format_time(reply->at) : "before clients began");
     if (!has_begun) finding.at = 0;
-    if (have_broken_.size() < kMost && have_broken_.emplace(finding.mark, inquiry->node).second)
-      context_.found.add(kFigure, std::move(finding));
+    if (have_broken_.size() < kMax && have_broken_.emplace(finding.mark, reply->node).second)
+      context_.found.add(kMetric, std::move(finding));
   }
 
   /// No other check waits for an invariant that only warns.
@@ -240,31 +241,31 @@ class Always final : public Check {
   }
 
   /// A node that is up, and no longer answers, has not shown that the invariant holds.
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     for (auto [key, finding] : excepted_) {
       finding.mark += ", in the end";
-      if (context_.history.is_up(key.second)) found.add(kFigure, std::move(finding));
+      if (context_.history.is_up(key.second)) found.add(kMetric, std::move(finding));
     }
     for (const auto& [key, why] : silent_)
       if (!why.empty() && context_.history.is_up(key.second)) {
-        found.cannot_judge(kFigure, why);
+        found.cannot_judge(kMetric, why);
         if (kWarns && !excepted_.contains(key)) note_doubt(found, key.first, why);
       }
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     for (const auto& [name, why] : unjudged_) {
-      found.cannot_judge(kFigure, why);
+      found.cannot_judge(kMetric, why);
       if (kWarns) note_doubt(found, name, why);
     }
   }
 
  private:
-  static constexpr std::size_t kMost = 1'000;
-  static constexpr std::string_view kFigure = kWarns ? kLapses : kBreaches;
+  static constexpr std::size_t kMax = 1'000;
+  static constexpr std::string_view kMetric = kWarns ? kLapses : kBreaches;
 
   /// Tells the user that the invariant was not judged, since no expectation shows that.
-  static void note_doubt(metrics::Programs& found, std::string_view name, const std::string& why) {
+  static void note_doubt(metrics::ProgramResult& found, std::string_view name, const std::string& why) {
     found.bounds.try_emplace("the invariant " + quote(name), why);
   }
 
@@ -281,13 +282,13 @@ class Always final : public Check {
 Kind invariants() {
   return {
       .name = "invariants",
-      .figures = {{.name = kBroken,
+      .metrics = {{.name = kBroken,
                    .meaning = "invariants that a node violates at the end of the run, once for each node",
                    .plain = "invariants hold eventually",
                    .gravity = 2,
                    .may_mend = true,
                    .title = "Node {node} violates an invariant",
-                   .state = Figure::State::asked}},
+                   .state = MetricSpec::State::asked}},
       .applies =
           [](const scenario::Scenario& scenario) { return has_invariants(scenario, must_hold_in_the_end); },
       .needs = "this needs a server with [nodes.invariants]",
@@ -297,13 +298,13 @@ Kind invariants() {
 
 Kind lasting_invariants() {
   return {.name = "lasting invariants",
-          .figures = {{.name = kBreaches,
+          .metrics = {{.name = kBreaches,
                        .meaning =
                            "invariants with \"always\" that a node violated at any time, once for each node",
                        .plain = "invariants hold at all times",
                        .gravity = 5,
                        .title = "Node {node} violates an invariant",
-                       .state = Figure::State::asked}},
+                       .state = MetricSpec::State::asked}},
           .applies =
               [](const scenario::Scenario& scenario) {
                 return has_invariants(scenario, must_always_hold<false>);
@@ -314,13 +315,13 @@ Kind lasting_invariants() {
 }
 
 Kind warning_lasting_invariants() {
-  Figure figure = wished(kLapses, "the same as \"breaches\", for invariants with severity = \"warn\"",
-                         "warn-only invariants hold", "Node {node} violates an invariant",
-                         "no invariant with \"always\" only warns");
-  figure.state = Figure::State::seen;
+  MetricSpec metric = wished(kLapses, "the same as \"breaches\", for invariants with severity = \"warn\"",
+                             "warn-only invariants hold", "Node {node} violates an invariant",
+                             "no invariant with \"always\" only warns");
+  metric.state = MetricSpec::State::seen;
   return {
       .name = "lasting invariants that warn",
-      .figures = {figure},
+      .metrics = {metric},
       .applies =
           [](const scenario::Scenario& scenario) { return has_invariants(scenario, must_always_hold<true>); },
       .make = make<Always<true>>,

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/beliefs.hpp"
 #include "checks/check.hpp"
 
@@ -19,15 +19,16 @@ class Islands final : public Check {
  public:
   explicit Islands(const Context& context) : context_(context), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
-    if (const auto* calm = std::get_if<history::Calm>(&record)) is_silent_at_rest_ |= !calm->is_connected;
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record))
+      is_silent_at_rest_ |= !fault_free->is_connected;
     if (history::enters(record, history::Phase::end)) {
       // Packets right after the faults may be the last ones, so only the later half of that time counts.
-      since_ = std::max(std::midpoint(history_.phase().calm_since, history_.phase().at),
+      since_ = std::max(std::midpoint(history_.phase().fault_free_since, history_.phase().at),
                         history_.phase().at - kLastStretch);
       look(history_.phase().at);
     }
-    const auto* step = std::get_if<history::Step>(&record);
+    const auto* step = std::get_if<history::InstantEnd>(&record);
     if (step == nullptr || apart_.empty()) return;
     if (history_.phase().phase == history::Phase::rest)
       look(step->at);
@@ -39,16 +40,16 @@ class Islands final : public Check {
     return !apart_.empty() && now_ < since_ + kToMerge && why_not().empty();
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (apart_.empty() || is_in_doubt()) return;
     if (const std::string why = why_not(); !why.empty()) return found.cannot_judge(kIslands, why);
     found.add(kIslands,
               {.text = fmt::format("the cluster is split into islands: from {} to {}, after the faults, no "
                                    "packet passed between {} "
                                    "and the others. Without faults, packets connect all nodes within {}",
-                                   shown_time(since_), shown_time(now_), nodes_in_words(apart_),
-                                   shown_time(kLastStretch)),
-               .flaw = {"islands", "a node should try a lost peer again"},
+                                   format_time(since_), format_time(now_), nodes_in_words(apart_),
+                                   format_time(kLastStretch)),
+               .kind = {"islands", "a node should try a lost peer again"},
                .node = apart_.front(),
                .at = since_,
                .scope = {{metrics::Symptom::belief}, {apart_}, since_, now_}});
@@ -65,12 +66,12 @@ class Islands final : public Check {
 
   std::string why_not() const {
     if (is_silent_at_rest_) return "even without faults, packets do not connect all idle nodes";
-    if (std::ranges::count(context_.found.findings, kMistaken, &metrics::Finding::figure) > 0)
+    if (std::ranges::count(context_.found.findings, kMistaken, &metrics::Finding::metric) > 0)
       return "membership has not converged";
     if (history_.is_any_down() && history_.islands_since(0) == apart_)
       return "only a node that is down had connected them";
     if (std::ranges::all_of(apart_,
-                            [this](NodeId node) { return history_.lives().of(node).may_stay_outside; }))
+                            [this](NodeId node) { return history_.lifecycles().of(node).may_stay_outside; }))
       return fmt::format("node {} has changed, and may stay outside", apart_.front());
     return "";
   }
@@ -86,13 +87,13 @@ class Islands final : public Check {
 }  // namespace
 
 Kind islands() {
-  Figure figure = wished(
+  MetricSpec metric = wished(
       kIslands, "1 if packets no longer connect all servers after the faults, though they do without faults",
       "traffic connects all nodes again", "The cluster stays split",
       "this needs faults, and several servers with their own processes");
-  figure.is_optional = true;
+  metric.is_optional = true;
   return {.name = "islands",
-          .figures = {figure},
+          .metrics = {metric},
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario.programs.server && !scenario::has_one_process(scenario) &&

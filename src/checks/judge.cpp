@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "checks/excusing.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/old_signature.hpp"
 #include "checks/same_failure.hpp"
@@ -19,21 +19,22 @@ namespace {
 using history::Excuse;
 using metrics::Finding;
 
-/// `rulings` are those of one figure in one run, without the excused ones.
-void apply_bounds(const std::vector<Ruling*>& rulings, const scenario::Scenario& scenario) {
-  metrics::Count all;
-  metrics::Count unknown;
-  for (Ruling* ruling : rulings) {
-    ruling->entry = entry_for(ruling->finding, scenario.search);
-    all.add(ruling->finding);
-    if (ruling->entry.empty()) unknown.add(ruling->finding);
+/// `rulings` are those of one metric in one run, without the excused ones.
+void apply_bounds(const std::vector<JudgedFinding*>& judged_findings, const scenario::Scenario& scenario) {
+  metrics::FindingCount all;
+  metrics::FindingCount unknown;
+  for (JudgedFinding* judged_finding : judged_findings) {
+    judged_finding->entry = entry_for(judged_finding->finding, scenario.search);
+    all.add(judged_finding->finding);
+    if (judged_finding->entry.empty()) unknown.add(judged_finding->finding);
   }
-  const Standing of_all = standing_of(all.value(), *rulings.front()->figure, scenario);
-  const Standing of_unknown = standing_of(unknown.value(), *rulings.front()->figure, scenario);
-  for (Ruling* ruling : rulings)
-    ruling->standing = ruling->entry.empty()       ? of_unknown
-                       : of_all == Standing::fails ? Standing::known
-                                                   : of_all;
+  const FindingStatus of_all = relative_result_of(all.value(), *judged_findings.front()->spec, scenario);
+  const FindingStatus of_unknown =
+      relative_result_of(unknown.value(), *judged_findings.front()->spec, scenario);
+  for (JudgedFinding* judged_finding : judged_findings)
+    judged_finding->status = judged_finding->entry.empty()    ? of_unknown
+                             : of_all == FindingStatus::fails ? FindingStatus::known
+                                                              : of_all;
 }
 
 /// A program for Maelstrom needs all its nodes. A server needs a majority, its only contact, and what
@@ -46,93 +47,97 @@ bool cannot_go_on(const scenario::Scenario& scenario, const std::set<NodeId>& cr
 
 /// A failure explains what a node lacks or withholds that it has taken out of the cluster. Once the cluster
 /// cannot go on, it explains that of all nodes. `rulings` are those of one run. Returns when that was.
-Tick find_consequences(const std::vector<Ruling*>& rulings, const scenario::Scenario& scenario) {
+Tick find_consequences(const std::vector<JudgedFinding*>& judged_findings,
+                       const scenario::Scenario& scenario) {
   std::set<std::pair<std::string_view, NodeId>> causes;
   std::vector<Excuse> absences;
   std::set<NodeId> crashed;
   Tick fell_at = kNever;
-  for (const Ruling* cause : rulings) {
-    if (cause->standing > Standing::known) continue;
-    causes.emplace(cause->figure->name, cause->finding.node);
+  for (const JudgedFinding* cause : judged_findings) {
+    if (cause->status > FindingStatus::known) continue;
+    causes.emplace(cause->spec->name, cause->finding.node);
     std::optional<NodeId> node = cause->finding.takes_out;
     if (!node) continue;
-    const bool is_end = cause->figure->name == kCrashes;
+    const bool is_end = cause->spec->name == kCrashes;
     if (is_end && crashed.insert(*node).second && cannot_go_on(scenario, crashed)) {
       fell_at = std::min(fell_at, cause->finding.at);
       node.reset();
     }
     absences.push_back({Excuse::Cause::failure, {}, node, "", is_end ? cause->finding.at : 0});
   }
-  for (Ruling* ruling : rulings)
-    if (const Finding& finding = ruling->finding;
-        ruling->standing <= Standing::known &&
+  for (JudgedFinding* judged_finding : judged_findings)
+    if (const Finding& finding = judged_finding->finding;
+        judged_finding->status <= FindingStatus::known &&
         ((finding.part_of && causes.contains(*finding.part_of)) ||
-         (ruling->figure->may_mend && fell_at != kNever && fell_at <= finding.scope.until) ||
+         (judged_finding->spec->may_mend && fell_at != kNever && fell_at <= finding.scope.until) ||
          (!finding.takes_out && !excuses_for(finding, absences).empty())))
-      ruling->standing = Standing::follows;
+      judged_finding->status = FindingStatus::follows;
   return fell_at;
 }
 
 }  // namespace
 
-Standing standing_of(std::uint64_t count, const Figure& figure, const scenario::Scenario& scenario) {
-  if (scenario::expectation_on(figure.name, scenario) == nullptr)
-    return figure.zero == Figure::Zero::always ? Standing::fails : Standing::warns;
-  Standing standing = Standing::allowed;
+FindingStatus relative_result_of(std::uint64_t count, const MetricSpec& metric,
+                                 const scenario::Scenario& scenario) {
+  if (scenario::expectation_on(metric.name, scenario) == nullptr)
+    return metric.zero == MetricSpec::Zero::always ? FindingStatus::fails : FindingStatus::warns;
+  FindingStatus status = FindingStatus::allowed;
   for (const scenario::Expectation& each : scenario.expectations) {
     const auto seen = static_cast<double>(count);
-    if (each.condition.figure != &figure || each.condition.holds(seen) || each.condition.holds(seen + 1) ||
+    if (each.condition.spec != &metric || each.condition.holds(seen) || each.condition.holds(seen + 1) ||
         seen < each.condition.bound)
       continue;
-    if (each.severity == scenario::Severity::fail) return Standing::fails;
-    standing = Standing::warns;
+    if (each.severity == scenario::Severity::fail) return FindingStatus::fails;
+    status = FindingStatus::warns;
   }
-  return standing;
+  return status;
 }
 
-Standing Rulings::gravest() const {
-  return all.empty() ? Standing::warns : std::ranges::min_element(all, {}, &Ruling::standing)->standing;
+FindingStatus JudgedFindings::gravest() const {
+  return all.empty() ? FindingStatus::warns
+                     : std::ranges::min_element(all, {}, &JudgedFinding::status)->status;
 }
 
-std::vector<Finding> Rulings::failures() const {
+std::vector<Finding> JudgedFindings::failures() const {
   std::vector<Finding> failures;
-  for (const Standing standing : {Standing::fails, Standing::known, Standing::follows})
-    for (const Ruling& ruling : all)
-      if (ruling.standing == standing) failures.push_back(ruling.finding);
+  for (const FindingStatus status : {FindingStatus::fails, FindingStatus::known, FindingStatus::follows})
+    for (const JudgedFinding& judged_finding : all)
+      if (judged_finding.status == status) failures.push_back(judged_finding.finding);
   return failures;
 }
 
-Rulings judge(const scenario::Scenario& scenario, std::span<const Finding> findings,
-              std::span<const Excuse> excuses) {
-  Rulings rulings;
+JudgedFindings judge(const scenario::Scenario& scenario, std::span<const Finding> findings,
+                     std::span<const Excuse> excuses) {
+  JudgedFindings judged_findings;
   for (const Finding& finding : findings)
-    if (const Figure* const figure = figure_named(finding.figure);
-        figure != nullptr && figure->counts_findings())
-      rulings.all.push_back({finding, figure, Standing::excused});
-  std::ranges::stable_sort(rulings.all, {}, [](const Ruling& each) { return -each.figure->gravity; });
+    if (const MetricSpec* const metric = metric_named(finding.metric);
+        metric != nullptr && metric->counts_findings())
+      judged_findings.all.push_back({finding, metric, FindingStatus::excused});
+  std::ranges::stable_sort(judged_findings.all, {},
+                           [](const JudgedFinding& each) { return -each.spec->gravity; });
 
-  std::map<std::uint32_t, std::vector<Ruling*>> of_run;
-  std::map<std::pair<std::uint32_t, std::string_view>, std::vector<Ruling*>> of_figure;
-  for (Ruling& ruling : rulings.all)
-    if (excuses_for(ruling.finding, excuses).empty()) {
-      of_run[ruling.finding.run].push_back(&ruling);
-      of_figure[{ruling.finding.run, ruling.figure->name}].push_back(&ruling);
+  std::map<std::uint32_t, std::vector<JudgedFinding*>> of_run;
+  std::map<std::pair<std::uint32_t, std::string_view>, std::vector<JudgedFinding*>> of_metric;
+  for (JudgedFinding& judged_finding : judged_findings.all)
+    if (excuses_for(judged_finding.finding, excuses).empty()) {
+      of_run[judged_finding.finding.run].push_back(&judged_finding);
+      of_metric[{judged_finding.finding.run, judged_finding.spec->name}].push_back(&judged_finding);
     }
-  for (const auto& [key, own] : of_figure) apply_bounds(own, scenario);
+  for (const auto& [key, own] : of_metric) apply_bounds(own, scenario);
   for (const auto& [run, own] : of_run)
-    rulings.fell_at = std::min(rulings.fell_at, find_consequences(own, scenario));
-  return rulings;
+    judged_findings.fell_at = std::min(judged_findings.fell_at, find_consequences(own, scenario));
+  return judged_findings;
 }
 
-Rulings judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
-  return outcome.programs ? judge(scenario, outcome.programs->findings) : Rulings();
+JudgedFindings judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
+  return outcome.programs ? judge(scenario, outcome.programs->findings) : JudgedFindings();
 }
 
-std::vector<Finding> mistakes_in(const metrics::Programs& found) {
+std::vector<Finding> mistakes_in(const metrics::ProgramResult& found) {
   return judge(scenario::Scenario(), found.findings).failures();
 }
 
-std::string entry_for(const Finding& finding, const scenario::Search& search) {
+std::string entry_for(const Finding& finding, const scenario::SearchConfig& search) {
   if (search.known.empty()) return "";
   for (std::string own : {signature_of(finding), old_signature_of(finding)})
     if (search.known.contains(own)) return own;

@@ -16,7 +16,7 @@
 namespace hearsay::checks {
 
 /// The gravest comes first. `run` fails by the first three, and `try` only by the first.
-enum class Standing : std::uint8_t {
+enum class FindingStatus : std::uint8_t {
   fails,
   known,    ///< an entry of [[known]] accepts it
   follows,  ///< a finding of the first two standings has caused it
@@ -25,43 +25,45 @@ enum class Standing : std::uint8_t {
   warns,
 };
 
-struct Ruling {
+struct JudgedFinding {
   metrics::Finding finding;
-  const scenario::Figure* figure;  ///< that counts it
-  Standing standing;
+  const scenario::MetricSpec* spec;  ///< that counts it
+  FindingStatus status;
   std::string entry = {};  ///< the signature of the entry that accepts it
 };
 
-struct Rulings {
-  std::vector<Ruling> all;  ///< by the gravity of their figures, and then in the order in which they came
+struct JudgedFindings {
+  std::vector<JudgedFinding>
+      all;  ///< by the gravity of their metrics, and then in the order in which they came
 
   /// When failures had ended so many nodes that the cluster could not go on; kNever: they never did.
   Tick fell_at = kNever;
 
-  /// The gravest standing; `warns` if there is no ruling.
-  Standing gravest() const;
+  /// The gravest standing; `warns` if there is no judged finding.
+  FindingStatus gravest() const;
 
-  bool has_new_failure() const { return gravest() == Standing::fails; }
+  bool has_new_failure() const { return gravest() == FindingStatus::fails; }
 
   /// The findings by which `run` fails. Causes come before what follows from them.
   std::vector<metrics::Finding> failures() const;
 };
 
-/// Judges each finding that a figure counts. It takes the excused and the known ones out before it applies a
-/// bound. A figure without an expectation gets its default. Findings of several runs are judged run by run.
-Rulings judge(const scenario::Scenario& scenario, std::span<const metrics::Finding> findings,
-              std::span<const history::Excuse> excuses = {});
+/// Judges each finding that a metric counts. It takes the excused and the known ones out before it applies a
+/// bound. A metric without an expectation gets its default. Findings of several runs are judged run by run.
+JudgedFindings judge(const scenario::Scenario& scenario, std::span<const metrics::Finding> findings,
+                     std::span<const history::Excuse> excuses = {});
 
-/// What so many findings of a figure are, by the expectations of the scenario.
-Standing standing_of(std::uint64_t count, const scenario::Figure& figure, const scenario::Scenario& scenario);
+/// What so many findings of a metric are, by the expectations of the scenario.
+FindingStatus relative_result_of(std::uint64_t count, const scenario::MetricSpec& metric,
+                                 const scenario::Scenario& scenario);
 
 /// Judges all findings of an outcome; none if it is that of a model.
-Rulings judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
+JudgedFindings judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
 
 /// The findings that are failures by default, whatever a scenario allows or accepts.
-std::vector<metrics::Finding> mistakes_in(const metrics::Programs& found);
+std::vector<metrics::Finding> mistakes_in(const metrics::ProgramResult& found);
 
 /// The signature of the entry of [[known]] that accepts a finding; empty: none does.
-std::string entry_for(const metrics::Finding& finding, const scenario::Search& search);
+std::string entry_for(const metrics::Finding& finding, const scenario::SearchConfig& search);
 
 }  // namespace hearsay::checks

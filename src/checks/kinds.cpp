@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::checks {
@@ -70,83 +70,83 @@ bool applies(const Kind& kind, const scenario::Scenario& scenario) {
                                  : std::ranges::count(workload::kind_of(scenario).checks, kind.name) > 0;
 }
 
-const std::vector<const Figure*>& figures() {
-  static const std::vector<const Figure*> all = [] {
-    std::vector<const Figure*> named;
+const std::vector<const MetricSpec*>& metric_specs() {
+  static const std::vector<const MetricSpec*> all = [] {
+    std::vector<const MetricSpec*> named;
     for (const Kind& kind : kinds())
-      for (const Figure& figure : kind.figures)
-        if (!figure.meaning.empty()) named.push_back(&figure);
+      for (const MetricSpec& metric : kind.metrics)
+        if (!metric.meaning.empty()) named.push_back(&metric);
     return named;
   }();
   return all;
 }
 
-const Figure* figure_named(std::string_view name) {
-  const auto found = std::ranges::find(figures(), name, &Figure::name);
-  return found == figures().end() ? nullptr : *found;
+const MetricSpec* metric_named(std::string_view name) {
+  const auto found = std::ranges::find(metric_specs(), name, &MetricSpec::name);
+  return found == metric_specs().end() ? nullptr : *found;
 }
 
 Tick shows_at(const metrics::Finding& finding, Tick end) {
-  const Figure* const figure = figure_named(finding.figure);
-  return finding.at == kNever || (figure != nullptr && figure->may_mend) ? std::min(end, finding.scope.until)
+  const MetricSpec* const metric = metric_named(finding.metric);
+  return finding.at == kNever || (metric != nullptr && metric->may_mend) ? std::min(end, finding.scope.until)
                                                                          : finding.at;
 }
 
 std::string title_of(const metrics::Finding& finding) {
-  const Figure* const figure = figure_named(finding.figure);
-  if (figure == nullptr) return "A warning: " + finding.flaw.kind;
-  if (finding.flaw.kind == kNeverJoins.kind) return fmt::format("Node {} never joins", finding.node);
-  if (finding.flaw.kind == kNeverMerges.kind) return "The cluster stays split after the faults";
-  if (finding.flaw.kind == kCrash.kind) return fmt::format("Node {} crashes", finding.node);
-  if (finding.flaw.kind == kHang.kind) return fmt::format("Node {} hangs", finding.node);
-  if (finding.flaw.kind == kFlood.kind && finding.node == kInitiator) return "The nodes flood each other";
-  const bool lacks_version = figure->story == Figure::Story::version && finding.version == 0;
+  const MetricSpec* const metric = metric_named(finding.metric);
+  if (metric == nullptr) return "A warning: " + finding.kind.name;
+  if (finding.kind.name == kNeverJoins.name) return fmt::format("Node {} never joins", finding.node);
+  if (finding.kind.name == kNeverMerges.name) return "The cluster stays split after the faults";
+  if (finding.kind.name == kCrash.name) return fmt::format("Node {} crashes", finding.node);
+  if (finding.kind.name == kHang.name) return fmt::format("Node {} hangs", finding.node);
+  if (finding.kind.name == kFlood.name && finding.node == kInitiator) return "The nodes flood each other";
+  const bool lacks_version = metric->timeline == MetricSpec::TimelineKind::version && finding.version == 0;
   const std::string title =
-      fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : figure->title),
+      fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : metric->title),
                   fmt::arg("node", finding.node), fmt::arg("version", finding.version));
   const std::string nobody = fmt::format("Node {}", kInitiator);
   return title.starts_with(nobody) ? "The cluster" + title.substr(nobody.size()) : title;
 }
 
-std::string_view why_not(const Figure& figure, const scenario::Scenario& scenario) {
+std::string_view why_not(const MetricSpec& metric, const scenario::Scenario& scenario) {
   for (const Kind& kind : kinds())
-    if (std::ranges::count(kind.figures, figure.name, &Figure::name) > 0 && !applies(kind, scenario))
-      return figure.is_loss && scenario::is_map(scenario)
+    if (std::ranges::count(kind.metrics, metric.name, &MetricSpec::name) > 0 && !applies(kind, scenario))
+      return metric.is_loss && scenario::is_map(scenario)
                  ? "a map overwrites its values; \"converged\" and \"undone == 0\" say that none is lost"
                  : kind.needs;
   return "";
 }
 
-std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::Scenario& scenario) {
-  std::vector<const Figure*> all;
+std::vector<const MetricSpec*> metrics_that_are(MetricSpec::Zero zero, const scenario::Scenario& scenario) {
+  std::vector<const MetricSpec*> all;
   for (const Kind& kind : kinds())
-    for (const Figure& figure : kind.figures)
-      if (figure.zero == zero && applies(kind, scenario)) all.push_back(&figure);
+    for (const MetricSpec& metric : kind.metrics)
+      if (metric.zero == zero && applies(kind, scenario)) all.push_back(&metric);
   return all;
 }
 
 const metrics::Finding* storm_in(const metrics::Outcome& outcome) {
   if (!outcome.programs || !outcome.programs->cut_short) return nullptr;
   for (const metrics::Finding& each : outcome.programs->findings)
-    if (each.flaw.kind == kTrafficStorm.kind) return &each;
+    if (each.kind.name == kTrafficStorm.name) return &each;
   return nullptr;
 }
 
-std::int64_t size_of_storm(const metrics::Programs& found) {
-  if (found.figures.empty()) return 0;
-  const auto packets = found.figures.back().find(kStormPackets);
-  return packets == found.figures.back().end() ? 0 : packets->second.greatest;
+std::int64_t size_of_storm(const metrics::ProgramResult& found) {
+  if (found.stats.empty()) return 0;
+  const auto packets = found.stats.back().find(kStormPackets);
+  return packets == found.stats.back().end() ? 0 : packets->second.max;
 }
 
-const char* why_cut_short(const metrics::Programs& found) {
-  const auto is_storm = [](const metrics::Finding& each) { return each.flaw.kind == kTrafficStorm.kind; };
+const char* why_cut_short(const metrics::ProgramResult& found) {
+  const auto is_storm = [](const metrics::Finding& each) { return each.kind.name == kTrafficStorm.name; };
   return std::ranges::any_of(found.findings, is_storm) ? "a traffic storm has ended the run"
                                                        : metrics::kCutShort;
 }
 
-std::uint64_t losses_in(const metrics::Programs& found) {
+std::uint64_t losses_in(const metrics::ProgramResult& found) {
   std::uint64_t count = 0;
-  for (const Figure* figure : figures()) count += figure->is_loss ? found.count_of(figure->name) : 0;
+  for (const MetricSpec* metric : metric_specs()) count += metric->is_loss ? found.count_of(metric->name) : 0;
   return count;
 }
 

@@ -26,16 +26,16 @@ class TrafficOfLoad final : public Check {
  public:
   explicit TrafficOfLoad(const Context& context) : end_(end_of_load(context.scenario)), count_(context) {}
 
-  void observe(const history::Record& record) override { count_.observe(record, kEver, end_); }
+  void observe(const history::HistoryEvent& record) override { count_.observe(record, kEver, end_); }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     found.measure(kPacketsOfLoad).add(count_.total(TrafficCount::kPackets));
     found.measure(kBytesOfLoad).add(count_.total(TrafficCount::kBytes));
     found.measure(kConnectionsOfLoad).add(count_.total(TrafficCount::kConnections));
     found.measure(kTimeOfLoad).add(end_);
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     count_.measure_bursts(kPacketsOfLoad, TrafficCount::kPackets, found);
     count_.measure_bursts(kBytesOfLoad, TrafficCount::kBytes, found);
     count_.measure_bursts(kConnectionsOfLoad, TrafficCount::kConnections, found);
@@ -46,12 +46,12 @@ class TrafficOfLoad final : public Check {
   TrafficCount count_;
 };
 
-Figure figure_of_load(std::string_view name, std::string_view meaning, std::string_view plain, int rank) {
+MetricSpec metric_of_load(std::string_view name, std::string_view meaning, std::string_view plain, int rank) {
   return {.name = name,
           .meaning = meaning,
           .plain = plain,
-          .total = Figure::Total::mean,
-          .zero = Figure::Zero::never,
+          .total = MetricSpec::Total::mean,
+          .zero = MetricSpec::Zero::never,
           .label = name,
           .per = kTimeOfLoad,
           .is_traffic = true,
@@ -62,21 +62,24 @@ Figure figure_of_load(std::string_view name, std::string_view meaning, std::stri
 }  // namespace
 
 Kind load() {
-  return {
-      .name = "load",
-      .figures =
-          {figure_of_load(kPacketsOfLoad,
+  return {.name = "load",
+          .metrics = {metric_of_load(
+                          kPacketsOfLoad,
                           "the datagrams and TCP packets that servers send under load: for \"length\" in "
                           "[run], and at least until 5 s after the last write",
                           "packets under load", 5),
-           figure_of_load(kBytesOfLoad, "the bytes of these packets, without headers", "bytes under load", 0),
-           figure_of_load(kConnectionsOfLoad,
-                          "the connections that servers try to open to each other in that time",
-                          "connections under load", 5),
-           {.name = kTimeOfLoad, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
-      .applies = scenario::never_rests,
-      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
-      .make = make<TrafficOfLoad>};
+                      metric_of_load(kBytesOfLoad, "the bytes of these packets, without headers",
+                                     "bytes under load", 0),
+                      metric_of_load(kConnectionsOfLoad,
+                                     "the connections that servers try to open to each other in that time",
+                                     "connections under load", 5),
+                      {.name = kTimeOfLoad,
+                       .meaning = "",
+                       .unit = MetricSpec::Unit::time,
+                       .zero = MetricSpec::Zero::never}},
+          .applies = scenario::never_rests,
+          .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+          .make = make<TrafficOfLoad>};
 }
 
 }  // namespace hearsay::checks

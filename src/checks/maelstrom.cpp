@@ -1,4 +1,4 @@
-// The figures that Maelstrom prints, computed by its rules.
+// The metrics that Maelstrom prints, computed by its rules.
 
 #include <algorithm>
 #include <cstdint>
@@ -12,17 +12,17 @@
 namespace hearsay::checks {
 namespace {
 
-class MaelstromFigures final : public Check {
+class MaelstromMetrics final : public Check {
  public:
-  explicit MaelstromFigures(const Context& context)
+  explicit MaelstromMetrics(const Context& context)
       : context_(context), history_(context.history), is_final_(history_.nodes()) {}
 
-  void observe(const history::Record& record) override {
-    if (history::enters(record, history::Phase::end)) conclude_figures();
+  void observe(const history::HistoryEvent& record) override {
+    if (history::enters(record, history::Phase::end)) conclude_metrics();
     if (const auto* message = std::get_if<history::Message>(&record);
-        message != nullptr && message->what == history::Message::What::sent && message->at <= counts_until_ &&
+        message != nullptr && message->what == history::Message::Type::sent && message->at <= counts_until_ &&
         history_.phase().phase != history::Phase::idle)
-      figures_.messages += message->to == kInitiator ? 2U : 1U;  // a service always answers
+      metrics_.messages += message->to == kInitiator ? 2U : 1U;  // a service always answers
     if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
       if (change->phase == history::Phase::done) counts_until_ = change->at + workload::kMaelstromWaits;
       has_last_read_ |= change->phase == history::Phase::read;
@@ -35,14 +35,14 @@ class MaelstromFigures final : public Check {
 
  private:
   /// In Maelstrom each client has a last read. Here one read of each node stands for those of its clients.
-  void conclude_figures() const {
-    metrics::MaelstromFigures& figures = context_.found.maelstrom = figures_;
+  void conclude_metrics() const {
+    metrics::MaelstromMetrics& metrics = context_.found.maelstrom = metrics_;
     for (std::uint32_t client = 0; has_last_read_ && client < workload::clients_of(context_.scenario);
          ++client) {
-      ++figures.operations;
-      if (is_final_[client % history_.nodes()]) ++figures.answered;
+      ++metrics.operations;
+      if (is_final_[client % history_.nodes()]) ++metrics.answered;
     }
-    if (!workload::kind_of(context_.scenario).is_sum()) add_latencies(figures);
+    if (!workload::kind_of(context_.scenario).is_sum()) add_latencies(metrics);
   }
 
   struct Value {
@@ -53,18 +53,18 @@ class MaelstromFigures final : public Check {
   void count(const history::Operation& operation) {
     using Result = history::Operation::Result;
     if (operation.purpose != history::Purpose::load) return;
-    if (operation.result == Result::open) ++figures_.operations;
+    if (operation.result == Result::open) ++metrics_.operations;
     if (operation.result == Result::ok && operation.completed - operation.invoked <= workload::kClientWaits)
-      ++figures_.answered;
+      ++metrics_.answered;
   }
 
   void note(const history::Sample& sample) {
     if (sample.purpose == history::Purpose::last && !sample.is_late) is_final_[sample.node] = true;
-    values_.resize(history_.holdings().versions());
+    values_.resize(history_.observed_versions().versions());
     std::vector<bool> is_shown(values_.size());
-    for (const Slot slot : sample.versions) is_shown[slot] = true;
-    for (Slot slot = 0; slot < values_.size(); ++slot)
-      if (Value& value = values_[slot]; is_shown[slot])
+    for (const VersionIndex index : sample.versions) is_shown[index] = true;
+    for (VersionIndex index = 0; index < values_.size(); ++index)
+      if (Value& value = values_[index]; is_shown[index])
         value.shown = std::min(value.shown, sample.at);
       else
         value.missed = std::max(value.missed, sample.asked);
@@ -73,34 +73,34 @@ class MaelstromFigures final : public Check {
   /// By the rule of Jepsen's checker "set-full". The latency runs from when a value is first known to exist
   /// until the last read that missed it was sent. So it depends on how often clients read, and it is shorter
   /// than the time until the last node has the value.
-  void add_latencies(metrics::MaelstromFigures& figures) const {
-    const history::Holdings& holdings = history_.holdings();
+  void add_latencies(metrics::MaelstromMetrics& metrics) const {
+    const history::ObservedVersions& observed = history_.observed_versions();
     std::vector<NodeId> nodes = history_.witnesses();
-    std::erase_if(nodes, [&](NodeId node) { return !holdings.holder(node).shows_all; });
+    std::erase_if(nodes, [&](NodeId node) { return !observed.holder(node).shows_all; });
     std::vector<Duration> latencies;
-    for (Slot slot = 0; slot < holdings.versions() && !nodes.empty(); ++slot) {
-      if (!holdings.is_acknowledged(slot)) continue;
-      const Value value = slot < values_.size() ? values_[slot] : Value();
-      const Tick known = std::min(value.shown, holdings.write(slot).acknowledged);
-      if (holdings.lack_of(slot, nodes).sure.empty())
+    for (VersionIndex index = 0; index < observed.versions() && !nodes.empty(); ++index) {
+      if (!observed.is_acknowledged(index)) continue;
+      const Value value = index < values_.size() ? values_[index] : Value();
+      const Tick known = std::min(value.shown, observed.write(index).acknowledged);
+      if (observed.lack_of(index, nodes).sure.empty())
         latencies.push_back(std::max<Duration>(value.missed - known, 0) / kMillisecond * kMillisecond);
       else
-        ++figures.lost;
+        ++metrics.lost;
     }
     if (latencies.empty()) return;
     std::ranges::sort(latencies);
-    figures.stable = latencies.size();
-    figures.stale = static_cast<std::uint64_t>(latencies.end() - std::ranges::upper_bound(latencies, 0));
+    metrics.stable = latencies.size();
+    metrics.stale = static_cast<std::uint64_t>(latencies.end() - std::ranges::upper_bound(latencies, 0));
     const auto percentile = [&](std::size_t percent) { return latencies[latencies.size() * percent / 100]; };
-    figures.median = percentile(50);
-    figures.p95 = percentile(95);
-    figures.p99 = percentile(99);
-    figures.max = latencies.back();
+    metrics.median = percentile(50);
+    metrics.p95 = percentile(95);
+    metrics.p99 = percentile(99);
+    metrics.max = latencies.back();
   }
 
   Context context_;
   const history::History& history_;
-  metrics::MaelstromFigures figures_;
+  metrics::MaelstromMetrics metrics_;
   Tick counts_until_ = kNever;
   bool has_last_read_ = false;
   std::vector<bool> is_final_;  // by node
@@ -109,6 +109,6 @@ class MaelstromFigures final : public Check {
 
 }  // namespace
 
-Kind maelstrom() { return {.name = "maelstrom", .make = make<MaelstromFigures>}; }
+Kind maelstrom() { return {.name = "maelstrom", .make = make<MaelstromMetrics>}; }
 
 }  // namespace hearsay::checks

@@ -8,10 +8,10 @@
 #include <variant>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/beliefs.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -35,16 +35,16 @@ class Membership final : public Check {
     beliefs_.set_poll_period(scenario::period_of_members(context.scenario));
   }
 
-  void observe(const history::Record& record) override {
-    if (const auto* step = std::get_if<history::Step>(&record)) beliefs_.look(step->at);
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* step = std::get_if<history::InstantEnd>(&record)) beliefs_.look(step->at);
     if (const auto* message = std::get_if<history::Message>(&record);
-        message != nullptr && message->what == history::Message::What::delivered)
+        message != nullptr && message->what == history::Message::Type::delivered)
       beliefs_.passed(message->from, message->to, message->at);
     if (const auto* belief = std::get_if<history::Belief>(&record)) note(*belief);
     if (const auto* own = std::get_if<history::SelfBelief>(&record))
       beliefs_.believes_itself(own->node, own->is_alive, own->at);
-    if (const auto* ghost = std::get_if<history::Ghost>(&record)) {
-      std::erase_if(ghosts_, [&](const history::Ghost& each) {
+    if (const auto* ghost = std::get_if<history::GhostBelief>(&record)) {
+      std::erase_if(ghosts_, [&](const history::GhostBelief& each) {
         return each.node == ghost->node && each.identity == ghost->identity;
       });
       if (ghost->is_alive) ghosts_.push_back(*ghost);
@@ -63,9 +63,9 @@ class Membership final : public Check {
 
   Tick settles() const override { return ghosts_.empty() ? beliefs_.settles() : kNever; }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     const history::PhaseChange& end = context_.history.phase();
-    beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since);
+    beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.fault_free_since);
     add_ghosts(end.at, found);
     if (!found.has_fallen && are_all_members_down())
       found.cannot_judge(kMistaken, "no node is up at the end");
@@ -86,20 +86,20 @@ class Membership final : public Check {
   }
 
   /// An earlier identity that is still believed alive is a dead member.
-  void add_ghosts(Tick end, metrics::Programs& found) const {
+  void add_ghosts(Tick end, metrics::ProgramResult& found) const {
     std::set<NodeId> told;
-    for (const history::Ghost& ghost : ghosts_)
+    for (const history::GhostBelief& ghost : ghosts_)
       if (context_.history.is_up(ghost.node) && std::ranges::count(mute_, ghost.node) == 0 &&
           told.insert(ghost.about).second)
-        found.add(kMistaken,
-                  {.text = fmt::format("an earlier identity never expires: node {} has a new one, and at {} "
-                                       "node {} still marks {} as alive",
-                                       ghost.about, shown_time(end), ghost.node, shown(ghost.identity)),
-                   .flaw = kNeverSeenDead,
-                   .node = ghost.node,
-                   .at = ghost.at,
-                   .scope = {{metrics::Symptom::belief}, {{ghost.about}, {ghost.node}}},
-                   .mark = "an earlier identity"});
+        found.add(kMistaken, {.text = fmt::format(
+                                  "an earlier identity never expires: node {} has a new one, and at {} "
+                                  "node {} still marks {} as alive",
+                                  ghost.about, format_time(end), ghost.node, quoted_output(ghost.identity)),
+                              .kind = kNeverSeenDead,
+                              .node = ghost.node,
+                              .at = ghost.at,
+                              .scope = {{metrics::Symptom::belief}, {{ghost.about}, {ghost.node}}},
+                              .mark = "an earlier identity"});
   }
 
   /// Whether no fault but steps of clocks begins until then. Any other might cause a false death, too.
@@ -112,12 +112,12 @@ class Membership final : public Check {
 
   void begin() {
     for (NodeId node = 0; node < context_.history.nodes(); ++node)
-      if (!context_.history.lives().of(node).has_joined || !is_member(node)) beliefs_.set_absent(node);
+      if (!context_.history.lifecycles().of(node).has_joined || !is_member(node)) beliefs_.set_absent(node);
     beliefs_.begin();
   }
 
   void note(const history::Belief& belief) {
-    if (belief.is_outdated) return beliefs_.lacks_new_life(belief.node, belief.about, belief.at);
+    if (belief.is_outdated) return beliefs_.lacks_new_incarnation(belief.node, belief.about, belief.at);
     const std::int64_t before = beliefs_.false_deaths();
     beliefs_.believes(belief.node, belief.about, belief.is_alive, belief.at);
     if (beliefs_.false_deaths() > before &&
@@ -126,47 +126,47 @@ class Membership final : public Check {
   }
 
   void note(const history::NodeChange& change) {
-    using What = history::NodeChange::What;
-    if (change.what == What::starts && context_.history.has_begun())
+    using Type = history::NodeChange::Type;
+    if (change.what == Type::starts && context_.history.has_begun())
       beliefs_.restarted(change.node, change.at);
-    if (change.what == What::ready) beliefs_.ready(change.node, change.at);
-    if (change.what == What::leaves) beliefs_.leaves(change.node, change.at);
-    if (change.what == What::stepped && are_only_steps_until(change.at + Beliefs::kAfterStep))
+    if (change.what == Type::ready) beliefs_.ready(change.node, change.at);
+    if (change.what == Type::leaves) beliefs_.leaves(change.node, change.at);
+    if (change.what == Type::stepped && are_only_steps_until(change.at + Beliefs::kAfterStep))
       beliefs_.stepped(change.node, change.at);
     if (change.goes_down()) beliefs_.went_down(change.node, change.at);
-    if (change.ending && context_.history.has_begun()) beliefs_.ended_by_itself(change.node, change.at);
-    if (change.what == What::paused || change.what == What::resumed)
-      beliefs_.set_paused(change.node, change.what == What::paused, change.at);
+    if (change.exit && context_.history.has_begun()) beliefs_.ended_by_itself(change.node, change.at);
+    if (change.what == Type::paused || change.what == Type::resumed)
+      beliefs_.set_paused(change.node, change.what == Type::paused, change.at);
   }
 
   Context context_;
   Beliefs beliefs_;
   std::vector<NodeId> mute_;
-  std::vector<history::Ghost> ghosts_;
+  std::vector<history::GhostBelief> ghosts_;
 };
 
 }  // namespace
 
 Kind membership() {
-  using Story = Figure::Story;
-  const auto wait = [](Figure figure) {
-    figure.unit = Figure::Unit::time;
-    figure.total = Figure::Total::greatest;
-    figure.zero = Figure::Zero::never;
-    figure.story = Story::members;
-    figure.label = figure.name;
-    figure.rank = 1;
-    figure.precision = scenario::period_of_members;
-    return figure;
+  using Timeline = MetricSpec::TimelineKind;
+  const auto wait = [](MetricSpec metric) {
+    metric.unit = MetricSpec::Unit::time;
+    metric.total = MetricSpec::Total::max;
+    metric.zero = MetricSpec::Zero::never;
+    metric.timeline = Timeline::members;
+    metric.label = metric.name;
+    metric.rank = 1;
+    metric.precision = scenario::period_of_members;
+    return metric;
   };
   return {
       .name = "membership",
-      .figures =
+      .metrics =
           {wait({.name = kDetection,
                  .meaning = "the longest time from a kill until all live nodes mark that node as dead",
                  .plain = "failure detection time",
                  .title = "The slowest failure detection",
-                 .in_row = "failure detected",
+                 .in_test_row = "failure detected",
                  .each = "kill",
                  .none = "no node was killed",
                  .censored = "the node restarted before all had marked it as dead"}),
@@ -175,7 +175,7 @@ Kind membership() {
                             "mark each other as alive",
                  .plain = "convergence time",
                  .title = "The slowest convergence",
-                 .in_row = "membership converged",
+                 .in_test_row = "membership converged",
                  .each = "fault",
                  .none = "no partition healed, and no node came back",
                  .censored = "the next fault came before membership converged",
@@ -183,30 +183,30 @@ Kind membership() {
            {.name = kFalseDeaths,
             .meaning = "false positives: how often a node marked a live, reachable node as dead",
             .plain = "false positives",
-            .zero = Figure::Zero::without_faults,
-            .story = Story::members,
+            .zero = MetricSpec::Zero::without_faults,
+            .timeline = Timeline::members,
             .title = "The first false positive",
             .label = "false deaths",
-            .in_row = "false positive",
+            .in_test_row = "false positive",
             .per = kWatched},
            {.name = kMistaken,
             .meaning = "nodes that others wrongly mark as dead or alive, at the end of the run or repeatedly",
             .plain = "membership converges",
             .gravity = 3,
             .may_mend = true,
-            .story = Story::members,
+            .timeline = Timeline::members,
             .title = "Node {node} has the wrong membership",
-            .state = Figure::State::seen},
+            .state = MetricSpec::State::seen},
            {.name = kReturns,
             .meaning = "how often a node marked a dead node as alive again after it had marked it as dead",
             .plain = "dead nodes marked alive again",
-            .zero = Figure::Zero::never,
-            .story = Story::members},
+            .zero = MetricSpec::Zero::never,
+            .timeline = Timeline::members},
            wait({.name = kJoining,
                  .meaning = "the longest time from the start of a late node until all live nodes know it",
                  .plain = "join time",
                  .title = "The slowest join",
-                 .in_row = "node joined",
+                 .in_test_row = "node joined",
                  .each = "join",
                  .none = "no node joined late",
                  .censored = "the new node went down before all knew it",
@@ -215,17 +215,20 @@ Kind membership() {
             .meaning = "the longest time from the start of a pause until a node marks the paused one as "
                        "dead, or until the pause ends",
             .plain = "time to notice a paused node",
-            .unit = Figure::Unit::time,
-            .total = Figure::Total::greatest,
-            .zero = Figure::Zero::never,
-            .story = Story::members,
+            .unit = MetricSpec::Unit::time,
+            .total = MetricSpec::Total::max,
+            .zero = MetricSpec::Zero::never,
+            .timeline = Timeline::members,
             .each = "pause",
             .none = "no node was paused",
             .precision = scenario::period_of_members,
-            .harmless = Figure::Cause::short_pause,
+            .harmless = MetricSpec::Cause::short_pause,
             .net = kUnnoticedLongPause},
-           {.name = kDeaths, .meaning = "", .zero = Figure::Zero::never},
-           {.name = kWatched, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
+           {.name = kDeaths, .meaning = "", .zero = MetricSpec::Zero::never},
+           {.name = kWatched,
+            .meaning = "",
+            .unit = MetricSpec::Unit::time,
+            .zero = MetricSpec::Zero::never}},
       .applies = scenario::has_members,
       .needs = "this needs a server with \"members\" in [nodes]",
       .make = make<Membership>,

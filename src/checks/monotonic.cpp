@@ -5,9 +5,9 @@
 #include <optional>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -16,22 +16,22 @@ class Monotonic final : public Check {
  public:
   explicit Monotonic(const Context& context) : history_(context.history) {}
 
-  void observe(const history::Record& record) override {
-    const history::Holdings& holdings = history_.holdings();
+  void observe(const history::HistoryEvent& record) override {
+    const history::ObservedVersions& observed = history_.observed_versions();
     const auto* sample = std::get_if<history::Sample>(&record);
-    const std::optional<Slot> lost = holdings.change().lost;
+    const std::optional<VersionIndex> lost = observed.change().lost;
     if (sample == nullptr || !sample->follows || !lost || first_) return;
     first_ = {
         .text = fmt::format("reads go backwards: node {} served the value {} at {}, but not at {}",
-                            sample->node, holdings.write(*lost).value,
-                            shown_time(holdings.trail(*lost, sample->node).kept), shown_time(sample->at)),
-        .flaw = kReadsGoBack,
+                            sample->node, observed.write(*lost).value,
+                            format_time(observed.trail(*lost, sample->node).kept), format_time(sample->at)),
+        .kind = kReadsGoBack,
         .version = Version{*lost} + 1,
         .node = sample->node,
         .at = sample->at};
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     if (first_) found.add(kWarning, *first_);
   }
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "checks/shortfall.hpp"
@@ -26,26 +26,26 @@ class NewWrites final : public Check {
   explicit NewWrites(const Context& context)
       : scenario_(context.scenario), history_(context.history), arrivals_(history_.arrivals()) {}
 
-  void observe(const history::Record& record) override {
-    if (const auto* calm = std::get_if<history::CalmWrites>(&record)) calm_ = *calm;
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* fault_free = std::get_if<history::FaultFreeWrites>(&record)) fault_free_ = *fault_free;
     if (const auto* wait = std::get_if<history::ArrivalWait>(&record)) began_ = std::min(began_, wait->at);
-    if (const auto* step = std::get_if<history::Step>(&record)) now_ = step->at;
+    if (const auto* step = std::get_if<history::InstantEnd>(&record)) now_ = step->at;
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (found.cut_short) return found.cannot_judge(kUndelivered, why_cut_short(found));
     if (!scenario_.programs.server) return judge_versions(found);
     if (!arrivals_.wait()) return found.cannot_judge(kUndelivered, "clients did not wait for new writes");
-    const Shortfall shortfall = shortfall_of(scenario_, arrivals_, calm_);
-    if (!shortfall.wrong.empty() && !scenario_.faults.empty() && !calm_)
+    const Shortfall shortfall = shortfall_of(scenario_, arrivals_, fault_free_);
+    if (!shortfall.wrong.empty() && !scenario_.faults.empty() && !fault_free_)
       return found.cannot_judge(kUndelivered, "this run was not compared with one without faults");
     std::map<NodeId, std::vector<NodeId>> readers;
     for (const auto& [writer, reader] : shortfall.wrong) readers[writer].push_back(reader);
     for (const auto& [writer, its_readers] : readers)
       found.add(kUndelivered, finding_of(writer, its_readers));
-    if (readers.empty() && shortfall.lower && calm_ && arrivals_.wait()->needs_all)
+    if (readers.empty() && shortfall.lower && fault_free_ && arrivals_.wait()->needs_all)
       found.add(kWarning, warning_of(*shortfall.lower));
-    if (!readers.empty() && scenario_.programs.haste.is_in_search) warn_beside_known_loss(found);
+    if (!readers.empty() && scenario_.programs.shortcuts.is_in_search) warn_beside_known_loss(found);
     for (const NodeId node : shortfall.cut_off)
       found.cannot_judge(
           kUndelivered,
@@ -55,7 +55,7 @@ class NewWrites final : public Check {
   }
 
  private:
-  void note_gaps(metrics::Programs& found) const {
+  void note_gaps(metrics::ProgramResult& found) const {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))
         found.cannot_judge(kUndelivered,
@@ -67,17 +67,18 @@ class NewWrites final : public Check {
   }
 
   /// In a search, an entry of [[known]] for a lost version accepts our findings, but must not hide them.
-  void warn_beside_known_loss(metrics::Programs& found) const {
-    const Rulings rulings = judge(scenario_, found.findings, history_.excuses().all());
-    const auto hidden = std::ranges::find_if(rulings.all, [](const Ruling& each) {
-      return each.figure->name == kUndelivered && each.standing == Standing::follows && each.entry.empty();
+  void warn_beside_known_loss(metrics::ProgramResult& found) const {
+    const JudgedFindings judged_findings = judge(scenario_, found.findings, history_.excuses().all());
+    const auto hidden = std::ranges::find_if(judged_findings.all, [](const JudgedFinding& each) {
+      return each.spec->name == kUndelivered && each.status == FindingStatus::follows && each.entry.empty();
     });
-    if (hidden != rulings.all.end() && !rulings.has_new_failure()) found.add(kWarning, hidden->finding);
+    if (hidden != judged_findings.all.end() && !judged_findings.has_new_failure())
+      found.add(kWarning, hidden->finding);
   }
 
   /// Any node may have had to pass the writes on, so the excuse of any node applies.
-  metrics::Scope scope() const {
-    metrics::Scope made = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_, true};
+  metrics::FindingScope scope() const {
+    metrics::FindingScope made = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_, true};
     if (history_.is_any_down() &&
         !history_.islands_since(began_).empty())  // The dead node may have been a relay.
       made.symptoms.push_back(metrics::Symptom::refusal);
@@ -85,40 +86,40 @@ class NewWrites final : public Check {
   }
 
   metrics::Finding warning_of(const Shortfall::LowerShare& lower) const {
-    const history::Share& now = lower.now;
+    const history::ArrivedShare& now = lower.now;
     const std::string share = rounded_share(now.value);
     return {
         .text = fmt::format(
             "fewer new writes arrive after the faults: from {} to {}, {}. Without faults, that is {}",
-            shown_time(began_), shown_time(now_),
+            format_time(began_), format_time(now_),
             lower.is_of_reader
                 ? fmt::format("node {} showed {} of the writes of an average other node", now.node, share)
                 : fmt::format("an average other node showed {} of the writes of node {}", share, now.node),
             rounded_share(lower.without_faults)),
-        .flaw = kFewerArrive,
+        .kind = kFewerArrive,
         .node = now.node,
         .scope = scope()};
   }
 
   metrics::Finding finding_of(NodeId writer, const std::vector<NodeId>& readers) const {
-    std::uint32_t most = 0;
-    for (const NodeId reader : readers) most = std::max(most, arrivals_.shown(writer, reader));
+    std::uint32_t max = 0;
+    for (const NodeId reader : readers) max = std::max(max, arrivals_.shown(writer, reader));
     metrics::Finding finding = {
         .text = fmt::format(
             "new writes do not arrive: node {} acknowledged {} from {} to {}, while no fault acted, "
             "and {} showed {} of them{}",
-            writer, shown_count(arrivals_.taken(writer), "write"), shown_time(began_), shown_time(now_),
+            writer, format_count(arrivals_.taken(writer), "write"), format_time(began_), format_time(now_),
             nodes_in_words(readers),
-            most == 0 ? "none" : fmt::format("{} {}", readers.size() == 1 ? "only" : "at most", most),
-            !calm_             ? ""
-            : calm_->loses_any ? ". Without faults, clearly more arrive"
-                               : ". Without faults, they arrive"),
-        .flaw = kNeverDelivers,
+            max == 0 ? "none" : fmt::format("{} {}", readers.size() == 1 ? "only" : "at most", max),
+            !fault_free_             ? ""
+            : fault_free_->loses_any ? ". Without faults, clearly more arrive"
+                                     : ". Without faults, they arrive"),
+        .kind = kNeverDelivers,
         .node = writer,
         .scope = scope()};
     // If lost versions fail, or are known, a node that lacks them has this failure already.
     finding.part_of.emplace(kMissing, readers.front());
-    return calm_ ? finding : without_faults(finding);
+    return fault_free_ ? finding : without_faults(finding);
   }
 
   /// Releases before 0.7 named this by a lost version.
@@ -130,19 +131,19 @@ class NewWrites final : public Check {
 
   /// Nobody reads a Maelstrom program after its last read. So only a run without faults is judged, by its
   /// versions.
-  void judge_versions(metrics::Programs& found) const {
+  void judge_versions(metrics::ProgramResult& found) const {
     constexpr std::uint32_t kSeveral = 5;
-    const history::Holdings& holdings = history_.holdings();
+    const history::ObservedVersions& observed = history_.observed_versions();
     if (!scenario_.faults.empty() || history_.witnesses().size() < 2)
       return found.cannot_judge(kUndelivered,
                                 "for a Maelstrom program, this needs several nodes and no faults");
     std::map<NodeId, std::uint32_t> taken;
     std::set<NodeId> heard;
-    for (Slot slot = 0; slot < holdings.versions(); ++slot) {
-      const NodeId writer = holdings.write(slot).node;
-      taken[writer] += holdings.is_acknowledged(slot) ? 1U : 0U;
-      for (NodeId node = 0; node < holdings.nodes(); ++node)
-        if (node != writer && holdings.trail(slot, node).seen != kNever) heard.insert(writer);
+    for (VersionIndex index = 0; index < observed.versions(); ++index) {
+      const NodeId writer = observed.write(index).node;
+      taken[writer] += observed.is_acknowledged(index) ? 1U : 0U;
+      for (NodeId node = 0; node < observed.nodes(); ++node)
+        if (node != writer && observed.trail(index, node).seen != kNever) heard.insert(writer);
     }
     for (const auto& [writer, count] : taken)
       if (count < kSeveral && !heard.contains(writer))
@@ -151,15 +152,15 @@ class NewWrites final : public Check {
         found.add(kUndelivered,
                   without_faults(
                       {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them",
-                                           writer, shown_count(count, "write")),
-                       .flaw = kNeverDelivers,
+                                           writer, format_count(count, "write")),
+                       .kind = kNeverDelivers,
                        .node = writer}));
   }
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
   const history::Arrivals& arrivals_;
-  std::optional<history::CalmWrites> calm_;
+  std::optional<history::FaultFreeWrites> fault_free_;
   Tick began_ = kNever;
   Tick now_ = 0;
 };
@@ -172,8 +173,8 @@ std::set<NodeId> nodes_to_await(const Context& context) {
   for (NodeId node = 0; node < history.nodes(); ++node)
     if (history.is_up(node)) nodes.insert(node);
   for (const metrics::Finding& finding : context.found.findings) {
-    const metrics::Scope& scope = finding.scope;
-    if (scope.symptoms.front() == metrics::Symptom::belief || finding.flaw.kind == kReadUnanswered.kind)
+    const metrics::FindingScope& scope = finding.scope;
+    if (scope.symptoms.front() == metrics::Symptom::belief || finding.kind.name == kReadUnanswered.name)
       nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
   }
   // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.
@@ -190,10 +191,10 @@ std::set<NodeId> nodes_to_await(const Context& context) {
 
 Kind new_writes() {
   return {.name = "new writes",
-          .figures = {{.name = kUndelivered,
+          .metrics = {{.name = kUndelivered,
                        .meaning = "nodes whose new writes do not arrive after the faults; try fails on them",
                        .plain = "new writes arrive after the faults",
-                       .zero = Figure::Zero::wished,
+                       .zero = MetricSpec::Zero::wished,
                        .may_mend = true,
                        .title = "New writes of node {node} do not arrive",
                        .none = "this needs \"write\" and \"read\" in [nodes], and writes",

@@ -3,54 +3,55 @@
 
 #include <fmt/format.h>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
 
 class Owners final : public Check {
  public:
-  explicit Owners(const Context& context) : history_(context.history), holdings_(history_.holdings()) {}
+  explicit Owners(const Context& context)
+      : history_(context.history), observed_(history_.observed_versions()) {}
 
   Tick settles() const override {
-    for (Slot slot = 0; slot < holdings_.versions(); ++slot)
-      if (!keepers_of(slot).empty()) return kNever;
+    for (VersionIndex index = 0; index < observed_.versions(); ++index)
+      if (!keepers_of(index).empty()) return kNever;
     return 0;
   }
 
-  void conclude(metrics::Programs& found) const override {
-    if (holdings_.acknowledged() == 0) found.cannot_judge(kOrphans, "no node acknowledged a write");
-    for (Slot slot = 0; slot < holdings_.versions(); ++slot)
-      if (const std::vector<NodeId> keepers = keepers_of(slot); !keepers.empty())
-        found.add(kOrphans, finding_of(slot, keepers));
+  void conclude(metrics::ProgramResult& found) const override {
+    if (observed_.acknowledged() == 0) found.cannot_judge(kOrphans, "no node acknowledged a write");
+    for (VersionIndex index = 0; index < observed_.versions(); ++index)
+      if (const std::vector<NodeId> keepers = keepers_of(index); !keepers.empty())
+        found.add(kOrphans, finding_of(index, keepers));
   }
 
  private:
   /// The nodes that serve the version, though it is an orphan. None if its owner runs, but cannot be read.
-  std::vector<NodeId> keepers_of(Slot slot) const {
-    const NodeId owner = holdings_.write(slot).node;
-    if (!holdings_.is_acknowledged(slot) || holdings_.write(slot).deletes ||
-        !history_.debts().is_orphan(slot))
+  std::vector<NodeId> keepers_of(VersionIndex index) const {
+    const NodeId owner = observed_.write(index).node;
+    if (!observed_.is_acknowledged(index) || observed_.write(index).deletes ||
+        !history_.required_writes().is_orphan(index))
       return {};
     std::vector<NodeId> nodes = history_.witnesses();
-    if (history_.lives().runs(owner) && std::ranges::count(nodes, owner) == 0) return {};
-    std::erase_if(nodes, [&](NodeId node) { return !holdings_.trail(slot, node).held; });
+    if (history_.lifecycles().runs(owner) && std::ranges::count(nodes, owner) == 0) return {};
+    std::erase_if(nodes, [&](NodeId node) { return !observed_.trail(index, node).held; });
     return nodes;
   }
 
-  metrics::Finding finding_of(Slot slot, const std::vector<NodeId>& keepers) const {
-    const NodeId owner = holdings_.write(slot).node;
-    const bool is_back = history_.lives().runs(owner);
-    const Tick went_down = history_.lives().last_end(owner).at;
+  metrics::Finding finding_of(VersionIndex index, const std::vector<NodeId>& keepers) const {
+    const NodeId owner = observed_.write(index).node;
+    const bool is_back = history_.lifecycles().runs(owner);
+    const Tick went_down = history_.lifecycles().last_end(owner).at;
     return {
         .text = fmt::format(
             "{} still serve{} version {} at the end, though its owner, node {}, went down at {}{}",
-            nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", slot + 1, owner, shown_time(went_down),
+            nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", index + 1, owner, format_time(went_down),
             is_back ? ", and came back without it" : " permanently"),
-        .flaw = {"orphan", "a node should drop the writes that their owner no longer serves"},
-        .version = Version{slot} + 1,
+        .kind = {"orphan", "a node should drop the writes that their owner no longer serves"},
+        .version = Version{index} + 1,
         .node = keepers.front(),
         .at = went_down,
         .scope = {.symptoms = {metrics::Symptom::lack}, .sides = {{owner}, keepers}, .is_repairable = true},
@@ -58,20 +59,20 @@ class Owners final : public Check {
   }
 
   const history::History& history_;
-  const history::Holdings& holdings_;
+  const history::ObservedVersions& observed_;
 };
 
 }  // namespace
 
 Kind owners() {
   return {.name = "owners",
-          .figures = {{.name = kOrphans,
+          .metrics = {{.name = kOrphans,
                        .meaning = "writes that nodes serve at the end of the run, though their owner is down "
                                   "or no longer serves them",
                        .plain = "no write outlives its owner",
                        .gravity = 1,
                        .may_mend = true,
-                       .story = Figure::Story::version,
+                       .timeline = MetricSpec::TimelineKind::version,
                        .title = "Node {node} still serves version {version}"}},
           .applies =
               [](const scenario::Scenario& scenario) {

@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
 #include "checks/printed.hpp"
@@ -23,22 +23,22 @@ class Panics final : public Check {
  public:
   explicit Panics(const Context& context) : context_(context) {}
 
-  void observe(const history::Record& record) override {
-    if (const std::optional<history::Printed> line = printed_in(record, context_.scenario)) take(*line);
+  void observe(const history::HistoryEvent& record) override {
+    if (const std::optional<history::PrintedLine> line = printed_in(record, context_.scenario)) take(*line);
     if (open_.empty()) return;
-    if (const auto* step = std::get_if<history::Step>(&record))
+    if (const auto* step = std::get_if<history::InstantEnd>(&record))
       std::erase_if(open_, [&](const auto& each) {
         const bool has_gone_on = std::abs(step->at - each.second.at) >= kSecond;
         if (has_gone_on) add(each.first.first, each.second);
         return has_gone_on;
       });
-    if (const auto* change = history::going_down(record); change != nullptr && change->ending)
-      note_end(change->node, *change->ending);
-    if (const auto* finding = std::get_if<metrics::Finding>(&record); finding != nullptr && finding->ending)
-      note_end(finding->node, *finding->ending);
+    if (const auto* change = history::going_down(record); change != nullptr && change->exit)
+      note_end(change->node, *change->exit);
+    if (const auto* finding = std::get_if<metrics::Finding>(&record); finding != nullptr && finding->exit)
+      note_end(finding->node, *finding->exit);
   }
 
-  void finish(metrics::Programs& /*found*/) const override {
+  void finish(metrics::ProgramResult& /*found*/) const override {
     for (const auto& [writer, open] : open_) add(writer.first, open);
   }
 
@@ -50,37 +50,37 @@ class Panics final : public Check {
     std::vector<std::string> lines = {};
   };
 
-  void take(const history::Printed& line) {
-    constexpr std::size_t kMostLines = 500;
-    constexpr std::size_t kMostBytes = 1'000;
+  void take(const history::PrintedLine& line) {
+    constexpr std::size_t kMaxLines = 500;
+    constexpr std::size_t kMaxBytes = 1'000;
     const std::pair writer(line.node, line.thread);
-    const std::string_view text = line.text.substr(0, kMostBytes);
+    const std::string_view text = line.text.substr(0, kMaxBytes);
     if (begins_panic(text)) open_.try_emplace(writer, Pending{line.at, !context_.history.has_begun()});
-    if (const auto open = open_.find(writer); open != open_.end() && open->second.lines.size() < kMostLines)
+    if (const auto open = open_.find(writer); open != open_.end() && open->second.lines.size() < kMaxLines)
       open->second.lines.emplace_back(text);
   }
 
   /// A panic that ends a process is a crash, and no warning.
-  void note_end(NodeId node, const Ending& ending) {
-    if (ending.is_panic || ending.has_signal(SIGABRT))
+  void note_end(NodeId node, const ProcessExit& exit) {
+    if (exit.is_panic || exit.has_signal(SIGABRT))
       std::erase_if(open_, [node](const auto& each) { return each.first.first == node; });
   }
 
   void add(NodeId node, const Pending& open) const {
-    constexpr std::size_t kMostPanics = 100;
+    constexpr std::size_t kMaxPanics = 100;
     const std::vector<std::string_view> lines(open.lines.begin(), open.lines.end());
     for (const Trace& trace : survived_traces_in(lines)) {
       const std::string frame = printable(trace.frame);
       metrics::Finding finding = {
           .text = fmt::format("node {} went on after a panic or an uncaught exception {}{}{}: {}", node,
-                              open.is_early ? "while it started" : "at " + shown_time(open.at),
-                              frame.empty() ? "" : ", in ", frame, shown(trace.reason)),
-          .flaw = {"survived-panic", "a node should handle its errors"},
+                              open.is_early ? "while it started" : "at " + format_time(open.at),
+                              frame.empty() ? "" : ", in ", frame, quoted_output(trace.reason)),
+          .kind = {"survived-panic", "a node should handle its errors"},
           .node = node,
           .at = open.is_early ? 0 : open.at,
           .mark = trace.reason,
           .frame = frame};
-      if (signatures_.size() < kMostPanics && signatures_.insert(signature_of(finding)).second)
+      if (signatures_.size() < kMaxPanics && signatures_.insert(signature_of(finding)).second)
         context_.found.add(kPanics, std::move(finding));
     }
   }
@@ -94,7 +94,7 @@ class Panics final : public Check {
 
 Kind panics() {
   return {.name = "panics",
-          .figures = {wished(kPanics, "distinct panics and uncaught exceptions that a node has survived",
+          .metrics = {wished(kPanics, "distinct panics and uncaught exceptions that a node has survived",
                              "no node panics", "Node {node} survives a panic")},
           .applies = [](const scenario::Scenario&) { return true; },
           .make = make<Panics>};

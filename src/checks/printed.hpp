@@ -6,7 +6,7 @@
 
 #include "checks/detector_report.hpp"
 #include "checks/trace.hpp"
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
@@ -16,11 +16,11 @@ inline bool begins_trace(std::string_view line) { return may_begin_report(line) 
 
 /// Returns the line of a record if it may belong to a trace. For a server, the host knows which thread wrote
 /// it. Other programs have only their log.
-inline std::optional<history::Printed> printed_in(const history::Record& record,
-                                                  const scenario::Scenario& scenario) {
-  if (const auto* printed = std::get_if<history::Printed>(&record)) return *printed;
+inline std::optional<history::PrintedLine> printed_in(const history::HistoryEvent& record,
+                                                      const scenario::Scenario& scenario) {
+  if (const auto* printed = std::get_if<history::PrintedLine>(&record)) return *printed;
   if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && !scenario.programs.server)
-    return history::Printed{line->at, line->node, line->text};
+    return history::PrintedLine{line->at, line->node, line->text};
   return {};
 }
 

@@ -9,9 +9,9 @@
 #include <variant>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -20,19 +20,21 @@ constexpr std::string_view kStalled = "stalled";
 
 class Progress final : public Check {
  public:
-  explicit Progress(const Context& context) : history_(context.history), holdings_(history_.holdings()) {}
+  explicit Progress(const Context& context)
+      : history_(context.history), observed_(history_.observed_versions()) {}
 
-  void observe(const history::Record& record) override {
-    if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
-      spread_ = calm->loses_writes ? kNever : calm->spread;
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record);
+        fault_free != nullptr && fault_free->has_writes)
+      spread_ = fault_free->loses_writes ? kNever : fault_free->spread;
     const auto* change = std::get_if<history::NodeChange>(&record);
-    if (change != nullptr && change->what == history::NodeChange::What::paused)
-      paused_[change->node] = {change->node, change->at, holdings_.versions()};
-    if (change != nullptr && change->what == history::NodeChange::What::resumed &&
+    if (change != nullptr && change->what == history::NodeChange::Type::paused)
+      paused_[change->node] = {change->node, change->at, observed_.versions()};
+    if (change != nullptr && change->what == history::NodeChange::Type::resumed &&
         paused_.contains(change->node)) {
       Pause& pause = pauses_.emplace_back(paused_.extract(change->node).mapped());
       pause.until = change->at;
-      pause.end = holdings_.versions();
+      pause.end = observed_.versions();
     }
     if (history::enters(record, history::Phase::end))
       for (const Pause& pause : pauses_) look_at(pause);
@@ -41,7 +43,7 @@ class Progress final : public Check {
   bool is_in_doubt() const override { return longest_.length >= kLong && !spread_; }
 
   /// Slow is not wrong.
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (std::ranges::none_of(pauses_, [](const Pause& each) { return each.until - each.from >= kLong; }))
       return found.cannot_judge(kStalled, "no pause lasted 15s");
     if (!has_news_to_wait_for_)
@@ -52,13 +54,13 @@ class Progress final : public Check {
         kStalled,
         {.text = fmt::format("while node {} is frozen, healthy node {} gets no update for {}: version {} was "
                              "written at healthy node {} at {}. Without faults, it takes at most {}",
-                             longest_.frozen, longest_.node, shown_time(longest_.length), longest_.slot + 1,
-                             holdings_.write(longest_.slot).node,
-                             shown_time(holdings_.write(longest_.slot).asked), shown_time(*spread_)),
-         .flaw = {"waits-for-frozen", "a node should not wait for one peer before it talks to the others"},
-         .version = Version{longest_.slot} + 1,
+                             longest_.frozen, longest_.node, format_time(longest_.length), longest_.index + 1,
+                             observed_.write(longest_.index).node,
+                             format_time(observed_.write(longest_.index).asked), format_time(*spread_)),
+         .kind = {"waits-for-frozen", "a node should not wait for one peer before it talks to the others"},
+         .version = Version{longest_.index} + 1,
          .node = longest_.node,
-         .at = holdings_.write(longest_.slot).asked});
+         .at = observed_.write(longest_.index).asked});
   }
 
  private:
@@ -67,9 +69,9 @@ class Progress final : public Check {
   struct Pause {
     NodeId node;
     Tick from;
-    Slot first;  // of the writes during it
+    VersionIndex first;  // of the writes during it
     Tick until = kNever;
-    Slot end = 0;
+    VersionIndex end = 0;
   };
 
   /// From a write until a node showed it, or any later one.
@@ -77,7 +79,7 @@ class Progress final : public Check {
     Duration length = 0;
     NodeId frozen = 0;
     NodeId node = 0;
-    Slot slot = 0;
+    VersionIndex index = 0;
   };
 
   void look_at(const Pause& pause) {
@@ -86,24 +88,24 @@ class Progress final : public Check {
       const history::Outages::Absence* absence = history_.outages().absence(node, pause.from, true);
       return absence == nullptr || absence->from >= pause.until;
     };
-    for (NodeId node = 0; node < holdings_.nodes(); ++node) {
+    for (NodeId node = 0; node < observed_.nodes(); ++node) {
       Tick news = kNever;  // the earliest time at which the node may have had one of the later writes
-      for (Slot slot = pause.end; is_healthy(node) && slot-- > pause.first;) {
-        const history::Holdings::Write& write = holdings_.write(slot);
-        const history::Holdings::Trail& trail = holdings_.trail(slot, node);
-        if (write.node == node || !is_healthy(write.node) || !holdings_.is_acknowledged(slot) ||
+      for (VersionIndex version_index = pause.end; is_healthy(node) && version_index-- > pause.first;) {
+        const history::ObservedVersions::Write& write = observed_.write(version_index);
+        const history::ObservedVersions::Trail& trail = observed_.trail(version_index, node);
+        if (write.node == node || !is_healthy(write.node) || !observed_.is_acknowledged(version_index) ||
             trail.seen == kNever)
           continue;
         has_news_to_wait_for_ |= pause.until - write.acknowledged >= kLong;
         news = std::min({news, trail.unseen, pause.until});
         if (news - write.acknowledged > longest_.length)
-          longest_ = {news - write.acknowledged, pause.node, node, slot};
+          longest_ = {news - write.acknowledged, pause.node, node, version_index};
       }
     }
   }
 
   const history::History& history_;
-  const history::Holdings& holdings_;
+  const history::ObservedVersions& observed_;
   std::map<NodeId, Pause> paused_;
   std::vector<Pause> pauses_;
   Stall longest_;
@@ -123,7 +125,7 @@ bool only_pauses(const scenario::Scenario& scenario) {
 
 Kind progress() {
   return {.name = "progress",
-          .figures = {wished(kStalled, "1 if a healthy server gets no updates while another one is paused",
+          .metrics = {wished(kStalled, "1 if a healthy server gets no updates while another one is paused",
                              "a paused node blocks no other", "Node {node} waits for a paused node",
                              "this needs a server with writes, and pauses as its only faults")},
           .applies = only_pauses,

@@ -1,6 +1,6 @@
 // After the faults, the traffic of servers returns to what it is without them. Each window of three minutes
-// must be far busier than the busiest one of a calm run, so a periodic exchange is no storm. Most runs need
-// no calm run: they end as quiet as they were before their first fault.
+// must be far busier than the busiest one of a fault-free run, so a periodic exchange is no storm. Most runs
+// need no fault-free run: they end as quiet as they were before their first fault.
 
 #include <fmt/format.h>
 
@@ -14,9 +14,9 @@
 #include <utility>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 
@@ -33,8 +33,8 @@ class Rest final : public Check {
       first_fault_ = std::min(first_fault_, fault.window.at);
   }
 
-  void observe(const history::Record& record) override {
-    if (const auto* calm = std::get_if<history::Calm>(&record)) calm_ = *calm;
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record)) fault_free_ = *fault_free;
     if (const auto* change = std::get_if<history::PhaseChange>(&record);
         change != nullptr && change->phase == history::Phase::end) {
       end_ = *change;
@@ -43,9 +43,9 @@ class Rest final : public Check {
           sent_.size() <= before_ + before_ / 2 && expectation_on(kRestless, context_.scenario) == nullptr;
     }
     if (const auto* message = std::get_if<history::Message>(&record);
-        message != nullptr && message->what == history::Message::What::sent)
+        message != nullptr && message->what == history::Message::Type::sent)
       sent_.push_back({message->at, message->from, message->to});
-    const auto* step = std::get_if<history::Step>(&record);
+    const auto* step = std::get_if<history::InstantEnd>(&record);
     if (step == nullptr) return;
     now_ = step->at;
     while (!sent_.empty() && sent_.front().at <= step->at - kWindow) {
@@ -57,24 +57,24 @@ class Rest final : public Check {
       before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
     if (history_.phase().phase != history::Phase::rest) return;
     has_rested_ |= !is_loud();
-    if (is_in_doubt() && calm_.has_writes && step->at >= end_.at + kToRest) storm_ = storm(step->at);
+    if (is_in_doubt() && fault_free_.has_writes && step->at >= end_.at + kToRest) storm_ = storm(step->at);
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     found.measure(kTraffic).add(static_cast<std::int64_t>(sent_.size()));
     found.measure(kSteadyTraffic).add(steady_packets());
   }
 
   bool is_in_doubt() const override { return why_not_.empty() && !has_rested_ && !storm_ && is_loud(); }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (!why_not_.empty()) found.cannot_judge(kRestless, why_not_);
     if (storm_) found.add(kRestless, *storm_);
-    if (!calm_.has_writes && (found.cut_short || !mistakes_in(found).empty())) note_exchange(found);
+    if (!fault_free_.has_writes && (found.cut_short || !mistakes_in(found).empty())) note_exchange(found);
   }
 
  private:
-  static constexpr Duration kWindow = history::Calm::kWindow;
+  static constexpr Duration kWindow = history::FaultFreeReference::kWindow;
   static constexpr Duration kToRest = 3 * kMinute;
 
   struct Sent {
@@ -90,8 +90,8 @@ class Rest final : public Check {
     if (std::ranges::any_of(faults, [](const scenario::Fault& fault) { return fault.has("command"); }))
       return "another release may send more by design";
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (const history::Lives::Life& life = history_.lives().of(node);
-          (!history_.is_up(node) && !life.has_finished) || life.may_stay_outside)
+      if (const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(node);
+          (!history_.is_up(node) && !incarnation.has_finished) || incarnation.may_stay_outside)
         return fmt::format("node {} is down or has changed, so others may keep contacting it", node);
     return "";
   }
@@ -110,43 +110,43 @@ class Rest final : public Check {
     return packets;
   }
 
-  bool is_loud() const { return sent_.size() > calm_.packets + calm_.packets / 2 + 2; }
+  bool is_loud() const { return sent_.size() > fault_free_.packets + fault_free_.packets / 2 + 2; }
 
   metrics::Finding storm(Tick now) const {
     std::map<std::pair<NodeId, NodeId>, std::size_t> by_link;
     for (const Sent& each : sent_) ++by_link[{each.from, each.to}];
-    const auto [link, most] =
+    const auto [link, max] =
         *std::ranges::max_element(by_link, {}, [](const auto& each) { return each.second; });
-    return {.text = fmt::format("a traffic storm: {} after the faults, nodes still send {} in {}, {} of them "
-                                "{}to node {}. Without faults they send {}",
-                                shown_time((now - end_.calm_since) / kSecond * kSecond),
-                                shown_count(sent_.size(), "packet"), shown_time(kWindow), most,
-                                link.first == kInitiator ? "" : fmt::format("from node {} ", link.first),
-                                link.second,
-                                calm_.packets == 0 ? "none" : fmt::format("at most {}", calm_.packets)),
-            .flaw = {"storm", "a node should stop sending what all others have"},
+    return {.text = fmt::format(
+                "a traffic storm: {} after the faults, nodes still send {} in {}, {} of them "
+                "{}to node {}. Without faults they send {}",
+                format_time((now - end_.fault_free_since) / kSecond * kSecond),
+                format_count(sent_.size(), "packet"), format_time(kWindow), max,
+                link.first == kInitiator ? "" : fmt::format("from node {} ", link.first), link.second,
+                fault_free_.packets == 0 ? "none" : fmt::format("at most {}", fault_free_.packets)),
+            .kind = {"storm", "a node should stop sending what all others have"},
             .node = link.first,
             .at = end_.at};
   }
 
-  /// A run that fails or spends its budget is not compared with a calm one. It still names two nodes that
-  /// alone send far more than the whole cluster did before the faults.
-  void note_exchange(metrics::Programs& found) const {
-    constexpr std::size_t kLeastEachWay = 100;
-    const Tick calm_since = history_.disturbances().calm_since();
+  /// A run that fails or spends its budget is not compared with a fault-free one. It still names two nodes
+  /// that alone send far more than the whole cluster did before the faults.
+  void note_exchange(metrics::ProgramResult& found) const {
+    constexpr std::size_t kMinEachWay = 100;
+    const Tick fault_free_since = history_.disturbances().fault_free_since();
     if (first_fault_ < kSecond) return;  // Nothing shows the usual rate.
-    if (!why_not_judged().empty() || !history_.is_waiting() || calm_since > now_ - kWindow) return;
+    if (!why_not_judged().empty() || !history_.is_waiting() || fault_free_since > now_ - kWindow) return;
     std::map<std::pair<NodeId, NodeId>, std::array<std::size_t, 2>> by_pair;
     for (const Sent& each : sent_) ++by_pair[std::minmax(each.from, each.to)][each.from < each.to ? 0 : 1];
     const auto answered = [](const auto& each) { return std::ranges::min(each.second); };
     const auto busiest = std::ranges::max_element(by_pair, {}, answered);
-    if (busiest == by_pair.end() || answered(*busiest) < std::max(kLeastEachWay, before_)) return;
+    if (busiest == by_pair.end() || answered(*busiest) < std::max(kMinEachWay, before_)) return;
     found.add(kWarning,
               {.text = fmt::format("nodes {} and {} still exchange {} packets a second, {} after the faults",
                                    busiest->first.first, busiest->first.second,
                                    (busiest->second[0] + busiest->second[1]) / (kWindow / kSecond),
-                                   shown_time((now_ - calm_since) / kSecond * kSecond)),
-               .flaw = kEndlessExchange,
+                                   format_time((now_ - fault_free_since) / kSecond * kSecond)),
+               .kind = kEndlessExchange,
                .node = busiest->first.first});
   }
 
@@ -154,7 +154,7 @@ class Rest final : public Check {
   const history::History& history_;
   std::deque<Sent> sent_;     // in the last window
   std::deque<Sent> earlier_;  // in the two windows before it
-  history::Calm calm_ = {false};
+  history::FaultFreeReference fault_free_ = {false};
   history::PhaseChange end_ = {0, history::Phase::end};
   Tick now_ = 0;
   Tick first_fault_ = kNever;
@@ -169,14 +169,14 @@ class Rest final : public Check {
 Kind rest() {
   return {
       .name = "rest",
-      .figures = {{.name = kTraffic,
+      .metrics = {{.name = kTraffic,
                    .meaning = "the packets of servers in the last 10 s of a run, when they should be idle",
                    .plain = "idle packets",
-                   .zero = Figure::Zero::never,
+                   .zero = MetricSpec::Zero::never,
                    .label = "packets at rest",
                    .is_traffic = true,
                    .rank = 8,
-                   .harmless = Figure::Cause::timer_phase,
+                   .harmless = MetricSpec::Cause::timer_phase,
                    .net = kSteadyTraffic},
                   of_usage(wished(kRestless,
                                   "traffic storm: 1 if servers send far more than without faults, for "

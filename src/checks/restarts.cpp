@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -19,7 +19,7 @@ class Restarts final : public Check {
  public:
   explicit Restarts(const Context& context) : context_(context), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     const auto* const exit = std::get_if<history::NodeChange>(&record);
     if (exit != nullptr && exit->is_killed() && !exit->is_supervised_exit()) exits_.erase(exit->node);
     if (exit == nullptr || !exit->is_supervised_exit() || !history_.has_begun()) return;
@@ -27,8 +27,8 @@ class Restarts final : public Check {
     if ((exit->is_restarted || history_.duties(exit->node).is_member) && !std::exchange(has_warned_, true))
       context_.found.add(
           kWarning, {.text = fmt::format("node {} {} at {}, which its restart policy allows{}", exit->node,
-                                         exit->ending.value().words, shown_time(exit->at), exit->last_words),
-                     .flaw = {"exits", "a node should keep running"},
+                                         exit->exit.value().words, format_time(exit->at), exit->last_words),
+                     .kind = {"exits", "a node should keep running"},
                      .node = exit->node,
                      .at = exit->at,
                      .scope = {{metrics::Symptom::exit}}});
@@ -40,25 +40,25 @@ class Restarts final : public Check {
     return latest;
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     constexpr std::ptrdiff_t kAgainAndAgain = 3;
     const history::PhaseChange& end = history_.phase();
     for (const auto& [node, exits] : exits_) {
       const auto count =
-          std::ranges::count_if(exits, [&](const auto& each) { return each.at > end.calm_since; });
+          std::ranges::count_if(exits, [&](const auto& each) { return each.at > end.fault_free_since; });
       if (count < kAgainAndAgain || may_exit_until(exits) <= end.at) continue;
       const history::NodeChange& last = exits.back();
       found.add(
           kCrashes,
           {.text = fmt::format(
                "node {} exits again and again: {} times since the faults ended. It last {} at {}{}", node,
-               count, last.ending.value().words, shown_time(last.at), last.last_words),
-           .flaw = {"restart-loop", "a node that is started again should stay up once the faults are over"},
+               count, last.exit.value().words, format_time(last.at), last.last_words),
+           .kind = {"restart-loop", "a node that is started again should stay up once the faults are over"},
            .node = node,
            .at = last.at,
            .log = last.log,
            .scope = {{metrics::Symptom::exit, metrics::Symptom::failed_start}},
-           .mark = last.ending.value().words,
+           .mark = last.exit.value().words,
            .takes_out = node});
     }
   }

@@ -13,9 +13,9 @@
 #include <utility>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 
 namespace hearsay::checks {
@@ -25,13 +25,13 @@ class Retries final : public Check {
  public:
   explicit Retries(const Context& context) : context_(context), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
-    constexpr Duration kLeastQuiet = 10 * kSecond;
+  void observe(const history::HistoryEvent& record) override {
+    constexpr Duration kMinQuiet = 10 * kSecond;
     const history::PhaseChange& phase = history_.phase();
     const auto* message = std::get_if<history::Message>(&record);
     if (message == nullptr || message->body == nullptr || phase.until == kNever) return;
     quiet_ = phase.until - phase.at;
-    if (quiet_ < kLeastQuiet || message->at <= phase.until - quiet_ / 2 || !history_.is_up(message->to) ||
+    if (quiet_ < kMinQuiet || message->at <= phase.until - quiet_ / 2 || !history_.is_up(message->to) ||
         message->body->contains("in_reply_to"))
       return;
     nlohmann::json body = *message->body;
@@ -41,7 +41,7 @@ class Retries final : public Check {
   }
 
   /// A program that fails may have a reason to go on.
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     const auto link =
         std::ranges::find_if(links_, [](const auto& each) { return each.second.repeated >= kMany; });
     if (link == links_.end() || judge(context_.scenario, found.findings).has_new_failure()) return;
@@ -49,8 +49,8 @@ class Retries final : public Check {
     found.add(kWarning,
               {.text = fmt::format("retries do not end: after {} without faults and clients, node {} still "
                                    "sends node {} the same {} messages again and again",
-                                   shown_time(quiet_), from, to, link->second.repeated),
-               .flaw = kEndlessRetries,
+                                   format_time(quiet_), from, to, link->second.repeated),
+               .kind = kEndlessRetries,
                .node = from});
   }
 

@@ -1,6 +1,6 @@
 #include "checks/same_failure.hpp"
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
 #include "scenario/secrets.hpp"
@@ -8,8 +8,8 @@
 namespace hearsay::checks {
 
 bool is_same_event(const metrics::Finding& one, const metrics::Finding& other) {
-  return one.node == other.node && one.flaw.kind == other.flaw.kind &&
-         (one.flaw.kind == kHang.kind ? one.at == other.at : one.mark == other.mark);
+  return one.node == other.node && one.kind.name == other.kind.name &&
+         (one.kind.name == kHang.name ? one.at == other.at : one.mark == other.mark);
 }
 
 bool has_signature(const metrics::Finding& finding, std::string_view signature) {
@@ -28,9 +28,9 @@ const metrics::Finding* finding_with(std::string_view signature, std::span<const
 }
 
 bool is_same_symptom(const metrics::Finding& one, const metrics::Finding& other) {
-  const Figure* const first = figure_named(one.figure);
-  const Figure* const second = figure_named(other.figure);
-  if (first == nullptr || second == nullptr) return first == second && one.flaw.kind == other.flaw.kind;
+  const MetricSpec* const first = metric_named(one.metric);
+  const MetricSpec* const second = metric_named(other.metric);
+  if (first == nullptr || second == nullptr) return first == second && one.kind.name == other.kind.name;
   return (first->is_loss && second->is_loss) ||
          (first == second && one.scope.symptoms.front() == other.scope.symptoms.front());
 }

@@ -8,7 +8,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/secrets.hpp"
@@ -41,12 +41,12 @@ std::string without_numbers(std::string_view text) {
 
 /// Keeps only the last of several equal groups of words that follow each other.
 std::string folded(std::string_view text) {
-  constexpr std::size_t kMostWords = 6;
+  constexpr std::size_t kMaxWords = 6;
   static const Pattern word(R"([^\s,;()\[\]{}"']+)");
   std::vector<std::string_view> words = word.all_in(text);
   std::vector<bool> is_dropped(text.size());
   for (std::size_t first = 0; first < words.size(); ++first)
-    for (std::size_t size = 1; size <= kMostWords && first + 2 * size <= words.size(); ++size)
+    for (std::size_t size = 1; size <= kMaxWords && first + 2 * size <= words.size(); ++size)
       if (const auto group = words.begin() + static_cast<std::ptrdiff_t>(first),
           next = group + static_cast<std::ptrdiff_t>(size);
           std::equal(group, next, next)) {
@@ -74,9 +74,9 @@ std::string_view without_stamp(std::string_view text) {
 }
 
 std::string with_hash_of_rest(std::string text) {
-  constexpr std::size_t kMostKept = 120;
-  if (text.size() <= kMostKept) return text;
-  std::size_t end = kMostKept;
+  constexpr std::size_t kMaxKept = 120;
+  if (text.size() <= kMaxKept) return text;
+  std::size_t end = kMaxKept;
   while (!starts_character(text[end])) --end;
   return fmt::format("{}… {:08x}", text.substr(0, end), XXH32(text.data(), text.size(), 0));
 }
@@ -89,9 +89,9 @@ std::string on_one_line(std::string_view text) {
 }  // namespace
 
 std::string stem_of(const metrics::Finding& finding) {
-  const Figure* const figure = figure_named(finding.figure);
+  const MetricSpec* const metric = metric_named(finding.metric);
   const std::string kind =
-      figure != nullptr && figure->is_loss ? std::string(kLostVersion) : finding.flaw.kind;
+      metric != nullptr && metric->is_loss ? std::string(kLostVersion) : finding.kind.name;
   return finding.mark.empty() ? kind : kind + ": " + finding.mark;
 }
 
@@ -102,23 +102,23 @@ std::string signature_of(const metrics::Finding& finding) {
   return signature;
 }
 
-std::optional<Duration> lesson_on(const metrics::Finding& finding, metrics::Memory& memory) {
-  return memory.recall({metrics::Lesson::Of::failure, signature_of(finding)});
+std::optional<Duration> hint_on(const metrics::Finding& finding, metrics::HintSource& memory) {
+  return memory.recall({metrics::SearchHint::Category::failure, signature_of(finding)});
 }
 
 bool names_only_a_symptom(const metrics::Finding& finding) {
-  return !finding.frame && finding.figure != kReports && finding.figure != kForbidden &&
-         finding.figure != kViolations;
+  return !finding.frame && finding.metric != kReports && finding.metric != kForbidden &&
+         finding.metric != kViolations;
 }
 
 std::string masked(std::string_view line) {
-  constexpr std::size_t kMostRead = 2'000;
+  constexpr std::size_t kMaxRead = 2'000;
   static const Pattern folders(R"((?:/[^\s/"':]+)+/)");
   static const Pattern ids(R"(\b[[:xdigit:]]{8,}(?:-[[:xdigit:]]{4,})*\b|[\w+/]{16,}={1,2}(?:\B|$))");
   static const Pattern units(
       R"(# (?:[nuµm]?s|sec|(?:milli|micro|nano)?seconds?|min|minutes?|h|hours?|[kKMGT]?i?B|bytes?)\b)");
   static const Pattern lists(R"(#(?:[-+.,:@/ ]*#)+)");
-  std::string text = on_one_line(message_of(line.substr(0, kMostRead)));
+  std::string text = on_one_line(message_of(line.substr(0, kMaxRead)));
   text = without_numbers(ids.replaced(folders.replaced(text, ""), "#"));
   text = lists.replaced(units.replaced(text, "#"), "#");
   return with_hash_of_rest(folded(without_stamp(trimmed(text))));
@@ -132,13 +132,13 @@ std::string without_data(std::string_view message) {
 std::string unmasked(std::string_view text) { return with_hash_of_rest(on_one_line(trimmed(text))); }
 
 std::string_view phrase_of(std::string_view line) {
-  constexpr std::size_t kLeast = 4;
-  constexpr std::size_t kMost = 60;
-  constexpr std::size_t kMostRead = 300;
+  constexpr std::size_t kMin = 4;
+  constexpr std::size_t kMax = 60;
+  constexpr std::size_t kMaxRead = 300;
   const auto is_plain = [](char letter) {
     return letter == ' ' || (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z');
   };
-  line = line.substr(0, kMostRead);
+  line = line.substr(0, kMaxRead);
   std::string_view longest;
   for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
     for (end = begin; end < line.size() && is_plain(line[end]);) ++end;
@@ -147,17 +147,17 @@ std::string_view phrase_of(std::string_view line) {
       words = words.substr(0, words.rfind(' ') + 1);  // an id begins
     if (trimmed(words).size() > longest.size()) longest = trimmed(words);
   }
-  return longest.size() < kLeast ? "" : longest.substr(0, kMost);
+  return longest.size() < kMin ? "" : longest.substr(0, kMax);
 }
 
 void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<metrics::Finding>& findings) {
-  constexpr int kLeastLetters = 9;  // A shorter secret may be an ordinary word of a message.
+  constexpr int kMinLetters = 9;  // A shorter secret may be an ordinary word of a message.
   if (std::ranges::all_of(findings, [](const metrics::Finding& each) { return each.mark.empty(); })) return;
   std::vector<std::string> spellings;
   for (const std::string& secret : scenario::secrets_of(scenario))
     for (const std::string& each : {secret, masked(secret)})
       if (std::ranges::count_if(each, [](unsigned char letter) { return std::isalnum(letter) != 0; }) >=
-          kLeastLetters)
+          kMinLetters)
         spellings.push_back(each);
   for (metrics::Finding& finding : findings) {
     const std::string before = signature_of(finding);

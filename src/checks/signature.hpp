@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "metrics/memory.hpp"
 #include "metrics/outcome.hpp"
+#include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
@@ -26,7 +26,7 @@ std::string stem_of(const metrics::Finding& finding);
 inline constexpr std::string_view kBeforeFrame = " in ";
 
 /// If an earlier run of the search has shown this bug: how long it must last to count again.
-std::optional<Duration> lesson_on(const metrics::Finding& finding, metrics::Memory& memory);
+std::optional<Duration> hint_on(const metrics::Finding& finding, metrics::HintSource& memory);
 
 /// Whether the signature of the finding names only a symptom, which other bugs may share.
 bool names_only_a_symptom(const metrics::Finding& finding);

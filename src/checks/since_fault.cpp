@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/traffic_count.hpp"
 
@@ -21,13 +21,13 @@ class TrafficSinceFault final : public Check {
   }
 
   /// The phases after the end have a load that depends on what the checks have found.
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (!history_.has_begun() || history_.phase().phase > history::Phase::end) return;
-    if (const auto* step = std::get_if<history::Step>(&record)) end_ = step->at;
+    if (const auto* step = std::get_if<history::InstantEnd>(&record)) end_ = step->at;
     count_.observe(record, begin_, kNever);
   }
 
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (history_.phase().phase < history::Phase::end || end_ <= begin_) return;
     found.measure(kPacketsSinceFault).add(count_.total(TrafficCount::kPackets));
     found.measure(kBytesSinceFault).add(count_.total(TrafficCount::kBytes));
@@ -43,13 +43,13 @@ class TrafficSinceFault final : public Check {
   TrafficCount count_;
 };
 
-Figure figure_since_fault(std::string_view name, std::string_view meaning, std::string_view plain,
-                          std::string_view counted) {
+MetricSpec metric_since_fault(std::string_view name, std::string_view meaning, std::string_view plain,
+                              std::string_view counted) {
   return {.name = name,
           .meaning = meaning,
           .plain = plain,
-          .total = Figure::Total::mean,
-          .zero = Figure::Zero::never,
+          .total = MetricSpec::Total::mean,
+          .zero = MetricSpec::Zero::never,
           .per = kTimeSinceFault,
           .is_traffic = true,
           .grows_with_run = true,
@@ -59,18 +59,20 @@ Figure figure_since_fault(std::string_view name, std::string_view meaning, std::
 }  // namespace
 
 Kind since_fault() {
-  return {
-      .name = "since_fault",
-      .figures =
-          {figure_since_fault(kPacketsSinceFault,
-                              "the packets that servers send from the first fault to the end of the run",
-                              "packets since the first fault", "packets"),
-           figure_since_fault(kBytesSinceFault, "the bytes of these packets, without headers",
-                              "bytes since the first fault", "bytes"),
-           {.name = kTimeSinceFault, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
-      .applies = scenario::never_rests,
-      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
-      .make = make<TrafficSinceFault>};
+  return {.name = "since_fault",
+          .metrics = {metric_since_fault(
+                          kPacketsSinceFault,
+                          "the packets that servers send from the first fault to the end of the run",
+                          "packets since the first fault", "packets"),
+                      metric_since_fault(kBytesSinceFault, "the bytes of these packets, without headers",
+                                         "bytes since the first fault", "bytes"),
+                      {.name = kTimeSinceFault,
+                       .meaning = "",
+                       .unit = MetricSpec::Unit::time,
+                       .zero = MetricSpec::Zero::never}},
+          .applies = scenario::never_rests,
+          .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+          .make = make<TrafficSinceFault>};
 }
 
 }  // namespace hearsay::checks

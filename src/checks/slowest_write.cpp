@@ -4,43 +4,45 @@
 
 #include <tuple>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/blame.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
 
 class SlowestWrite final : public Check {
  public:
-  explicit SlowestWrite(const Context& context) : context_(context), holdings_(context.history.holdings()) {}
+  explicit SlowestWrite(const Context& context)
+      : context_(context), observed_(context.history.observed_versions()) {}
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     const history::History& history = context_.history;
     const std::vector<NodeId> nodes = history.witnesses();
-    std::optional<std::tuple<Duration, Slot, NodeId>> slowest;
-    for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
-      if (!holdings_.is_acknowledged(slot) || !history.debts().is_owed(slot)) continue;
+    std::optional<std::tuple<Duration, VersionIndex, NodeId>> slowest;
+    for (VersionIndex index = 0; index < observed_.versions(); ++index) {
+      if (!observed_.is_acknowledged(index) || !history.required_writes().is_owed(index)) continue;
       // A map need not show a value that a later one has replaced.
-      const std::vector<NodeId> lacking =
-          scenario::is_map(context_.scenario) ? std::vector<NodeId>() : history.debts().of(slot, nodes).sure;
+      const std::vector<NodeId> lacking = scenario::is_map(context_.scenario)
+                                              ? std::vector<NodeId>()
+                                              : history.required_writes().of(index, nodes).sure;
       for (const NodeId node : nodes) {
-        const Tick seen = holdings_.trail(slot, node).seen;
+        const Tick seen = observed_.trail(index, node).seen;
         if (seen == kNever && std::ranges::count(lacking, node) == 0) continue;
-        const Duration time = seen == kNever ? kNever : seen - holdings_.write(slot).asked;
-        if (!slowest || time > std::get<0>(*slowest)) slowest = {time, slot, node};
+        const Duration time = seen == kNever ? kNever : seen - observed_.write(index).asked;
+        if (!slowest || time > std::get<0>(*slowest)) slowest = {time, index, node};
       }
     }
     if (!slowest) return;
     const auto [time, slot, node] = *slowest;
     found.worst_cases.push_back({std::string(kSlowestWrite),
-                                 arrival_in_words(history, slot, node, holdings_.trail(slot, node).seen)});
+                                 arrival_in_words(history, slot, node, observed_.trail(slot, node).seen)});
   }
 
  private:
   Context context_;
-  const history::Holdings& holdings_;
+  const history::ObservedVersions& observed_;
 };
 
 }  // namespace

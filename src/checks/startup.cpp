@@ -4,7 +4,7 @@
 #include <map>
 
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -14,36 +14,36 @@ class Startup final : public Check {
   explicit Startup(const Context& context) : history_(context.history) {}
 
   /// The least time is a microsecond, since no ratio compares with 0.
-  void observe(const history::Record& record) override {
-    using What = history::NodeChange::What;
+  void observe(const history::HistoryEvent& record) override {
+    using Type = history::NodeChange::Type;
     const auto* const change = std::get_if<history::NodeChange>(&record);
     if (change == nullptr || !history_.has_begun()) return;
-    if (change->what == What::starts) started_[change->node] = change->at;
-    if (change->what != What::ready) return;
+    if (change->what == Type::starts) started_[change->node] = change->at;
+    if (change->what != Type::ready) return;
     if (const auto start = started_.extract(change->node))
       times_.add(std::max(change->at - start.mapped(), kMicrosecond));
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     if (times_.count > 0) found.measure(kStartup) = times_;
   }
 
  private:
   const history::History& history_;
   std::map<NodeId, Tick> started_;
-  metrics::Tally times_;
+  metrics::MetricStats times_;
 };
 
 }  // namespace
 
 Kind startup() {
   return {.name = "startup",
-          .figures = {{.name = kStartup,
+          .metrics = {{.name = kStartup,
                        .meaning = "the longest time from a restart or a late start until that node is ready",
                        .plain = "start time",
-                       .unit = Figure::Unit::time,
-                       .total = Figure::Total::greatest,
-                       .zero = Figure::Zero::never,
+                       .unit = MetricSpec::Unit::time,
+                       .total = MetricSpec::Total::max,
+                       .zero = MetricSpec::Zero::never,
                        .none = "no node restarted or joined late",
                        .is_optional = true}},
           .applies = [](const scenario::Scenario& scenario) { return scenario.programs.server.has_value(); },

@@ -12,9 +12,9 @@
 #include <variant>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "workload/kinds.hpp"
 #include "workload/sums.hpp"
 
@@ -25,31 +25,31 @@ class Sums final : public Check {
  public:
   explicit Sums(const Context& context)
       : history_(context.history),
-        holdings_(history_.holdings()),
+        observed_(history_.observed_versions()),
         only_grows_(workload::kind_of(context.scenario).only_grows()),
         is_distinct_(workload::has_distinct_deltas(workload::kind_of(context.scenario), context.scenario)) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (const auto* change = history::going_down(record)) sums_.erase(change->node);
     if (const auto* sample = std::get_if<history::Sample>(&record);
         sample != nullptr && sample->sum && !sample->is_late)
       note(*sample, *sample->sum);
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     for (const auto& [kind, warning] : warnings_) found.add(kWarning, warning);
     std::vector<NodeId> nodes = history_.witnesses();
     std::erase_if(nodes, [this](NodeId node) { return !sums_.contains(node); });
-    const Totals all = workload::totals_of(holdings_);
+    const Totals all = workload::totals_of(observed_);
     std::map<NodeId, metrics::Finding> wrong;
     for (const NodeId node : nodes) {
-      if (!history_.debts().lacks_any(node, 0)) continue;
+      if (!history_.required_writes().lacks_any(node, 0)) continue;
       if (!is_distinct_ && !is_all_owed()) continue;  // nobody knows which adds it lacks
-      constexpr double kMostCounted = 0x1p40;
+      constexpr double kMaxCounted = 0x1p40;
       const double distance = std::abs(sums_.at(node).value - static_cast<double>(all.acknowledged));
       wrong[node] = wrong_sum(node, all);
       wrong[node].mark = "a wrong sum";
-      wrong[node].lacking = static_cast<std::uint64_t>(std::min(distance, kMostCounted));
+      wrong[node].lacking = static_cast<std::uint64_t>(std::min(distance, kMaxCounted));
       wrong[node].scope = {{metrics::Symptom::lack}, {{kInitiator}}};  // the adds of any node may be lacking
     }
     if (!is_distinct_) {
@@ -57,13 +57,13 @@ class Sums final : public Check {
         found.add(wrong.size() == nodes.size() ? kGone : kMissing, finding);
       return;
     }
-    for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
-      const history::Debt lack = history_.debts().of(slot, nodes);
-      if (!holdings_.is_acknowledged(slot) || lack.sure.empty() || !wrong.contains(lack.sure.front()))
+    for (VersionIndex index = 0; index < observed_.versions(); ++index) {
+      const history::LackingNodes lack = history_.required_writes().of(index, nodes);
+      if (!observed_.is_acknowledged(index) || lack.sure.empty() || !wrong.contains(lack.sure.front()))
         continue;
       metrics::Finding finding = wrong.at(lack.sure.front());
-      finding.version = Version{slot} + 1;
-      finding.scope = history_.debts().scope_of(slot, lack.sure);
+      finding.version = Version{index} + 1;
+      finding.scope = history_.required_writes().scope_of(index, lack.sure);
       finding.lacking = lack.sure.size();
       found.add(lack.is_held ? kMissing : kGone, std::move(finding));
     }
@@ -80,15 +80,17 @@ class Sums final : public Check {
   };
 
   bool is_all_owed() const {
-    const Slot all = holdings_.versions();
+    const VersionIndex all = observed_.versions();
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (history_.lives().of(node).is_given_up) return false;
-    return all == 0 || holdings_.write(0).asked >= history_.lives().owed_from();
+      if (history_.lifecycles().of(node).is_given_up) return false;
+    return all == 0 || observed_.write(0).asked >= history_.lifecycles().owed_from();
   }
 
-  void warn(const std::string& text, const metrics::Flaw& flaw, const history::Sample& sample) {
-    warnings_.try_emplace(flaw.kind,
-                          metrics::Finding{.text = text, .flaw = flaw, .node = sample.node, .at = sample.at});
+  void warn(const std::string& text, const metrics::FindingKind& finding_kind,
+            const history::Sample& sample) {
+    warnings_.try_emplace(
+        finding_kind.name,
+        metrics::Finding{.text = text, .kind = finding_kind, .node = sample.node, .at = sample.at});
   }
 
   void note(const history::Sample& sample, double value) {
@@ -97,13 +99,13 @@ class Sums final : public Check {
       sum.before = sum.value;
       sum.fell = sample.at;
       warn(fmt::format("reads go backwards: node {} had the sum {} at {}, and {} at {}", sample.node,
-                       sum.value, shown_time(sum.read), value, shown_time(sample.at)),
+                       sum.value, format_time(sum.read), value, format_time(sample.at)),
            kReadsGoBack, sample);
     }
-    if (const std::int64_t most = workload::totals_of(holdings_).most;
-        value > static_cast<double>(most) && sample.purpose != history::Purpose::last)
+    if (const std::int64_t max = workload::totals_of(observed_).max;
+        value > static_cast<double>(max) && sample.purpose != history::Purpose::last)
       warn(fmt::format("node {} had the sum {} at {}, when clients had added only {}", sample.node, value,
-                       shown_time(sample.at), most),
+                       format_time(sample.at), max),
            kSumOvershoots, sample);
     sum.value = value;
     sum.read = sample.asked;
@@ -116,30 +118,30 @@ class Sums final : public Check {
         .text = fmt::format("node {} has the sum {} at the end, instead of {}: {} too {}{}", node, sum.value,
                             all.acknowledged, std::abs(excess), excess > 0 ? "much" : "little",
                             adds_worth(excess, all)),
-        .flaw = kWrongSum,
+        .kind = kWrongSum,
         .node = node,
         .at = sum.read};
-    if (const Slot unsure = holdings_.versions() - holdings_.acknowledged(); unsure > 0)
+    if (const VersionIndex unsure = observed_.versions() - observed_.acknowledged(); unsure > 0)
       finding.text +=
-          fmt::format(". The {} that nobody acknowledged cannot explain that", shown_count(unsure, "add"));
-    const history::Holdings::Holder& life = holdings_.holder(node);
-    if (only_grows_ && sum.value > static_cast<double>(all.most)) {
-      finding.flaw = kCountsTwice;
+          fmt::format(". The {} that nobody acknowledged cannot explain that", format_count(unsure, "add"));
+    const history::ObservedVersions::Holder& holder = observed_.holder(node);
+    if (only_grows_ && sum.value > static_cast<double>(all.max)) {
+      finding.kind = kCountsTwice;
     } else if (const history::Hint* suspicion = history_.hint(node, history::Hint::About::versions)) {
       finding.text += ". " + capitalized(suspicion->text);
-      finding.flaw = suspicion->flaw;
+      finding.kind = suspicion->kind;
     } else if (sum.fell != kNever && sum.value < sum.before) {
       finding.text +=
-          fmt::format(". Its sum was {}, and had fallen at {}", sum.before, shown_time(sum.fell)) +
+          fmt::format(". Its sum was {}, and had fallen at {}", sum.before, format_time(sum.fell)) +
           history_.logged(node, sum.fell, sum.fell);
-      finding.flaw = kSumFalls;
+      finding.kind = kSumFalls;
       finding.at = sum.fell;
-    } else if (life.killed != kNever) {
-      finding.text += ". " + history_.outages().text_of(*history_.outages().absence(node, life.killed - 1),
+    } else if (holder.killed != kNever) {
+      finding.text += ". " + history_.outages().text_of(*history_.outages().absence(node, holder.killed - 1),
                                                         "it", finding.blamed);
-      finding.at = life.killed;
-    } else if (life.missed >= 0) {
-      finding.text += fmt::format(". Messages to it were lost until {}", shown_time(life.missed));
+      finding.at = holder.killed;
+    } else if (holder.missed >= 0) {
+      finding.text += fmt::format(". Messages to it were lost until {}", format_time(holder.missed));
     }
     return finding;
   }
@@ -147,17 +149,17 @@ class Sums final : public Check {
   /// Names the adds whose distinct deltas make up the error of a sum, as the end of a sentence. Empty if none
   /// do.
   std::string adds_worth(double excess, const Totals& all) const {
-    constexpr std::size_t kMostNamed = 4;
-    if (!is_distinct_ || std::abs(excess) > static_cast<double>(all.most - all.least) ||
+    constexpr std::size_t kMaxNamed = 4;
+    if (!is_distinct_ || std::abs(excess) > static_cast<double>(all.max - all.min) ||
         excess != std::floor(excess))
       return "";
     const bool counts_twice = only_grows_ && excess > 0;
     std::vector<std::string> adds;
-    for (const Slot slot :
-         workload::parts_of(static_cast<std::int64_t>(counts_twice ? excess : -excess), holdings_))
-      adds.push_back(fmt::format("{} at node {}", holdings_.write(slot).value, holdings_.write(slot).node));
+    for (const VersionIndex index :
+         workload::parts_of(static_cast<std::int64_t>(counts_twice ? excess : -excess), observed_))
+      adds.push_back(fmt::format("{} at node {}", observed_.write(index).value, observed_.write(index).node));
     if (adds.empty()) return "";
-    const std::size_t more = adds.size() - std::min(adds.size(), kMostNamed);
+    const std::size_t more = adds.size() - std::min(adds.size(), kMaxNamed);
     adds.resize(adds.size() - more);
     return fmt::format(", as if it {} the add{} of {}{}", counts_twice ? "counted twice" : "lacked",
                        adds.size() == 1 ? "" : "s", fmt::join(adds, ", "),
@@ -165,7 +167,7 @@ class Sums final : public Check {
   }
 
   const history::History& history_;
-  const history::Holdings& holdings_;
+  const history::ObservedVersions& observed_;
   bool only_grows_;
   bool is_distinct_;
   std::map<NodeId, Sum> sums_;                        // since each node came up

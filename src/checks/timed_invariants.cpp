@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/bounds.hpp"
 #include "checks/invariants.hpp"
 
@@ -17,8 +17,8 @@ constexpr std::string_view kLateInvariants = "late_invariants";
 constexpr std::string_view kSlowInvariants = "slow_invariants";
 
 template <bool kWarns>
-bool is_timed_invariant(const scenario::Ask& ask) {
-  return ask.within > 0 && ask.only_warns == kWarns;
+bool is_timed_invariant(const scenario::RequestSpec& request) {
+  return request.within > 0 && request.only_warns == kWarns;
 }
 
 template <bool kWarns>
@@ -30,8 +30,8 @@ class TimedInvariants final : public Check {
         if (is_timed_invariant<kWarns>(ask)) decided_[{name, node}] = kEver;
   }
 
-  void observe(const history::Record& record) override {
-    if (const auto* inquiry = std::get_if<history::Inquiry>(&record)) take(*inquiry);
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* reply = std::get_if<history::InvariantReply>(&record)) take(*reply);
     if (const auto* change = history::going_down(record))
       has_new_death_ |= !change->comes_back && !change->is_restarted;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
@@ -44,22 +44,22 @@ class TimedInvariants final : public Check {
            std::ranges::any_of(decided_, [this](const auto& each) { return is_open(each.first); });
   }
 
-  void finish(metrics::Programs& found) const override {
-    bounds_.report(kFigure, found);
+  void finish(metrics::ProgramResult& found) const override {
+    bounds_.report(kMetric, found);
     if (!kWarns && !unknown_.empty()) found.filter_error = unknown_.begin()->second;
-    if (!why_unsure_.empty()) found.cannot_judge(kFigure, why_unsure_);
-    for (const auto& [asked, finding] : silences_) found.cannot_judge(kFigure, why_silent(asked));
+    if (!why_unsure_.empty()) found.cannot_judge(kMetric, why_unsure_);
+    for (const auto& [asked, finding] : silences_) found.cannot_judge(kMetric, why_silent(asked));
   }
 
  private:
   using Asked = std::pair<std::string_view, NodeId>;
   using Findings = std::map<Asked, metrics::Finding>;
-  static constexpr std::string_view kFigure = kWarns ? kSlowInvariants : kLateInvariants;
+  static constexpr std::string_view kMetric = kWarns ? kSlowInvariants : kLateInvariants;
 
   /// Returns when the bounds began to run, or kNever. No other check looks at an invariant that only warns,
   /// so its bound also runs from time 0.
   Tick start() const {
-    return kWarns && !history_.disturbances().has_any() ? 0 : history_.disturbances().calm_since();
+    return kWarns && !history_.disturbances().has_any() ? 0 : history_.disturbances().fault_free_since();
   }
 
   bool is_open(const Asked& asked) const {
@@ -74,32 +74,33 @@ class TimedInvariants final : public Check {
   }
 
   /// A node that gives no answer at the bound is late, once an answer has shown that the request can work.
-  void take(const history::Inquiry& inquiry) {
-    const auto own = decided_.find({inquiry.invariant, inquiry.node});
-    if (own == decided_.end() || !history_.has_begun() || inquiry.asked < start()) return;
-    const scenario::Ask& ask = invariants_of(context_.scenario, inquiry.node).find(inquiry.invariant)->second;
-    if (history_.phase().phase >= history::Phase::end && !ask.is_always) return;  // A relapse only warns.
-    const bool is_due = inquiry.asked >= start() + ask.within;
-    if (inquiry.holds == false) broken_[own->first] = inquiry.asked;
-    own->second = is_due || (inquiry.holds == true && !may_break_later(own->first)) ? inquiry.asked : kEver;
-    if (auto silence = inquiry.holds ? silences_.extract(own->first) : Findings::node_type())
-      context_.found.add(kFigure, std::move(silence.mapped()));
-    if (is_due && inquiry.has_filter_error)
+  void take(const history::InvariantReply& reply) {
+    const auto own = decided_.find({reply.invariant, reply.node});
+    if (own == decided_.end() || !history_.has_begun() || reply.asked < start()) return;
+    const scenario::RequestSpec& request =
+        invariants_of(context_.scenario, reply.node).find(reply.invariant)->second;
+    if (history_.phase().phase >= history::Phase::end && !request.is_always) return;  // A relapse only warns.
+    const bool is_due = reply.asked >= start() + request.within;
+    if (reply.holds == false) broken_[own->first] = reply.asked;
+    own->second = is_due || (reply.holds == true && !may_break_later(own->first)) ? reply.asked : kEver;
+    if (auto silence = reply.holds ? silences_.extract(own->first) : Findings::node_type())
+      context_.found.add(kMetric, std::move(silence.mapped()));
+    if (is_due && reply.has_filter_error)
       unknown_.emplace(own->first, fmt::format("the invariant {} is unknown at its bound: {}",
-                                               quote(inquiry.invariant), inquiry.failure));
-    if (!is_due || inquiry.has_filter_error || inquiry.holds == true ||
-        (ask.is_always && !inquiry.is_excepted) || !late_.emplace(own->first, start()).second)
+                                               quote(reply.invariant), reply.failure));
+    if (!is_due || reply.has_filter_error || reply.holds == true ||
+        (request.is_always && !reply.is_excepted) || !late_.emplace(own->first, start()).second)
       return;
     metrics::Finding finding = finding_of(
-        inquiry, ask,
-        fmt::format("at {}, though it must hold within {} after {}", shown_time(inquiry.at),
-                    format_duration(ask.within),
-                    history_.disturbances().has_any() ? "the faults, which ended at " + shown_time(start())
+        reply, request,
+        fmt::format("at {}, though it must hold within {} after {}", format_time(reply.at),
+                    format_duration(request.within),
+                    history_.disturbances().has_any() ? "the faults, which ended at " + format_time(start())
                                                       : "the start"));
-    finding.flaw = {"late-invariant", "the invariant should hold again in the time that \"within\" allows"};
+    finding.kind = {"late-invariant", "the invariant should hold again in the time that \"within\" allows"};
     finding.old_mark.reset();
-    if (inquiry.holds)
-      context_.found.add(kFigure, std::move(finding));
+    if (reply.holds)
+      context_.found.add(kMetric, std::move(finding));
     else
       silences_.emplace(own->first, std::move(finding));
   }
@@ -115,8 +116,8 @@ class TimedInvariants final : public Check {
     for (const auto& [asked, at] : decided_) {
       const std::string bound = bound_of_invariant(asked.first);
       if (start() == kNever || !history_.is_up(asked.second)) {
-        bounds_.miss(bound,
-                     start() == kNever ? history_.disturbances().why_never_calm() : "its nodes are down");
+        bounds_.miss(
+            bound, start() == kNever ? history_.disturbances().why_never_fault_free() : "its nodes are down");
       } else if (is_open(asked)) {
         why_unsure_ =
             fmt::format("the recovery period ended before the bound of the invariant {}", quote(asked.first));
@@ -157,7 +158,7 @@ bool has_timed_invariants(const scenario::Scenario& scenario) {
 Kind timed_invariants() {
   return {
       .name = "timed invariants",
-      .figures = {{.name = kLateInvariants,
+      .metrics = {{.name = kLateInvariants,
                    .meaning = "invariants that did not hold again \"within\" their time, once for each node",
                    .plain = "invariants recover in time",
                    .gravity = 1,
@@ -169,13 +170,13 @@ Kind timed_invariants() {
 }
 
 Kind warning_timed_invariants() {
-  Figure figure =
+  MetricSpec metric =
       wished(kSlowInvariants, "the same for invariants with severity = \"warn\"",
              "warn-only invariants recover in time", "Node {node} violates an invariant for too long",
              "no invariant with \"within\" only warns");
-  figure.state = Figure::State::seen;
+  metric.state = MetricSpec::State::seen;
   return {.name = "timed invariants that warn",
-          .figures = {figure},
+          .metrics = {metric},
           .applies = has_timed_invariants<true>,
           .make = make<TimedInvariants<true>>};
 }

@@ -117,7 +117,7 @@ bool begins_at_top_of_python(Lines lines) {
 /// Lines of other threads may be anywhere in a traceback, so the exception is the first line after its frames
 /// that looks like one.
 MaybeTrace single_trace_of_python(Lines lines) {
-  constexpr std::size_t kMostAfterIn06 = 3;
+  constexpr std::size_t kMaxAfterIn06 = 3;
   static const Pattern traceback(R"(^Traceback \(most recent call last\):)");
   static const Pattern frame(R"re(^  File "(?:.*/)?(.*)", line \d+, in (.*))re");
   static const Pattern runtime(R"re(File "(?:<frozen |.*/lib/python[\d.]+/))re");
@@ -141,7 +141,7 @@ MaybeTrace single_trace_of_python(Lines lines) {
   const bool is_of_thread = first + 1 < lines.size() && lines[first + 1].ends_with(", in _bootstrap_inner");
   return {{first, without_data(lines[last]), own, 1,
            !is_of_thread && !begins_at_top_of_python(lines.subspan(first)),
-           last + 1 + kMostAfterIn06 < lines.size() ? std::nullopt : std::optional(own), is_of_thread}};
+           last + 1 + kMaxAfterIn06 < lines.size() ? std::nullopt : std::optional(own), is_of_thread}};
 }
 
 /// A group of exceptions, such as that of a TaskGroup, is named by its first member.
@@ -205,13 +205,13 @@ constexpr std::array kTraceReaders = {trace_of_go,     trace_of_rust, trace_of_j
 /// nearby has it, too, and goes on as a trace does. Else the program has only logged these words.
 std::set<std::string_view> prefixes_of_traces(Lines lines) {
   constexpr std::size_t kNear = 3;
-  constexpr std::size_t kMostPrefixes = 8;
+  constexpr std::size_t kMaxPrefixes = 8;
   static const Pattern heading(
       R"(^(.+?)(?:panic: |fatal error: |SIG[A-Z]+: |goroutine \d+ \[|thread '.*panicked at|Exception in thread "|)"
       R"((?:  \+ Exception Group )?Traceback \(most|Node\.js v\d)|^(.*\s)\S+:\d+:in [`'].*\)$)");
   static const Pattern goes_on(R"(^(?:\s|$|goroutine |\[signal |note: |stack backtrace:))");
   std::set<std::string_view> prefixes;
-  for (std::size_t i = lines.size(); i-- > 0 && prefixes.size() < kMostPrefixes;) {
+  for (std::size_t i = lines.size(); i-- > 0 && prefixes.size() < kMaxPrefixes;) {
     const std::string_view prefix = heading.first_in(lines[i]);
     const Lines near = lines.first(std::min(i + 1 + kNear, lines.size())).subspan(i - std::min(i, kNear));
     if (!prefix.empty() && std::ranges::any_of(near, [&](std::string_view line) {
@@ -247,11 +247,11 @@ std::vector<Trace> plain_traces_in(Lines lines) {
 /// Another thread may log an exception while the program ends, so a caught trace does not end the search.
 std::vector<Trace> uncaught_traces_in(Lines lines) {
   return behind_any_prefix(lines, [](Lines bare) {
-    constexpr int kMostCaught = 8;
+    constexpr int kMaxCaught = 8;
     std::vector<Trace> traces;
     for (const auto read : kTraceReaders) {
       MaybeTrace trace = read(bare);
-      for (int caught = 0; trace && trace->is_caught && caught < kMostCaught; ++caught)
+      for (int caught = 0; trace && trace->is_caught && caught < kMaxCaught; ++caught)
         trace = read(bare.first(trace->first_line));
       if (trace && !trace->is_caught) traces.push_back(*std::move(trace));
     }

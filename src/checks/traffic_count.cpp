@@ -24,12 +24,12 @@ std::size_t second_of(Tick at) { return static_cast<std::size_t>(at / kSecond); 
 
 TrafficCount::TrafficCount(const Context& context) : context_(context), seconds_(context.history.nodes()) {}
 
-void TrafficCount::observe(const history::Record& record, Tick begin, Tick end) {
+void TrafficCount::observe(const history::HistoryEvent& record, Tick begin, Tick end) {
   const history::PhaseChange& phase = context_.history.phase();
   const bool is_running = context_.history.has_begun() && phase.phase < history::Phase::end;
   if (history::enters(record, history::Phase::end)) {
-    if (const Tick calm = context_.history.disturbances().calm_since(); calm != kNever)
-      idle_since_ = std::max(idle_since_, calm);
+    if (const Tick fault_free = context_.history.disturbances().fault_free_since(); fault_free != kNever)
+      idle_since_ = std::max(idle_since_, fault_free);
     for (std::vector<Second>& own : seconds_) own.resize(second_of(std::min(phase.at, kTimeToSeeBursts)) + 1);
   }
   if (const auto* write = std::get_if<history::Operation>(&record);
@@ -37,7 +37,7 @@ void TrafficCount::observe(const history::Record& record, Tick begin, Tick end) 
     idle_since_ = std::max(idle_since_, write->invoked);
 
   const auto* message = std::get_if<history::Message>(&record);
-  if (message == nullptr || message->what != history::Message::What::sent) return;
+  if (message == nullptr || message->what != history::Message::Type::sent) return;
   const auto add_to = [message](Amounts& amounts) {
     ++amounts[kPackets];
     amounts[kBytes] += static_cast<std::int64_t>(message->bytes);
@@ -47,7 +47,7 @@ void TrafficCount::observe(const history::Record& record, Tick begin, Tick end) 
   if (counts) add_to(total_);
   if (!is_running || message->from >= seconds_.size() || message->at >= kTimeToSeeBursts) return;
   if (has_started_in_run(message->from) &&
-      message->at < context_.history.lives().of(message->from).started + kSecond)
+      message->at < context_.history.lifecycles().of(message->from).started + kSecond)
     return;  // An exchange at the start belongs to no timer.
   std::vector<Second>& own = seconds_[message->from];
   own.resize(std::max(own.size(), second_of(message->at) + 1));
@@ -56,8 +56,8 @@ void TrafficCount::observe(const history::Record& record, Tick begin, Tick end) 
 }
 
 bool TrafficCount::has_started_in_run(NodeId node) const {
-  const history::Lives::Life& life = context_.history.lives().of(node);
-  return context_.history.lives().runs(node) && (life.has_gone_down || life.needs_join);
+  const history::NodeLifecycles::Lifecycle& incarnation = context_.history.lifecycles().of(node);
+  return context_.history.lifecycles().runs(node) && (incarnation.has_gone_down || incarnation.needs_join);
 }
 
 /// The timers of a node begin anew when it starts.
@@ -79,13 +79,13 @@ TrafficCount::Bursts TrafficCount::bursts_of(NodeId node, Unit unit, std::int64_
     const auto begin = std::ranges::find_if(end, own.end(), is_high, &Second::sent);
     bursts.pause = std::max(bursts.pause, begin - end);
     if (begin == own.end()) break;
-    const auto start = static_cast<std::int64_t>(second_of(context_.history.lives().of(node).started));
+    const auto start = static_cast<std::int64_t>(second_of(context_.history.lifecycles().of(node).started));
     const bool spans_start = has_started_in_run(node) && end - own.begin() <= start + 1;
     if (bursts.all++ > 0 && !spans_start) bursts.gap = std::min(bursts.gap, begin - end);
     end = std::ranges::find_if_not(begin, own.end(), is_high, &Second::sent);
     bursts.count += std::ranges::any_of(begin, end, is_high, &Second::counted) ? 1 : 0;
     if (std::cmp_less(begin - own.begin(), first_idle_second())) continue;
-    const Tick started = has_started_in_run(node) ? context_.history.lives().of(node).started
+    const Tick started = has_started_in_run(node) ? context_.history.lifecycles().of(node).started
                                                   : -workload::idle_time(context_.scenario);
     bursts.phase = std::min(bursts.phase, (begin - own.begin()) - started / kSecond);
     std::int64_t size = 0;
@@ -98,7 +98,7 @@ TrafficCount::Bursts TrafficCount::bursts_of(NodeId node, Unit unit, std::int64_
 
 /// A peak is what a node adds in its busiest idle second. Nodes with a far lower peak than others lack their
 /// timer.
-void TrafficCount::measure_bursts(std::string_view figure, Unit unit, metrics::Programs& found) const {
+void TrafficCount::measure_bursts(std::string_view metric, Unit unit, metrics::ProgramResult& found) const {
   if (context_.history.phase().phase < history::Phase::end || first_idle_second() >= seconds_.front().size())
     return;
   std::vector<std::int64_t> usual;
@@ -109,7 +109,7 @@ void TrafficCount::measure_bursts(std::string_view figure, Unit unit, metrics::P
     usual.push_back(upper_median(idle));
     peaks.push_back(std::ranges::max(idle) - usual.back());
   }
-  std::erase_if(peaks, [most = std::ranges::max(peaks)](std::int64_t each) { return 4 * each <= most; });
+  std::erase_if(peaks, [max = std::ranges::max(peaks)](std::int64_t each) { return 4 * each <= max; });
   if (peaks.empty()) return;
 
   const std::int64_t peak = upper_median(peaks);
@@ -126,7 +126,7 @@ void TrafficCount::measure_bursts(std::string_view figure, Unit unit, metrics::P
   }
   if (all.empty() || upper_median(all, &Bursts::pause) < kSecondsOfSlowTimer || !phase) return;
 
-  const BurstTallies names(figure);
+  const BurstMetricNames names(metric);
   found.measure(names.nodes).add(nodes);
   found.measure(names.count).add(count);
   found.measure(names.size).add(upper_median(all, &Bursts::size));

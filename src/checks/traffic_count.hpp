@@ -14,16 +14,17 @@
 
 namespace hearsay::checks {
 
-/// The names of the tallies that describe the slow timer behind a figure. A run without one has none of them.
-struct BurstTallies {
-  explicit BurstTallies(std::string_view figure)
-      : nodes(std::string(figure) + ".burst_nodes"),
-        count(std::string(figure) + ".bursts"),
-        size(std::string(figure) + ".burst_size"),
-        pause(std::string(figure) + ".burst_pause"),
-        period(std::string(figure) + ".burst_period"),
-        gap(std::string(figure) + ".burst_gap"),
-        phase(std::string(figure) + ".burst_phase") {}
+/// The names of the statistics that describe the slow timer behind a metric. A run without one has none of
+/// them.
+struct BurstMetricNames {
+  explicit BurstMetricNames(std::string_view metric)
+      : nodes(std::string(metric) + ".burst_nodes"),
+        count(std::string(metric) + ".bursts"),
+        size(std::string(metric) + ".burst_size"),
+        pause(std::string(metric) + ".burst_pause"),
+        period(std::string(metric) + ".burst_period"),
+        gap(std::string(metric) + ".burst_gap"),
+        phase(std::string(metric) + ".burst_phase") {}
 
   std::vector<std::string> all() const { return {nodes, count, size, pause, period, gap, phase}; }
 
@@ -44,11 +45,11 @@ class TrafficCount {
   explicit TrafficCount(const Context& context);
 
   /// Takes each record of the run. A packet counts if it is sent from `begin` until before `end`.
-  void observe(const history::Record& record, Tick begin, Tick end);
+  void observe(const history::HistoryEvent& record, Tick begin, Tick end);
 
   std::int64_t total(Unit unit) const { return total_.at(unit); }
 
-  void measure_bursts(std::string_view figure, Unit unit, metrics::Programs& found) const;
+  void measure_bursts(std::string_view metric, Unit unit, metrics::ProgramResult& found) const;
 
  private:
   using Amounts = std::array<std::int64_t, 3>;  ///< By unit.
@@ -58,7 +59,7 @@ class TrafficCount {
     Amounts counted = {};
   };
 
-  /// The bursts of one node. The members mean the same as those of BurstTallies.
+  /// The bursts of one node. The members mean the same as those of BurstMetricNames.
   struct Bursts {
     std::int64_t all = 0;
     std::int64_t count = 0;

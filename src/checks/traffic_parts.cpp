@@ -17,25 +17,25 @@ class TrafficParts final : public Check {
  public:
   explicit TrafficParts(const Context& context) : scenario_(context.scenario), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (!history_.has_begun() || history_.phase().phase == history::Phase::after) return;
-    if (const auto* step = std::get_if<history::Step>(&record)) {
+    if (const auto* step = std::get_if<history::InstantEnd>(&record)) {
       lengths_[time_] += step->at - std::exchange(now_, step->at);
       time_ = present_time();
     }
     const auto* message = std::get_if<history::Message>(&record);
-    if (message == nullptr || message->what != history::Message::What::sent) return;
-    constexpr std::size_t kMostParts = 60;
+    if (message == nullptr || message->what != history::Message::Type::sent) return;
+    constexpr std::size_t kMaxParts = 60;
     std::pair<TrafficTime, std::string> part = {present_time(), kind_of_message(*message)};
-    if (part.second.empty() || (counts_.size() == kMostParts && !counts_.contains(part))) return;
+    if (part.second.empty() || (counts_.size() == kMaxParts && !counts_.contains(part))) return;
     Counts& counts = counts_[std::move(part)];
     ++counts.packets;
     counts.bytes += static_cast<std::int64_t>(message->bytes);
     counts.connections += message->opens ? 1 : 0;
   }
 
-  void finish(metrics::Programs& found) const override {
-    for (const auto& [time, length] : lengths_) found.measure(tally_of_length(time)).add(length);
+  void finish(metrics::ProgramResult& found) const override {
+    for (const auto& [time, length] : lengths_) found.measure(metric_of_length(time)).add(length);
     for (const auto& [part, counts] : counts_)
       for (const auto& [counted, count] : {std::pair("packets", counts.packets),
                                            {"bytes", counts.bytes},
@@ -53,7 +53,7 @@ class TrafficParts final : public Check {
   TrafficTime present_time() const {
     const history::Disturbances& steps = history_.disturbances();
     if (!steps.has_any()) return TrafficTime::before_faults;
-    return steps.calm_since() == kNever ? TrafficTime::during_faults : TrafficTime::after_faults;
+    return steps.fault_free_since() == kNever ? TrafficTime::during_faults : TrafficTime::after_faults;
   }
 
   /// Of two ports, the lower one is that of the server, unless Linux may have chosen it.
@@ -88,12 +88,12 @@ std::string_view name_of_time(TrafficTime time) {
 
 }  // namespace
 
-std::string tally_of_length(TrafficTime time) {
+std::string metric_of_length(TrafficTime time) {
   return fmt::format("{}{}", kTrafficPart, name_of_time(time));
 }
 
 std::string prefix_of_part(TrafficTime time, std::string_view counted) {
-  return fmt::format("{}.{}.", tally_of_length(time), counted);
+  return fmt::format("{}.{}.", metric_of_length(time), counted);
 }
 
 Kind traffic_parts() {

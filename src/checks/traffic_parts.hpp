@@ -14,14 +14,14 @@ enum class TrafficTime : std::uint8_t { before_faults, during_faults, after_faul
 inline constexpr std::array kTrafficTimes = {TrafficTime::before_faults, TrafficTime::during_faults,
                                              TrafficTime::after_faults};
 
-/// The names of all these tallies begin so. Baselines keep the names, so they never change.
+/// The names of all these statistics begin so. Baselines keep the names, so they never change.
 inline constexpr std::string_view kTrafficPart = "part.";
 
-/// Returns the name of the tally that has the length of that time.
-std::string tally_of_length(TrafficTime time);
+/// Returns the name of the statistics that has the length of that time.
+std::string metric_of_length(TrafficTime time);
 
-/// The tally of one kind of traffic has this name, and then the kind: "UDP 7946", or the type of a message.
-/// `counted` is that of a Figure.
+/// The statistics of one kind of traffic has this name, and then the kind: "UDP 7946", or the type of a
+/// message. `counted` is that of a Metric.
 std::string prefix_of_part(TrafficTime time, std::string_view counted);
 
 }  // namespace hearsay::checks

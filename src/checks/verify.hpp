@@ -8,19 +8,19 @@
 
 #include "checks/same_failure.hpp"
 #include "metrics/finding.hpp"
-#include "metrics/memory.hpp"
 #include "metrics/outcome.hpp"
+#include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
 
 /// Runs the same seed without these faults.
-using RunWithoutFaults = std::function<const ControlResult&(const std::set<Fate>& faults)>;
+using RunWithoutFaults = std::function<const ControlResult&(const std::set<FaultId>& faults)>;
 
 /// Tests whether each failure and warning needs the faults that it names, and whether a symptom needs any. If
 /// not, the finding gets the kind, the advice and the words of the one in the run without them. A generated
 /// run tests no failure that the search has seen, and no warning whose cause has held before.
-void verify_causes(const scenario::Scenario& scenario, metrics::Memory& memory,
-                   const RunWithoutFaults& run_without, metrics::Programs& found);
+void verify_causes(const scenario::Scenario& scenario, metrics::HintSource& memory,
+                   const RunWithoutFaults& run_without, metrics::ProgramResult& found);
 
 }  // namespace hearsay::checks

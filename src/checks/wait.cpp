@@ -8,43 +8,46 @@
 
 namespace hearsay::checks {
 
-bool has_what_it_wants(const scenario::Haste& haste, metrics::Memory& memory, const Rulings& rulings) {
-  return haste.ends_at_failure && std::ranges::any_of(rulings.all, [&](const Ruling& each) {
-           return haste.wanted.empty()
-                      ? each.standing == Standing::fails && !lesson_on(each.finding, memory)
-                      : each.standing <= Standing::known && has_signature(each.finding, haste.wanted);
+bool has_what_it_wants(const scenario::RunShortcuts& shortcuts, metrics::HintSource& memory,
+                       const JudgedFindings& judged_findings) {
+  return shortcuts.ends_at_failure &&
+         std::ranges::any_of(judged_findings.all, [&](const JudgedFinding& each) {
+           return shortcuts.wanted.empty()
+                      ? each.status == FindingStatus::fails && !hint_on(each.finding, memory)
+                      : each.status <= FindingStatus::known && has_signature(each.finding, shortcuts.wanted);
          });
 }
 
-bool Wait::is_due(Duration waited) const {
+bool RecoveryWait::is_due(Duration waited) const {
   const bool has_settled = is_right_for(kShortStretch);
-  const Duration pause = right_since_ == kNever || patience_ ? waited_ / 8 : has_settled ? waited_ / 4 : 0;
+  const Duration pause = right_since_ == kNever || extension_ ? waited_ / 8 : has_settled ? waited_ / 4 : 0;
   return waited > waited_ && waited >= std::min(quiet_, waited_ + pause);
 }
 
-void Wait::look(Duration waited, const Open& open, bool is_busy, std::uint64_t work) {
+void RecoveryWait::look(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work) {
   waited_ = waited;
   const bool is_right = !is_busy && open.failures.empty();
   if (!is_right) wrong_at_ = waited;
   right_since_ = is_right ? std::min(right_since_, waited) : kNever;
   follow(open.failures);
-  if (waited >= quiet_ && haste_.patience) extend(open, work);
+  if (waited >= quiet_ && shortcuts_.patience) extend(open, work);
 }
 
 /// Notes how long each failure lasts.
-void Wait::follow(const std::vector<Ruling>& failures) {
-  if (!haste_.is_in_search) return;
+void RecoveryWait::follow(const std::vector<JudgedFinding>& failures) {
+  if (!shortcuts_.is_in_search) return;
   std::map<std::string, Duration> since;
   std::size_t repeated = 0;
   repeats_wanted_ = false;
-  for (const Ruling& each : failures) {
+  for (const JudgedFinding& each : failures) {
     const auto [own, is_first] = since.try_emplace(stem_of(each.finding), waited_);
     if (!is_first) continue;
     if (const auto earlier = open_since_.extract(own->first)) own->second = earlier.mapped();
-    if (!haste_.ends_at_failure || lesson_on(each.finding, memory_).value_or(kNever) > waited_ - own->second)
+    if (!shortcuts_.ends_at_failure ||
+        hint_on(each.finding, memory_).value_or(kNever) > waited_ - own->second)
       continue;
     ++repeated;
-    repeats_wanted_ |= has_signature(each.finding, haste_.wanted);
+    repeats_wanted_ |= has_signature(each.finding, shortcuts_.wanted);
   }
   for (const auto& [stem, began] : std::exchange(open_since_, std::move(since)))
     mended_after_[stem] = waited_;
@@ -52,31 +55,32 @@ void Wait::follow(const std::vector<Ruling>& failures) {
 }
 
 /// Waits longer for new failures, unless the run has one that no time mends.
-void Wait::extend(const Open& open, std::uint64_t work) {
-  Patience::State state = {quiet_, work, 0};
-  for (const Ruling& each : open.failures)
-    if (each.standing == Standing::fails && !(haste_.ends_at_failure && lesson_on(each.finding, memory_)))
+void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
+  WaitExtension::State state = {quiet_, work, 0};
+  for (const JudgedFinding& each : open.failures)
+    if (each.status == FindingStatus::fails &&
+        !(shortcuts_.ends_at_failure && hint_on(each.finding, memory_)))
       state.mistakes += std::max<std::uint64_t>(each.finding.lacking, 1);
-  if (patience_)
-    patience_->note(state);
+  if (extension_)
+    extension_->note(state);
   else if (state.mistakes > 0 && !open.has_lasting_failure)
-    patience_.emplace(busy_, state, haste_.patience.value(), longest_wait_in(memory_));
+    extension_.emplace(busy_, state, shortcuts_.patience.value(), longest_wait_in(memory_));
   else
     return;
-  const std::optional<Duration> longer = patience_->next();
+  const std::optional<Duration> longer = extension_->next();
   quiet_ = longer.value_or(quiet_);
   is_outlasted_ = !longer && state.mistakes > 0;
 }
 
-void Wait::report(metrics::Waits& waits) const {
-  if (is_outlasted_) waits.outlasted = patience_.value().overtime();
+void RecoveryWait::report(metrics::RecoveryWaits& waits) const {
+  if (is_outlasted_) waits.outlasted = extension_.value().overtime();
   if (right_since_ == kNever) return;
   for (const auto& [stem, after] : mended_after_)
     waits.mended_after[stem] = std::max(waits.mended_after[stem], after);
   constexpr Duration kUnit = 5 * kSecond;
-  const metrics::Overtime needed = {(right_since_ + kShortStretch + kUnit - 1) / kUnit * kUnit,
-                                    wrong_at_ / kUnit * kUnit, true};
-  if (patience_ && (!waits.needed || needed.quiet > waits.needed->quiet)) waits.needed = needed;
+  const metrics::ExtendedWait needed = {(right_since_ + kShortStretch + kUnit - 1) / kUnit * kUnit,
+                                        wrong_at_ / kUnit * kUnit, true};
+  if (extension_ && (!waits.needed || needed.quiet > waits.needed->quiet)) waits.needed = needed;
 }
 
 }  // namespace hearsay::checks

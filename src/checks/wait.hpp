@@ -9,23 +9,25 @@
 #include <string>
 
 #include "checks/checks.hpp"
-#include "checks/patience.hpp"
-#include "scenario/haste.hpp"
+#include "checks/wait_extension.hpp"
+#include "scenario/run_shortcuts.hpp"
 
 namespace hearsay::checks {
 
 /// Whether a run in haste has shown the failure that it was made for.
-bool has_what_it_wants(const scenario::Haste& haste, metrics::Memory& memory, const Rulings& rulings);
+bool has_what_it_wants(const scenario::RunShortcuts& shortcuts, metrics::HintSource& memory,
+                       const JudgedFindings& judged_findings);
 
-class Wait {
+class RecoveryWait {
  public:
   /// A short ending needs a cluster that has been right for so long. So does a round, unless the scenario has
   /// "recheck".
   static constexpr Duration kShortStretch = 3 * kSecond;
 
-  /// `busy`: how long the round has lasted. `haste` and `memory` must outlive this object.
-  Wait(const scenario::Haste& haste, metrics::Memory& memory, Duration quiet, Duration busy)
-      : haste_(haste), memory_(memory), quiet_(quiet), busy_(busy) {}
+  /// `busy`: how long the round has lasted. `shortcuts` and `memory` must outlive this object.
+  RecoveryWait(const scenario::RunShortcuts& shortcuts, metrics::HintSource& memory, Duration quiet,
+               Duration busy)
+      : shortcuts_(shortcuts), memory_(memory), quiet_(quiet), busy_(busy) {}
 
   /// How long the wait lasts at most. A look at that time may extend it.
   Duration quiet() const { return quiet_; }
@@ -35,7 +37,7 @@ class Wait {
 
   /// Takes in what is wrong after this time. `is_busy`: nodes are starting or leaving, or clients still work.
   /// `work`: the steps since the round began.
-  void look(Duration waited, const Open& open, bool is_busy, std::uint64_t work);
+  void look(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work);
 
   /// Whether the looks of so long a time have shown no failure, up to the last one.
   bool is_right_for(Duration stretch) const { return right_since_ <= waited_ - stretch; }
@@ -46,17 +48,17 @@ class Wait {
   bool repeats_wanted() const { return repeats_wanted_; }
 
   /// The work that the run may do beyond its budget. 0 until the wait is extended.
-  std::uint64_t extra_budget() const { return patience_ ? patience_->budget() : 0; }
+  std::uint64_t extra_budget() const { return extension_ ? extension_->budget() : 0; }
 
   /// Adds what the wait has shown.
-  void report(metrics::Waits& waits) const;
+  void report(metrics::RecoveryWaits& waits) const;
 
  private:
-  void follow(const std::vector<Ruling>& failures);
-  void extend(const Open& open, std::uint64_t work);
+  void follow(const std::vector<JudgedFinding>& failures);
+  void extend(const OpenProblems& open, std::uint64_t work);
 
-  const scenario::Haste& haste_;
-  metrics::Memory& memory_;
+  const scenario::RunShortcuts& shortcuts_;
+  metrics::HintSource& memory_;
   Duration quiet_;
   Duration busy_;
   Duration waited_ = 0;    // at the last look
@@ -65,7 +67,7 @@ class Wait {
 
   std::map<std::string, Duration> open_since_;  // by the stems of the failures that are left
   std::map<std::string, Duration> mended_after_;
-  std::optional<Patience> patience_;
+  std::optional<WaitExtension> extension_;
 
   bool repeats_wanted_ = false;
   bool repeats_all_ = false;

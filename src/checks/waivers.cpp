@@ -8,41 +8,43 @@
 
 #include "base/text.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
 
 namespace hearsay::checks {
 namespace {
 
-bool may_be_waived(const scenario::Ask& ask) { return ask.needs_all || ask.needs_any || ask.needs_quorum; }
+bool may_be_waived(const scenario::RequestSpec& request) {
+  return request.needs_all || request.needs_any || request.needs_quorum;
+}
 
 class Waivers final : public Check {
  public:
   explicit Waivers(const Context& context) : scenario_(context.scenario), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
-    const auto* const inquiry = std::get_if<history::Inquiry>(&record);
-    if (inquiry == nullptr || !history_.has_begun()) return;
-    const auto& [name, ask] = *invariants_of(scenario_, inquiry->node).find(inquiry->invariant);
-    if (!inquiry->why_waived.empty())
-      waived_[{name, inquiry->node}] = {&ask, std::string(inquiry->why_waived)};
+  void observe(const history::HistoryEvent& record) override {
+    const auto* const reply = std::get_if<history::InvariantReply>(&record);
+    if (reply == nullptr || !history_.has_begun()) return;
+    const auto& [name, ask] = *invariants_of(scenario_, reply->node).find(reply->invariant);
+    if (!reply->why_waived.empty())
+      waived_[{name, reply->node}] = {&ask, std::string(reply->why_waived)};
     else if (!ask.is_always)
-      waived_.erase({name, inquiry->node});
+      waived_.erase({name, reply->node});
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     std::set<std::string_view> names;
     for (const auto& [key, waiver] : waived_) {
       const auto [name, node] = key;
-      if ((!waiver.ask->is_always && !history_.is_up(node)) || !names.insert(name).second) continue;
-      if (!waiver.ask->only_warns)
-        found.measure(tally_of_waivers(waiver.ask->is_always ? kBreaches : kBroken)).add(1);
+      if ((!waiver.request->is_always && !history_.is_up(node)) || !names.insert(name).second) continue;
+      if (!waiver.request->only_warns)
+        found.measure(stats_of_waivers(waiver.request->is_always ? kBreaches : kBroken)).add(1);
       found.bounds.try_emplace("the invariant " + quote(name),
                                fmt::format("it does not hold on node {}, but {}", node, waiver.why));
       found.add(kWaived,
                 {.text = fmt::format("node {} breaks the invariant {}. A single run tolerates that, since {}",
                                      node, quote(name), waiver.why),
-                 .flaw = {"waived-invariant"},
+                 .kind = {"waived-invariant"},
                  .node = node,
                  .at = history_.phase().at,
                  .mark = std::string(name)});
@@ -52,7 +54,7 @@ class Waivers final : public Check {
 
  private:
   struct Waiver {
-    const scenario::Ask* ask = nullptr;
+    const scenario::RequestSpec* request = nullptr;
     std::string why;
   };
 
@@ -66,12 +68,12 @@ class Waivers final : public Check {
 Kind waivers() {
   return {
       .name = "waivers",
-      .figures =
+      .metrics =
           {{.name = kWaived,
             .meaning =
                 R"(invariants that a node violates, but that "needs_all", "needs_any" or "needs_quorum" waives)",
             .plain = "waived invariant violations",
-            .zero = Figure::Zero::never,
+            .zero = MetricSpec::Zero::never,
             .title = "Node {node} violates a waived invariant",
             .is_optional = true}},
       .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, may_be_waived); },

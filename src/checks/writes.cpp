@@ -11,9 +11,9 @@
 #include <string_view>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -25,7 +25,7 @@ class Writes final : public Check {
  public:
   explicit Writes(const Context& context) : context_(context), history_(context.history) {}
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     using Result = history::Operation::Result;
     const auto* write = std::get_if<history::Operation>(&record);
     if (write == nullptr || !write->writes()) return;
@@ -44,9 +44,9 @@ class Writes final : public Check {
       first_refusal_ = *write;
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     if (context_.scenario.publish.versions == 0) return;
-    const std::uint64_t taken = history_.holdings().acknowledged();
+    const std::uint64_t taken = history_.observed_versions().acknowledged();
     found.unanswered = context_.scenario.publish.versions - taken;
     const std::uint64_t all =
         context_.scenario.publish.versions - failed_deletes_.size();  // the key may have been absent
@@ -54,12 +54,12 @@ class Writes final : public Check {
       found.add(kWarning,
                 {.text = fmt::format("\"delete\" in [nodes] failed {} times, and never succeeded: {}",
                                      failed_deletes_.size(), failed_deletes_.back().error),
-                 .flaw = kCommandFails});
+                 .kind = kCommandFails});
     found.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
                                taken < all ? 1 : 0};
     if (taken == all) return;
     metrics::Finding finding = {.text = fmt::format("nodes acknowledged {} of {} writes", taken, all),
-                                .flaw = kWritesRefused};
+                                .kind = kWritesRefused};
     if (first_refusal_) {
       finding.text +=
           fmt::format(". The first failed at node {}: {}", first_refusal_->node, first_refusal_->error);
@@ -74,11 +74,11 @@ class Writes final : public Check {
   }
 
   /// Another node may have become the one that takes writes, so only their number counts.
-  void finish(metrics::Programs& found) const override {
+  void finish(metrics::ProgramResult& found) const override {
     if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short ||
         context_.scenario.faults.empty()) {
-      for (const std::string_view figure : {kStaysReadOnly, kFewerWriters})
-        found.cannot_judge(figure, found.cut_short                    ? why_cut_short(found)
+      for (const std::string_view metric : {kStaysReadOnly, kFewerWriters})
+        found.cannot_judge(metric, found.cut_short                    ? why_cut_short(found)
                                    : context_.scenario.faults.empty() ? "the run has no faults"
                                                                       : "clients did not write again");
       return;
@@ -88,7 +88,7 @@ class Writes final : public Check {
       found.add(kWarning,
                 {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
                                      why(errors_.begin()->second)),
-                 .flaw = kWritesRefused});
+                 .kind = kWritesRefused});
     const std::size_t expected = std::min<std::size_t>(before, errors_.size());
     std::size_t lacking = expected - std::min(expected, takers_.size());
     for (const auto& [node, error] : errors_) {
@@ -97,9 +97,9 @@ class Writes final : public Check {
       found.add(kStaysReadOnly,
                 {.text = fmt::format("node {} still takes no write at {}, long after the faults: {}. Without "
                                      "faults {} take writes, and now {}",
-                                     node, shown_time(last_), why(error), shown_count(before, "node"),
+                                     node, format_time(last_), why(error), format_count(before, "node"),
                                      takers_.size()),
-                 .flaw = kReadOnly,
+                 .kind = kReadOnly,
                  .node = node,
                  .scope = {{metrics::Symptom::refusal},
                            {{takers_.empty() ? kInitiator : node}},
@@ -130,11 +130,11 @@ class Writes final : public Check {
 Kind writes() {
   return {
       .name = "writes",
-      .figures = {{.name = kRefused,
+      .metrics = {{.name = kRefused,
                    .meaning = "the fraction of the writes that no node acknowledged",
                    .plain = "failed writes",
-                   .unit = Figure::Unit::share,
-                   .zero = Figure::Zero::never,
+                   .unit = MetricSpec::Unit::share,
+                   .zero = MetricSpec::Zero::never,
                    .title = "The first write that failed"},
                   {.name = kStaysReadOnly,
                    .meaning = "how many fewer nodes take writes long after the faults than without faults",

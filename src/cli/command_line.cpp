@@ -75,7 +75,7 @@ void parse(CLI::App& app, int argc, char** argv) {
 
 int run_command(int argc, char** argv, const char* version, const char* commit) {
   if (argc < 2) {
-    tell(fitted(overview()));
+    print_notice(fitted(overview()));
     return kBadUsage;
   }
   CLI::App app("Fault-injection chaos testing for gossip protocols", program_name());
@@ -182,7 +182,7 @@ int run_command_line(int argc, char** argv, const char* version, const char* com
   } catch (...) {
     const Failure thrown = failure();
     complain(thrown.why + "\n");
-    tell(annotations_of_failure());
+    print_notice(annotations_of_failure());
     exit_code = thrown.exit_code;
   }
   heartbeat().stop();

@@ -76,7 +76,7 @@ void Heartbeat::draw(const std::string& line) const {
   const std::string shown = printable(line);
   std::size_t end = std::min(shown.size(), columns_of(STDERR_FILENO) - 1);
   while (!starts_character(shown[end])) --end;
-  tell(Verbatim{"\r\x1b[K" + shown.substr(0, end)});
+  print_notice(VerbatimText{"\r\x1b[K" + shown.substr(0, end)});
 }
 
 void Heartbeat::advance_aside(std::optional<double> share) {
@@ -128,7 +128,7 @@ void Heartbeat::beat() {
     if (completion_ && !line_.empty()) draw(line_with_bar());
     if (is_muted_ || time_since_output() < longest_silence_) continue;
     draw("");
-    tell(line_for_log());
+    print_notice(line_for_log());
   }
 }
 

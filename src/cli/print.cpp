@@ -72,9 +72,9 @@ std::string harmless(std::string_view text, bool colour) {
   return without_commands(out);
 }
 
-void print(std::string_view text) { print(Verbatim{harmless(text)}); }
+void print(std::string_view text) { print(VerbatimText{harmless(text)}); }
 
-void print(const Verbatim& verbatim) {
+void print(const VerbatimText& verbatim) {
   const std::string& text = verbatim.text;
   if (!text.empty()) last_output = since_launch().passed();
   note_error(std::fwrite(text.data(), 1, text.size(), stdout) != text.size() || std::fflush(stdout) != 0);
@@ -82,19 +82,19 @@ void print(const Verbatim& verbatim) {
 
 bool lost_output() { return first_error != 0; }
 
-void tell(std::string_view text) { tell(Verbatim{harmless(text)}); }
+void print_notice(std::string_view text) { print_notice(VerbatimText{harmless(text)}); }
 
-void tell(const Verbatim& verbatim) {
+void print_notice(const VerbatimText& verbatim) {
   if (!verbatim.text.empty()) last_output = since_launch().passed();
   static_cast<void>(std::fwrite(verbatim.text.data(), 1, verbatim.text.size(), stderr));
   std::fflush(stderr);
 }
 
 void complain(std::string_view problems) {
-  if (isatty(STDERR_FILENO) != 1) return tell(problems);
+  if (isatty(STDERR_FILENO) != 1) return print_notice(problems);
   while (!problems.empty()) {
     const std::size_t end = std::min(problems.find('\n'), problems.size());
-    tell(report::wrapped(problems.substr(0, end), 2, columns_of(STDERR_FILENO)) + '\n');
+    print_notice(report::wrapped(problems.substr(0, end), 2, columns_of(STDERR_FILENO)) + '\n');
     problems.remove_prefix(std::min(end + 1, problems.size()));
   }
 }
@@ -111,16 +111,16 @@ std::size_t columns_of(int descriptor) {
   winsize terminal{};
   if (ioctl(descriptor, TIOCGWINSZ, &terminal) == 0 && terminal.ws_col > 0) return terminal.ws_col;
   const char* const asked = std::getenv("COLUMNS");
-  constexpr int kLeast = 40;
+  constexpr int kMin = 40;
   const int columns = asked == nullptr ? 0 : std::atoi(asked);
-  return columns >= kLeast ? static_cast<std::size_t>(columns) : 80;
+  return columns >= kMin ? static_cast<std::size_t>(columns) : 80;
 }
 
 int exit_code_of_output(int exit_code) {
   note_error(std::fflush(stdout) != 0);
   if (!lost_output()) return exit_code;
   if (first_error != EPIPE)
-    tell("cannot write to standard output: " + std::generic_category().message(first_error) + "\n");
+    print_notice("cannot write to standard output: " + std::generic_category().message(first_error) + "\n");
   return worse(exit_code, kCannotRun);
 }
 

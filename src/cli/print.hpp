@@ -11,7 +11,7 @@
 namespace hearsay::cli {
 
 /// Text that is printed exactly as it is: results in a format, and Hearsay's own commands to GitHub.
-struct Verbatim {
+struct VerbatimText {
   std::string text;
 };
 
@@ -23,14 +23,14 @@ std::string harmless(std::string_view text, bool colour = false);
 /// Prints to standard output, and flushes it. If that fails, the text is lost, and `lost_output` returns
 /// true.
 void print(std::string_view text);
-void print(const Verbatim& verbatim);
+void print(const VerbatimText& verbatim);
 
 /// Whether something could not be printed.
 bool lost_output();
 
 /// Prints a notice to stderr. The results must be complete without it.
-void tell(std::string_view text);
-void tell(const Verbatim& verbatim);
+void print_notice(std::string_view text);
+void print_notice(const VerbatimText& verbatim);
 
 /// Prints problems to stderr, one per line. Wraps the lines only on a terminal: editors and logs need whole
 /// ones.

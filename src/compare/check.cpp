@@ -33,11 +33,11 @@ enum class Suspicion : std::uint8_t {
 /// decided.
 class SuiteCheck {
  public:
-  SuiteCheck(runner::Runner& runner, const std::vector<Comparison>& all, const CheckTerms& terms,
+  SuiteCheck(runner::Runner& runner, const std::vector<CheckJob>& all, const CheckTerms& terms,
              runner::Listener& listener)
       : runner_(runner), all_(all), terms_(terms), plan_(listener, all.size()), checked_(all.size()) {}
 
-  std::vector<Checked> run() && {
+  std::vector<CheckJobResult> run() && {
     plan_first_runs();
     begin();
     for (const auto& [i, runs] : begun_) judge(i);
@@ -53,7 +53,7 @@ class SuiteCheck {
   }
 
  private:
-  const report::Check& check_of(std::size_t i) const { return checked_[i].check.value(); }
+  const report::CheckResult& check_of(std::size_t i) const { return checked_[i].check.value(); }
   bool is_open(std::size_t i) const { return begun_.at(i).next_look(check_of(i), all_.size()) > 0; }
   bool has_change(std::size_t i, const auto& is_it) const {
     return std::ranges::any_of(check_of(i).changes, is_it);
@@ -66,7 +66,7 @@ class SuiteCheck {
     expect_first_runs(all_, plan_);
     for (std::size_t i = 0; i < all_.size(); ++i)
       if (all_[i].lacks_baseline()) plan_.finish(i);
-    if (std::ranges::any_of(all_, &Comparison::adds_runs)) plan_.set_estimate(runner::Estimate::at_least);
+    if (std::ranges::any_of(all_, &CheckJob::adds_runs)) plan_.set_estimate(runner::EstimateKind::at_least);
   }
 
   /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
@@ -90,7 +90,7 @@ class SuiteCheck {
         if (runs.has_storm()) storming.insert(program);
         if (runs.has_become_costly()) costly.insert(program);
         lasting[program].insert(runs.lasting().begin(), runs.lasting().end());
-        parts_ += regression::parts_of_error(runs.work().before.value().figures, runs.outcome());
+        parts_ += regression::parts_of_error(runs.work().before.value().samples, runs.outcome());
         begun_.emplace(i, std::move(runs));
       } catch (...) {
         checked_[i].thrown = std::current_exception();
@@ -110,10 +110,10 @@ class SuiteCheck {
 
   void judge(std::size_t i, const std::string& why_cut_short = "") {
     const CheckedRuns& runs = begun_.at(i);
-    report::Check& check =
+    report::CheckResult& check =
         checked_[i].check.emplace(judged_check(runs.work(), runs.outcome(), terms_,
                                                {regression::kFalseAlarm / static_cast<double>(parts_),
-                                                runs.most_runs(all_.size()), why_cut_short, paid_[i]}));
+                                                runs.max_runs(all_.size()), why_cut_short, paid_[i]}));
     check.result.spent = runs.spent();
     if (!is_open(i)) plan_.finish(i);
   }
@@ -122,7 +122,7 @@ class SuiteCheck {
   void share_gains() {
     const auto has_more_traffic = [](const Change& each) {
       return each.is_any_traffic() &&
-             (each.evidence.loss > regression::Strength::none || !each.excused_in.empty());
+             (each.statistics.loss > regression::Strength::none || !each.excused_in.empty());
     };
     for (const auto& [i, runs] : begun_) {
       if (!has_change(i, has_more_traffic)) continue;
@@ -135,7 +135,7 @@ class SuiteCheck {
   }
 
   static double growth_of_traffic(const Change& change) {
-    const bool has_grown = change.is_any_traffic() && change.evidence.loss > regression::Strength::none;
+    const bool has_grown = change.is_any_traffic() && change.statistics.loss > regression::Strength::none;
     return has_grown ? change.now / regression::at_least_small(change.before) : 0;
   }
 
@@ -151,7 +151,7 @@ class SuiteCheck {
   bool may_pay_for(std::size_t i, double growth) const {
     return has_change(i, [&](const Change& each) {
       return kMarginOfGain * each.pays_for >= growth &&
-             (begun_.at(i).lacks_first_runs() || each.evidence.gain > regression::Strength::none);
+             (begun_.at(i).lacks_first_runs() || each.statistics.gain > regression::Strength::none);
     });
   }
 
@@ -177,15 +177,15 @@ class SuiteCheck {
   }
 
   Suspicion suspicion_of(std::size_t i) const {
-    const auto loses = [](regression::Strength least) {
-      return [least](const Change& each) { return !each.is_any_traffic() && each.evidence.loss >= least; };
+    const auto loses = [](regression::Strength min) {
+      return [min](const Change& each) { return !each.is_any_traffic() && each.statistics.loss >= min; };
     };
     if (has_excessive_traffic(i)) return Suspicion::excessive_traffic;
     if (const double growth = unusual_growth();
         growth > 0 && begun_.at(i).lacks_first_runs() && may_pay_for(i, growth))
       return Suspicion::may_pay_for_much_traffic;
     if (has_change(i, loses(regression::Strength::likely))) return Suspicion::clearly_worse;
-    const bool is_undecided = report::most_telling(check_of(i).changes) != nullptr;
+    const bool is_undecided = report::most_informative(check_of(i).changes) != nullptr;
     if (!begun_.at(i).lacks_first_runs()) return is_undecided ? Suspicion::undecided : Suspicion::hint;
     const auto has_alarm = [](const Change& each) {
       return !each.is_any_traffic() && each.status >= regression::Status::undecided;
@@ -198,7 +198,7 @@ class SuiteCheck {
   /// A new failure says most about its cause. Of scenarios that look alike, the one with the most runs is
   /// decided soonest. Much traffic makes runs slow, so the scenario with the least of it comes first.
   auto rank_of(std::size_t i) const {
-    const report::Check& check = check_of(i);
+    const report::CheckResult& check = check_of(i);
     const Suspicion suspicion = suspicion_of(i);
     const metrics::Outcome& outcome = check.result.outcome;
     return std::tuple(suspicion,
@@ -227,23 +227,23 @@ class SuiteCheck {
     };
     return std::ranges::none_of(begun_, has_proved_failure) && has_change(i, [](const Change& each) {
              return each.reason == regression::Reason::new_failure &&
-                    each.evidence.loss == regression::Strength::likely;
+                    each.statistics.loss == regression::Strength::likely;
            });
   }
 
   std::optional<std::size_t> most_urgent() const {
     const bool has_failed = is_red();
-    std::optional<std::size_t> most;
+    std::optional<std::size_t> max;
     for (const auto& [i, runs] : begun_)
-      if (is_open(i) && (!has_failed || may_explain(i)) && (!most || rank_of(i) > rank_of(*most))) most = i;
-    return most;
+      if (is_open(i) && (!has_failed || may_explain(i)) && (!max || rank_of(i) > rank_of(*max))) max = i;
+    return max;
   }
 
   runner::Runner& runner_;
-  const std::vector<Comparison>& all_;
+  const std::vector<CheckJob>& all_;
   const CheckTerms& terms_;
   runner::WorkPlan plan_;
-  std::vector<Checked> checked_;
+  std::vector<CheckJobResult> checked_;
   std::map<std::size_t, CheckedRuns> begun_;
   std::map<std::size_t, regression::PaidTraffic> paid_;
   std::size_t parts_ = 0;  // They share the chance of a false alarm.
@@ -252,8 +252,8 @@ class SuiteCheck {
 
 }  // namespace
 
-std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>& all,
-                           const CheckTerms& terms, runner::Listener& listener) {
+std::vector<CheckJobResult> check(runner::Runner& runner, const std::vector<CheckJob>& all,
+                                  const CheckTerms& terms, runner::Listener& listener) {
   return SuiteCheck(runner, all, terms, listener).run();
 }
 

@@ -27,12 +27,13 @@ struct CheckTerms {
 };
 
 /// One scenario to measure, and what it is compared with.
-struct Comparison {
+struct CheckJob {
   scenario::Scenario scenario;
   Keys keys;
-  std::uint32_t runs;                          ///< The first ones.
-  std::optional<baseline::Block> before = {};  ///< only what can be compared; nothing: there is none yet
-  std::vector<std::string> told = {};
+  std::uint32_t runs;  ///< The first ones.
+  std::optional<baseline::BaselineEntry> before =
+      {};  ///< only what can be compared; nothing: there is none yet
+  std::vector<std::string> notes = {};
   std::vector<std::string> gaps = {};
   std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
 
@@ -40,7 +41,7 @@ struct Comparison {
   std::optional<scenario::Scenario> older =
       {};  ///< with `against`, for a user's program: the scenario with the older one
   /// With `against`, for a model: lets the other hearsay measure it. Returns nothing if interrupted.
-  std::function<std::optional<baseline::Block>()> measure_older = {};
+  std::function<std::optional<baseline::BaselineEntry>()> measure_older = {};
   bool adds_runs =
       false;  ///< A program gets more runs within the budget: for a baseline, or if it looks worse.
   std::set<NodeId> unchanged_nodes = {};  ///< `older` has the same command for these.
@@ -51,30 +52,29 @@ struct Comparison {
 /// Gives each scenario its baseline, if there is one. Throws InputError if the two cannot be compared. Notes
 /// all other differences in `told`. If an earlier release measured the baseline, leaves out what had another
 /// meaning, and gives the scenario the defaults of that release.
-void attach_baseline(const baseline::Baseline& baseline, const CheckTerms& terms,
-                     std::vector<Comparison>& all);
+void attach_baseline(const baseline::Baseline& baseline, const CheckTerms& terms, std::vector<CheckJob>& all);
 
 /// What came of one comparison. If it has neither member, it did not run.
-struct Checked {
-  std::optional<report::Check> check = {};  ///< without the commands that repeat and show it
+struct CheckJobResult {
+  std::optional<report::CheckResult> check = {};  ///< without the commands that repeat and show it
   std::exception_ptr thrown = {};
 };
 
 /// Measures each scenario, and judges what got worse. Returns one result for each. The probability of a false
 /// alarm is for all scenarios together.
-std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>& all,
-                           const CheckTerms& terms, runner::Listener& listener = runner::nobody());
+std::vector<CheckJobResult> check(runner::Runner& runner, const std::vector<CheckJob>& all,
+                                  const CheckTerms& terms, runner::Listener& listener = runner::nobody());
 
 struct NewBaseline {
-  baseline::Block block = {};
+  baseline::BaselineEntry entry = {};
   /// It has what the block accepts. Unless it passes, the block must not be stored. There is none after an
   /// interruption.
-  std::optional<report::Check> check = {};
+  std::optional<report::CheckResult> check = {};
   std::exception_ptr thrown = {};
 };
 
 /// Measures each scenario for a baseline, and compares it with the `old` one.
-std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<Comparison>& all,
+std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<CheckJob>& all,
                                           const baseline::Baseline& old, const CheckTerms& terms,
                                           runner::Listener& listener = runner::nobody());
 

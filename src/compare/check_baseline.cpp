@@ -21,7 +21,7 @@ namespace hearsay::compare {
 namespace {
 
 using baseline::Baseline;
-using baseline::Block;
+using baseline::BaselineEntry;
 using scenario::Scenario;
 
 /// Whether two values mean the same, such as "20%" and "0.2".
@@ -47,7 +47,7 @@ bool is_only_renamed(const std::string& key, const Keys& before, const Keys& now
 }
 
 /// A baseline may spell out a secret that no scenario of today has.
-std::string shown_without_secrets(const std::string& key, const Keys& before, const Scenario& today) {
+std::string format_without_secrets(const std::string& key, const Keys& before, const Scenario& today) {
   const std::string& value = before.at(key);
   if (value.find("<secret:") != std::string::npos) return shortened(value);
   std::string text = scenario::without_secrets(value, scenario::secrets_in_variable(key, value));
@@ -60,11 +60,11 @@ std::string shown_without_secrets(const std::string& key, const Keys& before, co
   return shortened(scenario::without_secrets(text, scenario::secrets_of(today)));
 }
 
-void tell_changes(const Block& before, const std::string& program, Comparison& work) {
+void tell_changes(const BaselineEntry& before, const std::string& program, CheckJob& work) {
   if (before.program != program)
-    work.told.push_back(fmt::format("{} {}, this is {}",
-                                    work.against ? "the other program is" : "the baseline was measured by",
-                                    before.program, program));
+    work.notes.push_back(fmt::format("{} {}, this is {}",
+                                     work.against ? "the other program is" : "the baseline was measured by",
+                                     before.program, program));
   std::set<std::string> names;
   for (const auto& [key, value] : before.keys) names.insert(key);
   for (const auto& [key, value] : work.keys) names.insert(key);
@@ -77,8 +77,8 @@ void tell_changes(const Block& before, const std::string& program, Comparison& w
     if (scenario::has_containers(work.scenario.programs) && is_only_renamed(key, before.keys, work.keys))
       continue;
     const std::string was =
-        before.keys.contains(key) ? shown_without_secrets(key, before.keys, work.scenario) : "not set";
-    work.told.push_back(fmt::format("{} was {}, now is {}", key, was, value_in(work.keys)));
+        before.keys.contains(key) ? format_without_secrets(key, before.keys, work.scenario) : "not set";
+    work.notes.push_back(fmt::format("{} was {}, now is {}", key, was, value_in(work.keys)));
   }
 }
 
@@ -88,44 +88,44 @@ std::string commit_rule(const Scenario& scenario) {
 
 }  // namespace
 
-void compare_keys(Block& before, const CheckTerms& terms, Comparison& work) {
-  if (before.method == metrics::Method::first && work.keys.contains("publish.retry"))
+void compare_keys(BaselineEntry& before, const CheckTerms& terms, CheckJob& work) {
+  if (before.method == metrics::MeasurementMethod::first && work.keys.contains("publish.retry"))
     before.keys["publish.retry"] = "false";
-  if (before.keys.contains("gossip.like")) before.keys.erase("gossip.protocol");  // see block_of
+  if (before.keys.contains("gossip.like")) before.keys.erase("gossip.protocol");  // see entry_of_baseline
   for (auto& [key, value] : before.keys)
     if (work.keys.contains(key) && scenario::differ_only_in_secrets(value, work.keys.at(key)))
       value = work.keys.at(key);
   tell_changes(before, terms.program, work);
-  const bool loses = std::ranges::min(before.figures.committed) < before.figures.versions;
-  const regression::Measuring measuring = {
+  const bool loses = std::ranges::min(before.samples.committed) < before.samples.versions;
+  const regression::MeasurementContext measuring = {
       before.method, !work.scenario.programs.command.empty(),
       regression::has_effect(before.keys, scenario::Effect::stops), loses,
       before.world == "live" && regression::has_effect(before.keys, scenario::Effect::pauses)};
-  regression::keep_comparable(before.figures, measuring);
+  regression::keep_comparable(before.samples, measuring);
 }
 
-void attach(Block before, const CheckTerms& terms, Comparison& work) {
-  const bool is_first = before.method == metrics::Method::first;
+void attach(BaselineEntry before, const CheckTerms& terms, CheckJob& work) {
+  const bool is_first = before.method == metrics::MeasurementMethod::first;
   const bool has_earlier_preset =
       before.keys.contains("gossip.like") && !before.keys.contains("gossip.protocol");
   compare_keys(before, terms, work);
   if (has_earlier_preset && uses_preset(work.scenario)) {
     std::ranges::move(use_earlier_preset(work.scenario), std::back_inserter(work.set));
-    work.told.push_back(fmt::format(
+    work.notes.push_back(fmt::format(
         "that release had a simpler built-in protocol for {}, so this check runs with that protocol, swim{}",
         work.keys.at("gossip.like"),
         work.against ? "" : "; --update moves the baseline to today's protocol"));
   }
   if (is_first && set_retry_as_at_first(work.scenario)) {
     work.set.emplace_back("publish.retry=false");
-    work.told.emplace_back(
+    work.notes.emplace_back(
         "that release never sent a version again, so this check runs with publish.retry = false");
   }
   if (before.world == "live" && work.scenario.programs.command.empty() && !before.clock_waits)
     work.gaps.push_back(fmt::format(
         "the live runs of that earlier release may hold the machine's lag, which can hide a regression{}",
         work.against ? "" : "; --update renews the baseline"));
-  work.runs = std::min(work.runs, static_cast<std::uint32_t>(before.figures.runs()));
+  work.runs = std::min(work.runs, static_cast<std::uint32_t>(before.samples.runs()));
   work.before = std::move(before);
 }
 
@@ -135,33 +135,34 @@ std::string time_of(const metrics::Outcome& outcome) {
 }
 
 /// The keys of a preset also name its protocol, which tells them from those of the earlier presets.
-baseline::Block block_of(const Comparison& work, const metrics::Outcome& outcome, const CheckTerms& terms) {
+baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::Outcome& outcome,
+                                          const CheckTerms& terms) {
   Keys keys = work.keys;
   if (keys.contains("gossip.like")) keys["gossip.protocol"] = work.scenario.gossip.protocol;
   return {.program = terms.program,
           .world = work.scenario.world,
           .commit = commit_rule(work.scenario),
           .keys = std::move(keys),
-          .figures = regression::samples_of(work.scenario, outcome),
+          .samples = regression::samples_of(work.scenario, outcome),
           .time = time_of(outcome),
           .clock_waits = outcome.clock.has_value()};
 }
 
-std::vector<std::string> mismatches(const Block& before, const Scenario& scenario) {
+std::vector<std::string> mismatches(const BaselineEntry& before, const Scenario& scenario) {
   std::vector<std::string> all;
   const auto compare = [&](std::string_view what, const auto& then, const auto& now) {
     if (then != now) all.push_back(fmt::format("{} is {} and was {}", what, now, then));
   };
   compare("world", before.world, scenario.world);
-  compare("cluster.nodes", before.figures.nodes, scenario.cluster.nodes);
+  compare("cluster.nodes", before.samples.nodes, scenario.cluster.nodes);
   compare("cluster.commit", before.commit, commit_rule(scenario));
-  compare("publish.versions", before.figures.versions, scenario.publish.versions);
+  compare("publish.versions", before.samples.versions, scenario.publish.versions);
   return all;
 }
 
-void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vector<Comparison>& all) {
-  std::vector<Problem> problems;
-  for (Comparison& work : all) {
+void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vector<CheckJob>& all) {
+  std::vector<InputProblem> problems;
+  for (CheckJob& work : all) {
     const auto found = baseline.find(work.scenario.name);
     if (found == baseline.end()) continue;
     leave_out_gained_invariants(found->second, work);

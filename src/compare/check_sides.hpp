@@ -7,33 +7,35 @@
 namespace hearsay::compare {
 
 /// Gives a scenario the results that it is compared with.
-void attach(baseline::Block before, const CheckTerms& terms, Comparison& work);
+void attach(baseline::BaselineEntry before, const CheckTerms& terms, CheckJob& work);
 
 /// Notes in `work` how the keys differ, and removes from `before` what cannot be compared. It changes no
 /// scenario.
-void compare_keys(baseline::Block& before, const CheckTerms& terms, Comparison& work);
+void compare_keys(baseline::BaselineEntry& before, const CheckTerms& terms, CheckJob& work);
 
 /// Removes the invariants that a known server has gained since an earlier release measured the baseline.
-void leave_out_gained_invariants(const baseline::Block& before, Comparison& work);
+void leave_out_gained_invariants(const baseline::BaselineEntry& before, CheckJob& work);
 
 /// Says why the scenario cannot be compared with the block: "cluster.nodes is 5 and was 3".
-std::vector<std::string> mismatches(const baseline::Block& before, const scenario::Scenario& scenario);
+std::vector<std::string> mismatches(const baseline::BaselineEntry& before,
+                                    const scenario::Scenario& scenario);
 
 /// The time in which a user's program ran: "virtual" or "real". Empty without a program.
 std::string time_of(const metrics::Outcome& outcome);
 
-baseline::Block block_of(const Comparison& work, const metrics::Outcome& outcome, const CheckTerms& terms);
+baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::Outcome& outcome,
+                                          const CheckTerms& terms);
 
 /// How a scenario stands in its suite.
 struct PlaceInSuite {
-  double error;             ///< It is one part of the command's error.
-  std::uint32_t most_runs;  ///< The check may make so many, unless `why_cut_short` has a reason.
+  double error;            ///< It is one part of the command's error.
+  std::uint32_t max_runs;  ///< The check may make so many, unless `why_cut_short` has a reason.
   std::string why_cut_short = {};
   regression::PaidTraffic paid = {};
 };
 
 /// Judges the runs so far.
-report::Check judged_check(const Comparison& work, metrics::Outcome outcome, const CheckTerms& terms,
-                           const PlaceInSuite& place);
+report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
+                                 const PlaceInSuite& place);
 
 }  // namespace hearsay::compare

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "compare/check_sides.hpp"
 #include "compare/checked_runs.hpp"
 #include "regression/unpaired_test.hpp"
@@ -17,7 +17,7 @@ namespace {
 
 /// Why an outcome must not become a baseline.
 std::vector<std::string> unsound(const report::Result& result) {
-  const verdict::Judgement& judgement = result.judgement;
+  const verdict::ScenarioResult& judgement = result.judgement;
   const metrics::Outcome& outcome = result.outcome;
   std::vector<std::string> why = judgement.reasons;
   why.insert(why.end(), judgement.bugs.begin(), judgement.bugs.end());
@@ -30,12 +30,12 @@ std::vector<std::string> unsound(const report::Result& result) {
 }
 
 /// The check has no changes if the old baseline lacks the scenario, or cannot be compared.
-report::Check against_old(const CheckedRuns& runs, const baseline::Baseline& old, const CheckTerms& terms,
-                          double error) {
+report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baseline& old,
+                                const CheckTerms& terms, double error) {
   const scenario::Scenario& scenario = runs.work().scenario;
   const metrics::Outcome& outcome = runs.outcome();
-  report::Check check = {.result = {scenario, outcome, verdict::judge(scenario, outcome)},
-                         .against = terms.baseline};
+  report::CheckResult check = {.result = {scenario, outcome, verdict::judge(scenario, outcome)},
+                               .against = terms.baseline};
   const auto block = old.find(scenario.name);
   if (block == old.end()) return check;
   std::vector<std::string> obstacles = mismatches(block->second, scenario);
@@ -43,7 +43,7 @@ report::Check against_old(const CheckedRuns& runs, const baseline::Baseline& old
     obstacles.push_back("it has " + time + " time");
   for (const std::string& why : obstacles) check.gaps.push_back("not compared with the old baseline: " + why);
   if (!obstacles.empty()) return check;
-  Comparison work = runs.work();
+  CheckJob work = runs.work();
   work.before = block->second;
   compare_keys(*work.before, terms, work);
   check = judged_check(work, outcome, terms, {error, outcome.runs});
@@ -54,19 +54,19 @@ report::Check against_old(const CheckedRuns& runs, const baseline::Baseline& old
 /// The baseline will have so many `scenarios`.
 NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, const CheckTerms& terms,
                         std::size_t scenarios) {
-  NewBaseline made = {.block = block_of(runs.work(), runs.outcome(), terms)};
-  const regression::Samples& samples = made.block.figures;
+  NewBaseline made = {.entry = entry_of_baseline(runs.work(), runs.outcome(), terms)};
+  const regression::Samples& samples = made.entry.samples;
   const double error = regression::kFalseAlarm /
                        static_cast<double>(scenarios * regression::parts_of_error(samples, runs.outcome()));
-  report::Check& check = made.check.emplace(against_old(runs, old, terms, error));
+  report::CheckResult& check = made.check.emplace(against_old(runs, old, terms, error));
   check.result.spent = runs.spent();
   check.reasons = unsound(check.result);
   check.verdict = check.reasons.empty() ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
   check.visible_share = 0;
-  if (const std::uint64_t least = regression::least_runs(error); samples.runs() < least)
+  if (const std::uint64_t min = regression::min_runs(error); samples.runs() < min)
     check.warnings.push_back(fmt::format("no check can pass against only {}; measure with --repeat {}",
-                                         shown_count(samples.runs(), "run"),
-                                         std::max<std::uint64_t>(least, regression::kFirstRuns)));
+                                         format_count(samples.runs(), "run"),
+                                         std::max<std::uint64_t>(min, regression::kFirstRuns)));
   if (samples.pace.empty() && samples.versions > 0)
     check.warnings.emplace_back(
         "at least half of the versions are lost or late, so hearsay check will not compare the latency");
@@ -79,9 +79,9 @@ void tell_estimate(const std::map<std::size_t, CheckedRuns>& begun, std::size_t 
   std::uint64_t all = 0;
   double seconds = 0;
   for (const auto& [i, runs] : begun) {
-    all += runs.most_runs(scenarios);
+    all += runs.max_runs(scenarios);
     seconds += static_cast<double>(runs.spent()) / kSecond / runs.outcome().runs *
-               (runs.most_runs(scenarios) - runs.outcome().runs);
+               (runs.max_runs(scenarios) - runs.outcome().runs);
   }
   if (seconds > kSecondsWorthTelling)
     listener.notice(
@@ -90,7 +90,7 @@ void tell_estimate(const std::map<std::size_t, CheckedRuns>& begun, std::size_t 
 
 }  // namespace
 
-std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<Comparison>& all,
+std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<CheckJob>& all,
                                           const baseline::Baseline& old, const CheckTerms& terms,
                                           runner::Listener& listener) {
   std::vector<NewBaseline> made(all.size());
@@ -102,12 +102,12 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
     scenarios += old.contains(all[i].scenario.name) ? 0 : 1;
     try {
       CheckedRuns runs(runner, all, i, terms, plan);
-      if (all[i].adds_runs && begun.empty()) plan.set_estimate(runner::Estimate::at_least);
+      if (all[i].adds_runs && begun.empty()) plan.set_estimate(runner::EstimateKind::at_least);
       if (!runs.begin()) continue;
-      plan.set_estimate(runner::Estimate::about);
+      plan.set_estimate(runner::EstimateKind::about);
       // Until the later scenarios have run, they are taken to get as many runs as this one.
       for (std::size_t later = i; later < all.size(); ++later)
-        if (all[later].adds_runs) plan.expect(later, runs.most_runs(all.size()));
+        if (all[later].adds_runs) plan.expect(later, runs.max_runs(all.size()));
       begun.emplace(i, std::move(runs));
     } catch (...) {
       made[i].thrown = std::current_exception();
@@ -118,8 +118,8 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
   for (; !begun.empty(); begun.erase(begun.begin())) {
     auto& [i, runs] = *begun.begin();
     try {
-      if (const std::uint32_t most = runs.most_runs(all.size());
-          most == runs.outcome().runs || runs.extend_to(most))
+      if (const std::uint32_t max = runs.max_runs(all.size());
+          max == runs.outcome().runs || runs.extend_to(max))
         made[i] = baseline_of(runs, old, terms, scenarios);
     } catch (...) {
       made[i].thrown = std::current_exception();

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/units.hpp"
 #include "checks/kinds.hpp"
 #include "compare/check_sides.hpp"
@@ -27,52 +27,52 @@ std::string coarse_reads(const Scenario& scenario, const metrics::Outcome& now) 
                                                                        : "";
 }
 
-/// Says why it is not sure that nothing got worse, and which runs would decide. Fewer runs than `least`
+/// Says why it is not sure that nothing got worse, and which runs would decide. Fewer runs than `min`
 /// cannot show any change.
-void add_doubts(const Comparison& work, std::uint64_t least, std::uint32_t most, report::Check& check) {
+void add_doubts(const CheckJob& work, std::uint64_t min, std::uint32_t max, report::CheckResult& check) {
   const metrics::Outcome& now = check.result.outcome;
-  const std::size_t there = work.against ? most : work.before->figures.runs();
-  const bool has_too_few = std::min<std::size_t>(there, most) < least;
-  std::uint64_t runs = !has_too_few ? 0 : now.programs ? regression::kFirstRuns : least;
+  const std::size_t there = work.against ? max : work.before->samples.runs();
+  const bool has_too_few = std::min<std::size_t>(there, max) < min;
+  std::uint64_t runs = !has_too_few ? 0 : now.programs ? regression::kFirstRuns : min;
   for (const regression::Change& change : check.changes) {
     if (change.reason == regression::Reason::no_longer_holds)
-      check.reasons.push_back(change.subject + " held before the change");
+      check.reasons.push_back(change.name + " held before the change");
     if (change.reason == regression::Reason::same_program)
-      check.reasons.push_back(change.subject +
+      check.reasons.push_back(change.name +
                               ": this failure may be new, since its node runs the same program on both "
                               "sides; compare with a baseline");
     if (change.reason == regression::Reason::inexact)
       return check.reasons.push_back(report::name(change) + " may be worse; " +
                                      verdict::why_unsure(work.scenario, now));
-    runs = std::max(runs, change.evidence.runs_to_decide);
+    runs = std::max(runs, change.statistics.runs_to_decide);
   }
   if (runs == 0) return;
-  if (now.programs && now.runs < there && there >= least) runs = std::min<std::uint64_t>(runs, there);
+  if (now.programs && now.runs < there && there >= min) runs = std::min<std::uint64_t>(runs, there);
   check.advised_runs = runs;
   check.needs_larger_baseline = runs > there && !work.against;
   const std::string what =
-      has_too_few ? shown_count(std::min<std::size_t>(there, most), "run") + " cannot show a change"
+      has_too_few ? format_count(std::min<std::size_t>(there, max), "run") + " cannot show a change"
                   : "not statistically significant yet";
   check.reasons.push_back(check.needs_larger_baseline
                               ? fmt::format("{}, and the baseline has only {}: go back to before the change, "
                                             "and measure with --update --repeat {}",
-                                            what, shown_count(there, "run"), runs)
+                                            what, format_count(there, "run"), runs)
                               : fmt::format("{}; give --repeat {}", what, runs));
 }
 
 }  // namespace
 
-report::Check judged_check(const Comparison& work, metrics::Outcome outcome, const CheckTerms& terms,
-                           const PlaceInSuite& place) {
-  const auto& [error, most, why_cut_short, paid] = place;
+report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
+                                 const PlaceInSuite& place) {
+  const auto& [error, max, why_cut_short, paid] = place;
   const bool is_cut_short = !why_cut_short.empty();
-  report::Check check{.result = {work.scenario, std::move(outcome), {}, ""},
-                      .against = work.against ? terms.against : terms.baseline,
-                      .told = work.told,
-                      .gaps = work.gaps};
+  report::CheckResult check{.result = {work.scenario, std::move(outcome), {}, ""},
+                            .against = work.against ? terms.against : terms.baseline,
+                            .notes = work.notes,
+                            .gaps = work.gaps};
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
-  const regression::Samples& before = work.before->figures;
+  const regression::Samples& before = work.before->samples;
   const metrics::Outcome& now = check.result.outcome;
   if (const std::string outsiders = verdict::interference(now); !outsiders.empty()) {
     check.reasons.push_back(outsiders + ", so these runs are not checked; keep other clients away");
@@ -98,8 +98,8 @@ report::Check judged_check(const Comparison& work, metrics::Outcome outcome, con
                     "--world sim is exact",
                     format_duration(now.clock->slack)));
   if (work.scenario.programs.server && work.before->program != terms.program &&
-      report::most_telling(check.changes) != nullptr)
-    check.told.emplace_back(
+      report::most_informative(check.changes) != nullptr)
+    check.notes.emplace_back(
         "the upgrade of Hearsay may be the cause, since a release may correct the network of servers. To "
         "find out, check the code from before the change; if that fails too, renew the baseline with "
         "--update");
@@ -112,14 +112,14 @@ report::Check judged_check(const Comparison& work, metrics::Outcome outcome, con
   if (is_cut_short)
     check.reasons.push_back("no further runs, since " + why_cut_short);
   else
-    add_doubts(work, regression::least_runs(error), most, check);
+    add_doubts(work, regression::min_runs(error), max, check);
   if (std::string why = coarse_reads(work.scenario, now); !why.empty() && check.reasons.empty())
     check.reasons.push_back(std::move(why));
-  check.verdict = check.reasons.empty() && report::most_telling(check.changes) == nullptr
+  check.verdict = check.reasons.empty() && report::most_informative(check.changes) == nullptr
                       ? Verdict::pass
                       : Verdict::inconclusive;
   check.visible_share =
-      regression::visible_share(now, before.runs(), work.against ? most : before.runs(), most, error);
+      regression::visible_share(now, before.runs(), work.against ? max : before.runs(), max, error);
   return check;
 }
 

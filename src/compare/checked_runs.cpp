@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
 #include "compare/check_sides.hpp"
@@ -36,7 +36,7 @@ bool may_have_stem(const regression::Samples& before, const std::string& stem) {
 
 }  // namespace
 
-CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
+CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<CheckJob>& all, std::size_t index,
                          const CheckTerms& terms, runner::WorkPlan& plan)
     : runner_(runner),
       work_(all[index]),
@@ -47,7 +47,7 @@ CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& 
 
 bool CheckedRuns::begin() {
   if (work_.measure_older) {
-    std::optional<baseline::Block> before = work_.measure_older();
+    std::optional<baseline::BaselineEntry> before = work_.measure_older();
     if (!before) return false;
     attach(*std::move(before), terms_, work_);
   }
@@ -75,7 +75,7 @@ bool CheckedRuns::extend_to(std::uint32_t runs) {
 }
 
 bool CheckedRuns::has_become_costly() const {
-  const regression::Samples::Row& before = work_.before.value().figures.sent;
+  const regression::Samples::PerRun& before = work_.before.value().samples.sent;
   return outcome().programs && !before.empty() &&
          outcome().messages.sent / outcome().runs > regression::kSeveralTimes * std::ranges::max(before);
 }
@@ -104,10 +104,12 @@ void CheckedRuns::run_programs(std::uint32_t runs) {
 void CheckedRuns::run_newer(std::uint32_t runs) {
   if (borrowed_ != nullptr) return run_with_limits(runs, *borrowed_);
   const std::uint32_t made = now_ ? now_->runs : 0;
-  const auto is_shortened = [](const metrics::Tallies& run) { return run.contains(checks::kShortenedWait); };
+  const auto is_shortened = [](const metrics::StatsByMetric& run) {
+    return run.contains(checks::kShortenedWait);
+  };
   const bool needs_proof =
       made == 0 ||
-      (lasting_.empty() && std::ranges::any_of(now_.value().programs.value().figures, is_shortened));
+      (lasting_.empty() && std::ranges::any_of(now_.value().programs.value().stats, is_shortened));
   if (needs_proof && work_.before && work_.scenario.programs.server)
     run_with_limits(std::min(runs, made + 2), {});
   if (!has_storm()) run_with_limits(runs, lasting_);
@@ -116,7 +118,7 @@ void CheckedRuns::run_newer(std::uint32_t runs) {
 void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& lasting) {
   Side newer = {work_.scenario, &now_};
   if (work_.before && regression::has_same_load(work_.before->keys, work_.keys)) {
-    const regression::Samples& before = work_.before->figures;
+    const regression::Samples& before = work_.before->samples;
     newer.scenario.programs.traffic_limit = regression::traffic_limit(before, work_.scenario);
     LastingFindings news = lasting;
     std::erase_if(news, [&](const std::string& stem) { return may_have_stem(before, stem); });
@@ -128,12 +130,12 @@ void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& las
 
 void CheckedRuns::note_lasting_findings() {
   if (!now_ || !work_.before || now_->lag) return;
-  const metrics::Programs& found = now_->programs.value();
+  const metrics::ProgramResult& found = now_->programs.value();
   for (const metrics::Finding& finding : found.findings)
-    if (const checks::Figure* const figure = checks::figure_named(finding.figure);
-        figure != nullptr && figure->may_mend && !finding.former_signature &&
-        !found.figures.at(finding.run).contains(checks::kShortenedWait) &&
-        !may_have_stem(work_.before->figures, checks::stem_of(finding)))
+    if (const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
+        metric != nullptr && metric->may_mend && !finding.former_signature &&
+        !found.stats.at(finding.run).contains(checks::kShortenedWait) &&
+        !may_have_stem(work_.before->samples, checks::stem_of(finding)))
       lasting_.insert(checks::stem_of(finding));
 }
 
@@ -165,24 +167,24 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
     runner_.run_each(scenarios, take, batch);
     done += static_cast<std::uint32_t>(owners.size());
   }
-  if (older_) work_.before = block_of(work_, *older_, terms_);
+  if (older_) work_.before = entry_of_baseline(work_, *older_, terms_);
 }
 
-std::uint32_t CheckedRuns::most_runs(std::size_t scenarios) const {
+std::uint32_t CheckedRuns::max_runs(std::size_t scenarios) const {
   const metrics::Outcome& now = outcome();
   if (!work_.adds_runs || !now.programs) return now.runs;
   const std::uint64_t work = now.programs->work / now.runs * scenarios * (older_ ? 2 : 1);
-  const auto of_baseline = static_cast<std::uint32_t>(work_.before ? work_.before->figures.runs() : 0);
+  const auto of_baseline = static_cast<std::uint32_t>(work_.before ? work_.before->samples.runs() : 0);
   return std::max(
       {now.lag ? regression::kFirstRuns : regression::affordable_runs(work), now.runs, of_baseline});
 }
 
 /// A look ends with the baseline's seeds.
-std::uint32_t CheckedRuns::next_look(const report::Check& check, std::size_t scenarios) const {
+std::uint32_t CheckedRuns::next_look(const report::CheckResult& check, std::size_t scenarios) const {
   if (lacks_first_runs()) return work_.runs;
   const std::uint32_t made = outcome().runs;
   const auto is_by_statistics = [](const regression::Change& each) {
-    return each.is_worse() && each.evidence.loss == regression::Strength::significant;
+    return each.is_worse() && each.statistics.loss == regression::Strength::significant;
   };
   const bool older_may_fail_alike = older_ && made < regression::kFirstRuns && !has_storm() &&
                                     std::ranges::none_of(check.changes, is_by_statistics);
@@ -190,21 +192,19 @@ std::uint32_t CheckedRuns::next_look(const report::Check& check, std::size_t sce
       check.verdict == verdict::Verdict::fail
           ? older_may_fail_alike
           : looks_worse(check) || std::ranges::any_of(check.changes, &regression::Change::may_be_fixed);
-  const auto seeds = static_cast<std::uint32_t>(work_.before.value().figures.runs());
-  const std::uint32_t next = std::min({2 * made, most_runs(scenarios), made < seeds ? seeds : 2 * made});
+  const auto seeds = static_cast<std::uint32_t>(work_.before.value().samples.runs());
+  const std::uint32_t next = std::min({2 * made, max_runs(scenarios), made < seeds ? seeds : 2 * made});
   return is_open && next > made ? next : 0;
 }
 
-std::uint32_t scouting_runs(const Comparison& work) {
-  return std::min(work.runs, std::max(work.runs / 8, 2U));
-}
+std::uint32_t scouting_runs(const CheckJob& work) { return std::min(work.runs, std::max(work.runs / 8, 2U)); }
 
-void expect_first_runs(const std::vector<Comparison>& all, runner::WorkPlan& plan) {
+void expect_first_runs(const std::vector<CheckJob>& all, runner::WorkPlan& plan) {
   for (std::size_t i = 0; i < all.size(); ++i)
     plan.expect(i, std::uint64_t{all[i].runs} * (all[i].older ? 2 : 1));
 }
 
-bool looks_worse(const report::Check& check) {
+bool looks_worse(const report::CheckResult& check) {
   return std::ranges::any_of(check.changes, &regression::Change::wants_more_runs) ||
          !check.result.judgement.missed_faults.empty();
 }

@@ -16,7 +16,7 @@ using LastingFindings = std::set<std::string>;
 class CheckedRuns {
  public:
   /// The plan has one part for each scenario.
-  CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
+  CheckedRuns(runner::Runner& runner, const std::vector<CheckJob>& all, std::size_t index,
               const CheckTerms& terms, runner::WorkPlan& plan);
 
   /// Makes the first runs.
@@ -29,12 +29,12 @@ class CheckedRuns {
   bool extend_to(std::uint32_t runs);
 
   /// Each of so many `scenarios` gets an equal part of the budget. Runs in real time are too slow for that.
-  std::uint32_t most_runs(std::size_t scenarios) const;
+  std::uint32_t max_runs(std::size_t scenarios) const;
 
   /// Returns the runs of the next look, or 0 if the check has its verdict.
-  std::uint32_t next_look(const report::Check& check, std::size_t scenarios) const;
+  std::uint32_t next_look(const report::CheckResult& check, std::size_t scenarios) const;
 
-  const Comparison& work() const { return work_; }
+  const CheckJob& work() const { return work_; }
   bool has_both_sides() const { return now_ && work_.before; }
   bool has_storm() const;
   bool lacks_first_runs() const { return outcome().runs < work_.runs && !has_storm(); }
@@ -59,7 +59,7 @@ class CheckedRuns {
   void note_lasting_findings();
 
   runner::Runner& runner_;
-  Comparison work_;
+  CheckJob work_;
   std::string title_;  // in the line of progress
   const CheckTerms& terms_;
   runner::WorkPlan& plan_;
@@ -72,12 +72,12 @@ class CheckedRuns {
 };
 
 /// So many runs of a program show whether it looks worse.
-std::uint32_t scouting_runs(const Comparison& work);
+std::uint32_t scouting_runs(const CheckJob& work);
 
 /// Gives the part of each scenario its first runs.
-void expect_first_runs(const std::vector<Comparison>& all, runner::WorkPlan& plan);
+void expect_first_runs(const std::vector<CheckJob>& all, runner::WorkPlan& plan);
 
 /// Whether the check may still fail with more runs.
-bool looks_worse(const report::Check& check);
+bool looks_worse(const report::CheckResult& check);
 
 }  // namespace hearsay::compare

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "compare/standing.hpp"
+#include "compare/relative_result.hpp"
 #include "regression/unpaired_test.hpp"
 #include "report/choice.hpp"
 #include "runner/runs_at_once.hpp"
@@ -14,21 +14,21 @@ namespace hearsay::compare {
 namespace {
 
 /// Whether more runs may show if a setting meets its bounds.
-bool has_open_bound(const Variant& row, const verdict::Judgement& judgement) {
-  return std::ranges::any_of(row.settings, report::is_setting_key, &Setting::key) &&
+bool has_open_bound(const Variant& variant, const verdict::ScenarioResult& judgement) {
+  return std::ranges::any_of(variant.settings, report::is_setting_key, &Setting::key) &&
          judgement.verdict == verdict::Verdict::inconclusive &&
-         std::ranges::any_of(judgement.expectations, [](const verdict::Judged& each) {
+         std::ranges::any_of(judgement.expectations, [](const verdict::ExpectationResult& each) {
            return each.severity == scenario::Severity::fail && each.runs_to_decide > 0;
          });
 }
 
 class ComparedRows {
  public:
-  ComparedRows(runner::Runner& runner, const std::vector<Variant>& rows, runner::Listener& listener)
-      : runner_(runner), rows_(rows), work_(listener), merged_(rows.size()) {}
+  ComparedRows(runner::Runner& runner, const std::vector<Variant>& variants, runner::Listener& listener)
+      : runner_(runner), variants_(variants), work_(listener), merged_(variants.size()) {}
 
   std::vector<runner::Runs> run_equally_often(std::uint32_t runs) && {
-    std::vector<std::uint32_t> wanted(rows_.size(), runs);
+    std::vector<std::uint32_t> wanted(variants_.size(), runs);
     while (!extend_to(wanted) && !runner_.interrupted()) {
       const auto failed =
           std::ranges::find_if(merged_, [](const auto& row) { return row.thrown != nullptr; });
@@ -40,20 +40,20 @@ class ComparedRows {
   }
 
   std::vector<runner::Runs> run_until_decided(const ComparePlan& plan) && {
-    std::vector<std::uint32_t> wanted(rows_.size(), 1);
-    work_.expect(0, rows_.size() * (plan.has_gate ? regression::kFirstRuns : kFirstLook));
-    work_.set_estimate(runner::Estimate::at_least);
+    std::vector<std::uint32_t> wanted(variants_.size(), 1);
+    work_.expect(0, variants_.size() * (plan.has_gate ? regression::kFirstRuns : kFirstLook));
+    work_.set_estimate(runner::EstimateKind::at_least);
     if (!extend_to(wanted)) return std::move(merged_);
-    const auto [first, most] = runs_within_budget(plan.has_gate);
+    const auto [first, max] = runs_within_budget(plan.has_gate);
     std::ranges::fill(wanted, first);
     for (;;) {
       work_.finish(0);  // The next runs replace the guess.
-      if (std::ranges::max(wanted) >= most) work_.set_estimate(runner::Estimate::about);
+      if (std::ranges::max(wanted) >= max) work_.set_estimate(runner::EstimateKind::about);
       const bool is_whole = extend_to(wanted);
       for (runner::Runs& row : merged_) row.outcome.value().sequential = row.outcome.value().runs > 1;
       if (!is_whole) break;
       const std::vector<std::uint32_t> made = wanted;
-      for (const std::size_t row : undecided_rows(plan)) wanted[row] = std::min(2 * wanted[row], most);
+      for (const std::size_t row : undecided_rows(plan)) wanted[row] = std::min(2 * wanted[row], max);
       if (wanted == made) break;
       wanted[plan.reference] = std::ranges::max(wanted);
       if (plan.goes_on && wanted[plan.reference] > made[plan.reference])
@@ -77,11 +77,11 @@ class ComparedRows {
       return {regression::kFirstRuns, regression::affordable_runs(work)};
     const auto within = [&](Duration time, std::uint32_t wanted) {
       return static_cast<std::uint32_t>(std::clamp<std::int64_t>(
-          std::min(time / std::max<Duration>(real_time, 1), kMostComparedRuns / std::ssize(rows_)), 1,
+          std::min(time / std::max<Duration>(real_time, 1), kMaxComparedRuns / std::ssize(variants_)), 1,
           wanted));
     };
-    const std::uint32_t first = within(kMostRealTime, kFirstLook);
-    return {first, std::max(first, within(kMostRealTime / 3, kFirstLook << (kLooks - 1)))};
+    const std::uint32_t first = within(kMaxRealTime, kFirstLook);
+    return {first, std::max(first, within(kMaxRealTime / 3, kFirstLook << (kLooks - 1)))};
   }
 
   /// One run of one row. A round has the runs with the same number.
@@ -98,7 +98,7 @@ class ComparedRows {
   bool extend_to(const std::vector<std::uint32_t>& wanted) {
     constexpr std::size_t kRunsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
     std::uint64_t left = 0;
-    for (std::size_t row = 0; row < rows_.size(); ++row)
+    for (std::size_t row = 0; row < variants_.size(); ++row)
       left += wanted[row] - std::min(wanted[row], runs_of(row));
     if (left == 0) return true;
     runner::Progress progress(work_, 0, left);
@@ -107,7 +107,7 @@ class ComparedRows {
     for (std::uint64_t done = 0; done < left;) {
       std::vector<Turn> turns;
       for (; round < rounds && turns.size() < kRunsOfBatch; ++round)
-        for (std::size_t row = 0; row < rows_.size(); ++row)
+        for (std::size_t row = 0; row < variants_.size(); ++row)
           if (round >= runs_of(row) && round < wanted[row]) turns.push_back({row, round});
       runner::LaterBatch batch(progress, done);
       if (!run_batch(turns, batch)) return false;
@@ -117,10 +117,11 @@ class ComparedRows {
   }
 
   /// A round counts only as a whole, unless it is the first one. Returns false if the work ended early.
-  bool run_batch(const std::vector<Turn>& turns, runner::Watch& watch) {
+  bool run_batch(const std::vector<Turn>& turns, runner::RunWatcher& watch) {
     std::vector<scenario::Scenario> scenarios;
     for (const auto& [row, round] : turns)
-      scenario::set_seed(scenarios.emplace_back(rows_[row].scenario), rows_[row].scenario.seed + round);
+      scenario::set_seed(scenarios.emplace_back(variants_[row].scenario),
+                         variants_[row].scenario.seed + round);
     std::size_t merged = 0;
     std::vector<runner::Runs> of_round;
     const auto take = [&](std::size_t index, runner::Runs run) {
@@ -141,37 +142,37 @@ class ComparedRows {
   }
 
   std::vector<std::size_t> undecided_rows(const ComparePlan& plan) const {
-    report::Comparison comparison = {.rows = {}, .looks = kLooks, .has_gate = plan.has_gate};
-    for (std::size_t i = 0; i < rows_.size(); ++i) {
+    report::ComparisonResult comparison = {.rows = {}, .looks = kLooks, .has_gate = plan.has_gate};
+    for (std::size_t i = 0; i < variants_.size(); ++i) {
       const metrics::Outcome& outcome = merged_[i].outcome.value();
       comparison.rows.push_back(
-          {.result = {rows_[i].scenario, outcome, verdict::judge(rows_[i].scenario, outcome)}});
+          {.result = {variants_[i].scenario, outcome, verdict::judge(variants_[i].scenario, outcome)}});
     }
     set_against(comparison, plan.reference, plan.error);
     std::vector<std::size_t> open;
-    for (std::size_t i = 0; i < rows_.size(); ++i)
+    for (std::size_t i = 0; i < variants_.size(); ++i)
       if (needs_more_runs(comparison, comparison.rows[i], comparison.rows[plan.reference]) ||
-          (!plan.has_gate && has_open_bound(rows_[i], comparison.rows[i].result.judgement)))
+          (!plan.has_gate && has_open_bound(variants_[i], comparison.rows[i].result.judgement)))
         open.push_back(i);
     return open;
   }
 
   runner::Runner& runner_;
-  const std::vector<Variant>& rows_;
+  const std::vector<Variant>& variants_;
   runner::WorkPlan work_;
   std::vector<runner::Runs> merged_;
 };
 
 }  // namespace
 
-std::vector<runner::Runs> run_until_decided(runner::Runner& runner, const std::vector<Variant>& rows,
+std::vector<runner::Runs> run_until_decided(runner::Runner& runner, const std::vector<Variant>& variants,
                                             const ComparePlan& plan, runner::Listener& listener) {
-  return ComparedRows(runner, rows, listener).run_until_decided(plan);
+  return ComparedRows(runner, variants, listener).run_until_decided(plan);
 }
 
-std::vector<runner::Runs> run_equally_often(runner::Runner& runner, const std::vector<Variant>& rows,
+std::vector<runner::Runs> run_equally_often(runner::Runner& runner, const std::vector<Variant>& variants,
                                             std::uint32_t runs, runner::Listener& listener) {
-  return ComparedRows(runner, rows, listener).run_equally_often(runs);
+  return ComparedRows(runner, variants, listener).run_equally_often(runs);
 }
 
 }  // namespace hearsay::compare

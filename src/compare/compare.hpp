@@ -23,8 +23,8 @@ inline constexpr std::size_t kLooks = 3;
 inline constexpr std::uint32_t kFirstLook = 24;
 
 /// The budget of all rows together. A gate on programs has that of regression::affordable_runs.
-inline constexpr std::uint32_t kMostComparedRuns = 400;
-inline constexpr Duration kMostRealTime = 15 * kMinute;
+inline constexpr std::uint32_t kMaxComparedRuns = 400;
+inline constexpr Duration kMaxRealTime = 15 * kMinute;
 
 struct ComparePlan {
   std::size_t reference = 0;
@@ -37,12 +37,12 @@ struct ComparePlan {
 
 /// Returns the merged runs of each row. After the first look, a row that needs more runs doubles them, and
 /// the reference keeps up with it. The work ends at an interruption, or when a run throws.
-std::vector<runner::Runs> run_until_decided(runner::Runner& runner, const std::vector<Variant>& rows,
+std::vector<runner::Runs> run_until_decided(runner::Runner& runner, const std::vector<Variant>& variants,
                                             const ComparePlan& plan,
                                             runner::Listener& listener = runner::nobody());
 
 /// Gives each row so many runs. If a run throws, its row and the later ones are left out.
-std::vector<runner::Runs> run_equally_often(runner::Runner& runner, const std::vector<Variant>& rows,
+std::vector<runner::Runs> run_equally_often(runner::Runner& runner, const std::vector<Variant>& variants,
                                             std::uint32_t runs,
                                             runner::Listener& listener = runner::nobody());
 

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "compare/check_sides.hpp"
 #include "scenario/groups.hpp"
@@ -22,7 +22,7 @@ bool names_invariant(const Keys& keys, const std::string& name) {
 }
 
 /// Returns the invariants that the description of a known server has gained since the baseline.
-std::set<std::string> gained_invariants(const baseline::Block& before, const Comparison& work) {
+std::set<std::string> gained_invariants(const baseline::BaselineEntry& before, const CheckJob& work) {
   std::set<std::string> all;
   for (const scenario::Server* server : scenario::servers_in(work.scenario.programs))
     for (const auto& [name, ask] : server->invariants) {
@@ -31,7 +31,7 @@ std::set<std::string> gained_invariants(const baseline::Block& before, const Com
       // The keys lack what Hearsay adds to containers. Each baseline with Nomad's "leader" counts waivers.
       const bool is_new_in_container = server->container && server->container->recognized == "nomad" &&
                                        name == "leader" &&
-                                       !before.figures.named.contains(std::string(checks::kWaived));
+                                       !before.samples.named.contains(std::string(checks::kWaived));
       if (!names_invariant(before.keys, name) &&
           (names_invariant(work.keys, name) ? is_shipped : is_new_in_container))
         all.insert(name);
@@ -40,15 +40,15 @@ std::set<std::string> gained_invariants(const baseline::Block& before, const Com
 }
 
 /// To ignore its findings would not do: a run waits for each invariant, which changes its times and traffic.
-void leave_out_invariant(const std::string& name, Comparison& work) {
-  scenario::Programs& programs = work.scenario.programs;
+void leave_out_invariant(const std::string& name, CheckJob& work) {
+  scenario::ProgramConfig& programs = work.scenario.programs;
   for (auto* server : {&programs.server, &programs.ungrouped})
     if (*server) (*server)->invariants.erase(name);
   for (scenario::Group& group : programs.groups)
     if (group.server) group.server->invariants.erase(name);
   std::erase_if(work.scenario.expectations, [&](const scenario::Expectation& each) {
-    return each.source != scenario::Expectation::Source::written && each.condition.figure != nullptr &&
-           !checks::why_not(*each.condition.figure, work.scenario).empty();
+    return each.source != scenario::Expectation::Source::written && each.condition.spec != nullptr &&
+           !checks::why_not(*each.condition.spec, work.scenario).empty();
   });
   const std::string key = "nodes.invariants." + name;
   if (std::erase_if(work.keys, [&](const auto& each) { return each.first.starts_with(key + '.'); }) > 0)
@@ -59,7 +59,7 @@ void leave_out_invariant(const std::string& name, Comparison& work) {
 
 }  // namespace
 
-void leave_out_gained_invariants(const baseline::Block& before, Comparison& work) {
+void leave_out_gained_invariants(const baseline::BaselineEntry& before, CheckJob& work) {
   for (const std::string& name : gained_invariants(before, work)) leave_out_invariant(name, work);
 }
 

@@ -16,7 +16,7 @@ bool uses_preset(const scenario::Scenario& scenario) {
 }
 
 std::vector<std::string> use_earlier_preset(scenario::Scenario& scenario) {
-  scenario::Gossip& gossip = scenario.gossip;
+  scenario::GossipConfig& gossip = scenario.gossip;
   const auto keys = scenario::keys_of(*scenario.written);
   const std::vector<Parameter>& of_swim =
       std::ranges::find(protocol::protocols(), "swim", [](const protocol::Kind& kind) {

@@ -38,7 +38,7 @@ constexpr std::uint64_t kFirstVersions = 500;   // if all of them commit, 99 % d
 constexpr std::uint64_t kSureVersions = 3'000;  // each end of the answer needs at least this many
 
 // The most work of a search, in messages: some 7 s of one core. A version counts as kWorkOfAVersion messages.
-constexpr std::uint64_t kMostWork = 400'000'000;
+constexpr std::uint64_t kMaxWork = 400'000'000;
 constexpr std::uint64_t kWorkOfAVersion = 4'000;
 constexpr std::uint64_t kWorkOfOtherMessages = 5;  // except `push` without entries
 
@@ -54,7 +54,7 @@ struct Interruption {};
 
 verdict::Condition condition_of(const std::string& until, const scenario::Scenario& scenario) {
   verdict::Condition condition =
-      scenario::parse_condition(until, {"--until", 1, 1}, names(scenario.faults), checks::figures());
+      scenario::parse_condition(until, {"--until", 1, 1}, names(scenario.faults), checks::metric_specs());
   if (condition.is_rate() && scenario.publish.versions == 0)
     throw InputError(
         "the scenario has no writes; give --until a condition on its members, such as 'false_deaths == 0'");
@@ -67,7 +67,7 @@ verdict::Condition condition_of(const std::string& until, const scenario::Scenar
 
 /// All runs of a row.
 struct Tried {
-  verdict::Demand demand;
+  verdict::RateEvidence demand;
   std::uint64_t runs;
   std::uint64_t never_entered;
   std::uint64_t messages;
@@ -83,7 +83,7 @@ struct Tried {
   }
 
   Verdict verdict(double error = kError) const {
-    const verdict::Goal& goal = demand.goal;
+    const verdict::RateGoal& goal = demand.goal;
     if (goal.is_shown_high(demand.at_worst, error)) return goal.at_least ? Verdict::pass : Verdict::fail;
     if (demand.at_best.shows_below(goal.bound, error)) return goal.at_least ? Verdict::fail : Verdict::pass;
     return Verdict::inconclusive;
@@ -110,7 +110,7 @@ class LimitSearch {
         strides_(std::min(kStrides, last_)),
         near_(std::max<std::size_t>(1, near * strides_ / kStrides)) {
     const std::uint64_t versions = variants.front().scenario.publish.versions;
-    plan_.expect(part_, options.few_runs ? kRunsOfASearch : kMostWork / kWorkOfAVersion / versions);
+    plan_.expect(part_, options.few_runs ? kRunsOfASearch : kMaxWork / kWorkOfAVersion / versions);
   }
 
   /// A new search with the same options, as the next part of the plan.
@@ -159,8 +159,8 @@ class LimitSearch {
   /// Messages a version.
   double messages_at(std::size_t row) {
     if (!tried_.contains(row)) measure(row);
-    const Tried& tried = tried_.at(row);
-    return static_cast<double>(tried.messages) / static_cast<double>(tried.demand.rate.versions());
+    const Tried& result = tried_.at(row);
+    return static_cast<double>(result.messages) / static_cast<double>(result.demand.rate.versions());
   }
 
  private:
@@ -175,7 +175,7 @@ class LimitSearch {
       const std::vector<std::size_t> unknown = stretches().unknown;
       const std::vector<std::size_t> rows = tried_rows();
       bool any = false;
-      for (const std::size_t i : unknown) any |= measure(least_known_around(rows, i));
+      for (const std::size_t i : unknown) any |= measure(min_known_around(rows, i));
       if (!any) return;
     }
   }
@@ -183,16 +183,16 @@ class LimitSearch {
   /// Few runs may suggest by chance that the verdict changes more than once. Then adds runs.
   void make_steady() {
     while (!spent() && stretches().all.size() > 2) {
-      std::optional<std::size_t> least;
+      std::optional<std::size_t> min;
       for (const auto& [row, tried] : tried_)
-        if (!is_sure(row) && (!least || tried.runs < tried_.at(*least).runs)) least = row;
-      if (!least || !measure(*least)) return;
+        if (!is_sure(row) && (!min || tried.runs < tried_.at(*min).runs)) min = row;
+      if (!min || !measure(*min)) return;
     }
   }
 
   /// Returns the row or neighbour that has the fewest runs. If few runs decided a neighbour by chance,
   /// the row between seems to break the pattern.
-  std::size_t least_known_around(const std::vector<std::size_t>& rows, std::size_t i) const {
+  std::size_t min_known_around(const std::vector<std::size_t>& rows, std::size_t i) const {
     const auto first = rows.begin() + static_cast<std::ptrdiff_t>(i > 0 ? i - 1 : 0);
     const auto last = rows.begin() + static_cast<std::ptrdiff_t>(std::min(i + 2, rows.size()));
     return *std::min_element(first, last, [this](std::size_t one, std::size_t other) {
@@ -290,17 +290,17 @@ class LimitSearch {
   /// Versions that share messages are not independent. It would take hundreds of runs to show that 99 % of
   /// them commit. So here they count as independent all the same.
   Verdict sure_verdict(std::size_t row) const {
-    const Tried& tried = tried_.at(row);
-    const Verdict verdict = tried.verdict();
-    if (verdict != Verdict::inconclusive || !goes_by_likelihood() || !tried.demand.goal.at_least)
+    const Tried& result = tried_.at(row);
+    const Verdict verdict = result.verdict();
+    if (verdict != Verdict::inconclusive || !goes_by_likelihood() || !result.demand.goal.at_least)
       return verdict;
-    const verdict::CommitRate& rate = tried.demand.at_worst;
+    const verdict::CommitRate& rate = result.demand.at_worst;
     const double chance =
-        verdict::binomial_at_least(rate.committed(), rate.versions(), tried.demand.goal.bound);
+        verdict::binomial_at_least(rate.committed(), rate.versions(), result.demand.goal.bound);
     if (chance <= kError) return Verdict::pass;
-    const verdict::CommitRate& best = tried.demand.at_best;
+    const verdict::CommitRate& best = result.demand.at_best;
     const double chance_of_less =
-        verdict::binomial_at_most(best.committed(), best.versions(), tried.demand.goal.bound);
+        verdict::binomial_at_most(best.committed(), best.versions(), result.demand.goal.bound);
     return !options_.few_runs && chance_of_less <= kError ? Verdict::fail : verdict;
   }
 
@@ -345,7 +345,7 @@ class LimitSearch {
   std::size_t row_at(std::size_t stride) const { return stride * last_ / strides_; }
   std::size_t stride_of(std::size_t row) const { return (row * strides_ + last_ - 1) / last_; }
   bool is_full(std::size_t row) const { return tried_.at(row).runs >= options_.max_runs; }
-  bool spent() const { return work_ >= kMostWork; }
+  bool spent() const { return work_ >= kMaxWork; }
 
   std::uint64_t first_runs(std::size_t row) const {
     const std::uint64_t versions = variants_[row].scenario.publish.versions;
@@ -375,8 +375,8 @@ class LimitSearch {
     runner::Progress progress(plan_, part_, runs, report::named(setting.key, setting.value));
     const auto outcome = runner::run_merged(runner_, scenario, static_cast<std::uint32_t>(runs), progress);
     if (!outcome) throw Interruption();
-    are_coupled_ |= outcome->unit == metrics::Unit::run;
-    share_fate_ |= std::ranges::any_of(outcome->faults, &metrics::Evidence::shared);
+    are_coupled_ |= outcome->unit == metrics::SamplingUnit::run;
+    share_fate_ |= std::ranges::any_of(outcome->faults, &metrics::FaultHits::shared);
     const Tried more = {verdict::demand(condition_, *outcome), runs,
                         metrics::summarize(*outcome).never_entered, outcome->messages.sent};
     add_batch(scenario, *outcome, batches_[row]);
@@ -387,9 +387,9 @@ class LimitSearch {
     const bool is_quick = scenario.gossip.protocol == "push" && scenario.publish.entries == 0;
     work_ +=
         (is_quick ? 1 : kWorkOfOtherMessages) * more.messages + kWorkOfAVersion * more.demand.rate.versions();
-    if (options_.few_runs) work_ += runs * (kMostWork / kRunsOfASearch);
+    if (options_.few_runs) work_ += runs * (kMaxWork / kRunsOfASearch);
     runs_ += runs;
-    plan_.expect(part_, runs_ * kMostWork / std::max<std::uint64_t>(work_, 1));
+    plan_.expect(part_, runs_ * kMaxWork / std::max<std::uint64_t>(work_, 1));
   }
 
   runner::Runner& runner_;
@@ -410,14 +410,14 @@ class LimitSearch {
 };
 
 /// The same rows with the fanout increased by one. Empty if that makes no sense.
-std::vector<Variant> with_next_fanout(const std::string& key, const std::vector<Variant>& rows) {
+std::vector<Variant> with_next_fanout(const std::string& key, const std::vector<Variant>& variants) {
   std::vector<Variant> next;
-  if (rows.front().scenario.gossip.has("retransmit")) return next;  // the fanout adds no sends there
-  if (key == "gossip.fanout" || !rows.front().scenario.programs.command.empty()) return next;
-  for (const Variant& row : rows) {
-    const auto more = triage::with_one_more("fanout", row.scenario);
+  if (variants.front().scenario.gossip.has("retransmit")) return next;  // the fanout adds no sends there
+  if (key == "gossip.fanout" || !variants.front().scenario.programs.command.empty()) return next;
+  for (const Variant& variant : variants) {
+    const auto more = triage::with_one_more("fanout", variant.scenario);
     if (!more) return {};
-    next.push_back({row.settings, *more});
+    next.push_back({variant.settings, *more});
   }
   return next;
 }
@@ -437,14 +437,15 @@ std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::ve
   }
 }
 
-void explain_faults(const std::vector<Variant>& rows, report::Limit& limit) {
+void explain_faults(const std::vector<Variant>& variants, report::LimitResult& limit) {
   metrics::Losses total;
   for (const report::LimitRow& row : limit.rows) metrics::add(total, row.losses);
-  limit.varies_loss = report::is_loss_key(limit.key, rows.front().scenario);
-  limit.loss = report::loss_legend({&rows.front().scenario, &rows.back().scenario}, {limit.key}, total);
+  limit.varies_loss = report::is_loss_key(limit.key, variants.front().scenario);
+  limit.loss =
+      report::loss_legend({&variants.front().scenario, &variants.back().scenario}, {limit.key}, total);
   // The answer may claim only those faults that hit wherever the condition holds.
   const bool ever_holds = std::ranges::count(limit.rows, Verdict::pass, &report::LimitRow::verdict) > 0;
-  for (const scenario::Fault& fault : rows.front().scenario.faults) {
+  for (const scenario::Fault& fault : variants.front().scenario.faults) {
     const auto lacks_it = [&](const report::LimitRow& row) {
       return (row.verdict == Verdict::pass || !ever_holds) && !row.faults_that_hit.contains(fault.name);
     };
@@ -455,42 +456,43 @@ void explain_faults(const std::vector<Variant>& rows, report::Limit& limit) {
 
 }  // namespace
 
-report::Limit search_limit(runner::Runner& runner, const std::string& key, const std::vector<Variant>& rows,
-                           const SearchOptions& options, runner::Listener& listener) {
-  const scenario::Scenario& scenario = rows.front().scenario;
-  report::Limit limit = {.scenario = scenario.name,
-                         .file = scenario.file,
-                         .world = scenario.world,
-                         .seed = scenario.seed,
-                         .nodes = scenario.cluster.nodes,
-                         .key = key,
-                         .until = options.until,
-                         .of_programs = !scenario.programs.command.empty()};
+report::LimitResult search_limit(runner::Runner& runner, const std::string& key,
+                                 const std::vector<Variant>& variants, const SearchOptions& options,
+                                 runner::Listener& listener) {
+  const scenario::Scenario& scenario = variants.front().scenario;
+  report::LimitResult limit = {.scenario = scenario.name,
+                               .file = scenario.file,
+                               .world = scenario.world,
+                               .seed = scenario.seed,
+                               .nodes = scenario.cluster.nodes,
+                               .key = key,
+                               .until = options.until,
+                               .of_programs = !scenario.programs.command.empty()};
 
   if (!condition_of(options.until, scenario).is_rate()) {
-    search_runs(runner, rows, options, listener, limit);
-    explain_faults(rows, limit);
+    search_runs(runner, variants, options, listener, limit);
+    explain_faults(variants, limit);
     return limit;
   }
   limit.goal = verdict::goal_of(condition_of(options.until, scenario));
-  runner::WorkPlan plan(listener, 2, runner::Estimate::at_most);
+  runner::WorkPlan plan(listener, 2, runner::EstimateKind::at_most);
   plan.finish(1);  // Only the answer shows whether a search with the next fanout follows.
-  LimitSearch search(runner, plan, 0, rows, options, kNear);
+  LimitSearch search(runner, plan, 0, variants, options, kNear);
   limit.interrupted = !search.run();
   plan.finish(0);
   limit.rows = search.rows();
-  explain_faults(rows, limit);
+  explain_faults(variants, limit);
   limit.coupled = search.ignores_coupling();
   if (!limit.interrupted)
-    limit.unchecked = verdict::unchecked(rows[search.holds_at().value_or(0)].scenario).text();
+    limit.unchecked = verdict::unchecked(variants[search.holds_at().value_or(0)].scenario).text();
   if (options.next_fanout && !limit.interrupted)
-    limit.next = next_fanout(search, with_next_fanout(key, rows));
+    limit.next = next_fanout(search, with_next_fanout(key, variants));
   return limit;
 }
 
-void validate_search(const std::vector<Variant>& rows, const SearchOptions& options) {
-  if (!condition_of(options.until, rows.front().scenario).is_rate())
-    runner::validate(expecting_only(options.until, rows.front().scenario));
+void validate_search(const std::vector<Variant>& variants, const SearchOptions& options) {
+  if (!condition_of(options.until, variants.front().scenario).is_rate())
+    runner::validate(expecting_only(options.until, variants.front().scenario));
 }
 
 }  // namespace hearsay::compare

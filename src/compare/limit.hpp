@@ -25,10 +25,11 @@ inline constexpr std::uint32_t kRunsOfASearch = 200;
 
 /// Finds the row among `rows` where the condition ceases to hold. Each row has one setting, a value of
 /// `key`. If a run throws, the search ends with that exception.
-report::Limit search_limit(runner::Runner& runner, const std::string& key, const std::vector<Variant>& rows,
-                           const SearchOptions& options, runner::Listener& listener = runner::nobody());
+report::LimitResult search_limit(runner::Runner& runner, const std::string& key,
+                                 const std::vector<Variant>& variants, const SearchOptions& options,
+                                 runner::Listener& listener = runner::nobody());
 
 /// Throws InputError if the condition is invalid, or not on a rate though the nodes are no servers.
-void validate_search(const std::vector<Variant>& rows, const SearchOptions& options);
+void validate_search(const std::vector<Variant>& variants, const SearchOptions& options);
 
 }  // namespace hearsay::compare

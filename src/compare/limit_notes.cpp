@@ -17,12 +17,12 @@ report::Notes notes_of_batch(const scenario::Scenario& scenario, const metrics::
   result.scenario.expectations.clear();
   result.judgement = verdict::judge(result.scenario, batch);
   report::Notes notes = report::notes_of(result);
-  for (const checks::Ruling& each : checks::judge(scenario, batch).all)
-    if (each.standing <= checks::Standing::known && !each.figure->is_loss)
-      notes.push_back({.text = fmt::format("{} does not hold with seed {}: {}", each.figure->expectation(),
+  for (const checks::JudgedFinding& each : checks::judge(scenario, batch).all)
+    if (each.status <= checks::FindingStatus::known && !each.spec->is_loss)
+      notes.push_back({.text = fmt::format("{} does not hold with seed {}: {}", each.spec->expectation(),
                                            batch.seed + each.finding.run, each.finding.text),
                        .topic = checks::signature_of(each.finding),
-                       .gravity = each.figure->gravity});
+                       .gravity = each.spec->gravity});
   std::erase_if(notes, [](const report::Note& note) { return note.topic == report::kTopicOfModel; });
   return notes;
 }
@@ -34,7 +34,7 @@ void add_batch(const scenario::Scenario& scenario, const metrics::Outcome& batch
   row.clock_wait += batch.waited();
   metrics::add(row.losses, report::losses_without_cuts(scenario, batch));
   metrics::add(row.total_losses, metrics::losses_of(batch, scenario.programs.server.has_value()));
-  for (const metrics::Evidence& fault : batch.faults)
+  for (const metrics::FaultHits& fault : batch.faults)
     if (fault.hit > 0) row.faults_that_hit.insert(fault.name);
   std::ranges::move(notes_of_batch(scenario, batch), std::back_inserter(row.notes));
 

@@ -23,7 +23,7 @@ class SearchOfRuns {
       : runner_(runner),
         variants_(variants),
         options_(options),
-        plan_(listener, 1, runner::Estimate::at_most),
+        plan_(listener, 1, runner::EstimateKind::at_most),
         last_(variants.size() - 1) {
     plan_.expect(0, kRunsOfASearch);
   }
@@ -54,21 +54,21 @@ class SearchOfRuns {
   /// The row to try next; nothing: the search has its answer.
   std::optional<std::size_t> next() const {
     constexpr std::size_t kFineness = 23;  // 4 points of 0..90%
-    std::vector<std::size_t> places;
-    places.reserve(tried_.size());
-    for (const auto& [row, tried] : tried_) places.push_back(row);
+    std::vector<std::size_t> indices;
+    indices.reserve(tried_.size());
+    for (const auto& [row, tried] : tried_) indices.push_back(row);
     const std::vector<verdict::Stretch> all = report::stretches(rows()).all;
     if (all.size() == 2) {
-      const std::size_t low = places[all.front().last];
-      const std::size_t high = places[all.back().first];
+      const std::size_t low = indices[all.front().last];
+      const std::size_t high = indices[all.back().first];
       if (high - low > std::max<std::size_t>(last_ / kFineness, 1) && !tried_.contains((low + high) / 2))
         return (low + high) / 2;
     }
     for (const verdict::Stretch& stretch : all) {
-      if ((all.size() == 1 || &stretch != &all.back()) && needs_runs(places[stretch.last]))
-        return places[stretch.last];
-      if ((all.size() == 1 || &stretch != &all.front()) && needs_runs(places[stretch.first]))
-        return places[stretch.first];
+      if ((all.size() == 1 || &stretch != &all.back()) && needs_runs(indices[stretch.last]))
+        return indices[stretch.last];
+      if ((all.size() == 1 || &stretch != &all.front()) && needs_runs(indices[stretch.first]))
+        return indices[stretch.first];
     }
     return {};
   }
@@ -85,17 +85,17 @@ class SearchOfRuns {
     runner::Progress progress(plan_, 0, runs, report::named(setting.key, setting.value));
     const auto outcome = runner::run_merged(runner_, scenario, runs, progress);
     if (!outcome) return false;
-    const auto count = [&](verdict::Verdict least) {
+    const auto count = [&](verdict::Verdict min) {
       const auto held =
-          verdict::runs_that_hold(scenario, 0, *outcome, least).value_or(std::vector<std::uint64_t>());
+          verdict::runs_that_hold(scenario, 0, *outcome, min).value_or(std::vector<std::uint64_t>());
       return std::accumulate(held.begin(), held.end(), std::uint64_t{0});
     };
     runs_ += runs;
     add_batch(variants_[row].scenario, *outcome, tried);
     tried.held += count(verdict::Verdict::pass);
-    const checks::Figure* figure = scenario.expectations.front().condition.figure;
+    const checks::MetricSpec* metric = scenario.expectations.front().condition.spec;
     const auto per =
-        figure != nullptr && outcome->programs ? outcome->programs->tally_of(figure->per) : std::nullopt;
+        metric != nullptr && outcome->programs ? outcome->programs->stats_of(metric->per) : std::nullopt;
     tried.watched += per ? per->sum : outcome->duration;
     if (count(verdict::Verdict::inconclusive) < runs)
       tried.verdict = verdict::Verdict::fail;
@@ -121,13 +121,13 @@ class SearchOfRuns {
 
 scenario::Scenario expecting_only(const std::string& until, scenario::Scenario scenario) {
   scenario.expectations = {
-      scenario::expectation_that(until, {"--until", 1, 1}, names(scenario.faults), checks::figures())};
+      scenario::expectation_that(until, {"--until", 1, 1}, names(scenario.faults), checks::metric_specs())};
   return scenario;
 }
 
-void search_runs(runner::Runner& runner, const std::vector<Variant>& rows, const SearchOptions& options,
-                 runner::Listener& listener, report::Limit& limit) {
-  SearchOfRuns search(runner, rows, options, listener);
+void search_runs(runner::Runner& runner, const std::vector<Variant>& variants, const SearchOptions& options,
+                 runner::Listener& listener, report::LimitResult& limit) {
+  SearchOfRuns search(runner, variants, options, listener);
   limit.of_runs = true;
   limit.interrupted = !search.run();
   limit.rows = search.rows();

@@ -17,8 +17,8 @@ inline constexpr std::uint32_t kRunsToHold = 20;
 /// The scenario with this condition in place of its expectations.
 scenario::Scenario expecting_only(const std::string& until, scenario::Scenario scenario);
 
-/// Fills in the rows of `limit`. Throws InputError if no run of the first row shows the figure.
-void search_runs(runner::Runner& runner, const std::vector<Variant>& rows, const SearchOptions& options,
-                 runner::Listener& listener, report::Limit& limit);
+/// Fills in the rows of `limit`. Throws InputError if no run of the first row shows the metric.
+void search_runs(runner::Runner& runner, const std::vector<Variant>& variants, const SearchOptions& options,
+                 runner::Listener& listener, report::LimitResult& limit);
 
 }  // namespace hearsay::compare

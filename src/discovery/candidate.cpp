@@ -16,7 +16,7 @@ using scenario::Table;
 
 /// Returns the [nodes] of a shipped description for one node: with its ports, and without what it cannot
 /// answer.
-Table requests_for(Table asks, const Access& access) {
+Table requests_for(Table asks, const NodeAccess& access) {
   const std::int64_t usual = std::get<std::int64_t>(asks.find("port")->node.value);
   const auto is_out_of_reach = [&](Member& request) {
     Table* const table = std::get_if<Table>(&request.node.value);
@@ -46,7 +46,7 @@ Table requests_for(Table asks, const Access& access) {
 
 /// Replaces the name of each set of nodes by their ids. If a set is empty, the invariant survives no death.
 /// Without groups, all nodes are alike, and their number may vary.
-void name_needed_nodes(Table& invariant, const std::map<NodeId, Access>& accesses, bool has_groups) {
+void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& accesses, bool has_groups) {
   for (const char* const key : {"needs_all", "needs_any", "needs_quorum"}) {
     const scenario::Text* const set = invariant.find_text(key);
     if (set == nullptr) continue;
@@ -76,12 +76,12 @@ std::optional<Duration> take_quiet(const Table& shipped, Table& asks) {
 
 }  // namespace
 
-Candidate probed(runner::Runner& runner, const Table& tree, const scenario::Scenario& read,
-                 const KnownServer& known, const std::vector<NodeId>& nodes, const Services& services) {
-  Candidate server = {std::string(known.program), asking_of(known)};
+ServerCandidate probed(runner::Runner& runner, const Table& tree, const scenario::Scenario& read,
+                       const KnownServer& known, const std::vector<NodeId>& nodes, const Services& services) {
+  ServerCandidate server = {std::string(known.program), asking_of(known)};
   Table& usual = server.shipped.table_at("nodes");
   const std::int64_t port = std::get<std::int64_t>(usual.find("port")->node.value);
-  const std::map<NodeId, Access> accesses = probe(runner, tree, read, server.shipped, nodes, services);
+  const std::map<NodeId, NodeAccess> accesses = probe(runner, tree, read, server.shipped, nodes, services);
   for (Member& each : usual.table_at("invariants").members)
     name_needed_nodes(std::get<Table>(each.node.value), accesses, read.programs.groups_differ);
   for (const auto& [node, access] : accesses)

@@ -14,7 +14,7 @@
 namespace hearsay::discovery {
 
 /// One known server that the containers may be.
-struct Candidate {
+struct ServerCandidate {
   std::string program;
   scenario::Table shipped;
   std::map<NodeId, scenario::Table> asks =
@@ -26,7 +26,7 @@ struct Candidate {
 };
 
 /// Probes these nodes. Throws CannotRun.
-Candidate probed(runner::Runner& runner, const scenario::Table& tree, const scenario::Scenario& read,
-                 const KnownServer& known, const std::vector<NodeId>& nodes, const Services& services);
+ServerCandidate probed(runner::Runner& runner, const scenario::Table& tree, const scenario::Scenario& read,
+                       const KnownServer& known, const std::vector<NodeId>& nodes, const Services& services);
 
 }  // namespace hearsay::discovery

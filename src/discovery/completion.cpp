@@ -10,8 +10,8 @@
 
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
-#include "discovery/calm_run.hpp"
 #include "discovery/drafting/first_look.hpp"
+#include "discovery/fault_free_run.hpp"
 #include "discovery/recognition.hpp"
 #include "discovery/services.hpp"
 #include "runner/load.hpp"
@@ -42,7 +42,7 @@ bool is_kept_by_release_07(const scenario::Table& tree, const scenario::Scenario
 
 /// A test that release 0.7 has kept repeats an exact run, so it keeps the date and the addresses of that
 /// release.
-void set_date_and_addresses(Completion& done, const scenario::Scenario& read) {
+void set_date_and_addresses(CompletedDescription& done, const scenario::Scenario& read) {
   scenario::Table& nodes = done.tree.table_at("nodes");
   const auto is_composed = [&](const char* key) {
     return nodes.find(key) != nullptr && scenario::is_yaml(nodes.find(key)->where.file);
@@ -82,7 +82,7 @@ void tell_of_missing_healthchecks(Notices& notices, scenario::Table& tree, const
 }
 
 /// Returns 0 if it has none.
-std::uint16_t lasting_port_of(const metrics::Programs::Service& service, NodeId node) {
+std::uint16_t lasting_port_of(const metrics::ProgramResult::Service& service, NodeId node) {
   for (const std::set<std::uint16_t>* ports : {&service.tcp, &service.udp})
     if (const auto port = std::ranges::find_if_not(
             *ports, [node](std::uint16_t each) { return drafting::is_chosen_by_chance(each, node); });
@@ -144,13 +144,13 @@ void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Tabl
   try {
     runner::load_text(scenario::to_toml(tree), "the scenario", {within});
   } catch (const InputError&) {
-    if (const Trouble trouble = trouble_of(runner, without_faults(tree), {"run.length=10s", within});
+    if (const StartupTrouble trouble = trouble_of(runner, without_faults(tree), {"run.length=10s", within});
         !trouble.has_run() && !trouble.writes_fail)
       throw CannotRun(trouble.why);
   }
 }
 
-void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
+void add_what_a_run_shows(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
                           const HasProgram& has_program) {
   scenario::Table& tree = done.tree;
   Notices& notices = done.notices;
@@ -166,7 +166,7 @@ void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenar
       throw;
     }
   };
-  const auto may_still_end = [](const metrics::Programs::Service& each) {
+  const auto may_still_end = [](const metrics::ProgramResult::Service& each) {
     return !each.has_finished && !each.has_crashed && each.tcp.empty() && each.udp.empty();
   };
   Services services = look("1m");
@@ -183,13 +183,13 @@ void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenar
       service.set_missing("port", std::int64_t{port});
   }
   if (has_requests(read.programs.server.value())) return;
-  const Recognized known = recognize(runner, done, read, {services, is_silent(services), has_program});
-  if (known == Recognized::with_checks) refuse_if_invalid_and_unformed(runner, tree);
-  if (known == Recognized::without_checks)
+  const RecognitionLevel known = recognize(runner, done, read, {services, is_silent(services), has_program});
+  if (known == RecognitionLevel::with_checks) refuse_if_invalid_and_unformed(runner, tree);
+  if (known == RecognitionLevel::without_checks)
     notices.emplace_back(
         R"(The containers run a known server, but fewer than two of them answer its requests for a cluster. If they need a password, give it in "login" or "headers" of a description)");
-  if (known != Recognized::with_checks && is_silent(services)) refuse_silence(read);
-  if (known != Recognized::nothing) return;
+  if (known != RecognitionLevel::with_checks && is_silent(services)) refuse_silence(read);
+  if (known != RecognitionLevel::nothing) return;
   notices.push_back(
       "Hearsay checks only crashes, hangs, restart loops, healthchecks, traffic storms and lasting splits. "
       "It does not see whether nodes agree on their members, or whether writes arrive. A description that "
@@ -198,8 +198,8 @@ void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenar
 
 }  // namespace
 
-Completion complete(runner::Runner& runner, Completion done, const scenario::Scenario& read,
-                    const HasProgram& has_program) {
+CompletedDescription complete(runner::Runner& runner, CompletedDescription done,
+                              const scenario::Scenario& read, const HasProgram& has_program) {
   if (std::ranges::none_of(nodes_with_images(read),
                            [&](NodeId node) { return container_of(read, node).needs_first_run; }))
     return done;

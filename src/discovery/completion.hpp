@@ -8,7 +8,7 @@ namespace hearsay::discovery {
 
 /// One run without faults shows the jobs and the ports. If the description has no requests, it gets those of
 /// a known server. `read` is what the tree says now.
-Completion complete(runner::Runner& runner, Completion done, const scenario::Scenario& read,
-                    const HasProgram& has_program);
+CompletedDescription complete(runner::Runner& runner, CompletedDescription done,
+                              const scenario::Scenario& read, const HasProgram& has_program);
 
 }  // namespace hearsay::discovery

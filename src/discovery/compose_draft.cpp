@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "discovery/calm_run.hpp"
 #include "discovery/drafted_requests.hpp"
 #include "discovery/drafting/observed.hpp"
+#include "discovery/fault_free_run.hpp"
 #include "discovery/services.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/groups.hpp"
@@ -38,8 +38,8 @@ DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Sce
   bool can_look = scenario.cluster.nodes >= drafting::kNodes;
   for (NodeId node = 0; can_look && node < drafting::kNodes; ++node)
     can_look = scenario::server_of(scenario.programs, node).is_member;
-  const drafting::Listening seen =
-      can_look ? drafting::second_look(scenario.programs, runner::interrupted) : drafting::Listening();
+  const drafting::ListeningPorts seen =
+      can_look ? drafting::second_look(scenario.programs, runner::interrupted) : drafting::ListeningPorts();
   const auto why_not = [&](const DraftedRequests& requests, std::string_view faults) {
     scenario::Table tree = *scenario.written;
     scenario::merge_nodes(
@@ -57,8 +57,8 @@ DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Sce
 
 }  // namespace
 
-Drafted draft_for_compose(runner::Runner& runner, const scenario::Scenario& scenario,
-                          const std::filesystem::path& base, const DraftNames& names) {
+DescriptionDraft draft_for_compose(runner::Runner& runner, const scenario::Scenario& scenario,
+                                   const std::filesystem::path& base, const DraftNames& names) {
   const DraftedRequests requests =
       scenario.programs.server.value().members
           ? DraftedRequests{.members =

@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "discovery/calm_run.hpp"
 #include "discovery/drafted_requests.hpp"
+#include "discovery/fault_free_run.hpp"
 #include "host/private_paths.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/pattern.hpp"
@@ -59,8 +59,8 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 {log})";
 
 struct Draft {
-  scenario::Programs programs;
-  drafting::Listening seen;
+  scenario::ProgramConfig programs;
+  drafting::ListeningPorts seen;
   std::size_t nodes_in_process = 0;
 };
 
@@ -92,7 +92,7 @@ std::vector<PortInCommand> ports_in_command(std::string_view command) {
 
 /// Its own ports become {port} or {port+N}. Others are peers if they are near them, or if the node looked for
 /// them: one is the first node, and several in a row are all.
-std::string with_placeholders(const std::string& command, int base, const drafting::Listening& seen) {
+std::string with_placeholders(const std::string& command, int base, const drafting::ListeningPorts& seen) {
   constexpr int kNear = 20;
   const auto is_own = [&](int port) {
     return std::ranges::count(seen.tcp, port) + std::ranges::count(seen.udp, port) > 0;
@@ -133,7 +133,7 @@ std::string with_placeholders(const std::string& command, int base, const drafti
 
 /// A folder that nodes share becomes private. A name in the command that nobody has stands for all nodes.
 /// Returns whether there was any.
-bool add_what_it_lacks(const drafting::Listening& seen, scenario::Programs& programs) {
+bool add_what_it_lacks(const drafting::ListeningPorts& seen, scenario::ProgramConfig& programs) {
   std::vector<std::string>& paths = programs.server.value().private_paths;
   const std::size_t before = paths.size() + programs.names.size();
   if (!seen.shared_folders.empty() && host::PrivatePaths::are_allowed())
@@ -143,7 +143,7 @@ bool add_what_it_lacks(const drafting::Listening& seen, scenario::Programs& prog
   return paths.size() + programs.names.size() > before;
 }
 
-std::string deployment_of(const scenario::Programs& programs) {
+std::string deployment_of(const scenario::ProgramConfig& programs) {
   std::string text;
   const auto add = [&](const std::string& line, std::string_view why) {
     text += fmt::format("{:<30} # {}\n", line, why);
@@ -161,7 +161,7 @@ std::string deployment_of(const scenario::Programs& programs) {
 }
 
 /// Nodes get machines of their own, unless they talk only if they share one.
-Draft best_draft(const std::string& command, const drafting::Listening& alone) {
+Draft best_draft(const std::string& command, const drafting::ListeningPorts& alone) {
   const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.find("{port") != std::string::npos;
   Draft draft = {drafting::as_in_a_container(command), alone};
@@ -172,7 +172,7 @@ Draft best_draft(const std::string& command, const drafting::Listening& alone) {
       if (drafting::is_chosen_by_chance(server.port) && !drafting::is_chosen_by_chance(port))
         server.port = port;
   const auto look = [](Draft each) {
-    if (drafting::Listening seen = drafting::second_look(each.programs, runner::interrupted);
+    if (drafting::ListeningPorts seen = drafting::second_look(each.programs, runner::interrupted);
         seen.any() || !seen.end.empty())
       each.seen = std::move(seen);
     return each;
@@ -197,7 +197,7 @@ Draft best_draft(const std::string& command, const drafting::Listening& alone) {
 }
 
 std::string remarks_on(const Draft& draft) {
-  const drafting::Listening& seen = draft.seen;
+  const drafting::ListeningPorts& seen = draft.seen;
   const bool is_one = draft.nodes_in_process > 0;
   std::string text;
   const auto add = [&](const std::string& remark) { text += "# " + printable(remark) + '\n'; };
@@ -215,13 +215,13 @@ std::string remarks_on(const Draft& draft) {
 
 /// One line of each kind: lines that differ only in their numbers are alike.
 std::string sample_of(const std::vector<std::string>& log) {
-  constexpr std::size_t kMostLines = 20;
+  constexpr std::size_t kMaxLines = 20;
   std::set<std::string> kinds;
   std::string text;
   for (const std::string& line : log) {
     std::string kind = line;
     std::erase_if(kind, [](char letter) { return letter >= '0' && letter <= '9'; });
-    if (kinds.size() < kMostLines && !trimmed(line).empty() && kinds.insert(kind).second)
+    if (kinds.size() < kMaxLines && !trimmed(line).empty() && kinds.insert(kind).second)
       text += "#   " + printable(line.substr(0, 200)) + '\n';
   }
   return text.empty()
@@ -250,8 +250,8 @@ std::uint16_t port_of(const Draft& draft) {
 }
 
 /// The date is late in the day, so that a certificate of today is valid.
-std::string text_of(const Draft& draft, const DraftedRequests& requests, const drafting::Listening& alone,
-                    const DraftNames& names) {
+std::string text_of(const Draft& draft, const DraftedRequests& requests,
+                    const drafting::ListeningPorts& alone, const DraftNames& names) {
   return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", names.hearsay),
                      fmt::arg("file", names.file),
                      fmt::arg("cluster", draft.nodes_in_process > 0
@@ -268,8 +268,8 @@ std::string text_of(const Draft& draft, const DraftedRequests& requests, const d
 
 }  // namespace
 
-Drafted draft_description(runner::Runner& runner, const std::string& command,
-                          const drafting::Listening& alone, const DraftNames& names) {
+DescriptionDraft draft_description(runner::Runner& runner, const std::string& command,
+                                   const drafting::ListeningPorts& alone, const DraftNames& names) {
   const Draft draft = best_draft(command, alone);
   // With five nodes, some learn of a death only by gossip.
   const auto why_not = [&](const DraftedRequests& each, std::string_view faults) {

@@ -7,7 +7,7 @@
 
 namespace hearsay::discovery {
 
-struct Drafted {
+struct DescriptionDraft {
   std::string text;
   std::string remarks;  ///< lines that say which requests were tried, and what came of them
 };
@@ -20,7 +20,7 @@ struct DraftNames {
 
 /// A commented description to start from. `alone` is the first look at the command. This runs three nodes
 /// several times, to see how they find each other and which requests work.
-Drafted draft_description(runner::Runner& runner, const std::string& command,
-                          const drafting::Listening& alone, const DraftNames& names);
+DescriptionDraft draft_description(runner::Runner& runner, const std::string& command,
+                                   const drafting::ListeningPorts& alone, const DraftNames& names);
 
 }  // namespace hearsay::discovery

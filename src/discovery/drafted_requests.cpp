@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "discovery/drafting/observer.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/written.hpp"
@@ -20,7 +20,7 @@
 namespace hearsay::discovery {
 namespace {
 
-constexpr std::size_t kMostTriedRequests = 4;
+constexpr std::size_t kMaxTriedRequests = 4;
 
 /// A node is killed for good, and another one restarts before the others can have noticed its death.
 constexpr std::string_view kKillAndRestart = R"(
@@ -37,8 +37,8 @@ state = "keep"
 )";
 
 /// Patterns and filters are literal strings where they can be, so that they need no escapes.
-std::string request_line(std::string_view key, const scenario::Ask& ask, std::uint16_t port) {
-  using Form = scenario::Ask::Form;
+std::string request_line(std::string_view key, const scenario::RequestSpec& request, std::uint16_t port) {
+  using Form = scenario::RequestSpec::Form;
   std::vector<std::string> parts;
   const auto add = [&](std::string_view name, const std::string& text) {
     const bool needs_escapes = text.find_first_of("\\\"") != std::string::npos;
@@ -49,22 +49,22 @@ std::string request_line(std::string_view key, const scenario::Ask& ask, std::ui
           fmt::format("{} = {}", name,
                       needs_escapes && may_be_literal ? '\'' + text + '\'' : scenario::toml_string(text)));
   };
-  const bool is_log = ask.form == Form::log;
+  const bool is_log = request.form == Form::log;
   if (is_log)
-    add("log", ask.list.empty() ? ask.match : ask.list);
+    add("log", request.list.empty() ? request.match : request.list);
   else
-    add(ask.form == Form::http   ? "http"
-        : ask.form == Form::send ? "send"
-        : ask.form == Form::run  ? "run"
-                                 : "stdin",
-        ask.text);
-  add("body", ask.body);
-  add("gone", ask.gone);
-  add("jq", ask.jq);
-  if (!is_log || !ask.list.empty()) add("match", ask.match);
-  if (ask.every != 0) add("every", format_duration(ask.every));
-  if (ask.port != 0 && ask.port != port) parts.push_back(fmt::format("port = {}", ask.port));
-  if (!ask.shows_own) parts.emplace_back("own = false");
+    add(request.form == Form::http   ? "http"
+        : request.form == Form::send ? "send"
+        : request.form == Form::run  ? "run"
+                                     : "stdin",
+        request.text);
+  add("body", request.body);
+  add("gone", request.gone);
+  add("jq", request.jq);
+  if (!is_log || !request.list.empty()) add("match", request.match);
+  if (request.every != 0) add("every", format_duration(request.every));
+  if (request.port != 0 && request.port != port) parts.push_back(fmt::format("port = {}", request.port));
+  if (!request.shows_own) parts.emplace_back("own = false");
   return fmt::format("{} = {{ {} }}\n", key, fmt::join(parts, ", "));
 }
 
@@ -81,17 +81,17 @@ struct TriedLines {
   std::string lines;
   bool sees_most = false;        ///< A bug that these lines show must not be hidden by weaker ones.
   bool may_miss_deaths = false;  ///< A death that a node learns by gossip may have another line in its log.
-  Trouble trouble = {};
+  StartupTrouble trouble = {};
 
   bool shows_a_bug() const {
-    return trouble.bug && (sees_most || !may_miss_deaths || trouble.bug->kind != checks::kNeverSeenDead.kind);
+    return trouble.bug && (sees_most || !may_miss_deaths || trouble.bug->name != checks::kNeverSeenDead.name);
   }
 };
 
 /// Returns the first lines that work, or else the first ones.
 TriedLines first_that_works(std::vector<TriedLines> all,
-                            const std::function<Trouble(const std::string&)>& try_lines) {
-  all.resize(std::min(all.size(), kMostTriedRequests));
+                            const std::function<StartupTrouble(const std::string&)>& try_lines) {
+  all.resize(std::min(all.size(), kMaxTriedRequests));
   for (TriedLines& each : all) {
     each.trouble = try_lines(each.lines);
     if (each.trouble.why.empty() || (each.sees_most && each.shows_a_bug())) return each;
@@ -110,17 +110,17 @@ std::string headers_line(const drafting::Suggestions& suggested) {
 
 }  // namespace
 
-DraftedRequests guessed_requests(const drafting::Listening& seen, std::uint16_t port) {
-  const scenario::Ask write = drafting::usual_write(seen);
+DraftedRequests guessed_requests(const drafting::ListeningPorts& seen, std::uint16_t port) {
+  const scenario::RequestSpec write = drafting::usual_write(seen);
   const std::string log = "read = { log = 'received v(\\d+)' }\n";
   const std::string run = "# write = { run = \"my-client put v{version}\" }\n";
   DraftedRequests requests = {.versions = request_line("write", write, port)};
   if (!seen.http.empty()) {
-    scenario::Ask read = {.form = write.form,
-                          .text = "GET /versions",
-                          .match = R"(\d+)",
-                          .every = 500 * kMillisecond,
-                          .port = write.port};
+    scenario::RequestSpec read = {.form = write.form,
+                                  .text = "GET /versions",
+                                  .match = R"(\d+)",
+                                  .every = 500 * kMillisecond,
+                                  .port = write.port};
     requests.versions += request_line("read", read, port) + run + "# " + log;
     requests.members =
         R"(# members = { http = "GET /members", jq = '.[] | select(.state == "alive") | .name', every = "1s" })"
@@ -138,8 +138,8 @@ DraftedRequests guessed_requests(const drafting::Listening& seen, std::uint16_t 
   return requests;
 }
 
-DraftedRequests tried_requests(const scenario::Programs& programs, const drafting::Listening& seen,
-                               std::uint16_t port, const WhyNot& why_not, bool is_judged_anyway) {
+DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::ListeningPorts& seen,
+                               std::uint16_t port, const MissingRequests& why_not, bool is_judged_anyway) {
   const drafting::Suggestions suggested =
       seen.talks ? drafting::suggest_requests(programs, seen, runner::interrupted) : drafting::Suggestions();
   if (runner::interrupted()) throw runner::Interrupted();
@@ -159,20 +159,20 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
          identity.has_value(), !members.gone.empty()});
   bool has_members = false;
   if (!all.empty()) {
-    const TriedLines tried = first_that_works(all, [&](const std::string& lines) {
+    const TriedLines result = first_that_works(all, [&](const std::string& lines) {
       return why_not({.headers = requests.headers, .members = lines}, kKillAndRestart);
     });
-    has_members = tried.trouble.why.empty() || tried.shows_a_bug();
+    has_members = result.trouble.why.empty() || result.shows_a_bug();
     requests.members =
-        tried.trouble.why.empty()
+        result.trouble.why.empty()
             ? remark("\"members\" works: it followed the death of one node and the restart of another") +
-                  tried.lines
+                  result.lines
             : remark(
                   "\"members\" did not follow the death of one node and the restart of another, so either it "
                   "is wrong or the server has a bug: " +
-                  tried.trouble.why) +
-                  (has_members ? tried.lines : as_comments(tried.lines));
-    if (!tried.trouble.why.empty() && !tried.sees_most)
+                  result.trouble.why) +
+                  (has_members ? result.lines : as_comments(result.lines));
+    if (!result.trouble.why.empty() && !result.sees_most)
       requests.members += remark(
           "if peers take a restarted node for a new member, \"identity\" tells its incarnations apart");
   } else if (seen.talks) {
@@ -190,17 +190,17 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
   for (const auto& [write, read] : suggested.versions)
     all.push_back({request_line("write", write, port) + request_line("read", read, port)});
   all.push_back({requests.versions});
-  const TriedLines tried = first_that_works(all, [&](const std::string& lines) {
+  const TriedLines result = first_that_works(all, [&](const std::string& lines) {
     return why_not({.headers = requests.headers, .versions = lines, .members = requests.members}, "");
   });
-  const bool works = tried.trouble.why.empty();
+  const bool works = result.trouble.why.empty();
   requests.do_writes_spread = works;
   std::string said =
       remark(works ? "\"write\" and \"read\" work: without faults, every write reached every node"
-                   : "\"write\" and \"read\" are guesses, and did not work: " + tried.trouble.why);
+                   : "\"write\" and \"read\" are guesses, and did not work: " + result.trouble.why);
   const bool has_more = has_members || is_judged_anyway;
   if (!works && !has_more) said += remark("nothing is checked yet: fix them, or write \"members\"");
-  requests.versions = said + (works ? tried.lines : as_comments(tried.lines));
+  requests.versions = said + (works ? result.lines : as_comments(result.lines));
   if (!works && !has_more)
     requests.versions += "write = false   # replace these two lines with your requests\nread = false\n";
   return requests;

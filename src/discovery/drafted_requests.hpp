@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "discovery/calm_run.hpp"
 #include "discovery/drafting/first_look.hpp"
+#include "discovery/fault_free_run.hpp"
 
 namespace hearsay::discovery {
 
@@ -22,13 +22,14 @@ struct DraftedRequests {
 };
 
 /// Returns the usual requests for a server that listens like this. `port` is its key of that name.
-DraftedRequests guessed_requests(const drafting::Listening& seen, std::uint16_t port);
+DraftedRequests guessed_requests(const drafting::ListeningPorts& seen, std::uint16_t port);
 
 /// Runs the description with these requests and faults.
-using WhyNot = std::function<Trouble(const DraftedRequests& requests, std::string_view faults)>;
+using MissingRequests =
+    std::function<StartupTrouble(const DraftedRequests& requests, std::string_view faults)>;
 
 /// Finds requests in a run of three nodes, and tries each. A guess that does not work becomes a comment.
-DraftedRequests tried_requests(const scenario::Programs& programs, const drafting::Listening& seen,
-                               std::uint16_t port, const WhyNot& why_not, bool is_judged_anyway);
+DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::ListeningPorts& seen,
+                               std::uint16_t port, const MissingRequests& why_not, bool is_judged_anyway);
 
 }  // namespace hearsay::discovery

@@ -101,7 +101,7 @@ void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
 
 }  // namespace
 
-Completion with_images(scenario::Table tree, const scenario::Scenario& read) {
+CompletedDescription with_images(scenario::Table tree, const scenario::Scenario& read) {
   host::PrivatePaths::check_for_images();
   auto [unbuilt, built_as] = build_all(read);
   tree.table_at("nodes").erase("pinned");  // A failure of this run must name its own images.

@@ -7,7 +7,7 @@ namespace hearsay::discovery {
 
 /// Builds or gets each image, and writes its id and its healthcheck into the tree. A caveat names each image
 /// that may be old. Throws CannotRun.
-Completion with_images(scenario::Table tree, const scenario::Scenario& read);
+CompletedDescription with_images(scenario::Table tree, const scenario::Scenario& read);
 
 /// `read` must outlive the result.
 HasProgram programs_of_images(const scenario::Scenario& read);

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "discovery/calm_run.hpp"
+#include "discovery/fault_free_run.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/secret_references.hpp"
@@ -62,18 +62,18 @@ std::string configuration_of(const scenario::Scenario& read, NodeId node) {
 /// The first guess has no credentials. If an entry has several patterns, their first matches belong together,
 /// and so on.
 std::vector<Table> guesses_of_credentials(const Table& shipped, const std::string& configuration) {
-  constexpr std::size_t kMostGuesses = 6;
+  constexpr std::size_t kMaxGuesses = 6;
   std::vector<Table> all(1);
   std::set<std::string> seen;
   for (Table entry : tables_at(shipped, "credentials")) {
     std::map<std::string, std::vector<std::string_view>> found;
-    std::size_t count = kMostGuesses;
+    std::size_t count = kMaxGuesses;
     for (const scenario::Member& value : entry.table_at("find").members) {
       found[value.key] = scenario::Pattern(value.node.as<scenario::Text>()->text).all_in(configuration);
       count = std::min(count, found[value.key].size());
     }
     entry.erase("find");
-    for (std::size_t i = 0; i < count && all.size() < kMostGuesses; ++i) {
+    for (std::size_t i = 0; i < count && all.size() < kMaxGuesses; ++i) {
       for (const auto& [name, texts] : found) entry.table_at("values").set_text(name, std::string(texts[i]));
       if (seen.insert(scenario::to_toml(entry)).second) all.push_back(entry);
     }
@@ -88,7 +88,7 @@ std::string name_of_probe(std::size_t number, std::uint16_t port) {
 }
 
 /// Each probe becomes an invariant for each port of the node.
-void add_probes(std::vector<Table> probes, const metrics::Programs::Service& service, Table& keys) {
+void add_probes(std::vector<Table> probes, const metrics::ProgramResult::Service& service, Table& keys) {
   for (std::size_t i = 0; i < probes.size(); ++i)
     for (const std::uint16_t port : service.tcp)
       if (port == usual_port_of(probes[i]) ||
@@ -97,9 +97,9 @@ void add_probes(std::vector<Table> probes, const metrics::Programs::Service& ser
             .set(name_of_probe(i, port), probes[i].table_at("request").set("port", std::int64_t{port}));
 }
 
-Access access_shown_by(const metrics::Programs::Service& service, std::vector<Table> probes,
-                       const Table& credentials) {
-  Access access = {.keys = credentials, .needs_credentials = !credentials.members.empty()};
+NodeAccess access_shown_by(const metrics::ProgramResult::Service& service, std::vector<Table> probes,
+                           const Table& credentials) {
+  NodeAccess access = {.keys = credentials, .needs_credentials = !credentials.members.empty()};
   for (std::size_t i = 0; i < probes.size(); ++i) {
     const auto port = std::ranges::find_if(
         service.tcp, [&](std::uint16_t each) { return service.answers.contains(name_of_probe(i, each)); });
@@ -128,11 +128,11 @@ Access access_shown_by(const metrics::Programs::Service& service, std::vector<Ta
 
 }  // namespace
 
-std::map<NodeId, Access> probe(runner::Runner& runner, const Table& tree, const scenario::Scenario& read,
-                               const Table& shipped, const std::vector<NodeId>& nodes,
-                               const Services& services) {
+std::map<NodeId, NodeAccess> probe(runner::Runner& runner, const Table& tree, const scenario::Scenario& read,
+                                   const Table& shipped, const std::vector<NodeId>& nodes,
+                                   const Services& services) {
   const std::vector<Table> probes = tables_at(shipped, "probe");
-  std::map<NodeId, Access> all;
+  std::map<NodeId, NodeAccess> all;
   std::map<NodeId, std::vector<Table>> open;
   for (const NodeId node : nodes) {
     const scenario::Server& written = scenario::server_of(read.programs, node);
@@ -151,7 +151,7 @@ std::map<NodeId, Access> probe(runner::Runner& runner, const Table& tree, const 
     const Services answered = services_after(runner, asking, read, guess == 0 ? "5s" : "1m");
     std::erase_if(open, [&](const auto& each) {
       const auto& [node, guesses] = each;
-      Access access = access_shown_by(answered.at(node), probes, guesses[guess]);
+      NodeAccess access = access_shown_by(answered.at(node), probes, guesses[guess]);
       const bool is_in = access.ports.contains(usual_port_of(probes.front())) || !access.selected_by.empty();
       if (is_in || guess == 0) all[node] = std::move(access);
       return is_in || guess + 1 == guesses.size();

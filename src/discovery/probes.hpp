@@ -30,7 +30,7 @@
 namespace hearsay::discovery {
 
 /// How one node can be asked.
-struct Access {
+struct NodeAccess {
   std::map<std::int64_t, std::int64_t> ports =
       {};                                  ///< It has the node's own port for each usual one that answers.
   std::set<std::string> refused = {};      ///< These keys of [nodes] do not work on it.
@@ -42,9 +42,9 @@ struct Access {
 };
 
 /// Probes these nodes, in one short run for each guess of the credentials. Throws CannotRun.
-std::map<NodeId, Access> probe(runner::Runner& runner, const scenario::Table& tree,
-                               const scenario::Scenario& read, const scenario::Table& shipped,
-                               const std::vector<NodeId>& nodes, const Services& services);
+std::map<NodeId, NodeAccess> probe(runner::Runner& runner, const scenario::Table& tree,
+                                   const scenario::Scenario& read, const scenario::Table& shipped,
+                                   const std::vector<NodeId>& nodes, const Services& services);
 
 /// If a password of this node comes from a mounted file, saved scenarios get a reference to that file
 /// instead.

@@ -12,8 +12,8 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "discovery/calm_run.hpp"
 #include "discovery/candidate.hpp"
+#include "discovery/fault_free_run.hpp"
 #include "discovery/probes.hpp"
 #include "discovery/shipped.hpp"
 #include "scenario/groups.hpp"
@@ -28,8 +28,8 @@ using Keys = std::vector<std::string>;
 
 class Recognition {
  public:
-  Recognition(runner::Runner& runner, Completion& done, const scenario::Scenario& read, const FirstRun& first,
-              Candidate server)
+  Recognition(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
+              const FirstRun& first, ServerCandidate server)
       : runner_(runner), done_(done), read_(read), first_(first), server_(std::move(server)) {}
 
   /// Returns false, and adds nothing, if neither members nor data can be checked.
@@ -94,7 +94,7 @@ class Recognition {
   bool is_everywhere(std::string_view key) const { return nodes_with(key) == std::ssize(server_.asks); }
 
   bool has_job() const {
-    return std::ranges::any_of(first_.services, &metrics::Programs::Service::has_finished);
+    return std::ranges::any_of(first_.services, &metrics::ProgramResult::Service::has_finished);
   }
 
   void name_unanswered_checks() {
@@ -122,7 +122,7 @@ class Recognition {
     return tree;
   }
 
-  Trouble trouble_with(const Keys& keys) {
+  StartupTrouble trouble_with(const Keys& keys) {
     return trouble_of(runner_, without_faults(with(tree_, keys)),
                       {"run.length=10s", "nodes.start_within=2m"});
   }
@@ -142,9 +142,9 @@ class Recognition {
   }
 
   /// A check is left out only if its run could not judge it, as when the log lacks its lines.
-  Trouble take_if_it_judges(const Keys& keys) {
+  StartupTrouble take_if_it_judges(const Keys& keys) {
     if (nodes_with(keys.front()) == 0) return {};
-    Trouble trouble = trouble_with(keys);
+    StartupTrouble trouble = trouble_with(keys);
     if (trouble.has_run() || trouble.writes_fail)
       take(keys);
     else
@@ -172,7 +172,7 @@ class Recognition {
       }
     }
     take_if_it_judges({"agree"});
-    const Trouble trouble = take_if_it_judges({"invariants"});
+    const StartupTrouble trouble = take_if_it_judges({"invariants"});
     if (const scenario::Text* const name = server_.shipped.find_text("formed_by");
         name != nullptr && trouble.requests.contains(name->text))
       throw CannotRun("the nodes know each other, but form no cluster that serves. Without any fault, " +
@@ -188,8 +188,8 @@ class Recognition {
     for (const scenario::Node& each : *theirs->node.as<scenario::Array>()) {
       const std::string& that = each.as<Table>()->find_text("that")->text;
       const auto is_on_it = [&](const scenario::Expectation& own) {
-        return own.source == scenario::Expectation::Source::written && own.condition.figure != nullptr &&
-               own.condition.figure->name == that.substr(0, that.find(' '));
+        return own.source == scenario::Expectation::Source::written && own.condition.spec != nullptr &&
+               own.condition.spec->name == that.substr(0, that.find(' '));
       };
       if (std::ranges::none_of(read_.expectations, is_on_it)) ours.push_back(each);
     }
@@ -227,10 +227,10 @@ class Recognition {
   }
 
   runner::Runner& runner_;
-  Completion& done_;
+  CompletedDescription& done_;
   const scenario::Scenario& read_;
   const FirstRun& first_;
-  Candidate server_;
+  ServerCandidate server_;
   Table tree_ = done_.tree;
   Keys taken_;
   bool has_setup_ = false;
@@ -255,7 +255,7 @@ std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenari
 
 /// A server may exit with 0 after a bad option, and then looks like a job.
 void doubt_idle_jobs(const std::string& image, const scenario::Scenario& read, const Services& services,
-                     Completion& done) {
+                     CompletedDescription& done) {
   for (const NodeId node : nodes_with_images(read))
     if (const scenario::Container& own = container_of(read, node);
         services[node].has_finished && services[node].senders.empty() && !own.is_job && own.image == image)
@@ -266,15 +266,15 @@ void doubt_idle_jobs(const std::string& image, const scenario::Scenario& read, c
 }
 
 void mark_recognized(const std::vector<NodeId>& nodes, const scenario::Scenario& read,
-                     const Services& services, Completion& done) {
+                     const Services& services, CompletedDescription& done) {
   const std::string program(servers_behind(services[nodes.front()].program).front()->runs);
   for (const NodeId node : nodes)
     table_of_node(done.tree, read, node).table_at("container").set_text("recognized", program);
   doubt_idle_jobs(container_of(read, nodes.front()).image, read, services, done);
 }
 
-void name_unchecked_services(const Candidate& server, const scenario::Scenario& read,
-                             const Services& services, Completion& done) {
+void name_unchecked_services(const ServerCandidate& server, const scenario::Scenario& read,
+                             const Services& services, CompletedDescription& done) {
   std::set<std::string> names;
   for (const NodeId node : nodes_with_images(read))
     if (!server.asks.contains(node) && !services[node].has_finished &&
@@ -286,30 +286,30 @@ void name_unchecked_services(const Candidate& server, const scenario::Scenario& 
         fmt::join(names, ", "), server.program));
 }
 
-void check_other_clusters(const std::vector<NodeId>& members, runner::Runner& runner, Completion& done,
-                          const scenario::Scenario& read, const FirstRun& first) {
+void check_other_clusters(const std::vector<NodeId>& members, runner::Runner& runner,
+                          CompletedDescription& done, const scenario::Scenario& read, const FirstRun& first) {
   for (const std::vector<NodeId>& nodes : nodes_of_known_programs(read, first.services))
     if (nodes != members && talk_to_each_other(nodes, first.services))
       for (const KnownServer* known : servers_behind(first.services[nodes.front()].program))
-        if (Candidate server = probed(runner, done.tree, read, *known, nodes, first.services);
+        if (ServerCandidate server = probed(runner, done.tree, read, *known, nodes, first.services);
             server.asks.size() > 1)
           Recognition(runner, done, read, first, std::move(server)).add_invariants();
 }
 
 }  // namespace
 
-Recognized recognize(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
-                     const FirstRun& first) {
+RecognitionLevel recognize(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
+                           const FirstRun& first) {
   const std::set<NodeId> gossiping = gossiping_nodes(read, first.services);
-  std::optional<Completion> unchecked;
+  std::optional<CompletedDescription> unchecked;
   for (const std::vector<NodeId>& nodes : nodes_of_known_programs(read, first.services)) {
     // Servers that never talk, beside services that do, are a cluster only if Hearsay can join them.
     const bool are_idle = !gossiping.empty() && !talk_to_each_other(nodes, first.services);
-    Completion marked = done;
+    CompletedDescription marked = done;
     mark_recognized(nodes, read, first.services, marked);
     for (const KnownServer* known : servers_behind(first.services[nodes.front()].program)) {
       if (are_idle && asking_of(*known).table_at("nodes").find("setup") == nullptr) continue;
-      const Candidate server = probed(runner, marked.tree, read, *known, nodes, first.services);
+      const ServerCandidate server = probed(runner, marked.tree, read, *known, nodes, first.services);
       if (server.asks.size() < 2 || !Recognition(runner, marked, read, first, server).add()) continue;
       done = std::move(marked);
       for (const NodeId node : gossiping)
@@ -319,7 +319,7 @@ Recognized recognize(runner::Runner& runner, Completion& done, const scenario::S
               .set_missing("cluster", scenario::Text{first.services[node].program, {}});
       check_other_clusters(nodes, runner, done, read, first);
       name_unchecked_services(server, read, first.services, done);
-      return Recognized::with_checks;
+      return RecognitionLevel::with_checks;
     }
     if (!talk_to_each_other(nodes, first.services))
       marked.caveats.push_back(
@@ -330,9 +330,9 @@ Recognized recognize(runner::Runner& runner, Completion& done, const scenario::S
     else if (!unchecked)
       unchecked = std::move(marked);
   }
-  if (!unchecked) return Recognized::nothing;
+  if (!unchecked) return RecognitionLevel::nothing;
   done = *std::move(unchecked);
-  return Recognized::without_checks;
+  return RecognitionLevel::without_checks;
 }
 
 }  // namespace hearsay::discovery

@@ -15,10 +15,10 @@ struct FirstRun {
   const HasProgram& has_program;
 };
 
-enum class Recognized : std::uint8_t { nothing, without_checks, with_checks };
+enum class RecognitionLevel : std::uint8_t { nothing, without_checks, with_checks };
 
 /// Adds each check that Hearsay can evaluate, whatever its answer is, and names the others. Throws CannotRun.
-Recognized recognize(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
-                     const FirstRun& first);
+RecognitionLevel recognize(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
+                           const FirstRun& first);
 
 }  // namespace hearsay::discovery

@@ -34,11 +34,11 @@ std::string name_of_service(const scenario::Scenario& read, NodeId node) {
 }
 
 std::string without_faults(const scenario::Table& tree) {
-  scenario::Table calm;
+  scenario::Table fault_free;
   for (const char* const key : {"cluster", "nodes"})
-    if (const scenario::Member* const member = tree.find(key)) calm.put(*member);
-  for (const char* const key : {"logs", "coverage"}) calm.table_at("nodes").erase(key);
-  return scenario::to_toml(calm);
+    if (const scenario::Member* const member = tree.find(key)) fault_free.put(*member);
+  for (const char* const key : {"logs", "coverage"}) fault_free.table_at("nodes").erase(key);
+  return scenario::to_toml(fault_free);
 }
 
 bool talk_to_each_other(const std::vector<NodeId>& nodes, const Services& services) {

@@ -24,7 +24,7 @@ const scenario::Container& container_of(const scenario::Scenario& read, NodeId n
 std::string name_of_service(const scenario::Scenario& read, NodeId node);
 
 /// It has what a run has shown of each node.
-using Services = std::vector<metrics::Programs::Service>;
+using Services = std::vector<metrics::ProgramResult::Service>;
 
 /// Whether one of these nodes has sent a packet to another one of them.
 bool talk_to_each_other(const std::vector<NodeId>& nodes, const Services& services);
@@ -36,7 +36,7 @@ std::set<NodeId> gossiping_nodes(const scenario::Scenario& read, const Services&
 using HasProgram = std::function<bool(NodeId node, const std::string& program)>;
 
 /// A description with all that Hearsay has added so far.
-struct Completion {
+struct CompletedDescription {
   scenario::Table tree;
   std::vector<std::string> notices =
       {};  ///< These sentences say what Hearsay has found out, or has left out.

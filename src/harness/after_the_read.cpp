@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/new_writes.hpp"
 #include "checks/shortfall.hpp"
@@ -13,16 +13,17 @@ namespace hearsay::harness {
 /// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
 /// worth a run with the same writes, and of the same age.
 void AfterTheRead::rest() {
-  constexpr Duration kMost = 5 * kMinute;
-  if (haste_.ends_once_settled || has_ended_early_ || scenario_.faults.empty() || has_new_failure()) return;
+  constexpr Duration kMax = 5 * kMinute;
+  if (shortcuts_.ends_once_settled || has_ended_early_ || scenario_.faults.empty() || has_new_failure())
+    return;
   for (const bool has_writes : {false, true}) {
-    const std::optional<history::Calm> calm = goes_on() && world_.checks().are_in_doubt()
-                                                  ? second_runs_.calm(nodes_up(), has_writes, now())
-                                                  : std::nullopt;
-    if (!calm) return;
-    world_.history().add(*calm);
+    const std::optional<history::FaultFreeReference> fault_free =
+        goes_on() && world_.checks().are_in_doubt() ? second_runs_.fault_free(nodes_up(), has_writes, now())
+                                                    : std::nullopt;
+    if (!fault_free) return;
+    world_.history().add(*fault_free);
     world_.history().add(history::PhaseChange{now(), history::Phase::rest});
-    step_until(now() + (has_writes ? kMost : 2 * history::Calm::kWindow),
+    step_until(now() + (has_writes ? kMax : 2 * history::FaultFreeReference::kWindow),
                [this] { return world_.checks().are_in_doubt() ? now() + kSecond : 0; });
   }
 }
@@ -36,9 +37,10 @@ bool AfterTheRead::may_flood() const {
 /// The run without faults gets the same budget. If that is too small for it, too, nobody is blamed.
 void AfterTheRead::look_for_flood() {
   if (has_failed_ || interrupted_ || !has_spent_budget() || !flood_meter_.is_high(now())) return;
-  const std::optional<history::Calm> calm =
-      second_runs_.calm(scenario_.cluster.nodes, true, now(), scenario_.clients.budget);
-  std::optional<metrics::Finding> flood = calm ? flood_meter_.flood_beside(*calm, now()) : std::nullopt;
+  const std::optional<history::FaultFreeReference> fault_free =
+      second_runs_.fault_free(scenario_.cluster.nodes, true, now(), scenario_.clients.budget);
+  std::optional<metrics::Finding> flood =
+      fault_free ? flood_meter_.flood_beside(*fault_free, now()) : std::nullopt;
   if (!flood) return;
   world_.found().add(checks::kCrashes, *std::move(flood));
   world_.found().cut_short = false;  // No larger budget would help.
@@ -64,21 +66,24 @@ bool AfterTheRead::needs_last_writes() {
   if (scenario_.faults.empty())
     return scenario_.programs.server && expectation_on(checks::kUndelivered, scenario_) != nullptr;
   if (!has_ended_early_) return true;
-  return world_.found().waits.is_short && (haste_.wanted.empty() || haste_.wanted == checks::kReadOnly.kind ||
-                                           haste_.wanted == checks::kNeverDelivers.kind);
+  return world_.found().waits.is_short &&
+         (shortcuts_.wanted.empty() || shortcuts_.wanted == checks::kReadOnly.name ||
+          shortcuts_.wanted == checks::kNeverDelivers.name);
 }
 
-/// Returns how long the last writes may show this flaw. A search waits less for one that it has seen.
-Duration AfterTheRead::patience_with(const metrics::Flaw& flaw) {
+/// Returns how long the last writes may show this kind of finding. A search waits less for one that it has
+/// seen.
+Duration AfterTheRead::patience_with(const metrics::FindingKind& kind) {
   const Duration full =
       std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline);
-  return std::min(full, lesson_on(flaw).value_or(full));
+  return std::min(full, hint_on(kind).value_or(full));
 }
 
-std::optional<Duration> AfterTheRead::lesson_on(const metrics::Flaw& flaw) {
-  if (const auto& brief = scenario_.programs.short_wait; brief && brief->stems.contains(flaw.kind))
+std::optional<Duration> AfterTheRead::hint_on(const metrics::FindingKind& kind) {
+  if (const auto& brief = scenario_.programs.short_wait; brief && brief->stems.contains(kind.name))
     return brief->length;
-  return haste_.ends_at_failure ? observer_.recall({metrics::Lesson::Of::failure, flaw.kind}) : std::nullopt;
+  return shortcuts_.ends_at_failure ? observer_.recall({metrics::SearchHint::Category::failure, kind.name})
+                                    : std::nullopt;
 }
 
 /// Steady faults are part of the network. If no check has found anything under them, the workload has sampled
@@ -86,7 +91,7 @@ std::optional<Duration> AfterTheRead::lesson_on(const metrics::Flaw& flaw) {
 /// the whole sample.
 bool AfterTheRead::has_sampled_delivery() {
   const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
-  return haste_.trusts_workload && world_.found().findings.empty() && !scenario_.clients.watch &&
+  return shortcuts_.trusts_workload && world_.found().findings.empty() && !scenario_.clients.watch &&
          expectation_on(checks::kUndelivered, scenario_) == nullptr &&
          std::ranges::all_of(scenario_.faults, is_steady);
 }
@@ -97,20 +102,20 @@ void AfterTheRead::write_again() {
   if (goes_on()) await_writers();
   // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
   const bool has_only_losses =
-      !haste_.is_in_search && !scenario_.programs.is_second_run &&
+      !shortcuts_.is_in_search && !scenario_.programs.is_second_run &&
       std::ranges::all_of(checks::mistakes_in(world_.found()), [](const metrics::Finding& each) {
-        return checks::figure_named(each.figure)->is_loss || each.figure == checks::kDiverged;
+        return checks::metric_named(each.metric)->is_loss || each.metric == checks::kDiverged;
       });
   if (scenario_.programs.server &&
-      (!has_new_failure() || has_only_losses || haste_.wanted == checks::kNeverDelivers.kind))
+      (!has_new_failure() || has_only_losses || shortcuts_.wanted == checks::kNeverDelivers.name))
     repeat_workload();
 }
 
 /// A short ending reports no warnings, so it measures no shares. Before a node is blamed, it gets a second,
 /// longer wait.
 void AfterTheRead::repeat_workload() {
-  constexpr std::uint64_t kLeastWrites = 2;
-  constexpr std::uint64_t kMostWrites = 10;
+  constexpr std::uint64_t kMinWrites = 2;
+  constexpr std::uint64_t kMaxWrites = 10;
   const bool needs_all =
       !scenario_.faults.empty() && (!has_ended_early_ || checks::promises_delivery(scenario_));
   const std::uint64_t of_workload =
@@ -119,16 +124,16 @@ void AfterTheRead::repeat_workload() {
   // The wait would repeat each write that is still on its way.
   if (is_sampled) step_until(now() + kSecond, [] { return kNever; });
   const auto writes = static_cast<std::uint32_t>(
-      needs_all && !is_sampled ? std::clamp(of_workload, kLeastWrites, kMostWrites) : 1);
+      needs_all && !is_sampled ? std::clamp(of_workload, kMinWrites, kMaxWrites) : 1);
   const auto shortfall = [this] {
-    return checks::shortfall_of(scenario_, world_.history().arrivals(), calm_writes_);
+    return checks::shortfall_of(scenario_, world_.history().arrivals(), fault_free_writes_);
   };
   const Duration wait = patience_with(checks::kNeverDelivers);
   await_arrivals(wait, writes, needs_all);
   if (const checks::Shortfall first = shortfall();
       goes_on() && (!first.wrong.empty() || (first.lower && !has_ended_early_)))
-    measure_calm_writes(wait);
-  if (!shortfall().wrong.empty() && !lesson_on(checks::kNeverDelivers))
+    measure_fault_free_writes(wait);
+  if (!shortfall().wrong.empty() && !hint_on(checks::kNeverDelivers))
     await_arrivals(std::max(2 * wait, world_.cluster().is_virtual() ? 5 * kMinute : 0), writes, needs_all);
   if (goes_on() && !scenario_.faults.empty()) compare_delay(wait);
 }
@@ -138,16 +143,17 @@ void AfterTheRead::repeat_workload() {
 void AfterTheRead::compare_delay(Duration wait) {
   const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
   if (!delay.is_long_beside(0)) return;
-  const std::optional<history::Calm> calm = second_runs_.calm(nodes_up(), true, now());
-  if (!calm) return;
-  world_.history().add(*calm);
-  if (!calm->loses_writes && delay.is_long_beside(calm->spread)) measure_calm_writes(wait);
+  const std::optional<history::FaultFreeReference> fault_free =
+      second_runs_.fault_free(nodes_up(), true, now());
+  if (!fault_free) return;
+  world_.history().add(*fault_free);
+  if (!fault_free->loses_writes && delay.is_long_beside(fault_free->spread)) measure_fault_free_writes(wait);
 }
 
-void AfterTheRead::measure_calm_writes(Duration wait) {
-  if (calm_writes_ || scenario_.faults.empty()) return;
-  calm_writes_ = second_runs_.writes(wait);
-  if (calm_writes_) world_.history().add(*calm_writes_);
+void AfterTheRead::measure_fault_free_writes(Duration wait) {
+  if (fault_free_writes_ || scenario_.faults.empty()) return;
+  fault_free_writes_ = second_runs_.writes(wait);
+  if (fault_free_writes_) world_.history().add(*fault_free_writes_);
 }
 
 void AfterTheRead::write_once() {
@@ -168,7 +174,7 @@ void AfterTheRead::await_writers() {
 
 /// A node may send its news only once writes have stopped, or work off a queue. So a wait ends with half its
 /// length without writes and arrivals. Each wait has a budget of its own.
-void AfterTheRead::await_arrivals(Duration wait, std::uint32_t least_writes, bool needs_all) {
+void AfterTheRead::await_arrivals(Duration wait, std::uint32_t min_writes, bool needs_all) {
   if (!goes_on()) return;
   history::History& history = world_.history();
   extra_budget_ += (history.arrivals().wait() ? 8 : 2) * scenario_.clients.budget.value_or(0);
@@ -176,7 +182,7 @@ void AfterTheRead::await_arrivals(Duration wait, std::uint32_t least_writes, boo
   const bool retries =
       !scenario::is_map(scenario_) || scenario_.faults.empty() || !checks::promises_delivery(scenario_);
   history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait,
-                                   least_writes, needs_all, retries});
+                                   min_writes, needs_all, retries});
   Tick until = now() + wait;
   step_until(kNever, [&] {
     until = std::max(until, history.arrivals().last_arrival() + wait / 2);

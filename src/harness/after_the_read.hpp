@@ -27,9 +27,9 @@ class AfterTheRead : protected Stepper {
 
   /// A run without faults uses only these two parts of `write_again`.
   void write_once();
-  void await_arrivals(Duration wait, std::uint32_t least_writes, bool needs_all);
+  void await_arrivals(Duration wait, std::uint32_t min_writes, bool needs_all);
 
-  const scenario::Haste& haste_ = scenario_.programs.haste;
+  const scenario::RunShortcuts& shortcuts_ = scenario_.programs.shortcuts;
   SecondRuns second_runs_;
   bool has_ended_early_ = false;
 
@@ -39,14 +39,14 @@ class AfterTheRead : protected Stepper {
   bool has_new_failure();
   bool needs_last_writes();
   bool has_sampled_delivery();
-  Duration patience_with(const metrics::Flaw& flaw);
-  std::optional<Duration> lesson_on(const metrics::Flaw& flaw);
+  Duration patience_with(const metrics::FindingKind& kind);
+  std::optional<Duration> hint_on(const metrics::FindingKind& kind);
   void await_writers();
   void repeat_workload();
   void compare_delay(Duration wait);
-  void measure_calm_writes(Duration wait);
+  void measure_fault_free_writes(Duration wait);
 
-  std::optional<history::CalmWrites> calm_writes_;
+  std::optional<history::FaultFreeWrites> fault_free_writes_;
   checks::FloodMeter flood_meter_{world_.history()};
 };
 

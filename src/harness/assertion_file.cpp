@@ -9,11 +9,11 @@
 namespace hearsay::harness {
 
 std::string AssertionFile::follow(bool is_over, const Each& each) {
-  if (bytes_ > kMostBytes || (!was_seen_ && access(path_.c_str(), F_OK) != 0)) return "";
+  if (bytes_ > kMaxBytes || (!was_seen_ && access(path_.c_str(), F_OK) != 0)) return "";
   was_seen_ = true;
-  while (parts_.size() <= kMostParts && access(numbered(parts_.size()).c_str(), F_OK) == 0)
+  while (parts_.size() <= kMaxParts && access(numbered(parts_.size()).c_str(), F_OK) == 0)
     parts_.emplace_back();
-  if (parts_.size() > kMostParts) return "it has begun their file anew more than 1,000 times";
+  if (parts_.size() > kMaxParts) return "it has begun their file anew more than 1,000 times";
   std::string limit;
   for (std::size_t i = 0; i < parts_.size(); ++i)
     if (std::string own = follow(i + 1 == parts_.size() ? path_ : numbered(i + 1), parts_[i], is_over, each);
@@ -24,24 +24,24 @@ std::string AssertionFile::follow(bool is_over, const Each& each) {
 
 std::string AssertionFile::follow(const std::string& path, Part& part, bool is_over, const Each& each) {
   struct stat file = {};
-  if (bytes_ > kMostBytes || stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode)) return "";
+  if (bytes_ > kMaxBytes || stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode)) return "";
   const auto size = static_cast<std::size_t>(file.st_size);
   if (is_over && size == 0 && path == path_)
     return "their file is empty: the program may keep them in a buffer, and should flush each line";
   if (size < part.offset) part.offset = 0;
-  std::string bytes(std::min(size - part.offset, kMostBytes + 1 - bytes_), '\0');
+  std::string bytes(std::min(size - part.offset, kMaxBytes + 1 - bytes_), '\0');
   if (!bytes.empty())
     std::ifstream(path, std::ios::binary)
         .seekg(static_cast<std::streamoff>(part.offset))
         .read(bytes.data(), std::ssize(bytes));
   part.offset += bytes.size();
   bytes_ += bytes.size();
-  if (is_over && bytes_ <= kMostBytes && !(bytes.empty() ? part.partial.empty() : bytes.ends_with('\n')))
+  if (is_over && bytes_ <= kMaxBytes && !(bytes.empty() ? part.partial.empty() : bytes.ends_with('\n')))
     bytes += '\n';
   std::string limit;
   for (std::string_view rest = bytes; !rest.empty();) {
     const std::size_t end = std::min(rest.find('\n'), rest.size());
-    if (!part.skips && part.partial.append(rest.substr(0, end)).size() > kMostLine) {
+    if (!part.skips && part.partial.append(rest.substr(0, end)).size() > kMaxLine) {
       limit = "a line has more than 1 MiB";
       part.skips = true;
     }
@@ -50,7 +50,7 @@ std::string AssertionFile::follow(const std::string& path, Part& part, bool is_o
     part.partial.clear();
     rest.remove_prefix(end + 1);
   }
-  return bytes_ > kMostBytes ? "they have more than 64 MiB" : limit;
+  return bytes_ > kMaxBytes ? "they have more than 64 MiB" : limit;
 }
 
 void AssertionFile::remove() {

@@ -15,10 +15,10 @@ namespace hearsay::harness {
 
 class AssertionFile {
  public:
-  static constexpr std::size_t kMostLine = std::size_t{1} << 20;
-  static constexpr std::size_t kMostBytes = std::size_t{64} << 20;  ///< in one run
+  static constexpr std::size_t kMaxLine = std::size_t{1} << 20;
+  static constexpr std::size_t kMaxBytes = std::size_t{64} << 20;  ///< in one run
 
-  static constexpr std::size_t kMostParts = 1'001;
+  static constexpr std::size_t kMaxParts = 1'001;
 
   using Each = std::function<void(std::string_view line)>;
 

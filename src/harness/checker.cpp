@@ -15,9 +15,9 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/signature.hpp"
 #include "host/command.hpp"
 #include "host/descriptor.hpp"
@@ -32,7 +32,7 @@ namespace hearsay::harness {
 namespace {
 
 constexpr std::chrono::seconds kTimeOfChecker{60};
-constexpr std::uintmax_t kMostOfChecker = std::uintmax_t{16} << 20;  // bytes of output
+constexpr std::uintmax_t kMaxOfChecker = std::uintmax_t{16} << 20;  // bytes of output
 
 [[noreturn]] void refuse_checker(const std::string& why) {
   throw CannotRun(fmt::format(
@@ -58,7 +58,7 @@ int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
   const auto end = std::chrono::steady_clock::now() + kTimeOfChecker;
   const auto is_too_long = [](const std::string& path) {
     std::error_code error;
-    return std::filesystem::file_size(path, error) > kMostOfChecker && !error;
+    return std::filesystem::file_size(path, error) > kMaxOfChecker && !error;
   };
   siginfo_t ended = {};
   bool floods = false;
@@ -78,14 +78,14 @@ int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
 
 }  // namespace
 
-std::optional<metrics::Finding> ask_checker(const scenario::Programs& programs,
+std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& programs,
                                             const history::JsonLines& history,
                                             const std::function<bool()>& is_abandoned) {
-  constexpr std::size_t kMostOfReason = 1'000;
+  constexpr std::size_t kMaxOfReason = 1'000;
   if (!history.is_whole())
     throw CannotRun(fmt::format(
         "\"check\" in [nodes] cannot check a history of more than {} MiB; make fewer writes, or log less",
-        history::JsonLines::kMostBytes >> 20));
+        history::JsonLines::kMaxBytes >> 20));
   const host::Folder folder;
   const std::string input = folder.path() + "/history.jsonl";
   const std::array outputs = {folder.path() + "/output", folder.path() + "/errors"};
@@ -113,16 +113,16 @@ std::optional<metrics::Finding> ask_checker(const scenario::Programs& programs,
     refuse_checker(fmt::format("broke: it {} {}{}",
                                WIFEXITED(status) ? "exited with status" : "was ended by signal",
                                WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status),
-                               words.empty() ? "" : ", and said " + shown(words)));
+                               words.empty() ? "" : ", and said " + quoted_output(words)));
   }
   std::string reason = all_of_file(outputs[0]);
   if (reason.empty()) reason = errors;
   std::ranges::replace(reason, '\n', ' ');
   return metrics::Finding{
       .text = "\"check\" rejects the history" +
-              (reason.empty() ? ", and gives no reason" : ": " + shown(reason, kMostOfReason)),
-      .flaw = checks::kObjected,
-      .figure = std::string(checks::kObjections),
+              (reason.empty() ? ", and gives no reason" : ": " + quoted_output(reason, kMaxOfReason)),
+      .kind = checks::kObjected,
+      .metric = std::string(checks::kObjections),
       .mark = checks::masked(reason)};
 }
 

@@ -16,7 +16,7 @@
 namespace hearsay::harness {
 namespace {
 
-host::net::Directory directory_of(const scenario::Programs& programs, NodeId machines) {
+host::net::Directory directory_of(const scenario::ProgramConfig& programs, NodeId machines) {
   std::vector<std::string> hosts(machines);
   for (NodeId node = 0; node < machines; ++node) hosts[node] = scenario::hostname_of(programs, node);
   host::net::Directory directory(std::move(hosts), programs.subnet);
@@ -35,14 +35,14 @@ host::net::Directory directory_of(const scenario::Programs& programs, NodeId mac
   return directory;
 }
 
-const std::vector<std::string>& variables_of(const scenario::Programs& programs, NodeId node) {
+const std::vector<std::string>& variables_of(const scenario::ProgramConfig& programs, NodeId node) {
   const scenario::Group* const group = scenario::group_of(programs, node);
   return group != nullptr ? group->environment : programs.environment;
 }
 
 /// Nodes find the folder of the run also below a private path. There its name begins with a dot, so that
 /// `rm -rf /tmp/*` leaves it.
-bool is_temporary_folder_private(const scenario::Programs& programs, NodeId nodes) {
+bool is_temporary_folder_private(const scenario::ProgramConfig& programs, NodeId nodes) {
   if (scenario::has_containers(programs)) return true;
   const std::filesystem::path folder = host::temporary_folder();
   for (NodeId node = 0; programs.server && node < nodes; ++node)
@@ -63,7 +63,7 @@ constexpr Tick kUsualDate = (host::kDateOfBoot + host::kUpAtZero) / 1'000;
 
 }  // namespace
 
-Cluster::Cluster(scenario::Programs programs, NodeId nodes, Options options)
+Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options)
     : programs_(std::move(programs)),
       nodes_(nodes),
       options_(std::move(options)),
@@ -126,7 +126,7 @@ std::vector<host::Node*> Cluster::programs() const {
   return programs;
 }
 
-scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
+scenario::PlaceholderValues Cluster::filling(NodeId node, const Details& details) const {
   const auto identity = [this](NodeId each) {
     return identities_.is_awaited(each) ? "" : identities_.last_of(each);
   };
@@ -148,14 +148,14 @@ scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
           .target = details.target,
           .key = details.key,
           .programs = &programs_,
-          .is_founder = node == first() && of(node).lives <= 1,
+          .is_founder = node == first() && of(node).incarnations <= 1,
           .identity = scenario::has_identities(programs_) ? std::function(identity) : nullptr};
 }
 
 std::optional<NodeId> Cluster::awaited_identity(NodeId node) const {
   if (!scenario::has_identities(programs_)) return {};
-  scenario::Filling with = filling(node, {});
-  with.is_founder &= of(node).lives == 0;
+  scenario::PlaceholderValues with = filling(node, {});
+  with.is_founder &= of(node).incarnations == 0;
   const scenario::Group* const group = scenario::group_of(programs_, node);
   std::string texts = group != nullptr ? group->folder : programs_.folder;
   for (const std::string& variable : variables_of(programs_, node)) texts += '\n' + variable;
@@ -179,12 +179,13 @@ NodeId Cluster::first() const {
 // ---- Programs start and end.
 
 /// The random numbers of a program are part of what a seed means: baselines pair their runs by it.
-host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details& details, bool is_client) {
+host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Details& details,
+                                  bool is_client) {
   constexpr std::uint32_t kOneIn = 4;  // of so many nodes, one has its writes trapped. The seed chooses which
   const Machine& machine = of(node);
-  const scenario::Filling with = filling(node, details);
+  const scenario::PlaceholderValues with = filling(node, details);
   const scenario::Group* const group = scenario::group_of(programs_, node);
-  host::Setup setup = {
+  host::NodeSetup setup = {
       .command = {scenario::filled_command(line, with),
                   scenario::filled(group != nullptr ? group->folder : programs_.folder, with),
                   options_.environment, !is_client},
@@ -219,10 +220,10 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
   for (const std::string& variable : variables_of(programs_, node))
     setup.command.environment.push_back(scenario::filled(variable, with));
   if (!options_.randomness) return setup;
-  const Key own = options_.randomness->with(first_of(node));
+  const RandomKey own = options_.randomness->with(first_of(node));
   setup.randomness = options_.has_network ? own.with(machine.started) : own;
   if (options_.has_network) return setup;
-  setup.life = machine.started;
+  setup.incarnation = machine.started;
   setup.traps_writes |= options_.randomness->block(node, 0, 0, 0)[0] % kOneIn == 0;
   return setup;
 }
@@ -254,7 +255,7 @@ void Cluster::prepare_folder(NodeId node) {
   for (const std::filesystem::path& path : made)
     if (machine.disk) machine.disk->sync(path);
   if (machine.container)
-    machine.private_paths = machine.container->root_for(folder, machine.lives);
+    machine.private_paths = machine.container->root_for(folder, machine.incarnations);
   else if (!own.private_paths.empty())
     machine.private_paths = std::make_shared<host::PrivatePaths>(folder);
 }
@@ -262,7 +263,7 @@ void Cluster::prepare_folder(NodeId node) {
 void Cluster::start(NodeId node, Duration after) {
   if (runs(node)) return;
   Machine& machine = of(node);
-  ++machine.lives;
+  ++machine.incarnations;
   prepare_folder(node);
   if (machine.stack) machine.stack->set_power(true);
   machine.assertions.remove();
@@ -278,10 +279,10 @@ void Cluster::start(NodeId node, Duration after) {
   if (faults_.is_paused(node)) machine.program->pause();
 }
 
-metrics::Journal::Start Cluster::start_of(NodeId node) const {
-  scenario::Filling with = filling(node, {});
+metrics::RunLog::Start Cluster::start_of(NodeId node) const {
+  scenario::PlaceholderValues with = filling(node, {});
   with.dir = scenario::name_of_node;
-  metrics::Journal::Start start = {node};
+  metrics::RunLog::Start start = {node};
   for (const std::string& variable : variables_of(programs_, node))
     start.command += shell_word(scenario::filled(variable, with)) + ' ';
   start.command = (start.command.empty() ? "" : "env " + start.command) +
@@ -307,7 +308,7 @@ void Cluster::kill(NodeId node, bool wipe) {
   identities_.give_up(node);
   directory_.set_running(first_of(node), false);
   if (!wipe) return;
-  const host::Writable of_run(folder_.path());
+  const host::WriteAccess of_run(folder_.path());
   host::remove_tree(machine.folder);
   if (machine.container) host::remove_tree(host::layer_of(machine.folder));
   machine.disk.reset();

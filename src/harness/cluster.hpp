@@ -29,7 +29,7 @@
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
 #include "host/node_folder.hpp"
-#include "metrics/journal.hpp"
+#include "metrics/run_log.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/scenario.hpp"
@@ -41,7 +41,7 @@ class Cluster {
   struct Options {
     /// With this, programs run in virtual time. Each function that lets one run may then throw
     /// host::NotVirtual, or host::Abandoned once `is_abandoned` returns true.
-    std::optional<Key> randomness = {};
+    std::optional<RandomKey> randomness = {};
     std::function<bool()> is_abandoned = {};
 
     /// Each machine has a network stack, and all that a program writes is its log. Without this, programs
@@ -84,18 +84,18 @@ class Cluster {
     virtual void woke(NodeId /*node*/) {}
 
     /// Its program has ended by itself, or was killed since it never paused.
-    virtual void ended(NodeId /*node*/, const Ending& /*ending*/) {}
+    virtual void ended(NodeId /*node*/, const ProcessExit& /*ending*/) {}
 
     /// One of its processes has crashed, but its program goes on.
-    virtual void crashed_inside(NodeId /*node*/, const Ending& /*ending*/) {}
+    virtual void crashed_inside(NodeId /*node*/, const ProcessExit& /*ending*/) {}
 
     /// Whether a panic has caused this end of its program, or of another of its processes.
-    virtual bool is_panic(NodeId /*node*/, const Ending& /*ending*/, bool /*is_inside*/) const {
+    virtual bool is_panic(NodeId /*node*/, const ProcessExit& /*ending*/, bool /*is_inside*/) const {
       return false;
     }
   };
 
-  Cluster(scenario::Programs programs, NodeId nodes, Options options);
+  Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options);
 
   // ---- Time.
 
@@ -130,7 +130,7 @@ class Cluster {
   std::optional<NodeId> node_at(std::uint16_t port) const;
 
   /// What the placeholders of a node stand for.
-  scenario::Filling filling(NodeId node, const Details& details) const;
+  scenario::PlaceholderValues filling(NodeId node, const Details& details) const;
 
   /// The names that nodes have made up for themselves.
   Identities& identities() { return identities_; }
@@ -153,8 +153,8 @@ class Cluster {
 
   /// What faults did to the nodes. A pause stops only the node's program. A skew changes the clock of its
   /// commands, too, and works only in virtual time.
-  engine::Nodes& faults() { return faults_; }
-  const engine::Nodes& faults() const { return faults_; }
+  engine::NodeStates& faults() { return faults_; }
+  const engine::NodeStates& faults() const { return faults_; }
   void pause(NodeId node);
   void resume(NodeId node);
 
@@ -180,7 +180,7 @@ class Cluster {
   void start(NodeId node, Duration after = 0);
 
   /// How the node starts now, for a reader: the folder of each node is named as the node.
-  metrics::Journal::Start start_of(NodeId node) const;
+  metrics::RunLog::Start start_of(NodeId node) const;
 
   /// Ends the program. `wipe`: its folder is empty when it starts again.
   void kill(NodeId node, bool wipe);
@@ -201,7 +201,7 @@ class Cluster {
   /// The program of each machine; null: it is down.
   std::vector<host::Node*> programs() const;
 
-  /// Returns the trapped calls of all programs and commands so far. See host::Setup::calls.
+  /// Returns the trapped calls of all programs and commands so far. See host::NodeSetup::calls.
   std::uint64_t calls() const { return calls_; }
 
   /// Returns the stacks of the program's threads, and adds them to its log. They are empty if they cannot be
@@ -224,7 +224,7 @@ class Cluster {
 
   /// Throws CannotRun if the folders of nodes or their logs have no room left. A program is not to blame for
   /// that.
-  void check_room() const;
+  void check_space() const;
 
   /// Throws CannotRun if a log that the scenario keeps could not be written.
   void check_logs() const;
@@ -258,7 +258,7 @@ class Cluster {
     bool is_listed = true;
     Duration clock_step = 0;
     std::vector<Stall> stalls = {};
-    std::uint32_t lives = 0;  // how often its program was started
+    std::uint32_t incarnations = 0;  // how often its program was started
     bool runs = false;
     Tick starts = kNever;       // in virtual time, until it has started
     std::uint64_t started = 0;  // how many programs and commands it has had
@@ -270,12 +270,12 @@ class Cluster {
   NodeId first_of(NodeId node) const { return options_.shares_machine ? 0 : node; }
   Machine& of(NodeId node) { return all_[first_of(node)]; }
   const Machine& of(NodeId node) const { return all_[first_of(node)]; }
-  host::Setup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client);
+  host::NodeSetup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client);
   Tick moment_of_start(Tick wanted) const;
   void prepare_folder(NodeId node);
   Tick clock_of(NodeId node) const;
   Tick next(NodeId node) const;
-  void wait_for_files(Duration most) const;
+  void wait_for_files(Duration max) const;
   std::string let_work(NodeId node);
   std::uint64_t run(NodeId node, Listener& listener);
   void tell_end(NodeId node, const std::string& hang, const std::function<void(std::string_view)>& tell,
@@ -283,7 +283,7 @@ class Cluster {
   void tell_assertions(NodeId node, bool is_over, Listener& listener);
   void tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
 
-  scenario::Programs programs_;
+  scenario::ProgramConfig programs_;
   ColourNeeds colours_{programs_};
   NodeId nodes_;
   Options options_;
@@ -293,7 +293,7 @@ class Cluster {
   int at_once_ = 0;  // how often programs have run since time last advanced
   std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
   host::Folder folder_;
-  engine::Nodes faults_;
+  engine::NodeStates faults_;
   host::net::Directory directory_;
   host::net::NameServer name_server_{directory_};
   host::net::OneHost host_;

@@ -62,22 +62,22 @@ Tick Cluster::next(NodeId node) const {
 /// Without latency, programs that keep answering each other, or asking a service, would stop the clock.
 void Cluster::wait(Tick until) {
   if (!is_virtual()) return wait_for_files(std::clamp<Duration>(until - now(), 0, 100 * kMillisecond));
-  constexpr int kMostAtOnce = 1'000;
+  constexpr int kMaxAtOnce = 1'000;
   constexpr Duration kToAnswer = 50;
   for (NodeId node = 0; node < all_.size(); ++node) until = std::min(until, next(node));
   at_once_ = until > virtual_now_ ? 0 : at_once_ + 1;
-  virtual_now_ = std::max(until, virtual_now_ + (at_once_ > kMostAtOnce ? kToAnswer : 0));
+  virtual_now_ = std::max(until, virtual_now_ + (at_once_ > kMaxAtOnce ? kToAnswer : 0));
 }
 
 /// Waits for programs that wrote something, or whose input has room again.
-void Cluster::wait_for_files(Duration most) const {
+void Cluster::wait_for_files(Duration max) const {
   std::vector<pollfd> files;
   for (const Machine& machine : all_) {
     if (!machine.runs) continue;
     files.push_back({machine.program->standard().output(), POLLIN, 0});
     files.push_back({machine.program->standard().input(), POLLOUT, 0});
   }
-  const timespec time = {most / kSecond, static_cast<long>(most % kSecond * 1000)};
+  const timespec time = {max / kSecond, static_cast<long>(max % kSecond * 1000)};
   ppoll(files.data(), files.size(), &time, nullptr);
 }
 
@@ -93,7 +93,7 @@ void Cluster::let_work(NodeId node, host::Node& program) const {
 /// may sleep before the program ends, and a loop may let time crawl.
 std::string Cluster::let_work(NodeId node) try {
   constexpr Duration kEarly = 2 * kSecond;
-  for (const scenario::Programs::Traced& traced : programs_.traced)
+  for (const scenario::ProgramConfig::Traced& traced : programs_.traced)
     if (traced.node == node && (traced.at == 0 || (began_ > 0 && run_time() + kEarly >= traced.at)))
       program(node).trace();
 
@@ -170,17 +170,18 @@ void Cluster::tell_end(NodeId node, const std::string& hang,
   host::Node& program = *machine.program;
   const std::string rest(options_.has_network && program.standard().has_ended() ? program.standard().untaken()
                                                                                 : "");
-  std::vector<Ending> ends = program.take_ends();
+  std::vector<ProcessExit> ends = program.take_ends();
   const auto find_crash = [&](bool is_inside) {
-    for (Ending& end : ends) {
+    for (ProcessExit& end : ends) {
       if (end.output)
         for (std::vector<std::string>& lines : end.output->threads) std::ranges::for_each(lines, make_plain);
       end.is_panic = listener.is_panic(node, end, is_inside);
     }
-    return std::ranges::find_if(ends, &Ending::is_crash);
+    return std::ranges::find_if(ends, &ProcessExit::is_crash);
   };
-  std::optional<Ending> ending = hang.empty() ? program.ending() : Ending{Ending::By::hang, hang};
-  if (!ending) {
+  std::optional<ProcessExit> exit =
+      hang.empty() ? program.ending() : ProcessExit{ProcessExit::Cause::hang, hang};
+  if (!exit) {
     if (const auto crash = find_crash(true); crash != ends.end()) {
       crash->stack = program.take_stack(false);
       listener.crashed_inside(node, *crash);
@@ -192,19 +193,19 @@ void Cluster::tell_end(NodeId node, const std::string& hang,
   kill(node, false);
   machine.log->follow(true, tell);
   tell_assertions(node, true, listener);
-  if (const auto crash = find_crash(false); crash != ends.end() && !ending->is_crash()) {
-    if (ending->by == Ending::By::status) crash->status_of_script = ending->code;
-    ending = *crash;  // a script only passes on a status
+  if (const auto crash = find_crash(false); crash != ends.end() && !exit->is_crash()) {
+    if (exit->by == ProcessExit::Cause::status) crash->status_of_script = exit->code;
+    exit = *crash;  // a script only passes on a status
   } else {
-    for (const Ending& end : ends) {
-      if (end.words == ending->words) ending->output = end.output;
-      ending->is_deliberate |= end.is_deliberate;
+    for (const ProcessExit& end : ends) {
+      if (end.words == exit->words) exit->output = end.output;
+      exit->is_deliberate |= end.is_deliberate;
     }
-    ending->is_panic = listener.is_panic(node, *ending, false);
+    exit->is_panic = listener.is_panic(node, *exit, false);
   }
-  ending->stack = stack;
-  machine.log->remark(now(), fmt::format("(the server {})", ending->words));
-  listener.ended(node, *ending);
+  exit->stack = stack;
+  machine.log->remark(now(), fmt::format("(the server {})", exit->words));
+  listener.ended(node, *exit);
 }
 
 std::uint64_t Cluster::run(Listener& listener) {
@@ -230,8 +231,8 @@ void Cluster::flush_logs(Listener& listener) {
   }
 }
 
-void Cluster::check_room() const {
-  if (const std::string why = host::why_no_room(folder_.path()); !why.empty())
+void Cluster::check_space() const {
+  if (const std::string why = host::why_no_space(folder_.path()); !why.empty())
     throw CannotRun(fmt::format(
         "the temporary folder {} has no room for the files of nodes: {}; TMPDIR names another one",
         std::filesystem::path(folder_.path()).parent_path().string(), why));
@@ -239,7 +240,7 @@ void Cluster::check_room() const {
 
 void Cluster::check_logs() const {
   if (programs_.logs.empty()) return;
-  std::string why = host::why_no_room(programs_.logs);
+  std::string why = host::why_no_space(programs_.logs);
   for (const Machine& machine : all_)
     if (!machine.log->flush() && why.empty()) why = "a write failed";
   if (!why.empty())

@@ -20,19 +20,21 @@ std::string without_colours(std::string_view line) {
   return plain.append(line);
 }
 
-ColourNeeds::ColourNeeds(const scenario::Programs& programs) {
+ColourNeeds::ColourNeeds(const scenario::ProgramConfig& programs) {
   for (const auto& [key, value] : programs.checks.parameters)
     if (const auto* text = std::get_if<std::string>(&value);
         text != nullptr && scenario::Pattern(*text).mistake().empty())
       patterns_.emplace_back(*text);
-  const auto add = [this](const scenario::Ask& ask) {
-    if (ask.form != scenario::Ask::Form::log && ask.form != scenario::Ask::Form::input) return;
-    for (const std::string& text : {ask.list.empty() ? ask.match : ask.list, ask.gone})
+  const auto add = [this](const scenario::RequestSpec& request) {
+    if (request.form != scenario::RequestSpec::Form::log &&
+        request.form != scenario::RequestSpec::Form::input)
+      return;
+    for (const std::string& text : {request.list.empty() ? request.match : request.list, request.gone})
       if (!text.empty()) patterns_.emplace_back(text);
   };
   for (const scenario::Server* server : scenario::servers_in(programs)) {
-    for (const auto& [key, ask] : scenario::kSingleAsks)
-      if (const std::optional<scenario::Ask>& own = server->*ask) add(*own);
+    for (const auto& [key, ask] : scenario::kSingleRequests)
+      if (const std::optional<scenario::RequestSpec>& own = server->*ask) add(*own);
     for (const auto& [name, ask] : server->actions) add(ask);
   }
 }

@@ -18,7 +18,7 @@ std::string without_colours(std::string_view line);
 /// Whether some pattern of the scenario asks for such codes.
 class ColourNeeds {
  public:
-  explicit ColourNeeds(const scenario::Programs& programs);
+  explicit ColourNeeds(const scenario::ProgramConfig& programs);
 
   /// Whether a pattern fits the line only as long as it has its colours.
   bool needs(std::string_view coloured, std::string_view plain) const;

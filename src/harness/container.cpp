@@ -65,13 +65,13 @@ host::Container settings_of(const scenario::Container& written, const images::Im
 
 /// Copies files, folders and links, and counts their bytes.
 void copy_for_volume(const fs::path& from, const fs::path& to, std::uintmax_t& bytes) {
-  constexpr std::uintmax_t kMostMebibytes = 200;
+  constexpr std::uintmax_t kMaxMebibytes = 200;
   constexpr std::uintmax_t kOfEntry = 4096;
   const fs::file_status status = fs::symlink_status(from);
   bytes += kOfEntry + (fs::is_regular_file(status) ? fs::file_size(from) : 0);
-  if (bytes > kMostMebibytes << 20)
+  if (bytes > kMaxMebibytes << 20)
     throw CannotRun(
-        fmt::format("it has more than {} MiB, and each node gets a copy in each run", kMostMebibytes));
+        fmt::format("it has more than {} MiB, and each node gets a copy in each run", kMaxMebibytes));
   if (fs::is_symlink(status)) return fs::copy_symlink(from, to);
   if (fs::is_directory(status)) {
     fs::create_directory(to);
@@ -156,12 +156,12 @@ host::NodeFolder Container::prepare(const fs::path& path) const {
 }
 
 std::shared_ptr<const host::PrivatePaths> Container::root_for(const host::NodeFolder& folder,
-                                                              std::uint32_t life) const {
+                                                              std::uint32_t incarnation) const {
   std::map<fs::path, fs::path> shared;
   for (const auto& [seen, mount] : mounts_)
     if (!mount.shared.empty()) shared[seen] = shared_place(folder, mount.shared);
   return std::make_shared<host::PrivatePaths>(
-      folder, host::image_root_for(folder, shared, image_.resolved(settings_->folder), life));
+      folder, host::image_root_for(folder, shared, image_.resolved(settings_->folder), incarnation));
 }
 
 bool Container::has_program(const std::string& name) const {

@@ -32,7 +32,7 @@ class Container {
   host::NodeFolder prepare(const std::filesystem::path& path) const;
 
   std::shared_ptr<const host::PrivatePaths> root_for(const host::NodeFolder& folder,
-                                                     std::uint32_t life) const;
+                                                     std::uint32_t incarnation) const;
 
   /// Whether a command would find this program in the image.
   bool has_program(const std::string& name) const;

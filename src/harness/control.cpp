@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 #include "faults/kinds.hpp"
 #include "faults/selection.hpp"
 #include "scenario/groups.hpp"
@@ -22,7 +22,7 @@ std::string first_command(const scenario::Scenario& scenario, NodeId node) {
   faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
   for (const scenario::Group& group : scenario.programs.groups) {
     context.key = context.key.with("group");  // each draws its own nodes
-    if (faults::Selection(group.nodes, context, "nodes").matches(node, 0)) return group.command;
+    if (faults::NodeSelection(group.nodes, context, "nodes").matches(node, 0)) return group.command;
   }
   return scenario.programs.command;
 }
@@ -30,10 +30,10 @@ std::string first_command(const scenario::Scenario& scenario, NodeId node) {
 }  // namespace
 
 using history::NodeChange;
-using How = faults::Takedown::How;
+using Mode = faults::Takedown::Mode;
 
 Control::Control(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
-                 const faults::Layer& faults, const std::unique_ptr<Transport>& transport)
+                 const faults::FaultLayer& faults, const std::unique_ptr<Transport>& transport)
     : scenario_(scenario),
       cluster_(cluster),
       history_(history),
@@ -46,11 +46,11 @@ Control::Control(const scenario::Scenario& scenario, Cluster& cluster, history::
     throw CannotRun(fmt::format("with seed {}, all nodes join late", scenario.seed));
 }
 
-void Control::tell(NodeId node, NodeChange::What what, std::string words, std::optional<NodeId> removes) {
+void Control::tell(NodeId node, NodeChange::Type what, std::string words, std::optional<NodeId> removes) {
   history_.add(NodeChange{.at = now(),
                           .node = node,
                           .what = what,
-                          .by = faults_.acting(),
+                          .by = faults_.acting_fault(),
                           .removes = removes,
                           .words = std::move(words)});
 }
@@ -60,7 +60,7 @@ void Control::tell(NodeId node, NodeChange::What what, std::string words, std::o
 /// Nodes that start together would tick together, and every seed would show the same phase of their timers.
 /// Whoever tells all nodes to join the first one starts that one first.
 void Control::start_all(Duration within) {
-  const Key offsets(scenario_.seed, "starts");
+  const RandomKey offsets(scenario_.seed, "starts");
   const auto has = [this](std::string_view word) {
     return scenario::starts_with_placeholder(scenario_.programs, word);
   };
@@ -80,7 +80,7 @@ void Control::start_all(Duration within) {
 /// A job that forms the cluster would fail without a node that joins late. `setup` then forms the cluster
 /// alone.
 bool Control::is_replaced_by_setup(NodeId node) const {
-  const scenario::Programs& programs = scenario_.programs;
+  const scenario::ProgramConfig& programs = scenario_.programs;
   const scenario::Group* const group = scenario::group_of(programs, node);
   if (group == nullptr || !programs.server || !programs.server->setup || !is_job(cluster_.server(node)))
     return false;
@@ -92,9 +92,9 @@ bool Control::is_replaced_by_setup(NodeId node) const {
 
 void Control::leave_out(NodeId job) {
   cluster_.start(job);
-  tell(job, NodeChange::What::starts, "");
-  history_.add(
-      NodeChange{.at = now(), .node = job, .what = NodeChange::What::killed, .ending = Ending::of_wait(0)});
+  tell(job, NodeChange::Type::starts, "");
+  history_.add(NodeChange{
+      .at = now(), .node = job, .what = NodeChange::Type::killed, .exit = ProcessExit::of_wait(0)});
   cluster_.kill(job, false);
 }
 
@@ -111,23 +111,24 @@ void Control::start(NodeId node, Duration after, std::string words) {
     cluster_.move(node);
     words = "starts at the new address " + cluster_.directory().address(node).ip_text();
   }
-  if (const std::string doubt = cluster_.doubt_of_disk(node); down && down.mapped().how == How::power_off &&
+  if (const std::string doubt = cluster_.doubt_of_disk(node); down && down.mapped().how == Mode::power_off &&
                                                               !down.mapped().wipe && !doubt.empty() &&
                                                               !std::exchange(has_doubted_, true))
     history_.add(metrics::Finding{
         .text = fmt::format("node {} may have kept more than a real loss of power leaves: {}", node, doubt),
-        .flaw = checks::kKeepsUnsynced,
+        .kind = checks::kKeepsUnsynced,
         .node = node,
         .at = now()});
   cluster_.start(node, after);
-  tell(node, NodeChange::What::starts, std::move(words));
+  tell(node, NodeChange::Type::starts, std::move(words));
 }
 
 bool Control::restart(NodeId node) {
   if (departures_.contains(node) && !is_leaving(node)) go_down(node, departures_.extract(node).mapped());
   if (cluster_.runs(node) || !cluster_.has_joined(node) || has_ended_) return false;
   if (const auto down = down_.find(node); down != down_.end() && !down->second.comes_back) return false;
-  if (scenario_.programs.server && is_job(cluster_.server(node)) && history_.lives().of(node).has_finished)
+  if (scenario_.programs.server && is_job(cluster_.server(node)) &&
+      history_.lifecycles().of(node).has_finished)
     return false;
   start(node, 0);
   return true;
@@ -146,7 +147,7 @@ bool Control::join(NodeId node) {
 void Control::end() {
   has_ended_ = true;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (history_.lives().of(node).has_given_in) start(node, 0, "starts again, to join");
+    if (history_.lifecycles().of(node).has_given_in) start(node, 0, "starts again, to join");
 }
 
 void Control::set_command(NodeId node, const std::string& command) {
@@ -156,15 +157,15 @@ void Control::set_command(NodeId node, const std::string& command) {
 // ---- Nodes go down.
 
 bool Control::take_down(NodeId node, const faults::Takedown& way) {
-  Departure departure = {way, faults_.acting()};
-  const bool waits = way.how == How::stop ? cluster_.runs(node) && cluster_.program(node).runs()
-                                          : way.is_busy && cluster_.is_virtual() && is_up(node);
+  Departure departure = {way, faults_.acting_fault()};
+  const bool waits = way.how == Mode::stop ? cluster_.runs(node) && cluster_.program(node).runs()
+                                           : way.is_busy && cluster_.is_virtual() && is_up(node);
   if (!waits) {
     if (const auto earlier = departures_.extract(node)) {
       departure.way.wipe |= earlier.mapped().way.wipe;
       departure.way.moves |= earlier.mapped().way.moves;
       departure.way.comes_back &= earlier.mapped().way.comes_back;
-      if (departure.by == kGoesOn) departure.by = earlier.mapped().by;
+      if (departure.by == kNoFault) departure.by = earlier.mapped().by;
     }
     const bool runs = cluster_.runs(node) || orchestrator_.will_restart(node);
     go_down(node, departure);
@@ -174,15 +175,15 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
   const auto one_in = [this, node](std::uint32_t all) {
     return busy_key_.block(node, ++busy_draws_, 0, 0)[0] % all == 0;
   };
-  departure.until = now() + (way.how == How::stop ? way.grace : transport_->stop_at_a_write(node, one_in));
+  departure.until = now() + (way.how == Mode::stop ? way.grace : transport_->stop_at_a_write(node, one_in));
   departure.is_hindered = !is_up(node) || cluster_.faults().is_paused(node) || way.grace == 0;
   departures_.emplace(node, departure);
-  if (way.how != How::stop) return true;
+  if (way.how != Mode::stop) return true;
   const scenario::Container* const container = scenario_.programs.server && cluster_.server(node).container
                                                    ? &*cluster_.server(node).container
                                                    : nullptr;
   const bool is_asked = is_up(node) && transport_->client().ask_to_leave(node);
-  tell(node, NodeChange::What::leaves,
+  tell(node, NodeChange::Type::leaves,
        is_asked               ? "is asked to leave"
        : container != nullptr ? "gets its stop signal"
                               : "gets SIGTERM");
@@ -194,7 +195,7 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
 
 bool Control::is_leaving(NodeId node) const {
   const auto found = departures_.find(node);
-  return found != departures_.end() && found->second.way.how == How::stop;
+  return found != departures_.end() && found->second.way.how == Mode::stop;
 }
 
 Tick Control::next() const {
@@ -213,29 +214,29 @@ void Control::take_down_due() {
     go_down(taken.key(), taken.mapped());
   }
   for (NodeId node = 0; is_settling_ && node < cluster_.nodes(); ++node)
-    if (down_.contains(node) || history_.lives().of(node).has_given_in) restart(node);
+    if (down_.contains(node) || history_.lifecycles().of(node).has_given_in) restart(node);
 }
 
 /// A node may leave with any status, but not by a fault of its own code.
-bool Control::has_left(NodeId node, const Ending& ending) {
+bool Control::has_left(NodeId node, const ProcessExit& exit) {
   if (!is_leaving(node)) return false;
   const Departure departure = departures_.extract(node).mapped();
-  if (ending.is_crash()) return false;
+  if (exit.is_crash()) return false;
   go_down(node, departure, true);
   return true;
 }
 
-bool Control::has_exited(NodeId node, const Ending& ending) {
-  if (!orchestrator_.supervises(node, ending)) return false;
+bool Control::has_exited(NodeId node, const ProcessExit& exit) {
+  if (!orchestrator_.supervises(node, exit)) return false;
   const Log& log = cluster_.log(node);
   history_.add(NodeChange{.at = now(),
                           .node = node,
-                          .what = NodeChange::What::killed,
+                          .what = NodeChange::Type::killed,
                           .was_up = is_up(node),
-                          .ending = ending,
+                          .exit = exit,
                           .last_words = log.last_words(),
                           .log = log.end(),
-                          .is_restarted = orchestrator_.plan_restart(node, ending)});
+                          .is_restarted = orchestrator_.plan_restart(node, exit)});
   return true;
 }
 
@@ -247,22 +248,22 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
   const faults::Takedown& way = down_[node] = departure.way;
   NodeChange change = {.at = now(),
                        .node = node,
-                       .what = way.wipe ? NodeChange::What::wiped : NodeChange::What::killed,
+                       .what = way.wipe ? NodeChange::Type::wiped : NodeChange::Type::killed,
                        .by = departure.by,
                        .was_up = is_up(node),
                        .moves = way.moves,
                        .comes_back = way.comes_back};
-  if (way.how == How::kill) {
+  if (way.how == Mode::kill) {
     cluster_.log(node).remark(cluster_.now(), way.wipe
                                                   ? "(a fault kills the server, and wipes its data directory)"
                                                   : "(a fault kills the server)");
-  } else if (way.how == How::stop) {
-    change.way = NodeChange::Way::stop;
-    change.is_overdue = !has_exited && history_.lives().of(node).is_leaving && !departure.is_hindered;
+  } else if (way.how == Mode::stop) {
+    change.stop_mode = NodeChange::StopMode::stop;
+    change.is_overdue = !has_exited && history_.lifecycles().of(node).is_leaving && !departure.is_hindered;
     change.words = !has_exited && !is_between_lives ? "is killed after the grace" : "has left";
   } else {
     const std::string lost = cluster_.power_off(node, way.syncs_first);
-    change.way = NodeChange::Way::power_off;
+    change.stop_mode = NodeChange::StopMode::power_off;
     change.lost = way.wipe ? "" : lost;
     change.words = "loses power" + (change.lost.empty() ? "" : ", and with it " + lost);
   }
@@ -273,14 +274,14 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
 
 // ---- Nodes go on.
 
-bool Control::ask(NodeId node, const std::string& action, std::optional<NodeId> target) {
+bool Control::request(NodeId node, const std::string& action, std::optional<NodeId> target) {
   const bool removes = action == scenario::kRemove;
   if (!is_up(node) || is_leaving(node) || !cluster_.server(node).actions.contains(action) ||
       (target && (removes ? !history_.duties(*target).is_member : !cluster_.has_joined(*target))))
     return false;
-  tell(node, NodeChange::What::asked,
+  tell(node, NodeChange::Type::asked,
        removes ? fmt::format("is told to remove node {}", target.value())
-               : "is told " + shown(action) +
+               : "is told " + quoted_output(action) +
                      (target ? fmt::format(", with node {} as its target", *target) : ""),
        removes ? target : std::nullopt);
   transport_->client().act(node, action, target);
@@ -291,12 +292,12 @@ void Control::pause(NodeId node) {
   const bool was_paused = cluster_.faults().is_paused(node);
   cluster_.pause(node);
   if (is_leaving(node)) departures_.at(node).is_hindered = true;
-  if (!was_paused) tell(node, NodeChange::What::paused, "");
+  if (!was_paused) tell(node, NodeChange::Type::paused, "");
 }
 
 void Control::resume(NodeId node) {
   cluster_.resume(node);
-  if (!cluster_.faults().is_paused(node)) tell(node, NodeChange::What::resumed, "");
+  if (!cluster_.faults().is_paused(node)) tell(node, NodeChange::Type::resumed, "");
 }
 
 void Control::slow(NodeId node, faults::Slowness& by) {
@@ -315,7 +316,7 @@ void Control::mislead(NodeId node, const NameFault& fault, bool begins) {
 
 void Control::step_clock(NodeId node, Duration step) {
   cluster_.step_clock(node, step);
-  tell(node, NodeChange::What::stepped,
+  tell(node, NodeChange::Type::stepped,
        fmt::format("has its wall clock set {} by {}", step < 0 ? "back" : "ahead",
                    format_duration(std::abs(step))));
 }

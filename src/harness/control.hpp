@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 #include "faults/node_control.hpp"
 #include "harness/cluster.hpp"
 #include "harness/orchestrator.hpp"
@@ -22,7 +22,7 @@ class Control final : public faults::NodeControl {
  public:
   /// All must outlive it. `transport` may be made later.
   Control(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
-          const faults::Layer& faults, const std::unique_ptr<Transport>& transport);
+          const faults::FaultLayer& faults, const std::unique_ptr<Transport>& transport);
 
   /// Starts all nodes but the late ones, each at a moment within `within` that the seed draws.
   void start_all(Duration within);
@@ -34,10 +34,10 @@ class Control final : public faults::NodeControl {
   void take_down_due();
 
   /// The program of a node has ended by itself. Returns true if it was asked to, so that this is no crash.
-  bool has_left(NodeId node, const Ending& ending);
+  bool has_left(NodeId node, const ProcessExit& exit);
 
   /// The same if a restart policy covers that end.
-  bool has_exited(NodeId node, const Ending& ending);
+  bool has_exited(NodeId node, const ProcessExit& exit);
 
   /// Call this when it is known which nodes are ready. Starts those that have waited for them, and those that
   /// their policy starts again.
@@ -58,7 +58,7 @@ class Control final : public faults::NodeControl {
   bool is_leaving(NodeId node) const override;
   bool restart(NodeId node) override;
   bool join(NodeId node) override;
-  bool ask(NodeId node, const std::string& action, std::optional<NodeId> target) override;
+  bool request(NodeId node, const std::string& action, std::optional<NodeId> target) override;
   void set_command(NodeId node, const std::string& command) override;
   void pause(NodeId node) override;
   void resume(NodeId node) override;
@@ -76,7 +76,7 @@ class Control final : public faults::NodeControl {
   /// first. So a busy kill waits for the node to write.
   struct Departure {
     faults::Takedown way;
-    Fate by;
+    FaultId by;
     Tick until = 0;
     bool is_hindered = false;  // it was starting or paused, so it may not have seen that it should leave
   };
@@ -86,16 +86,16 @@ class Control final : public faults::NodeControl {
   bool is_replaced_by_setup(NodeId node) const;
   void leave_out(NodeId job);
   void go_down(NodeId node, const Departure& departure, bool has_exited = false);
-  void tell(NodeId node, history::NodeChange::What what, std::string words,
+  void tell(NodeId node, history::NodeChange::Type what, std::string words,
             std::optional<NodeId> removes = {});
 
   const scenario::Scenario& scenario_;
   Cluster& cluster_;
   history::History& history_;
-  const faults::Layer& faults_;
+  const faults::FaultLayer& faults_;
   const std::unique_ptr<Transport>& transport_;
   Orchestrator orchestrator_{scenario_.programs, cluster_, history_};
-  Key busy_key_;
+  RandomKey busy_key_;
   std::uint32_t busy_draws_ = 0;
   std::map<NodeId, Departure> departures_;
   std::map<NodeId, faults::Takedown> down_;  // how faults took them down

@@ -9,7 +9,7 @@ namespace hearsay::harness {
 namespace {
 
 /// So many of the nodes, in ascending order. 0 stands for all.
-std::vector<NodeId> some_of(std::vector<NodeId> nodes, std::uint32_t count, const Key& key) {
+std::vector<NodeId> some_of(std::vector<NodeId> nodes, std::uint32_t count, const RandomKey& key) {
   if (count == 0 || count >= nodes.size()) return nodes;
   std::ranges::sort(nodes, {}, [&](NodeId node) { return key.block(node, 0, 0, 0); });
   nodes.resize(count);
@@ -23,7 +23,7 @@ Tick last_chance_of(const scenario::Fault& rule) {
 
 }  // namespace
 
-void Cues::replace(const std::vector<scenario::Fault>& faults) {
+void FaultTriggers::replace(const std::vector<scenario::Fault>& faults) {
   cues_.clear();
   busy_until_ = 0;
   for (const scenario::Fault& rule : faults) {
@@ -31,14 +31,14 @@ void Cues::replace(const std::vector<scenario::Fault>& faults) {
     const auto place =
         std::ranges::find(scenario_.faults, rule.name, &scenario::Fault::name) - scenario_.faults.begin();
     Cue& cue =
-        cues_.emplace_back(Cue{rule, static_cast<Fate>(place + 1), rule.when ? kNever : rule.window.at});
+        cues_.emplace_back(Cue{rule, static_cast<FaultId>(place + 1), rule.when ? kNever : rule.window.at});
     if (!rule.when) continue;
     cue.pattern.emplace(rule.when->log);
     cue.on.emplace(rule.when->on, faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes), "on");
   }
 }
 
-void Cues::hear(const history::LogLine& line) {
+void FaultTriggers::hear(const history::LogLine& line) {
   for (Cue& cue : cues_) {
     if (cue.due != kNever || line.at < cue.rule.window.at || line.at > last_chance_of(cue.rule) ||
         !cue.on.value().matches(line.node, 0))
@@ -50,26 +50,26 @@ void Cues::hear(const history::LogLine& line) {
   }
 }
 
-void Cues::note_end(const scenario::Fault& rule, Tick opens) {
+void FaultTriggers::note_end(const scenario::Fault& rule, Tick opens) {
   const Duration length = rule.window.length == kNever ? 0 : rule.window.length;
   busy_until_ = std::max(busy_until_, opens + length + scenario::longest_downtime(rule).value_or(0));
 }
 
-Tick Cues::next() const {
+Tick FaultTriggers::next() const {
   Tick next = kNever;
   for (const Cue& cue : cues_)
     if (!cue.has_asked) next = std::min(next, cue.due);
   return next;
 }
 
-bool Cues::may_open(Tick now, Tick end) const {
+bool FaultTriggers::may_open(Tick now, Tick end) const {
   return std::ranges::any_of(cues_, [&](const Cue& cue) {
     return cue.due == kNever ? now <= last_chance_of(cue.rule) : cue.due <= end;
   });
 }
 
 /// A fault with roles asks for them again at each opening.
-std::vector<Cues::Opening> Cues::take(Tick now, workload::Client& client) {
+std::vector<FaultTriggers::Opening> FaultTriggers::take(Tick now, workload::Client& client) {
   std::vector<Opening> openings;
   std::erase_if(cues_, [&](Cue& cue) {
     if (cue.due > now) return false;
@@ -78,7 +78,7 @@ std::vector<Cues::Opening> Cues::take(Tick now, workload::Client& client) {
       for (const std::string& role : roles) client.ask_for(role);
     if (std::ranges::any_of(roles, [&](const std::string& role) { return client.holders(role) == nullptr; }))
       return false;
-    if (std::optional<metrics::Journal::Step> step = step_of(cue, now, client))
+    if (std::optional<metrics::RunLog::Step> step = step_of(cue, now, client))
       openings.push_back({*std::move(step), cue.openings});
     if (cue.openings++ == 0) note_end(cue.rule, now);
     const Duration every = cue.rule.window.every;
@@ -91,18 +91,18 @@ std::vector<Cues::Opening> Cues::take(Tick now, workload::Client& client) {
 }
 
 /// Nothing if some role has no node.
-std::optional<metrics::Journal::Step> Cues::step_of(const Cue& cue, Tick now,
-                                                    const workload::Client& client) const {
+std::optional<metrics::RunLog::Step> FaultTriggers::step_of(const Cue& cue, Tick now,
+                                                            const workload::Client& client) const {
   using Kind = scenario::Selector::Kind;
   const scenario::Fault& rule = cue.rule;
   const faults::Context context = faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes);
   const std::vector<const scenario::Selector*> selectors = scenario::selectors_in(rule);
-  metrics::Journal::Step step = {cue.fault, now};
-  for (std::size_t place = 0; place < selectors.size(); ++place) {
-    const scenario::Selector& selector = *selectors[place];
+  metrics::RunLog::Step step = {cue.fault, now};
+  for (std::size_t index = 0; index < selectors.size(); ++index) {
+    const scenario::Selector& selector = *selectors[index];
     const bool acts = !rule.role.empty() && &selector == &rule.get<scenario::Selector>("nodes");
     if (selector.kind != Kind::role && !acts) continue;
-    faults::Selection written(selector, context, "nodes");
+    faults::NodeSelection written(selector, context, "nodes");
     std::vector<NodeId> nodes;
     for (const auto& [node, owner] :
          *client.holders(selector.kind == Kind::role ? selector.role : rule.role)) {
@@ -112,8 +112,8 @@ std::optional<metrics::Journal::Step> Cues::step_of(const Cue& cue, Tick now,
       if (fits && (!acts || client.holders(rule.role)->contains(node))) nodes.push_back(node);
     }
     if (nodes.empty()) return {};
-    step.chosen[place] =
-        some_of(std::move(nodes), selector.count, context.key.with(place).with(cue.openings));
+    step.chosen[index] =
+        some_of(std::move(nodes), selector.count, context.key.with(index).with(cue.openings));
   }
   return step;
 }

@@ -9,18 +9,18 @@
 #include <vector>
 
 #include "faults/selection.hpp"
-#include "history/record.hpp"
-#include "metrics/journal.hpp"
+#include "history/history_event.hpp"
+#include "metrics/run_log.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/scenario.hpp"
 #include "workload/client.hpp"
 
 namespace hearsay::harness {
 
-class Cues {
+class FaultTriggers {
  public:
   /// The scenario must outlive this object.
-  explicit Cues(const scenario::Scenario& scenario) : scenario_(scenario) {}
+  explicit FaultTriggers(const scenario::Scenario& scenario) : scenario_(scenario) {}
 
   /// From now on, it waits for those of these faults that need a cue. They have their times in the run.
   void replace(const std::vector<scenario::Fault>& faults);
@@ -37,7 +37,7 @@ class Cues {
   Tick busy_until() const { return busy_until_; }
 
   struct Opening {
-    metrics::Journal::Step step;
+    metrics::RunLog::Step step;
     std::uint64_t number;  ///< 0 is the first of its fault
   };
 
@@ -47,17 +47,17 @@ class Cues {
  private:
   struct Cue {
     scenario::Fault rule;
-    Fate fault;
+    FaultId fault;
     Tick due;  // kNever: it waits for its line
     std::optional<scenario::Pattern> pattern = {};
-    std::optional<faults::Selection> on = {};
+    std::optional<faults::NodeSelection> on = {};
     std::map<NodeId, scenario::LineWindow> windows = {};
     bool has_asked = false;
     std::uint64_t openings = 0;
   };
 
-  std::optional<metrics::Journal::Step> step_of(const Cue& cue, Tick now,
-                                                const workload::Client& client) const;
+  std::optional<metrics::RunLog::Step> step_of(const Cue& cue, Tick now,
+                                               const workload::Client& client) const;
   void note_end(const scenario::Fault& rule, Tick opens);
 
   const scenario::Scenario& scenario_;

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 #include "metrics/event.hpp"
 
 namespace hearsay::harness {
@@ -22,10 +22,10 @@ class EventLog {
   }
 
   /// Adds an event of a message that tells these versions.
-  void add_message(metrics::Event event, const std::vector<Slot>& told) {
+  void add_message(metrics::Event event, const std::vector<VersionIndex>& carried) {
     if (sink_ == nullptr) return;
-    for (const Slot slot : told) event.more.push_back(Version{slot} + 1);
-    if (!told.empty()) {
+    for (const VersionIndex index : carried) event.more.push_back(Version{index} + 1);
+    if (!carried.empty()) {
       event.version = event.more.front();
       event.more.erase(event.more.begin());
     }
@@ -33,22 +33,22 @@ class EventLog {
   }
 
   /// Adds an event for each fault that opens or closes from `begin` until `end`.
-  void add_windows(const faults::Layer& faults, Tick begin, Tick end) {
-    const std::size_t most = events_.size() + 10'000;
-    for (Tick at = faults.next_window(begin - 1); at <= end && events_.size() < most && sink_ != nullptr;
+  void add_windows(const faults::FaultLayer& faults, Tick begin, Tick end) {
+    const std::size_t max = events_.size() + 10'000;
+    for (Tick at = faults.next_window(begin - 1); at <= end && events_.size() < max && sink_ != nullptr;
          at = faults.next_window(at))
       faults.for_each_window_change(at, [&](const metrics::Event& event) { add(event); });
   }
 
   /// The same for one fault that has just got its window, and its nodes. `words` tell what it does.
-  void add_windows(const scenario::Window& window, Fate fault, Tick end, const std::string& words) {
-    constexpr int kMost = 1'000;
+  void add_windows(const scenario::Window& window, FaultId fault, Tick end, const std::string& words) {
+    constexpr int kMax = 1'000;
     Tick at = window.at;
-    for (int changes = 0; sink_ != nullptr && at <= end && changes < kMost; ++changes) {
+    for (int changes = 0; sink_ != nullptr && at <= end && changes < kMax; ++changes) {
       if (window.open(at) != window.open(at - 1))
         add({.at = at,
              .kind = window.open(at) ? metrics::Event::Kind::open : metrics::Event::Kind::close,
-             .fate = fault,
+             .fault = fault,
              .type = words});
       at = faults::Window(window).change_after(at);
     }

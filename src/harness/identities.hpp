@@ -1,6 +1,7 @@
 #pragma once
 
-// The names that nodes make up for themselves, such as public keys. A node may have another one in each life.
+// The names that nodes make up for themselves, such as public keys. A node may have another one in each
+// incarnation.
 
 #include <map>
 #include <optional>

@@ -9,7 +9,7 @@
 #include <utility>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "workload/generator.hpp"
 
 namespace hearsay::harness {
@@ -28,114 +28,114 @@ bool user_goes_on() {
 Inspector::Inspector(const scenario::Scenario& scenario, std::function<std::vector<host::Node*>()> programs)
     : programs_(std::move(programs)),
       stop_(scenario.programs.stop),
-      journal_(scenario.programs.keeps_journal || stop_ ? std::make_shared<metrics::Journal>() : nullptr) {
-  if (is_on()) journal_->schedule.is_aimed = workload::aims_at_writes(scenario);
+      run_log_(scenario.programs.keeps_run_log || stop_ ? std::make_shared<metrics::RunLog>() : nullptr) {
+  if (is_on()) run_log_->schedule.is_aimed = workload::aims_at_writes(scenario);
 }
 
 void Inspector::begin(Tick now) {
   has_begun_ = true;
   if (!is_on()) return;
-  for (Message& message : journal_->messages) {
+  for (Message& message : run_log_->messages) {
     message.sent -= now;
     if (message.ended != kNever) message.ended -= now;
   }
-  for (metrics::Journal::Line& line : journal_->lines) line.at -= now;
-  for (metrics::Journal::Request& request : journal_->requests) request.at -= now;
-  for (metrics::Journal::Life& life : journal_->lives)
-    for (Tick* const time : {&life.starts, &life.ready, &life.ends})
+  for (metrics::RunLog::Line& line : run_log_->lines) line.at -= now;
+  for (metrics::RunLog::Request& request : run_log_->requests) request.at -= now;
+  for (metrics::RunLog::ProcessRun& incarnation : run_log_->processes)
+    for (Tick* const time : {&incarnation.starts, &incarnation.ready, &incarnation.ends})
       if (*time != kNever) *time -= now;
 }
 
-bool Inspector::has_room(std::size_t& used, std::size_t more) {
+bool Inspector::has_space(std::size_t& used, std::size_t more) {
   if (!is_on()) return false;
   used += more;
-  journal_->is_whole &= used <= metrics::Journal::kMostBytes;
-  return used <= metrics::Journal::kMostBytes;
+  run_log_->is_whole &= used <= metrics::RunLog::kMaxBytes;
+  return used <= metrics::RunLog::kMaxBytes;
 }
 
 std::uint64_t Inspector::add(Message message) {
   const std::size_t written =
-      (journal_ && journal_->has_packets ? 2 : 1) * message.body.size();  // as hex digits
-  if (!has_room(bytes_of_messages_, sizeof message + written + sizeof(Version) * message.versions.size()))
+      (run_log_ && run_log_->has_packets ? 2 : 1) * message.body.size();  // as hex digits
+  if (!has_space(bytes_of_messages_, sizeof message + written + sizeof(Version) * message.versions.size()))
     return 0;
-  journal_->messages.push_back(std::move(message));
-  return journal_->messages.size();
+  run_log_->messages.push_back(std::move(message));
+  return run_log_->messages.size();
 }
 
-void Inspector::ended(std::uint64_t number, Tick now, Message::End end, Fate fault) {
+void Inspector::ended(std::uint64_t number, Tick now, Message::End end, FaultId fault) {
   if (number == 0) return;
-  Message& message = journal_->messages[number - 1];
+  Message& message = run_log_->messages[number - 1];
   message.ended = now;
   message.end = end;
   message.fault = fault;
 }
 
-void Inspector::add(metrics::Journal::Line line) {
-  if (has_room(bytes_of_lines_, sizeof line + line.text.size())) journal_->lines.push_back(std::move(line));
+void Inspector::add(metrics::RunLog::Line line) {
+  if (has_space(bytes_of_lines_, sizeof line + line.text.size())) run_log_->lines.push_back(std::move(line));
 }
 
-void Inspector::add(metrics::Journal::Request request) {
-  if (has_room(bytes_of_requests_, sizeof request + request.operation.size() + request.answer.size()))
-    journal_->requests.push_back(std::move(request));
+void Inspector::add(metrics::RunLog::Request request) {
+  if (has_space(bytes_of_requests_, sizeof request + request.operation.size() + request.answer.size()))
+    run_log_->requests.push_back(std::move(request));
 }
 
-void Inspector::add(metrics::Journal::Change change) {
-  if (has_room(bytes_of_lines_, sizeof change + change.words.size()))
-    journal_->changes.push_back(std::move(change));
+void Inspector::add(metrics::RunLog::Change change) {
+  if (has_space(bytes_of_lines_, sizeof change + change.words.size()))
+    run_log_->changes.push_back(std::move(change));
 }
 
-void Inspector::add(metrics::Journal::Step step) {
-  if (has_room(bytes_of_lines_, sizeof step)) journal_->steps.push_back(std::move(step));
+void Inspector::add(metrics::RunLog::Step step) {
+  if (has_space(bytes_of_lines_, sizeof step)) run_log_->steps.push_back(std::move(step));
 }
 
-void Inspector::add(metrics::Journal::Start start) {
-  if (is_on() && std::ranges::count(journal_->starts, start) == 0 &&
-      has_room(bytes_of_lines_, sizeof start + start.command.size()))
-    journal_->starts.push_back(std::move(start));
+void Inspector::add(metrics::RunLog::Start start) {
+  if (is_on() && std::ranges::count(run_log_->starts, start) == 0 &&
+      has_space(bytes_of_lines_, sizeof start + start.command.size()))
+    run_log_->starts.push_back(std::move(start));
 }
 
-void Inspector::add(const metrics::Usage& usage) {
-  if (has_room(bytes_of_lines_, sizeof usage)) journal_->usage.push_back(usage);
+void Inspector::add(const metrics::ResourceUsage& usage) {
+  if (has_space(bytes_of_lines_, sizeof usage)) run_log_->usage.push_back(usage);
 }
 
-void Inspector::follow(const history::Record& record) {
+void Inspector::follow(const history::HistoryEvent& record) {
   if (!is_on()) return;
-  if (const auto* change = std::get_if<history::NodeChange>(&record)) follow_life(*change);
+  if (const auto* change = std::get_if<history::NodeChange>(&record)) follow_incarnation(*change);
   if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
-    journal_->schedule.rounds.push_back(round->at);
+    run_log_->schedule.rounds.push_back(round->at);
   if (const auto* write = std::get_if<history::Operation>(&record);
       write != nullptr && write->writes() && write->result == history::Operation::Result::open &&
       write->purpose == history::Purpose::load)
-    journal_->schedule.writes.push_back({write->invoked, write->node});
+    run_log_->schedule.writes.push_back({write->invoked, write->node});
 }
 
-void Inspector::follow_life(const history::NodeChange& change) {
-  using What = history::NodeChange::What;
-  std::vector<metrics::Journal::Life>& lives = journal_->lives;
+void Inspector::follow_incarnation(const history::NodeChange& change) {
+  using Type = history::NodeChange::Type;
+  std::vector<metrics::RunLog::ProcessRun>& lives = run_log_->processes;
   const auto last =
-      std::ranges::find(lives.rbegin(), lives.rend(), change.node, &metrics::Journal::Life::node);
+      std::ranges::find(lives.rbegin(), lives.rend(), change.node, &metrics::RunLog::ProcessRun::node);
   if (last == lives.rend() || last->ends != kNever) {
-    if (change.what == What::starts) lives.push_back({change.node, change.at});
+    if (change.what == Type::starts) lives.push_back({change.node, change.at});
   } else if (change.goes_down()) {
     last->ends = change.at;
-  } else if (change.what == What::ready) {
+  } else if (change.what == Type::ready) {
     last->ready = std::min(last->ready, change.at);
   }
 }
 
 void Inspector::add_to_pcap(const std::string& bytes) {
-  if (std::size_t used = is_on() ? journal_->pcap.size() : 0; has_room(used, bytes.size()))
-    journal_->pcap += bytes;
-  if (is_on()) journal_->has_packets = true;
+  if (std::size_t used = is_on() ? run_log_->pcap.size() : 0; has_space(used, bytes.size()))
+    run_log_->pcap += bytes;
+  if (is_on()) run_log_->has_packets = true;
 }
 
 void Inspector::stop_if_due(Tick now) {
   if (!stop_) return;
-  const std::vector<Message>& messages = journal_->messages;
+  const std::vector<Message>& messages = run_log_->messages;
   const std::uint64_t number = stop_->message;
   if (number == 0 ? now < next() : number > messages.size() || messages[number - 1].ended > now) return;
   stop_.reset();
-  std::string text = has_begun_ ? "stopped at " + shown_time(now) : "stopped while nodes start";
+  std::string text = has_begun_ ? "stopped at " + format_time(now) : "stopped while nodes start";
   if (number != 0)
     text += fmt::format(", at message {} from {} to {}", number, messages[number - 1].from,
                         messages[number - 1].to);
@@ -150,15 +150,15 @@ void Inspector::stop_if_due(Tick now) {
       if (program != nullptr) program->serve_debugger();
 }
 
-std::shared_ptr<const metrics::Journal> Inspector::finish(const history::JsonLines* history) {
+std::shared_ptr<const metrics::RunLog> Inspector::finish(const history::JsonLines* history) {
   if (stop_)
-    fmt::print(stderr, "the run ended before --stop-at; it had {} messages\n", journal_->messages.size());
-  if (is_on()) std::ranges::stable_sort(journal_->lines, {}, &metrics::Journal::Line::at);
+    fmt::print(stderr, "the run ended before --stop-at; it had {} messages\n", run_log_->messages.size());
+  if (is_on()) std::ranges::stable_sort(run_log_->lines, {}, &metrics::RunLog::Line::at);
   if (is_on() && history != nullptr) {
-    journal_->history = history->text();
-    journal_->is_whole &= history->is_whole();
+    run_log_->history = history->text();
+    run_log_->is_whole &= history->is_whole();
   }
-  return std::move(journal_);
+  return std::move(run_log_);
 }
 
 }  // namespace hearsay::harness

@@ -14,23 +14,23 @@ namespace {
 
 class Replay {
  public:
-  Replay(const scenario::Scenario& scenario, const Spread& spread, const Books& books)
+  Replay(const scenario::Scenario& scenario, const VersionHistory& spread, const RunAccounts& books)
       : spread_(spread),
         books_(books),
-        ledger_(books.ledger),
+        commit_counter_(books.commit_counter),
         healed_(engine::heal_of(scenario)),
         is_timed_(workload::is_timed(workload::kind_of(scenario), scenario)),
-        states_(scenario.cluster.nodes, What::is_ready) {}
+        states_(scenario.cluster.nodes, Type::is_ready) {}
 
   void run(Tick end) {
-    for (Slot slot = 0; slot < spread_.writes.size(); ++slot)
-      if (spread_.writes[slot]) ledger_.carries(slot, spread_.writes[slot]);
-    for (Slot slot = 0; slot < spread_.entries.size(); ++slot) {
-      if (spread_.acknowledged[slot])
-        add_learning({ledger_.record(slot).published, What::learns, spread_.entries[slot], slot});
-      if (ledger_.record(slot).published < healed_) ++before_heal_;
+    for (VersionIndex index = 0; index < spread_.writes.size(); ++index)
+      if (spread_.writes[index]) commit_counter_.set_write(index, spread_.writes[index]);
+    for (VersionIndex index = 0; index < spread_.entries.size(); ++index) {
+      if (spread_.acknowledged[index])
+        add_learning({commit_counter_.record(index).published, Type::learns, spread_.entries[index], index});
+      if (commit_counter_.record(index).published < healed_) ++before_heal_;
     }
-    for (const Happening& each : spread_.happenings) {
+    for (const TimelineEvent& each : spread_.events) {
       if (each.at > now_) pass(each.at);
       take(each);
     }
@@ -38,87 +38,91 @@ class Replay {
   }
 
  private:
-  using What = Happening::What;
+  using Type = TimelineEvent::Type;
 
   /// Ends the present instant, and all others before `next`.
   void pass(Tick next) {
     if (std::exchange(has_changed_, false))
-      for (const Slot slot : ledger_.commit_due(now_)) note_commit(slot);
+      for (const VersionIndex index : commit_counter_.commit_due(now_)) note_commit(index);
     // Without timed reads, only the last one tells how far a late version had come.
-    for (; is_timed_ && due_ < ledger_.opened() && ledger_.deadline(due_) < next - 1; ++due_)
-      if (!ledger_.settled(due_)) ledger_.settle(due_, ledger_.deadline(due_));
+    for (; is_timed_ && due_ < commit_counter_.count_opened() && commit_counter_.deadline(due_) < next - 1;
+         ++due_)
+      if (!commit_counter_.settled(due_)) commit_counter_.settle(due_, commit_counter_.deadline(due_));
     if (healed_ < next) heal();
     now_ = next;
   }
 
   /// Recovery does not wait for a version that is not judged.
   void heal() {
-    for (Slot slot = 0; slot < before_heal_; ++slot)
-      if (!spread_.acknowledged[slot] || spread_.is_unseen[slot]) ledger_.excuse(slot);
-    ledger_.healed(std::exchange(healed_, kNever), before_heal_);
+    for (VersionIndex index = 0; index < before_heal_; ++index)
+      if (!spread_.acknowledged[index] || spread_.is_unseen[index])
+        commit_counter_.exclude_from_recovery(index);
+    commit_counter_.record_healing(std::exchange(healed_, kNever), before_heal_);
   }
 
-  void take(const Happening& each) {
-    if (each.what == What::learns && states_[each.node] != What::is_ready)
+  void take(const TimelineEvent& each) {
+    if (each.what == Type::learns && states_[each.node] != Type::is_ready)
       return put_off_[each.node].push_back(each);
-    if (each.what == What::learns) return learn(each);
-    if (each.what == What::forgets) return ledger_.forgot(each.slot, each.node);
-    if (each.what == What::is_paused) paused_.insert(each.node);
-    if (each.what == What::resumes) paused_.erase(each.node);
-    if (each.what != What::is_paused && each.what != What::resumes) change(each);
+    if (each.what == Type::learns) return learn(each);
+    if (each.what == Type::forgets) return commit_counter_.record_forgetting(each.index, each.node);
+    if (each.what == Type::is_paused) paused_.insert(each.node);
+    if (each.what == Type::resumes) paused_.erase(each.node);
+    if (each.what != Type::is_paused && each.what != Type::resumes) change(each);
     if (!spread_.writes.empty())
-      ledger_.state().serve(each.node, states_[each.node] == What::is_ready && !paused_.contains(each.node),
-                            each.at);
-    if (each.what != What::is_ready) return;
-    for (Happening earlier : std::exchange(put_off_[each.node], {})) {
+      commit_counter_.state().serve(
+          each.node, states_[each.node] == Type::is_ready && !paused_.contains(each.node), each.at);
+    if (each.what != Type::is_ready) return;
+    for (TimelineEvent earlier : std::exchange(put_off_[each.node], {})) {
       earlier.at = each.at;
       learn(earlier);
     }
   }
 
-  void change(const Happening& each) {
-    const What before = std::exchange(states_[each.node], each.what);
-    if (before == What::is_ready) ledger_.down(each.node, each.at, each.by);
-    if (before == What::starts) ledger_.starting(false);
-    if (each.what == What::is_ready) ledger_.up(each.node, each.at);
-    if (each.what == What::starts) ledger_.starting(true);
+  void change(const TimelineEvent& each) {
+    const Type before = std::exchange(states_[each.node], each.what);
+    if (before == Type::is_ready) commit_counter_.record_down(each.node, each.at, each.by);
+    if (before == Type::starts) commit_counter_.set_starting(false);
+    if (each.what == Type::is_ready) commit_counter_.record_up(each.node, each.at);
+    if (each.what == Type::starts) commit_counter_.set_starting(true);
     has_changed_ = true;
   }
 
-  void learn(const Happening& each) {
-    if (each.is_told && (each.from != kInitiator || !spread_.acknowledged[each.slot])) add_learning(each);
-    const bool commits = ledger_.learned(each.slot, each.node, each.at);
-    books_.observer.learned(ledger_.version(each.slot), each.at, ledger_.holders(each.slot), commits);
-    if (commits) note_commit(each.slot);
+  void learn(const TimelineEvent& each) {
+    if (each.is_told && (each.from != kInitiator || !spread_.acknowledged[each.index])) add_learning(each);
+    const bool commits = commit_counter_.record_learning(each.index, each.node, each.at);
+    books_.observer.learned(commit_counter_.version(each.index), each.at, commit_counter_.holders(each.index),
+                            commits);
+    if (commits) note_commit(each.index);
     has_changed_ |= !spread_.writes.empty();  // it may have overwritten others
   }
 
-  void add_learning(const Happening& each) const {
+  void add_learning(const TimelineEvent& each) const {
     books_.events.add({.at = each.at,
                        .kind = metrics::Event::Kind::learn,
-                       .version = ledger_.version(each.slot),
+                       .version = commit_counter_.version(each.index),
                        .from = each.from,
                        .to = each.node,
                        .left = each.at});
   }
 
-  void note_commit(Slot slot) {
-    books_.events.add({.at = now_, .kind = metrics::Event::Kind::commit, .version = ledger_.version(slot)});
-    ledger_.settle(slot, now_);
+  void note_commit(VersionIndex index) {
+    books_.events.add(
+        {.at = now_, .kind = metrics::Event::Kind::commit, .version = commit_counter_.version(index)});
+    commit_counter_.settle(index, now_);
   }
 
-  const Spread& spread_;
-  const Books& books_;
-  metrics::Ledger& ledger_;
+  const VersionHistory& spread_;
+  const RunAccounts& books_;
+  metrics::CommitCounter& commit_counter_;
   Tick healed_;  // when the faults heal; kNever: that is not needed, or it is told
   bool is_timed_;
-  std::vector<What> states_;  // the last change of each node
+  std::vector<Type> states_;  // the last change of each node
   std::set<NodeId> paused_;
 
   // What a map showed in the very instant in which its node went down. It counts when the node is back.
-  std::map<NodeId, std::vector<Happening>> put_off_;
-  Slot before_heal_ = 0;
-  Slot due_ = 0;  // the first version whose deadline has not passed
+  std::map<NodeId, std::vector<TimelineEvent>> put_off_;
+  VersionIndex before_heal_ = 0;
+  VersionIndex due_ = 0;  // the first version whose deadline has not passed
   Tick now_ = 0;
   bool has_changed_ = false;
 };
@@ -126,49 +130,51 @@ class Replay {
 /// A read shows only that a node learned a version some time since its last read. So this gives each version
 /// the earliest time at which it may have committed within `deadline`. Returns the most by which a latency
 /// may be too long.
-Duration add_doubt(const Spread& spread, const metrics::Ledger& ledger, Duration deadline,
-                   std::vector<metrics::VersionRecord>& versions) {
+Duration add_doubt(const VersionHistory& spread, const metrics::CommitCounter& commit_counter,
+                   Duration deadline, std::vector<metrics::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
   std::map<Tick, Tick> by_instant;  // in a map, the learning of another version may commit one
-  for (const Happening& each : spread.happenings) {
-    if (each.what == Happening::What::learns && !spread.writes.empty())
+  for (const TimelineEvent& each : spread.events) {
+    if (each.what == TimelineEvent::Type::learns && !spread.writes.empty())
       by_instant[each.at] = std::max(by_instant[each.at], each.earliest);
-    if (each.what != Happening::What::learns || each.at > ledger.complete(each.slot)) continue;
-    earliest[each.slot] = std::max(earliest[each.slot], each.earliest);
+    if (each.what != TimelineEvent::Type::learns || each.at > commit_counter.completed_at(each.index))
+      continue;
+    earliest[each.index] = std::max(earliest[each.index], each.earliest);
   }
   Duration precision = 0;
   for (metrics::VersionRecord& version : versions) {
-    const auto slot = static_cast<Slot>(version.version - 1);
-    const Tick complete = ledger.complete(slot);
+    const auto index = static_cast<VersionIndex>(version.version - 1);
+    const Tick complete = commit_counter.completed_at(index);
     const auto overwritten = by_instant.find(complete);
     if (overwritten != by_instant.end())
-      earliest[slot] = std::max({earliest[slot], overwritten->second, version.published});
+      earliest[index] = std::max({earliest[index], overwritten->second, version.published});
     const bool is_by_kill =
         complete != kNever && complete > version.last_learned && overwritten == by_instant.end();
-    if (complete == kNever || is_by_kill || earliest[slot] >= complete ||
-        earliest[slot] > version.published + deadline)
+    if (complete == kNever || is_by_kill || earliest[index] >= complete ||
+        earliest[index] > version.published + deadline)
       continue;
-    version.earliest = earliest[slot];
-    precision = std::max(precision, complete - earliest[slot]);
+    version.earliest = earliest[index];
+    precision = std::max(precision, complete - earliest[index]);
   }
   return precision;
 }
 
 }  // namespace
 
-metrics::Outcome outcome_of(const scenario::Scenario& scenario, const Spread& spread, const Books& books,
-                            Tick end, bool interrupted, metrics::Programs found) {
+metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHistory& spread,
+                            const RunAccounts& books, Tick end, bool interrupted,
+                            metrics::ProgramResult found) {
   Replay(scenario, spread, books).run(end);
-  metrics::Outcome outcome = engine::finish(scenario, books.network, books.ledger, end, interrupted);
+  metrics::Outcome outcome = engine::finish(scenario, books.network, books.commit_counter, end, interrupted);
   std::erase_if(outcome.versions, [&](const metrics::VersionRecord& version) {
-    const auto slot = static_cast<Slot>(version.version - 1);
-    return found.cut_short || !spread.acknowledged[slot] ||
-           (spread.is_unseen[slot] && version.committed == kNever);
+    const auto index = static_cast<VersionIndex>(version.version - 1);
+    return found.cut_short || !spread.acknowledged[index] ||
+           (spread.is_unseen[index] && version.committed == kNever);
   });
-  found.precision = add_doubt(spread, books.ledger, scenario.publish.deadline, outcome.versions);
+  found.precision = add_doubt(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = found.precision;
   if (outcome.served) outcome.served->beaten = 0;  // nobody sees the clocks that a program uses
-  if (spread.share_fate) outcome.unit = metrics::Unit::run;
+  if (spread.share_fate) outcome.unit = metrics::SamplingUnit::run;
   for (metrics::VersionRecord& version : outcome.versions) {
     if (version.never_entered()) version.learnings = 1;  // the node that acknowledged it has lost it
     version.unsure |= found.busy;

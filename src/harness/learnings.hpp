@@ -1,6 +1,7 @@
 #pragma once
 
-// Tells the ledger what nodes learned, after the last read. So programs commit by the same rules as models.
+// Tells the commit counter what nodes learned, after the last read. So programs commit by the same rules as
+// models.
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
@@ -14,16 +15,17 @@
 namespace hearsay::harness {
 
 /// What keeps the account of a run.
-struct Books {
+struct RunAccounts {
   const engine::Network& network;
-  metrics::Ledger& ledger;
+  metrics::CommitCounter& commit_counter;
   engine::Observer& observer;
   EventLog& events;
 };
 
-/// Ends a run at `end`. Tells the learnings to the ledger, the observer and the events, and returns what was
-/// measured.
-metrics::Outcome outcome_of(const scenario::Scenario& scenario, const Spread& spread, const Books& books,
-                            Tick end, bool interrupted, metrics::Programs found);
+/// Ends a run at `end`. Tells the learnings to the commit counter, the observer and the events, and returns
+/// what was measured.
+metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHistory& spread,
+                            const RunAccounts& books, Tick end, bool interrupted,
+                            metrics::ProgramResult found);
 
 }  // namespace hearsay::harness

@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "history/json_log.hpp"
 #include "host/last_words.hpp"
@@ -36,15 +36,15 @@ void Log::begin(Tick now) {
 void Log::add(Tick now, std::string_view line) {
   constexpr std::size_t kKept = 4'000;  // enough for the stack traces of many threads
   if (last_.size() == kKept) last_.pop_front();
-  last_.emplace_back(line.substr(0, host::kMostWords));
+  last_.emplace_back(line.substr(0, host::kMaxWords));
   remark(now, line);
 }
 
 void Log::remark(Tick now, std::string_view text) {
   constexpr std::size_t kOfTime = 16;
-  if (!file_.is_open() || bytes_ > kMostFile) return;
+  if (!file_.is_open() || bytes_ > kMaxFile) return;
   bytes_ += kOfTime + text.size();
-  if (bytes_ > kMostFile) text = "(Hearsay keeps only 64 MiB of a log)";
+  if (bytes_ > kMaxFile) text = "(Hearsay keeps only 64 MiB of a log)";
   if (began_ == kNever)
     early_.emplace_back(now, text);
   else
@@ -52,7 +52,7 @@ void Log::remark(Tick now, std::string_view text) {
 }
 
 void Log::follow(bool is_over, const std::function<void(std::string_view line)>& each) {
-  constexpr std::size_t kMostLine = std::size_t{1} << 20;  // a longer one is split
+  constexpr std::size_t kMaxLine = std::size_t{1} << 20;  // a longer one is split
   if (source_.empty()) return;
   if (!reader_) reader_ = host::Descriptor(open(source_.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   std::array<char, 16'384> buffer;
@@ -64,7 +64,7 @@ void Log::follow(bool is_over, const std::function<void(std::string_view line)>&
       partial_.clear();
       bytes.remove_prefix(end + 1);
     }
-    if (partial_.append(bytes).size() > kMostLine) each(std::exchange(partial_, {}));
+    if (partial_.append(bytes).size() > kMaxLine) each(std::exchange(partial_, {}));
   }
   if (is_over && !partial_.empty()) each(std::exchange(partial_, {}));
 }
@@ -87,7 +87,8 @@ std::vector<std::string> Log::end() const {
 std::string Log::last_words() const {
   std::istringstream lines(kept());
   const std::string words = host::last_words_in(lines);
-  return words.empty() ? "" : "; its log ends: " + shown(history::readable_line(words), host::kMostWords);
+  return words.empty() ? ""
+                       : "; its log ends: " + quoted_output(history::readable_line(words), host::kMaxWords);
 }
 
 std::string Log::tail() const {
@@ -99,14 +100,14 @@ std::string Log::tail() const {
   const auto first = last_.end() - static_cast<std::ptrdiff_t>(std::min(last_.size(), kShown));
   const auto has_words = [&](const std::string& line) { return !line.empty() && words.starts_with(line); };
   if (!words.empty() && std::none_of(first, last_.end(), has_words))
-    text += quoted_line(words, host::kMostWords) + quoted_line("…");
+    text += quoted_line(words, host::kMaxWords) + quoted_line("…");
   for (auto line = first; line != last_.end(); ++line)
-    text += has_words(*line) ? quoted_line(*line, host::kMostWords) : quoted_line(*line);
+    text += has_words(*line) ? quoted_line(*line, host::kMaxWords) : quoted_line(*line);
   return text;
 }
 
-std::string quoted_line(std::string_view line, std::size_t most) {
-  return "\n  | " + printable(line.substr(0, most), "\t") + (line.size() > most ? "…" : "");
+std::string quoted_line(std::string_view line, std::size_t max) {
+  return "\n  | " + printable(line.substr(0, max), "\t") + (line.size() > max ? "…" : "");
 }
 
 }  // namespace hearsay::harness

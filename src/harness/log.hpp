@@ -17,7 +17,7 @@ namespace hearsay::harness {
 
 class Log {
  public:
-  static constexpr std::size_t kMostFile = std::size_t{64} << 20;  ///< later lines are not written
+  static constexpr std::size_t kMaxFile = std::size_t{64} << 20;  ///< later lines are not written
 
   struct Files {
     std::string source = {};  ///< to which the program itself writes its log; empty: its lines come by `add`
@@ -70,6 +70,6 @@ class Log {
 };
 
 /// A line of a program as an error shows it: on a new line, indented, printable and short.
-std::string quoted_line(std::string_view line, std::size_t most = 200);
+std::string quoted_line(std::string_view line, std::size_t max = 200);
 
 }  // namespace hearsay::harness

@@ -1,6 +1,6 @@
-// Turns the reads of a map into learnings, so that the ledger measures commits and staleness as it does for
-// models. Nobody sees the stamps of a program. So they follow the times of the writes, unless reads show that
-// an earlier one has won. No check rests on them.
+// Turns the reads of a map into learnings, so that the commit counter measures commits and staleness as it
+// does for models. Nobody sees the stamps of a program. So they follow the times of the writes, unless reads
+// show that an earlier one has won. No check rests on them.
 
 #include <fmt/format.h>
 
@@ -21,65 +21,65 @@ class KeyTimeline {
  public:
   KeyTimeline(const history::History& history, const Entries::Key& key, std::vector<Stamp>& stamps)
       : history_(history),
-        holdings_(history.holdings()),
+        observed_(history.observed_versions()),
         entries_(history.entries()),
         key_(key),
         stamps_(stamps) {
-    for (const Slot slot : key.writes) {
-      stamps_[slot] = {holdings_.write(slot).asked, 0, Version{slot} + 1};
-      if (holdings_.write(slot).deletes) deletes_.push_back(slot);
+    for (const VersionIndex index : key.writes) {
+      stamps_[index] = {observed_.write(index).asked, 0, Version{index} + 1};
+      if (observed_.write(index).deletes) deletes_.push_back(index);
     }
-    if (history.lives().are_owners()) return;  // One node has taken these writes in order.
+    if (history.lifecycles().are_owners()) return;  // One node has taken these writes in order.
     for (int pass = 0; pass < 2; ++pass)
-      for (NodeId node = 0; node < holdings_.nodes(); ++node) order_by_reads(node);
+      for (NodeId node = 0; node < observed_.nodes(); ++node) order_by_reads(node);
     order_by_end();
   }
 
-  void add_happenings(NodeId node, std::vector<Happening>& all) const {
+  void add_events(NodeId node, std::vector<TimelineEvent>& all) const {
     const std::vector<Entries::Span>& spans = key_.spans[node];
     const std::vector<Entries::Read>& reads = entries_.reads(node);
-    std::vector<Slot> held;  // the newest last
+    std::vector<VersionIndex> held;  // the newest last
     for (std::size_t i = 0; i < spans.size(); ++i) {
       const std::size_t first = spans[i].first;
       const Shown shown = spans[i].values.empty() ? deletes_in(node, i, held) : values_in(spans[i]);
       if (!held.empty() && (shown.empty() || shown.front().first > first ||
                             stamps_[newest(shown, first)] < stamps_[held.back()])) {
-        for (const Slot slot : key_.writes)
-          if (stamps_[slot] <= stamps_[held.back()])
-            all.push_back({reads[first].at, Happening::What::forgets, node, slot});
+        for (const VersionIndex index : key_.writes)
+          if (stamps_[index] <= stamps_[held.back()])
+            all.push_back({reads[first].at, TimelineEvent::Type::forgets, node, index});
         held.clear();
       }
       for (const auto& [read, slot] : shown) {
         if (!held.empty() && stamps_[slot] <= stamps_[held.back()]) continue;
         held.push_back(slot);
         // A delete of an absent key changes nothing, so no finer read could show it sooner.
-        const bool is_invisible = holdings_.write(slot).deletes && (read > first || i == 0);
+        const bool is_invisible = observed_.write(slot).deletes && (read > first || i == 0);
         const Tick earliest = is_invisible
                                   ? reads[read].at
-                                  : std::max(reads[read].unchanged_until, holdings_.write(slot).asked);
-        all.push_back({reads[read].at, Happening::What::learns, node, slot, holdings_.teller(slot, node),
+                                  : std::max(reads[read].unchanged_until, observed_.write(slot).asked);
+        all.push_back({reads[read].at, TimelineEvent::Type::learns, node, slot, observed_.teller(slot, node),
                        earliest, true});
       }
     }
   }
 
  private:
-  using Shown = std::vector<std::pair<std::size_t, Slot>>;  // each with the read that showed it first
+  using Shown = std::vector<std::pair<std::size_t, VersionIndex>>;  // each with the read that showed it first
 
-  static Slot newest(const Shown& shown, std::size_t read) {
+  static VersionIndex newest(const Shown& shown, std::size_t read) {
     return std::prev(std::ranges::upper_bound(shown, read, {}, &Shown::value_type::first))->second;
   }
 
   /// A value that comes back does not win: the write after it is lost.
-  void let_win(Slot winner, Slot loser) {
+  void let_win(VersionIndex winner, VersionIndex loser) {
     if (stamps_[loser] < stamps_[winner] || winner == loser) return;
-    if (!holdings_.write(winner).deletes && entries_.shown_before(winner, loser) != kNever) return;
+    if (!observed_.write(winner).deletes && entries_.shown_before(winner, loser) != kNever) return;
     stamps_[winner] = {stamps_[loser].time, stamps_[loser].count + 1, Version{winner} + 1};
   }
 
-  std::optional<Slot> last_delete(Tick until) const {
-    const auto end = std::ranges::upper_bound(deletes_, until, {},
-                                              [this](Slot slot) { return holdings_.write(slot).asked; });
+  std::optional<VersionIndex> last_delete(Tick until) const {
+    const auto end = std::ranges::upper_bound(
+        deletes_, until, {}, [this](VersionIndex index) { return observed_.write(index).asked; });
     return end == deletes_.begin() ? std::nullopt : std::optional(*std::prev(end));
   }
 
@@ -88,23 +88,23 @@ class KeyTimeline {
   void order_by_reads(NodeId node) {
     const std::vector<Entries::Span>& spans = key_.spans[node];
     const std::vector<Entries::Read>& reads = entries_.reads(node);
-    const auto let_span_win = [&](const Entries::Span& span, Slot loser, Tick at) {
+    const auto let_span_win = [&](const Entries::Span& span, VersionIndex loser, Tick at) {
       if (std::ranges::binary_search(span.values, loser)) return;
-      for (const Slot value : span.values) let_win(value, loser);
-      if (const std::optional<Slot> erased = last_delete(at); erased && span.values.empty())
+      for (const VersionIndex value : span.values) let_win(value, loser);
+      if (const std::optional<VersionIndex> erased = last_delete(at); erased && span.values.empty())
         let_win(*erased, loser);
     };
     for (std::size_t i = 1; i < spans.size(); ++i)
-      for (const Slot before : spans[i - 1].values)
-        if (reads[spans[i].first].life == reads[spans[i - 1].first].life)
+      for (const VersionIndex before : spans[i - 1].values)
+        if (reads[spans[i].first].incarnation == reads[spans[i - 1].first].incarnation)
           let_span_win(spans[i], before, reads[spans[i].first].at);
-    for (const Slot slot : key_.writes) {
-      const history::Holdings::Write& write = holdings_.write(slot);
+    for (const VersionIndex index : key_.writes) {
+      const history::ObservedVersions::Write& write = observed_.write(index);
       const auto read = std::ranges::upper_bound(reads, write.acknowledged, {}, &Entries::Read::asked);
-      if (write.node != node || read == reads.end() || read->life > write.asked) continue;
+      if (write.node != node || read == reads.end() || read->incarnation > write.asked) continue;
       const auto span = std::ranges::upper_bound(spans, static_cast<std::size_t>(read - reads.begin()), {},
                                                  &Entries::Span::first);
-      if (span != spans.begin()) let_span_win(*std::prev(span), slot, read->at);
+      if (span != spans.begin()) let_span_win(*std::prev(span), index, read->at);
     }
   }
 
@@ -112,73 +112,73 @@ class KeyTimeline {
   void order_by_end() {
     const std::vector<NodeId> nodes = history_.witnesses();
     if (nodes.empty()) return;
-    const std::vector<Slot>& values = Entries::served(key_, nodes.front());
+    const std::vector<VersionIndex>& values = Entries::served(key_, nodes.front());
     if (std::ranges::any_of(nodes, [&](NodeId node) { return Entries::served(key_, node) != values; }))
       return;
-    const std::optional<Slot> winner = values.empty() ? last_delete(kNever) : values.back();
-    for (const Slot slot : key_.writes)
-      if (winner && !std::ranges::binary_search(values, slot)) let_win(*winner, slot);
+    const std::optional<VersionIndex> winner = values.empty() ? last_delete(kNever) : values.back();
+    for (const VersionIndex index : key_.writes)
+      if (winner && !std::ranges::binary_search(values, index)) let_win(*winner, index);
   }
 
   Shown values_in(const Entries::Span& span) const {
     Shown shown;
-    for (const Slot slot : span.values) shown.emplace_back(span.first, slot);
+    for (const VersionIndex index : span.values) shown.emplace_back(span.first, index);
     std::ranges::sort(shown, {}, [this](const auto& each) { return stamps_[each.second]; });
     return shown;
   }
 
   /// No read tells which delete a node has. While the key is absent, it counts as having each one that has
   /// begun, and is older than the next value that it shows.
-  Shown deletes_in(NodeId node, std::size_t span, const std::vector<Slot>& held) const {
+  Shown deletes_in(NodeId node, std::size_t span, const std::vector<VersionIndex>& held) const {
     const std::vector<Entries::Span>& spans = key_.spans[node];
     const std::vector<Entries::Read>& reads = entries_.reads(node);
     const bool is_last = span + 1 == spans.size();
     const auto end =
         is_last ? reads.end() : reads.begin() + static_cast<std::ptrdiff_t>(spans[span + 1].first);
     auto read = reads.begin() + static_cast<std::ptrdiff_t>(spans[span].first);
-    const std::optional<Slot> first = last_delete(read->at);
+    const std::optional<VersionIndex> first = last_delete(read->at);
     const Stamp next =
         is_last || spans[span + 1].values.empty() ? Stamp{kNever} : stamps_[spans[span + 1].values.front()];
-    auto slot = first ? std::ranges::lower_bound(deletes_, *first) : deletes_.begin();
-    while (slot != deletes_.begin() && next < stamps_[*slot] &&
-           (held.empty() || stamps_[held.back()] <= stamps_[*std::prev(slot)]))
-      --slot;
+    auto index = first ? std::ranges::lower_bound(deletes_, *first) : deletes_.begin();
+    while (index != deletes_.begin() && next < stamps_[*index] &&
+           (held.empty() || stamps_[held.back()] <= stamps_[*std::prev(index)]))
+      --index;
     Shown shown;
-    for (; slot != deletes_.end(); ++slot) {
-      read = std::ranges::lower_bound(read, end, holdings_.write(*slot).asked, {}, &Entries::Read::at);
-      if (read == end || (next < stamps_[*slot] && (!shown.empty() || held.empty()))) break;
-      shown.emplace_back(read - reads.begin(), *slot);
+    for (; index != deletes_.end(); ++index) {
+      read = std::ranges::lower_bound(read, end, observed_.write(*index).asked, {}, &Entries::Read::at);
+      if (read == end || (next < stamps_[*index] && (!shown.empty() || held.empty()))) break;
+      shown.emplace_back(read - reads.begin(), *index);
     }
     return shown;
   }
 
   const history::History& history_;
-  const history::Holdings& holdings_;
+  const history::ObservedVersions& observed_;
   const Entries& entries_;
   const Entries::Key& key_;
   std::vector<Stamp>& stamps_;  // by slot
-  std::vector<Slot> deletes_;
+  std::vector<VersionIndex> deletes_;
 };
 
 }  // namespace
 
-void add_map(const history::History& history, Spread& spread) {
-  const history::Holdings& holdings = history.holdings();
-  std::vector<Stamp> stamps(holdings.versions());
+void add_map(const history::History& history, VersionHistory& spread) {
+  const history::ObservedVersions& observed = history.observed_versions();
+  std::vector<Stamp> stamps(observed.versions());
   for (const auto& [name, key] : history.entries().keys()) {
     const KeyTimeline timeline(history, key, stamps);
-    for (NodeId node = 0; node < holdings.nodes(); ++node) timeline.add_happenings(node, spread.happenings);
+    for (NodeId node = 0; node < observed.nodes(); ++node) timeline.add_events(node, spread.events);
   }
   std::vector<bool> has_happened = spread.acknowledged;
-  for (const Happening& each : spread.happenings)
-    if (each.what == Happening::What::learns) has_happened[each.slot] = true;
-  spread.writes.resize(holdings.versions());
-  for (Slot slot = 0; slot < holdings.versions(); ++slot)
-    if (const history::Holdings::Write& write = holdings.write(slot); has_happened[slot])
-      spread.writes[slot] = std::make_shared<const Write>(
-          Write{stamps[slot],
+  for (const TimelineEvent& each : spread.events)
+    if (each.what == TimelineEvent::Type::learns) has_happened[each.index] = true;
+  spread.writes.resize(observed.versions());
+  for (VersionIndex index = 0; index < observed.versions(); ++index)
+    if (const history::ObservedVersions::Write& write = observed.write(index); has_happened[index])
+      spread.writes[index] = std::make_shared<const Write>(
+          Write{stamps[index],
                 {{fmt::to_string(write.key),
-                  write.deletes ? std::nullopt : std::optional(fmt::to_string(slot + 1))}}});
+                  write.deletes ? std::nullopt : std::optional(fmt::to_string(index + 1))}}});
 }
 
 }  // namespace hearsay::harness

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 #include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 
@@ -19,9 +19,9 @@ struct OneRun {
   bool do_writes_fail = false;
 
   // A run without faults has the measurement that its purpose asks for, unless it was broken off.
-  std::optional<history::Calm> calm = {};
+  std::optional<history::FaultFreeReference> fault_free = {};
   std::optional<NodeId> writers = {};
-  std::optional<history::CalmWrites> writes = {};
+  std::optional<history::FaultFreeWrites> writes = {};
 };
 
 /// Runs a prepared scenario once. Throws CannotRun if its cluster does not form. Tests pass a script.

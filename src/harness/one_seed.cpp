@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
@@ -30,11 +30,11 @@
 namespace hearsay::harness {
 namespace {
 
-constexpr NodeId kMostSideBySide = 50;  // each node needs some open files
+constexpr NodeId kMaxSideBySide = 50;  // each node needs some open files
 
 std::string told(const Transcript& run, Transcript::const_iterator written) {
   if (written == run.end()) return "nothing";
-  return fmt::format("node {} wrote {} at {}", written->node, shown(written->line),
+  return fmt::format("node {} wrote {} at {}", written->node, quoted_output(written->line),
                      format_duration(written->at));
 }
 
@@ -62,11 +62,13 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   }
 
   metrics::Outcome& outcome() { return outcome_; }
-  metrics::Programs& found() { return outcome_.programs ? *outcome_.programs : outcome_.programs.emplace(); }
+  metrics::ProgramResult& found() {
+    return outcome_.programs ? *outcome_.programs : outcome_.programs.emplace();
+  }
   bool is_whole() { return !outcome_.interrupted && !found().cut_short; }
 
   /// The gravest standing of its mistakes; nothing if it has none.
-  std::optional<checks::Standing> standing() {
+  std::optional<checks::FindingStatus> standing() {
     if (checks::mistakes_in(found()).empty()) return {};
     return checks::judge(scenario_, outcome_).gravest();
   }
@@ -79,7 +81,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   void repeat(engine::Observer& observer, const std::string& logs, bool notes) {
     BufferedRun second(prepare(scenario_, {Purpose::replay}), observer, nullptr, open_until_);
     second.scenario_.programs.logs = logs;
-    second.scenario_.programs.keeps_journal = false;
+    second.scenario_.programs.keeps_run_log = false;
     second.scenario_.programs.stop.reset();
     second.start(true);
     found().effort += second.found().effort;
@@ -92,7 +94,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   }
 
   /// Runs it again in virtual time, until the user lets it go on.
-  void repeat_with_stop(engine::Observer& observer, const scenario::Stop& stop) {
+  void repeat_with_stop(engine::Observer& observer, const scenario::DebugStop& stop) {
     BufferedRun second(prepare(scenario_, {Purpose::replay}), observer, nullptr, open_until_);
     second.scenario_.programs.logs.clear();
     second.scenario_.programs.stop = stop;
@@ -103,7 +105,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   void explain(engine::Observer& observer) {
     SecondRuns controls(scenario_, unobserved_runs(observer, true, open_until_));
     controls.add_stacks(found().findings);
-    if (!scenario_.programs.haste.trusts_causes) controls.verify_causes(observer, found());
+    if (!scenario_.programs.shortcuts.trusts_causes) controls.verify_causes(observer, found());
     controls.report(found());
   }
 
@@ -135,7 +137,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   }
   void progress(const engine::Progress& progress) override { observer_->progress(progress); }
   bool interrupted() override { return observer_->interrupted(); }
-  std::optional<Duration> recall(const metrics::Lesson& lesson) override { return observer_->recall(lesson); }
+  std::optional<Duration> recall(const metrics::SearchHint& hint) override { return observer_->recall(hint); }
   metrics::EventSink* events() override { return sink_ == nullptr ? nullptr : this; }
   void happened(const metrics::Event& event) override { events_.push_back(event); }
   void reached(Tick) override {}
@@ -154,36 +156,36 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
 };
 
 /// Adds the warnings of kinds that `to` lacks.
-void add_warnings(const metrics::Programs& from, metrics::Programs& to) {
+void add_warnings(const metrics::ProgramResult& from, metrics::ProgramResult& to) {
   for (const metrics::Finding& warning : from.findings_of(checks::kWarning))
     if (std::ranges::none_of(
-            to.findings, [&](const metrics::Finding& each) { return each.flaw.kind == warning.flaw.kind; }))
+            to.findings, [&](const metrics::Finding& each) { return each.kind.name == warning.kind.name; }))
       to.findings.push_back(warning);
 }
 
 /// Observes a run on another thread, where the real observer must not be called.
 class Stoppable final : public engine::Observer {
  public:
-  explicit Stoppable(metrics::Memory& memory) : memory_(memory) {}
+  explicit Stoppable(metrics::HintSource& memory) : memory_(memory) {}
   bool interrupted() override { return is_stopped_; }
-  std::optional<Duration> recall(const metrics::Lesson& lesson) override { return memory_.recall(lesson); }
+  std::optional<Duration> recall(const metrics::SearchHint& hint) override { return memory_.recall(hint); }
   void stop() { is_stopped_ = true; }
 
  private:
-  metrics::Memory& memory_;
+  metrics::HintSource& memory_;
   std::atomic<bool> is_stopped_ = false;
 };
 
 class OneSeed {
  public:
-  OneSeed(const scenario::Scenario& scenario, engine::Observer& observer, Setting setting)
+  OneSeed(const scenario::Scenario& scenario, engine::Observer& observer, RunMode setting)
       : scenario_(scenario),
         pace_(transport_of(scenario).pace(scenario)),
         stop_(has_one_run() ? std::nullopt : std::exchange(scenario_.programs.stop, {})),
         observer_(observer),
         sink_(observer.events()),
         is_virtual_(setting.is_virtual),
-        has_second_processor_(setting.is_alone && scenario.cluster.nodes <= kMostSideBySide &&
+        has_second_processor_(setting.is_alone && scenario.cluster.nodes <= kMaxSideBySide &&
                               std::thread::hardware_concurrency() > 1) {}
 
   metrics::Outcome run() {
@@ -209,10 +211,10 @@ class OneSeed {
   /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows. A search
   /// does not show it.
   bool is_cheap(BufferedRun& failed) const {
-    constexpr std::uint64_t kMostWork = 50'000;
-    const auto is_hang = [](const metrics::Finding& each) { return each.flaw.kind == checks::kHang.kind; };
-    return failed.found().work <= kMostWork && !scenario_.clients.budget &&
-           !scenario_.programs.haste.is_in_search &&
+    constexpr std::uint64_t kMaxWork = 50'000;
+    const auto is_hang = [](const metrics::Finding& each) { return each.kind.name == checks::kHang.name; };
+    return failed.found().work <= kMaxWork && !scenario_.clients.budget &&
+           !scenario_.programs.shortcuts.is_in_search &&
            (!scenario_.programs.server || std::ranges::none_of(failed.found().findings, is_hang));
   }
 
@@ -244,7 +246,7 @@ class OneSeed {
     const std::unique_ptr<Stoppable, void (*)(Stoppable*)> stops(&beside_, [](Stoppable* it) { it->stop(); });
 
     BufferedRun timed = attempt(scenario_, observer_, kNever);
-    if (!timed.is_whole() || timed.standing() == checks::Standing::fails ||
+    if (!timed.is_whole() || timed.standing() == checks::FindingStatus::fails ||
         (!is_virtual_ && !scenario_.clients.quiet))
       return timed;
     while (later.wait_for(std::chrono::milliseconds(20)) == std::future_status::timeout)
@@ -277,13 +279,13 @@ class OneSeed {
           {.text = fmt::format(
                "nodes agree after {} without faults and clients, but not after the {} that Maelstrom waits",
                format_duration(longer), format_duration(workload::kMaelstromWaits)),
-           .flaw = checks::kSlow});
+           .kind = checks::kSlow});
     return second;
   }
 
   scenario::Scenario scenario_;
-  Pace pace_;
-  std::optional<scenario::Stop> stop_;  // for a repeat, once it is known which run is reported
+  PhaseTiming pace_;
+  std::optional<scenario::DebugStop> stop_;  // for a repeat, once it is known which run is reported
   engine::Observer& observer_;
   metrics::EventSink* sink_;
   bool is_virtual_;
@@ -293,7 +295,7 @@ class OneSeed {
 
 }  // namespace
 
-metrics::Outcome run_seed(const scenario::Scenario& scenario, engine::Observer& observer, Setting setting) {
+metrics::Outcome run_seed(const scenario::Scenario& scenario, engine::Observer& observer, RunMode setting) {
   return OneSeed(scenario, observer, setting).run();
 }
 

@@ -33,7 +33,7 @@ bool Orchestrator::may_start(NodeId node) const {
   for (const std::string& group : cluster_.server(node).after)
     for (NodeId other = 0; other < cluster_.nodes(); ++other)
       if (scenario::selects(programs_.names.at(group), other) && cluster_.has_joined(other) &&
-          !history_.is_up(other) && !history_.lives().of(other).has_finished)
+          !history_.is_up(other) && !history_.lifecycles().of(other).has_finished)
         return false;
   for (const auto& [group, dependency] : dependencies_of(node))
     for (NodeId other = 0; other < cluster_.nodes(); ++other)
@@ -50,30 +50,29 @@ std::map<std::string, scenario::Dependency> Orchestrator::dependencies_of(NodeId
 
 bool Orchestrator::has_reached(NodeId node, scenario::Dependency dependency) const {
   using scenario::Dependency;
-  return history_.lives().of(node).has_finished ||
+  return history_.lifecycles().of(node).has_finished ||
          (dependency == Dependency::started ? cluster_.directory().runs(node)
                                             : dependency == Dependency::healthy && history_.is_up(node));
 }
 
-bool Orchestrator::supervises(NodeId node, const Ending& ending) const {
+bool Orchestrator::supervises(NodeId node, const ProcessExit& exit) const {
   if (!programs_.server) return false;
   const scenario::Server& server = cluster_.server(node);
-  if (server.restart == scenario::Restart::never)
-    return server.container && server.container->is_job.value_or(true) && ending.has_status(0);
+  if (server.restart == scenario::RestartPolicy::never)
+    return server.container && server.container->is_job.value_or(true) && exit.has_status(0);
   if (const auto backoff = backoffs_.find(node);
-      server.most_restarts > 0 && backoff != backoffs_.end() && backoff->second.count >= server.most_restarts)
-    return ending.has_status(0);
-  return ending.by != Ending::By::breach && !ending.is_crash() && !ending.could_not_start();
+      server.max_restarts > 0 && backoff != backoffs_.end() && backoff->second.count >= server.max_restarts)
+    return exit.has_status(0);
+  return exit.by != ProcessExit::Cause::breach && !exit.is_crash() && !exit.could_not_start();
 }
 
 /// As in Docker, the pause doubles with each exit, unless the program has run for ten seconds.
-bool Orchestrator::plan_restart(NodeId node, const Ending& ending) {
-  constexpr Duration kLeast = 100 * kMillisecond;
-  constexpr Duration kMost = 10 * kSecond;
-  if (cluster_.server(node).restart != scenario::Restart::always && ending.has_status(0)) return false;
+bool Orchestrator::plan_restart(NodeId node, const ProcessExit& exit) {
+  constexpr Duration kMin = 100 * kMillisecond;
+  constexpr Duration kMax = 10 * kSecond;
+  if (cluster_.server(node).restart != scenario::RestartPolicy::always && exit.has_status(0)) return false;
   Backoff& backoff = backoffs_[node];
-  backoff.pause =
-      cluster_.now() >= backoff.started + kMost ? kLeast : std::clamp(2 * backoff.pause, kLeast, kMost);
+  backoff.pause = cluster_.now() >= backoff.started + kMax ? kMin : std::clamp(2 * backoff.pause, kMin, kMax);
   ++backoff.count;
   backoff.started = cluster_.now() + backoff.pause;
   restarts_[node] = {backoff.started, true};

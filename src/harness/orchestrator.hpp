@@ -15,7 +15,8 @@ namespace hearsay::harness {
 class Orchestrator {
  public:
   /// All must outlive it.
-  Orchestrator(const scenario::Programs& programs, const Cluster& cluster, const history::History& history)
+  Orchestrator(const scenario::ProgramConfig& programs, const Cluster& cluster,
+               const history::History& history)
       : programs_(programs), cluster_(cluster), history_(history) {}
 
   /// Returns false if the node waits for no group and no identity. Else it starts `delay` after they are
@@ -26,10 +27,10 @@ class Orchestrator {
   bool puts_off(NodeId node);
 
   /// Whether a policy covers this end of a program, so that it is no crash.
-  bool supervises(NodeId node, const Ending& ending) const;
+  bool supervises(NodeId node, const ProcessExit& exit) const;
 
   /// The program has had such an end. Returns whether it starts again.
-  bool plan_restart(NodeId node, const Ending& ending);
+  bool plan_restart(NodeId node, const ProcessExit& exit);
 
   /// A fault has taken the node down. As after `docker start`, the limit of its policy counts anew.
   void forget_exits(NodeId node) { backoffs_[node].count = 0; }
@@ -56,7 +57,7 @@ class Orchestrator {
   std::map<std::string, scenario::Dependency> dependencies_of(NodeId node) const;
   bool has_reached(NodeId node, scenario::Dependency dependency) const;
 
-  const scenario::Programs& programs_;
+  const scenario::ProgramConfig& programs_;
   const Cluster& cluster_;
   const history::History& history_;
   std::map<NodeId, Duration> held_;

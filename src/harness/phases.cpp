@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/errors.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
@@ -28,25 +28,25 @@ class Phases : private AfterTheRead {
                      unobserved_runs(observer, transcript != nullptr, open_until)),
         pace_(transport_of(scenario).pace(scenario)) {
     if (const std::optional<faults::Outage> outage = faults::outage(scenario))
-      calm_since_ = std::min(outage->heals, last_);
-    lasts_until_ = std::max(calm_since_, scenario.run.length);
+      fault_free_since_ = std::min(outage->heals, last_);
+    lasts_until_ = std::max(fault_free_since_, scenario.run.length);
 
     const bool never_ends = std::ranges::any_of(scenario.faults, faults::has_no_end);
     if (never_ends && (!pace_.is_watched || scenario::has_members(scenario)))
       lasts_until_ = std::max(lasts_until_, open_until);
     if (never_ends ||
         std::ranges::any_of(scenario.faults, [](const auto& fault) { return fault.window.every != 0; }))
-      calm_since_ = last_;
+      fault_free_since_ = last_;
     expected_end_ = std::max(lasts_until_ == kNever ? last_ : lasts_until_, writes_end_) + pace_.stays_right;
   }
 
   OneRun run() try {
     const Purpose purpose = scenario_.programs.purpose;
-    OneRun made = purpose == Purpose::calm_traffic   ? OneRun{.calm = measure_calm()}
+    OneRun made = purpose == Purpose::calm_traffic   ? OneRun{.fault_free = measure_fault_free()}
                   : purpose == Purpose::calm_writers ? OneRun{.writers = count_writers()}
                   : purpose == Purpose::calm_writes  ? OneRun{.writes = measure_writes()}
                                                      : run_all();
-    metrics::Programs& found = made.outcome.programs.emplace(world_.found());
+    metrics::ProgramResult& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(name_of(purpose), {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
     second_runs_.report(found);
     if (!made.why_blind.empty()) made.why_blind = world_.transport().explained(made.why_blind);
@@ -70,49 +70,50 @@ class Phases : private AfterTheRead {
   }
 
   /// How well the last writes arrive.
-  std::optional<history::CalmWrites> measure_writes() {
+  std::optional<history::FaultFreeWrites> measure_writes() {
     run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::write_once});
     await_arrivals(scenario_.clients.quiet.value(), history::Arrivals::kSample, true);
     if (!goes_on()) return {};
     const history::Arrivals& arrivals = world_.history().arrivals();
-    return history::CalmWrites{arrivals.shares(), !arrivals.misses().empty(),
-                               arrivals.longest_delay().length()};
+    return history::FaultFreeWrites{arrivals.shares(), !arrivals.misses().empty(),
+                                    arrivals.longest_delay().length()};
   }
 
   /// What the cluster does at rest.
-  std::optional<history::Calm> measure_calm() {
-    idle_ = history::Calm::kWindow;  // a write among the first greetings is a fault of its own
+  std::optional<history::FaultFreeReference> measure_fault_free() {
+    idle_ = history::FaultFreeReference::kWindow;  // a write among the first greetings is a fault of its own
     world_.history().tell(usages_);
     for (const auto phase : {&Phases::start, &Phases::load, &Phases::heal, &Phases::wait})
       if (goes_on()) (this->*phase)();
 
-    history::Calm calm = {.has_writes = false, .spread = 0, .loses_writes = world_.settles() == kNever};
-    const history::Holdings& holdings = world_.history().holdings();
+    history::FaultFreeReference fault_free = {
+        .has_writes = false, .spread = 0, .loses_writes = world_.settles() == kNever};
+    const history::ObservedVersions& observed = world_.history().observed_versions();
     bool has_spread = false;
-    for (Slot slot = 0; slot < holdings.versions(); ++slot)
-      for (NodeId node = 0; node < holdings.nodes(); ++node)
-        if (const Tick seen = holdings.trail(slot, node).seen; seen != kNever) {
-          calm.spread = std::max(calm.spread, seen - holdings.write(slot).asked);
-          has_spread |= node != holdings.write(slot).node;
+    for (VersionIndex index = 0; index < observed.versions(); ++index)
+      for (NodeId node = 0; node < observed.nodes(); ++node)
+        if (const Tick seen = observed.trail(index, node).seen; seen != kNever) {
+          fault_free.spread = std::max(fault_free.spread, seen - observed.write(index).asked);
+          has_spread |= node != observed.write(index).node;
         }
-    if (calm.loses_writes && !has_spread) calm.spread = kNever;
-    calm.is_connected = true;
+    if (fault_free.loses_writes && !has_spread) fault_free.spread = kNever;
+    fault_free.is_connected = true;
     for (const Tick end = now() + kMinute; goes_on() && now() < end;) {
-      const std::uint64_t before = world_.ledger().messages().sent;
-      step_until(now() + history::Calm::kWindow);
-      calm.packets = std::max(calm.packets, world_.ledger().messages().sent - before);
+      const std::uint64_t before = world_.commit_counter().messages().sent;
+      step_until(now() + history::FaultFreeReference::kWindow);
+      fault_free.packets = std::max(fault_free.packets, world_.commit_counter().messages().sent - before);
       if (now() == end || now() == end - kMinute / 2)
-        calm.is_connected &= world_.history().islands_since(now() - kMinute / 2).empty();
+        fault_free.is_connected &= world_.history().islands_since(now() - kMinute / 2).empty();
     }
-    calm.usage = std::move(usages_.all);
-    return goes_on() ? std::optional(calm) : std::nullopt;
+    fault_free.usage = std::move(usages_.all);
+    return goes_on() ? std::optional(fault_free) : std::nullopt;
   }
 
   struct Usages final : history::Observer {
-    void observe(const history::Record& record) override {
-      if (const auto* usage = std::get_if<metrics::Usage>(&record)) all.push_back(*usage);
+    void observe(const history::HistoryEvent& record) override {
+      if (const auto* usage = std::get_if<metrics::ResourceUsage>(&record)) all.push_back(*usage);
     }
-    std::vector<metrics::Usage> all;
+    std::vector<metrics::ResourceUsage> all;
   };
 
   OneRun run_all() {
@@ -121,8 +122,8 @@ class Phases : private AfterTheRead {
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
 
-    metrics::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(calm_since_, now()));
-    const metrics::Programs& found = world_.found();
+    metrics::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(fault_free_since_, now()));
+    const metrics::ProgramResult& found = world_.found();
     if (!world_.has_lost_a_node() && !found.busy && why_blind.empty())
       run_phases({&Phases::watch, &Phases::rest, &Phases::write_again});
     // The description is not to blame if nodes have crashed, or if containers do not serve.
@@ -156,7 +157,7 @@ class Phases : private AfterTheRead {
   void start() try {
     workload::Client& client = world_.client();
     world_.start_all();
-    await(scenario_.programs.start_within + (world_.cluster().is_virtual() ? World::kStartsWithin : 0),
+    await(scenario_.programs.start_within + (world_.cluster().is_virtual() ? ProgramRun::kStartsWithin : 0),
           [&] { return client.forms(); });
     if (scenario_.programs.server && goes_on() && client.forms() != kNever && client.forms() > now())
       step_until(client.forms());
@@ -167,9 +168,9 @@ class Phases : private AfterTheRead {
     if (goes_on()) world_.begin();
   } catch (const CannotRun&) {
     has_failed_ = std::ranges::any_of(
-        checks::judge(scenario_, world_.found().findings).all, [](const checks::Ruling& each) {
-          return each.standing == checks::Standing::fails ||
-                 (each.standing <= checks::Standing::follows && each.figure->name == checks::kCrashes);
+        checks::judge(scenario_, world_.found().findings).all, [](const checks::JudgedFinding& each) {
+          return each.status == checks::FindingStatus::fails ||
+                 (each.status <= checks::FindingStatus::follows && each.spec->name == checks::kCrashes);
         });
     if (!has_failed_) throw;
   }
@@ -181,7 +182,7 @@ class Phases : private AfterTheRead {
         lasts_until_ = std::max(lasts_until_, cued);
         last_ = std::max(last_, cued + scenario_.publish.deadline);
       }
-      if (!world_.is_calm_until(last_)) return kNever;
+      if (!world_.is_fault_free_until(last_)) return kNever;
       if (pace_.is_watched && world_.settles() != kNever) return lasts_until_;
       if (pace_.is_watched)  // `last_` allows for nodes that are slow to restart
         return std::min(last_, std::max({lasts_until_, writes_end_, world_.last_acted()})) +
@@ -199,16 +200,16 @@ class Phases : private AfterTheRead {
       const Tick ended = now();
       world_.end_round();
       if (!settle()) {
-        calm_since_ = std::min(calm_since_, ended);
+        fault_free_since_ = std::min(fault_free_since_, ended);
         pace_.quiet = 0;  // it is over
-        if (haste_.ends_at_failure) end_early();
+        if (shortcuts_.ends_at_failure) end_early();
         return;
       }
       keep_to_schedule(rounds++);
       const Duration pause = world_.begin_round();
       round_began_ = now();
       work_before_round_ = world_.found().work;
-      for (Tick* time : {&last_, &writes_end_, &lasts_until_, &calm_since_, &expected_end_})
+      for (Tick* time : {&last_, &writes_end_, &lasts_until_, &fault_free_since_, &expected_end_})
         if (*time > ended && *time != kNever) *time += pause;
     }
   }
@@ -224,8 +225,8 @@ class Phases : private AfterTheRead {
   /// Returns false if the run ends here.
   bool settle() {
     const Tick began = now();
-    const Duration stretch = scenario_.clients.recheck.value_or(checks::Wait::kShortStretch);
-    checks::Wait wait(haste_, observer_, pace_.quiet, began - round_began_);
+    const Duration stretch = scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStretch);
+    checks::RecoveryWait wait(shortcuts_, observer_, pace_.quiet, began - round_began_);
     if (!pace_.is_watched) step_until(began + wait.quiet());
     world_.client().ask_all();
     std::uint64_t looks = 0;
@@ -235,7 +236,7 @@ class Phases : private AfterTheRead {
       world_.note_wait_of_round();
       look(wait, began);
       if (world_.has_fallen() || wait.repeats_wanted()) return false;
-      if (wait.repeats() && haste_.wanted.empty() && !world_.is_busy()) {
+      if (wait.repeats() && shortcuts_.wanted.empty() && !world_.is_busy()) {
         world_.found().waits.has_short_round = true;
         break;
       }
@@ -247,7 +248,7 @@ class Phases : private AfterTheRead {
     return !has_what_it_wants(world_.checks().judge_now());
   }
 
-  void look(checks::Wait& wait, Tick began) {
+  void look(checks::RecoveryWait& wait, Tick began) {
     const std::uint64_t granted = wait.extra_budget();
     wait.look(now() - began, world_.checks().open(), world_.is_busy(),
               world_.found().work - work_before_round_);
@@ -256,8 +257,8 @@ class Phases : private AfterTheRead {
 
   /// With "recheck", asks the nodes again after 1, 2 and 4 looks, unless all is well.
   void recheck(std::uint64_t looks) {
-    constexpr std::uint64_t kMostLooks = 4;
-    if (scenario_.clients.recheck && looks <= kMostLooks && std::has_single_bit(looks) &&
+    constexpr std::uint64_t kMaxLooks = 4;
+    if (scenario_.clients.recheck && looks <= kMaxLooks && std::has_single_bit(looks) &&
         world_.settles() == kNever)
       world_.client().ask_again();
   }
@@ -286,8 +287,8 @@ class Phases : private AfterTheRead {
       const Tick settles = world_.settles();
       return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
     };
-    checks::Wait wait(haste_, observer_, quiet, began - round_began_);
-    metrics::Waits& waits = world_.found().waits;
+    checks::RecoveryWait wait(shortcuts_, observer_, quiet, began - round_began_);
+    metrics::RecoveryWaits& waits = world_.found().waits;
     const auto is_over = [&] { return !goes_on() || now() >= std::min(began + wait.quiet(), may_end()); };
     for (std::uint64_t looks = 1; !is_over(); ++looks) {
       step_until(std::min(began + wait.quiet(), now() + between_looks_), may_end);
@@ -296,12 +297,12 @@ class Phases : private AfterTheRead {
         has_time_left_ = false;
         return;
       }
-      if (!haste_.is_in_search || !goes_on() || !(wait.is_due(now() - began) || is_over())) continue;
+      if (!shortcuts_.is_in_search || !goes_on() || !(wait.is_due(now() - began) || is_over())) continue;
       look(wait, began);
-      const bool has_settled = wait.is_right_for(checks::Wait::kShortStretch);
+      const bool has_settled = wait.is_right_for(checks::RecoveryWait::kShortStretch);
       waits.has_settled |= has_settled;
       waits.is_short =
-          haste_.ends_once_settled && has_settled && !world_.checks().needs_full_ending(observer_);
+          shortcuts_.ends_once_settled && has_settled && !world_.checks().needs_full_ending(observer_);
       if (waits.is_short || wait.repeats()) end_early();
       if (has_ended_early_ || (wait.quiet() > quiet && wait.is_right_for(pace_.stays_right))) break;
     }
@@ -313,16 +314,16 @@ class Phases : private AfterTheRead {
   bool shortens_wait(Duration waited) {
     const std::optional<scenario::ShortWait>& brief = scenario_.programs.short_wait;
     if (!brief || waited < brief->length || !goes_on()) return false;
-    std::vector<checks::Ruling> open = world_.checks().judge_now().all;
-    std::erase_if(open, [](const checks::Ruling& each) { return !each.figure->may_mend; });
-    if (open.empty() || !std::ranges::all_of(open, [&](const checks::Ruling& each) {
+    std::vector<checks::JudgedFinding> open = world_.checks().judge_now().all;
+    std::erase_if(open, [](const checks::JudgedFinding& each) { return !each.spec->may_mend; });
+    if (open.empty() || !std::ranges::all_of(open, [&](const checks::JudgedFinding& each) {
           return brief->stems.contains(checks::stem_of(each.finding));
         }))
       return false;
     world_.found().measure(checks::kShortenedWait) = {};
     world_.found()
         .measure(checks::kShortenedWait)
-        .add(now() - std::max(std::min(calm_since_, wait_began_), world_.last_acted()));
+        .add(now() - std::max(std::min(fault_free_since_, wait_began_), world_.last_acted()));
     return true;
   }
 
@@ -393,10 +394,10 @@ class Phases : private AfterTheRead {
     if (now() < watched_until_) step_until(watched_until_);
   }
 
-  Pace pace_;
+  PhaseTiming pace_;
   Tick writes_end_ = static_cast<Tick>(scenario_.publish.versions) * scenario_.publish.interval;
   Tick lasts_until_ = 0;  // the load does not end before this
-  Tick calm_since_ = 0;
+  Tick fault_free_since_ = 0;
   Duration idle_ = workload::idle_time(scenario_);
   Duration between_looks_ = std::min(scenario_.clients.recheck.value_or(kSecond), kSecond);  // of a wait
   Tick round_began_ = 0;
@@ -413,11 +414,11 @@ class Unseen final : public engine::Observer {
   explicit Unseen(engine::Observer& of_run) : outer_(&of_run) {}
   void progress(const engine::Progress& progress) override {
     engine::Progress of_control = progress;
-    of_control.stage = engine::Progress::Stage::control_run;
+    of_control.context = engine::Progress::Stage::control_run;
     outer_->progress(of_control);
   }
   bool interrupted() override { return outer_->interrupted(); }
-  std::optional<Duration> recall(const metrics::Lesson& lesson) override { return outer_->recall(lesson); }
+  std::optional<Duration> recall(const metrics::SearchHint& hint) override { return outer_->recall(hint); }
 
  private:
   engine::Observer* outer_;

@@ -18,7 +18,7 @@ namespace hearsay::harness {
 OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
                 Tick open_until = kNever);
 
-/// Makes control runs. They tell `observer` nothing, and ask it only for lessons and for an interruption. It
+/// Makes control runs. They tell `observer` nothing, and ask it only for hints and for an interruption. It
 /// must outlive the result.
 RunOnce unobserved_runs(engine::Observer& observer, bool is_virtual, Tick open_until);
 

@@ -45,7 +45,7 @@ metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& obser
     beside_others.unlock();
     alone.lock();
   }
-  const host::NothingLeft nothing_left;
+  const host::CleanupGuard nothing_left;
   return run_seed(scenario, observer, {.is_virtual = false});
 }
 

@@ -5,7 +5,7 @@
 namespace hearsay::harness {
 namespace {
 
-/// The value of one field of `Haste` for a purpose.
+/// The value of one field of `RunShortcuts` for a purpose.
 enum class Cell : std::uint8_t {
   no,
   yes,
@@ -74,8 +74,8 @@ std::string_view name_of(Purpose purpose) { return kPurposes.at(static_cast<std:
 
 scenario::Scenario prepare(scenario::Scenario scenario, const RunRequest& request) {
   const PurposeRow& row = kPurposes.at(static_cast<std::size_t>(request.purpose));
-  scenario::Programs& programs = scenario.programs;
-  const scenario::Haste before = programs.haste;
+  scenario::ProgramConfig& programs = scenario.programs;
+  const scenario::RunShortcuts before = programs.shortcuts;
   const auto value = [&programs](Cell cell, bool inherited) {
     return cell == Cell::same ? inherited
                               : cell == Cell::yes || cell == (programs.server ? Cell::server : Cell::other);
@@ -83,7 +83,7 @@ scenario::Scenario prepare(scenario::Scenario scenario, const RunRequest& reques
   const bool repeats = row.relation == Relation::repeat;
   programs.purpose = request.purpose;
   programs.is_second_run = value(row.is_second_run, programs.is_second_run);
-  programs.haste = {
+  programs.shortcuts = {
       .is_in_search = value(row.is_in_search, before.is_in_search),
       .trusts_causes = value(row.trusts_causes, before.trusts_causes),
       .has_short_hangs = request.has_short_hangs ||
@@ -102,7 +102,7 @@ scenario::Scenario prepare(scenario::Scenario scenario, const RunRequest& reques
 
   if (row.is_second_run == Cell::yes) {
     programs.logs.clear();
-    programs.keeps_journal = false;
+    programs.keeps_run_log = false;
     programs.stop.reset();
     programs.traffic_limit.reset();
     scenario.clients.traffic_limit.reset();

@@ -22,14 +22,14 @@ namespace {
 using metrics::Finding;
 using scenario::Scenario;
 
-/// All that a calm run depends on.
-std::string identity_of(Scenario calm) {
-  std::string text =
-      fmt::format("{} {} {} {} {} {}\n", name_of(calm.programs.purpose), calm.run.length, calm.cluster.nodes,
-                  calm.publish.versions, calm.publish.interval, calm.publish.keys);
-  for (const std::string* command : scenario::commands_in(calm)) text += *command + '\n';
+/// All that a fault-free run depends on.
+std::string identity_of(Scenario fault_free) {
+  std::string text = fmt::format("{} {} {} {} {} {}\n", name_of(fault_free.programs.purpose),
+                                 fault_free.run.length, fault_free.cluster.nodes, fault_free.publish.versions,
+                                 fault_free.publish.interval, fault_free.publish.keys);
+  for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
   for (const std::string_view name : {"nodes", "cluster", "network"}) {
-    const scenario::Member* member = calm.written ? calm.written->find(name) : nullptr;
+    const scenario::Member* member = fault_free.written ? fault_free.written->find(name) : nullptr;
     if (member == nullptr || member->node.as<scenario::Table>() == nullptr) continue;
     scenario::Table keys = *member->node.as<scenario::Table>();
     for (const std::string_view key : {"logs", "durable", "time"}) keys.erase(key);
@@ -49,7 +49,7 @@ Duration length_with_faults(const Scenario& scenario) {
 
 }  // namespace
 
-void SecondRuns::report(metrics::Programs& found) const {
+void SecondRuns::report(metrics::ProgramResult& found) const {
   found.effort += effort_;
   for (const auto& [changes, result] : answers_)
     found.waits.of_controls = std::max(found.waits.of_controls, result.quiet);
@@ -63,38 +63,39 @@ OneRun SecondRuns::run(const Scenario& prepared) {
 
 /// Measures a yardstick once for all runs of the process. A thread that needs it meanwhile waits for the
 /// answer. If the run has no measurement, the next call tries again.
-OneRun SecondRuns::run_shared(const Scenario& calm) {
+OneRun SecondRuns::run_shared(const Scenario& fault_free) {
   static std::mutex of_all;
   static std::map<std::string, std::pair<std::mutex, OneRun>> all;
-  const std::string identity = identity_of(calm);
+  const std::string identity = identity_of(fault_free);
   std::unique_lock lock(of_all);
   auto& [own, made] = all[identity];
   lock.unlock();
   const std::scoped_lock measuring(own);
-  if (!made.calm && !made.writers) made = run_(calm);
-  effort_.add(name_of(calm.programs.purpose), made.outcome.programs.value().effort.total(),
+  if (!made.fault_free && !made.writers) made = run_(fault_free);
+  effort_.add(name_of(fault_free.programs.purpose), made.outcome.programs.value().effort.total(),
               std::hash<std::string>()(identity) | 1);
-  return {.calm = made.calm, .writers = made.writers};
+  return {.fault_free = made.fault_free, .writers = made.writers};
 }
 
 // ---- Yardsticks.
 
-std::optional<history::Calm> SecondRuns::calm(NodeId nodes, bool has_writes, Duration age,
-                                              std::optional<std::uint64_t> budget) try {
-  Scenario calm = prepare(scenario_, {Purpose::calm_traffic});
-  if (calm.programs.groups.empty() && calm.network.groups.empty()) calm.cluster.nodes = nodes;
-  calm.seed = 1;
-  if (has_writes) calm.run.length = (age / kMinute + 1) * kMinute;
-  calm.programs.meters_usage = has_writes;
-  calm.clients = {.count = scenario_.clients.count, .reads = 0};
-  calm.clients.budget = budget;
-  calm.programs.durable = true;
-  calm.publish.deadline = kMinute;
-  if (!has_writes || calm.publish.versions == 0) {
-    calm.publish.versions = 0;
-    calm.publish.interval = kSecond;
+std::optional<history::FaultFreeReference> SecondRuns::fault_free(NodeId nodes, bool has_writes, Duration age,
+                                                                  std::optional<std::uint64_t> budget) try {
+  Scenario fault_free = prepare(scenario_, {Purpose::calm_traffic});
+  if (fault_free.programs.groups.empty() && fault_free.network.groups.empty())
+    fault_free.cluster.nodes = nodes;
+  fault_free.seed = 1;
+  if (has_writes) fault_free.run.length = (age / kMinute + 1) * kMinute;
+  fault_free.programs.meters_usage = has_writes;
+  fault_free.clients = {.count = scenario_.clients.count, .reads = 0};
+  fault_free.clients.budget = budget;
+  fault_free.programs.durable = true;
+  fault_free.publish.deadline = kMinute;
+  if (!has_writes || fault_free.publish.versions == 0) {
+    fault_free.publish.versions = 0;
+    fault_free.publish.interval = kSecond;
   }
-  std::optional<history::Calm> answer = run_shared(calm).calm;
+  std::optional<history::FaultFreeReference> answer = run_shared(fault_free).fault_free;
   if (answer) answer->has_writes = has_writes;
   return answer;
 } catch (const CannotRun&) {
@@ -102,33 +103,33 @@ std::optional<history::Calm> SecondRuns::calm(NodeId nodes, bool has_writes, Dur
 }
 
 NodeId SecondRuns::writers() {
-  Scenario calm = prepare(scenario_, {Purpose::calm_writers});
-  calm.seed = 1;
-  calm.publish.versions = 1;
-  calm.publish.interval = kSecond;
-  return run_shared(calm).writers.value_or(0);
+  Scenario fault_free = prepare(scenario_, {Purpose::calm_writers});
+  fault_free.seed = 1;
+  fault_free.publish.versions = 1;
+  fault_free.publish.interval = kSecond;
+  return run_shared(fault_free).writers.value_or(0);
 }
 
-std::optional<history::CalmWrites> SecondRuns::writes(Duration wait) try {
-  Scenario calm = prepare(scenario_, {Purpose::calm_writes});
-  calm.run.length = length_with_faults(scenario_);
-  calm.clients.quiet = wait;
-  return run(calm).writes;
+std::optional<history::FaultFreeWrites> SecondRuns::writes(Duration wait) try {
+  Scenario fault_free = prepare(scenario_, {Purpose::calm_writes});
+  fault_free.run.length = length_with_faults(scenario_);
+  fault_free.clients.quiet = wait;
+  return run(fault_free).writes;
 } catch (const CannotRun&) {
   return {};
 }
 
 std::string SecondRuns::why_blind() {
   constexpr std::uint64_t kEnough = 3;
-  Scenario calm = prepare(scenario_, {Purpose::calm_reads});
-  calm.publish.versions = std::min(calm.publish.versions, kEnough);
-  return run(calm).why_blind;
+  Scenario fault_free = prepare(scenario_, {Purpose::calm_reads});
+  fault_free.publish.versions = std::min(fault_free.publish.versions, kEnough);
+  return run(fault_free).why_blind;
 }
 
 // ---- Causes.
 
 checks::ControlResult SecondRuns::control(const Scenario& prepared) try {
-  metrics::Programs found = run(prepared).outcome.programs.value();
+  metrics::ProgramResult found = run(prepared).outcome.programs.value();
   return {.has_run = !found.cut_short,
           .quiet = found.waits.needed ? found.waits.needed->quiet : 0,
           .findings = std::move(found.findings)};
@@ -144,27 +145,28 @@ const checks::ControlResult& SecondRuns::with(Purpose purpose, const Changes& ch
   Scenario other = prepare(scenario_, {purpose});
   other.run = {.length = length_with_faults(scenario_)};
   std::erase_if(other.expectations,
-                [](const auto& each) { return each.condition.metric == scenario::Metric::recovery; });
+                [](const auto& each) { return each.condition.metric == scenario::MetricId::recovery; });
   other.faults.clear();
-  std::vector<Fate> fates = {kGoesOn};
+  std::vector<FaultId> fates = {kNoFault};
   for (std::size_t i = 0; i < scenario_.faults.size(); ++i)
-    if (const auto fate = static_cast<Fate>(i + 1); !changes.first.contains(fate)) {
+    if (const auto dropped_by = static_cast<FaultId>(i + 1); !changes.first.contains(dropped_by)) {
       const scenario::Fault& fault = scenario_.faults[i];
-      other.faults.push_back(changes.second.contains(fate) ? faults::kind_of(fault).without_excuse(fault)
-                                                           : fault);
-      fates.push_back(fate);
+      other.faults.push_back(
+          changes.second.contains(dropped_by) ? faults::kind_of(fault).without_excuse(fault) : fault);
+      fates.push_back(dropped_by);
     }
   result = control(other);
   for (Finding& finding : result.findings)
-    for (const Fate fate : std::exchange(finding.blamed, {})) finding.blamed.insert(fates.at(fate));
+    for (const FaultId dropped_by : std::exchange(finding.blamed, {}))
+      finding.blamed.insert(fates.at(dropped_by));
   return result;
 }
 
 const checks::ControlResult& SecondRuns::without(std::span<const history::Excuse> excuses) {
   Changes changes;
   for (const history::Excuse& excuse : excuses)
-    for (const Fate fault : excuse.faults)
-      if (fault != kGoesOn) {
+    for (const FaultId fault : excuse.faults)
+      if (fault != kNoFault) {
         const bool can_stay = excuse.node && excuse.cause != history::Excuse::Cause::dead_seed &&
                               faults::kind_of(scenario_.faults.at(fault - 1U)).without_excuse != nullptr;
         (can_stay ? changes.second : changes.first).insert(fault);
@@ -172,8 +174,8 @@ const checks::ControlResult& SecondRuns::without(std::span<const history::Excuse
   return with(Purpose::without_excuse, changes);
 }
 
-void SecondRuns::verify_causes(metrics::Memory& memory, metrics::Programs& found) {
-  const auto run_without = [this](const std::set<Fate>& faults) -> const checks::ControlResult& {
+void SecondRuns::verify_causes(metrics::HintSource& memory, metrics::ProgramResult& found) {
+  const auto run_without = [this](const std::set<FaultId>& faults) -> const checks::ControlResult& {
     return with(Purpose::without_blamed, {faults, {}});
   };
   checks::verify_causes(scenario_, memory, run_without, found);
@@ -182,7 +184,7 @@ void SecondRuns::verify_causes(metrics::Memory& memory, metrics::Programs& found
 /// Crashes inside a wrapper may turn out to be the same. Only the first of those stays.
 void SecondRuns::add_stacks(std::vector<Finding>& findings) {
   const auto needs_stack = [this](const Finding& each) {
-    return each.lacks_frame() || (each.ending && scenario_.programs.keeps_journal) ||
+    return each.lacks_frame() || (each.exit && scenario_.programs.keeps_run_log) ||
            std::ranges::any_of(scenario_.search.known,
                                [&](const auto& entry) { return checks::may_have_had(each, entry.first); });
   };
@@ -191,7 +193,7 @@ void SecondRuns::add_stacks(std::vector<Finding>& findings) {
   for (const Finding& finding : findings) {
     if (!needs_stack(finding)) continue;
     traced.programs.traced.push_back({finding.node, finding.at});
-    request.has_short_hangs |= finding.ending->by == Ending::By::hang;
+    request.has_short_hangs |= finding.exit->by == ProcessExit::Cause::hang;
   }
   if (traced.programs.traced.empty()) return;
 
@@ -200,12 +202,12 @@ void SecondRuns::add_stacks(std::vector<Finding>& findings) {
   std::vector<Finding> all;
   for (Finding& finding : findings) {
     const auto other = std::ranges::find_if(
-        others, [&](const Finding& each) { return each.ending && checks::is_same_event(each, finding); });
+        others, [&](const Finding& each) { return each.exit && checks::is_same_event(each, finding); });
     if (needs_stack(finding) && other != others.end()) {
-      finding.ending->stack = std::exchange(other->ending, {})->stack;
+      finding.exit->stack = std::exchange(other->exit, {})->stack;
       checks::name_by_stack(finding);
     }
-    if (!finding.ending || finding.counts_as.empty() ||
+    if (!finding.exit || finding.counts_as.empty() ||
         seen.insert(finding.counts_as + checks::signature_of(finding)).second)
       all.push_back(std::move(finding));
   }

@@ -14,9 +14,9 @@
 #include "harness/one_run.hpp"
 #include "harness/purpose.hpp"
 #include "history/excuses.hpp"
-#include "history/record.hpp"
-#include "metrics/memory.hpp"
+#include "history/history_event.hpp"
 #include "metrics/outcome.hpp"
+#include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::harness {
@@ -27,21 +27,21 @@ class SecondRuns {
   SecondRuns(const scenario::Scenario& scenario, RunOnce run) : scenario_(scenario), run_(std::move(run)) {}
 
   /// Adds to the result of the first run what its control runs have needed.
-  void report(metrics::Programs& found) const;
+  void report(metrics::ProgramResult& found) const;
 
   // ---- Yardsticks. The first two do not depend on the seed, so all runs of a process share them.
 
   /// What a cluster of this size does without faults, on the same links. It has either no writes, or the same
   /// ones and at least this age. Nothing if such a cluster does not run, or if the run is interrupted.
-  std::optional<history::Calm> calm(NodeId nodes, bool has_writes, Duration age,
-                                    std::optional<std::uint64_t> budget = {});
+  std::optional<history::FaultFreeReference> fault_free(NodeId nodes, bool has_writes, Duration age,
+                                                        std::optional<std::uint64_t> budget = {});
 
   /// How many nodes take a write without faults.
   NodeId writers();
 
   /// Returns how well the last writes arrive without faults. It returns nothing if that run has no
   /// result.
-  std::optional<history::CalmWrites> writes(Duration wait);
+  std::optional<history::FaultFreeWrites> writes(Duration wait);
 
   /// Why clients see nothing even without faults; empty: they see something.
   std::string why_blind();
@@ -53,14 +53,14 @@ class SecondRuns {
   const checks::ControlResult& without(std::span<const history::Excuse> excuses);
 
   /// Makes the runs that checks::verify_causes asks for.
-  void verify_causes(metrics::Memory& memory, metrics::Programs& found);
+  void verify_causes(metrics::HintSource& memory, metrics::ProgramResult& found);
 
   /// Gives each crash and each hang its stack. If its log names no frame, it gets the one of the stack.
   void add_stacks(std::vector<metrics::Finding>& findings);
 
  private:
   /// The faults that a run lacks, and those that it has without their excuse.
-  using Changes = std::pair<std::set<Fate>, std::set<Fate>>;
+  using Changes = std::pair<std::set<FaultId>, std::set<FaultId>>;
 
   OneRun run(const scenario::Scenario& prepared);
   OneRun run_shared(const scenario::Scenario& calm);
@@ -70,7 +70,7 @@ class SecondRuns {
   const scenario::Scenario& scenario_;
   RunOnce run_;
   std::map<Changes, checks::ControlResult> answers_;
-  metrics::Effort effort_;
+  metrics::SearchEffort effort_;
 };
 
 }  // namespace hearsay::harness

@@ -4,15 +4,15 @@
 #include <optional>
 #include <utility>
 
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/wait.hpp"
 #include "gossip/engine/finish.hpp"
 
 namespace hearsay::harness {
 namespace {
 
-engine::Progress::Stage stage_of(history::Phase phase) {
+engine::Progress::Stage context_for_generator(history::Phase phase) {
   using history::Phase;
   using Stage = engine::Progress::Stage;
   if (phase < Phase::load) return Stage::start;
@@ -27,7 +27,7 @@ void Stepper::watch() {
   world_.found().cut_short = has_spent_budget();
   if (limit_) end_at(*limit_);
   if (std::optional<metrics::Finding> flood = world_.transport().flood()) {
-    note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {metrics::Symptom::crash});
+    note(flood->text + " at " + format_time(now()), flood->kind, flood->node, {metrics::Symptom::crash});
     has_failed_ = true;
   }
   if (const std::size_t count = world_.found().findings.size(); std::exchange(findings_seen_, count) != count)
@@ -38,14 +38,14 @@ void Stepper::watch() {
   if (real < next_progress_) return;
   next_progress_ = real + std::chrono::milliseconds(100);
   engine::Progress progress =
-      engine::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, expected_end_);
-  progress.stage = stage_of(world_.history().phase().phase);
+      engine::progress_of(world_.commit_counter(), world_.history().has_begun() ? now() : 0, expected_end_);
+  progress.context = context_for_generator(world_.history().phase().phase);
   observer_.progress(progress);
 }
 
 std::optional<scenario::TrafficLimit> Stepper::traffic_limit() const {
-  if (const std::optional<std::uint64_t>& most = scenario_.clients.traffic_limit)
-    return scenario::TrafficLimit{*most, kNever, most};
+  if (const std::optional<std::uint64_t>& max = scenario_.clients.traffic_limit)
+    return scenario::TrafficLimit{*max, kNever, max};
   return scenario_.programs.traffic_limit;
 }
 
@@ -68,7 +68,7 @@ void Stepper::end_at(const scenario::TrafficLimit& limit) {
   const history::PhaseChange& phase = world_.history().phase();
   const bool is_idle = phase.phase == history::Phase::idle;
   const std::uint64_t sent =
-      is_idle ? sent_since_start() - sent_before_idle_ : world_.ledger().messages().sent;
+      is_idle ? sent_since_start() - sent_before_idle_ : world_.commit_counter().messages().sent;
   if (is_idle ? sent <= limit.while_idle.value_or(sent)
               : !limit.is_exceeded(sent, now()) || phase.phase >= history::Phase::end)
     return;
@@ -76,32 +76,33 @@ void Stepper::end_at(const scenario::TrafficLimit& limit) {
   world_.found().measure(checks::kStormPackets).add(static_cast<std::int64_t>(sent));
   world_.found().add(
       checks::kWarning,
-      {.text = "the nodes sent " + shown_count(sent, scenario_.programs.server ? "packet" : "message") +
+      {.text = "the nodes sent " + format_count(sent, scenario_.programs.server ? "packet" : "message") +
                " in " +
-               (is_idle ? shown_time(now() - phase.at) + " before any write or fault" : shown_time(now())) +
+               (is_idle ? format_time(now() - phase.at) + " before any write or fault" : format_time(now())) +
                ", so Hearsay ended the run",
-       .flaw = checks::kTrafficStorm,
+       .kind = checks::kTrafficStorm,
        .at = is_idle ? 0 : now()});
 }
 
-bool Stepper::has_what_it_wants(const checks::Rulings& rulings) const {
+bool Stepper::has_what_it_wants(const checks::JudgedFindings& judged_findings) const {
   if (!scenario_.programs.traced.empty())
-    return std::ranges::count_if(
-               rulings.all, [](const checks::Ruling& each) { return each.finding.ending.has_value(); }) >=
-               std::ssize(scenario_.programs.traced) &&
+    return std::ranges::count_if(judged_findings.all,
+                                 [](const checks::JudgedFinding& each) {
+                                   return each.finding.exit.has_value();
+                                 }) >= std::ssize(scenario_.programs.traced) &&
            std::ranges::all_of(scenario_.programs.traced,
                                [this](const auto& each) { return each.at <= now(); });
-  return checks::has_what_it_wants(scenario_.programs.haste, observer_, rulings);
+  return checks::has_what_it_wants(scenario_.programs.shortcuts, observer_, judged_findings);
 }
 
-void Stepper::note(const std::string& text, const metrics::Flaw& flaw, NodeId node,
+void Stepper::note(const std::string& text, const metrics::FindingKind& kind, NodeId node,
                    std::vector<metrics::Symptom> symptoms) {
   world_.history().add(
       metrics::Finding{.text = text,
-                       .flaw = flaw,
+                       .kind = kind,
                        .node = node,
                        .at = now(),
-                       .figure = std::string(checks::kCrashes),
+                       .metric = std::string(checks::kCrashes),
                        .scope = {std::move(symptoms)},
                        .takes_out = node == kInitiator ? std::nullopt : std::optional(node)});
 }

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/program_run.hpp"
 #include "harness/timeout.hpp"
-#include "harness/world.hpp"
 
 namespace hearsay::harness {
 
@@ -39,9 +39,9 @@ class Stepper {
     step_until(end, [] { return kNever; });
   }
 
-  /// The same for what programs must answer. In real time, they get longer than `most` while they compute.
-  void await(Duration most, auto may_end) {
-    Timeout timeout(most, now());
+  /// The same for what programs must answer. In real time, they get longer than `max` while they compute.
+  void await(Duration max, auto may_end) {
+    Timeout timeout(max, now());
     const auto work = [this] { return world_.cluster().is_virtual() ? 0 : world_.cluster().work(); };
     step_until(kNever,
                [&] { return timeout.is_over(now(), work) ? 0 : std::min(timeout.next(), may_end()); });
@@ -51,15 +51,15 @@ class Stepper {
   void idle_until(Tick end);
 
   /// Whether a run in haste has shown what it was made for.
-  bool has_what_it_wants(const checks::Rulings& rulings) const;
+  bool has_what_it_wants(const checks::JudgedFindings& judged_findings) const;
 
   /// Adds a finding that counts as a crash.
-  void note(const std::string& text, const metrics::Flaw& flaw, NodeId node,
+  void note(const std::string& text, const metrics::FindingKind& kind, NodeId node,
             std::vector<metrics::Symptom> symptoms);
 
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;
-  World world_;
+  ProgramRun world_;
   Tick last_ = scenario::last_deadline(scenario_);  // the load ends then at the latest
   Tick expected_end_ = 0;           // The run ends about then, if the cluster recovers at once.
   std::uint64_t extra_budget_ = 0;  // for waits beyond the quiet time

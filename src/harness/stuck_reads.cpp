@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "host/net/stack.hpp"
 
@@ -29,17 +29,17 @@ std::map<NodeId, std::string> stuck_reads_in(const Cluster& cluster) {
                         "since {}{}",
                         node, reader.awaits_answer ? "for an answer on" : "to read from", reader.local.port,
                         reader.remote.port, *peer,
-                        shown_time(std::max<Tick>(reader.since - cluster.began(), 0)),
+                        format_time(std::max<Tick>(reader.since - cluster.began(), 0)),
                         is_half_open ? fmt::format("; node {} no longer has that connection", *peer) : ""));
     }
   return all;
 }
 
 void name_stuck_reads(const StuckReads& stuck, std::vector<metrics::Finding>& findings) {
-  constexpr int kMostNamed = 2;
+  constexpr int kMaxNamed = 2;
   for (metrics::Finding& finding : findings) {
-    const checks::Figure* const figure = checks::figure_named(finding.figure);
-    if (figure == nullptr || !(figure->may_mend || finding.flaw.kind == checks::kDeadlock.kind ||
+    const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
+    if (metric == nullptr || !(metric->may_mend || finding.kind.name == checks::kDeadlock.name ||
                                finding.scope.symptoms.front() == metrics::Symptom::silence))
       continue;
     int named = 0;
@@ -47,7 +47,7 @@ void name_stuck_reads(const StuckReads& stuck, std::vector<metrics::Finding>& fi
       const auto has_it = [own = node](const std::vector<NodeId>& side) {
         return std::ranges::count(side, own) + std::ranges::count(side, kInitiator) > 0;
       };
-      if ((node != finding.node && std::ranges::none_of(finding.scope.sides, has_it)) || ++named > kMostNamed)
+      if ((node != finding.node && std::ranges::none_of(finding.scope.sides, has_it)) || ++named > kMaxNamed)
         continue;
       finding.text += sentence;
       if (!finding.observed.empty()) finding.observed += sentence;

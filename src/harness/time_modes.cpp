@@ -33,7 +33,7 @@ bool TimeModes::may_be_virtual(const scenario::Scenario& scenario) {
   return !is_real;
 }
 
-bool TimeModes::is_virtual(const scenario::Programs& program) {
+bool TimeModes::is_virtual(const scenario::ProgramConfig& program) {
   const std::scoped_lock lock(mutex_);
   return program.time != "real" && virtual_.contains(program.command) && !real_.contains(program.command);
 }

@@ -19,7 +19,7 @@ class TimeModes {
   bool may_be_virtual(const scenario::Scenario& scenario);
 
   /// Whether the program will probably have virtual time, because it had it before.
-  bool is_virtual(const scenario::Programs& program);
+  bool is_virtual(const scenario::ProgramConfig& program);
 
   /// A run of the scenario has had virtual time.
   void had_virtual(const scenario::Scenario& scenario);

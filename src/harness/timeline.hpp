@@ -13,22 +13,22 @@
 namespace hearsay::harness {
 
 /// A node came to serve a version, no longer serves it, or changed.
-struct Happening {
-  enum class What : std::uint8_t { learns, forgets, goes_down, starts, is_ready, is_paused, resumes };
+struct TimelineEvent {
+  enum class Type : std::uint8_t { learns, forgets, goes_down, starts, is_ready, is_paused, resumes };
 
   Tick at;  ///< if it learns: when a read showed that
-  What what;
+  Type what;
   NodeId node;
-  Slot slot = 0;
+  VersionIndex index = 0;
   NodeId from = kInitiator;  ///< kInitiator: a client told it. `node`: nobody saw who did. It is a hint
   Tick earliest = 0;         ///< the node did not serve the version before this
   bool is_told = false;      ///< the node's first learning of a version that it has in the end
-  Fate by = kGoesOn;         ///< the fault that takes it down
+  FaultId by = kNoFault;     ///< the fault that takes it down
 };
 
 /// What a run saw of versions.
-struct Spread {
-  std::vector<Happening> happenings = {};  ///< in order of time
+struct VersionHistory {
+  std::vector<TimelineEvent> events = {};  ///< in order of time
   std::vector<bool> acknowledged = {};     ///< by slot; nobody judges the other versions
   std::vector<bool> is_unseen = {};        ///< by slot: only nodes lack it that need not show it
   std::vector<NodeId> entries = {};        ///< by slot: the node that a client asked
@@ -38,39 +38,39 @@ struct Spread {
 };
 
 /// Adds what each version writes, and when nodes learned and forgot it. See map_timeline.cpp.
-void add_map(const history::History& history, Spread& spread);
+void add_map(const history::History& history, VersionHistory& spread);
 
 /// A read shows some changes only later: whether a node kept a version through a restart, for example. So the
-/// ledger hears of them after the run.
+/// commit counter hears of them after the run.
 class Timeline final : public history::Observer {
  public:
   /// Both must outlive it.
   Timeline(const scenario::Scenario& scenario, const history::History& history);
 
-  void observe(const history::Record& record) override;
+  void observe(const history::HistoryEvent& record) override;
 
   /// `findings` are those of the end of the run.
-  Spread spread(std::span<const metrics::Finding> findings) const;
+  VersionHistory spread(std::span<const metrics::Finding> findings) const;
 
  private:
   struct Node {
-    std::vector<bool> holds = {};      // by slot
-    std::vector<Slot> early = {};      // that it showed while it was starting
-    std::vector<bool> was_wiped = {};  // by slot: a read that shows only news had shown it before a wipe
-    Tick went_down = kNever;           // if no read has shown all since
+    std::vector<bool> holds = {};          // by slot
+    std::vector<VersionIndex> early = {};  // that it showed while it was starting
+    std::vector<bool> was_wiped = {};      // by slot: a read that shows only news had shown it before a wipe
+    Tick went_down = kNever;               // if no read has shown all since
     Tick wiped = kNever;
   };
 
   void take(const history::Sample& sample);
   void take(const history::NodeChange& change);
-  void learn(NodeId node, Slot slot, Tick at, Tick earliest);
-  void forget(NodeId node, Slot slot, Tick at);
-  bool is_judged(Slot slot, const std::vector<NodeId>& witnesses) const;
+  void learn(NodeId node, VersionIndex version_index, Tick at, Tick earliest);
+  void forget(NodeId node, VersionIndex version_index, Tick at);
+  bool is_judged(VersionIndex version_index, const std::vector<NodeId>& witnesses) const;
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
   std::vector<Node> nodes_;
-  std::vector<Happening> all_;
+  std::vector<TimelineEvent> all_;
 };
 
 }  // namespace hearsay::harness

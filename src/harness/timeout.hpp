@@ -11,7 +11,7 @@ namespace hearsay::harness {
 /// on a busy machine. It gets ten times as long.
 class Timeout {
  public:
-  Timeout(Duration most, Tick now) : ends_(now + most), gives_up_(now + 10 * most) {}
+  Timeout(Duration max, Tick now) : ends_(now + max), gives_up_(now + 10 * max) {}
 
   /// `work` returns how much CPU time the program has used.
   bool is_over(Tick now, const std::function<Duration()>& work) {

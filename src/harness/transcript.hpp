@@ -10,14 +10,14 @@
 
 namespace hearsay::harness {
 
-struct Written {
+struct TranscriptLine {
   Tick at;
   NodeId node;
   std::string line;
 
-  friend bool operator==(const Written&, const Written&) = default;
+  friend bool operator==(const TranscriptLine&, const TranscriptLine&) = default;
 };
 
-using Transcript = std::vector<Written>;
+using Transcript = std::vector<TranscriptLine>;
 
 }  // namespace hearsay::harness

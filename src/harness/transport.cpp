@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::harness {
 
@@ -16,14 +16,14 @@ const TransportKind& transport_of(const scenario::Scenario& scenario) {
 }
 
 metrics::Finding flood_among_nodes(const std::string& what, const std::vector<std::uint64_t>& sent) {
-  const auto most = std::ranges::max_element(sent);
-  const auto node = static_cast<NodeId>(most - sent.begin());
-  if (4 * *most > 3 * std::reduce(sent.begin(), sent.end()))
+  const auto max = std::ranges::max_element(sent);
+  const auto node = static_cast<NodeId>(max - sent.begin());
+  if (4 * *max > 3 * std::reduce(sent.begin(), sent.end()))
     return {.text = fmt::format("node {} floods the network: {} are on their way", node, what),
-            .flaw = checks::kFloodOfOne,
+            .kind = checks::kFloodOfOne,
             .node = node};
   return {.text = fmt::format("the nodes flood each other: {} are on their way", what),
-          .flaw = checks::kFlood};
+          .kind = checks::kFlood};
 }
 
 }  // namespace hearsay::harness

@@ -26,13 +26,13 @@
 namespace hearsay::harness {
 
 /// What the world lends a transport. All of it outlives the transport.
-struct Parts {
+struct TransportContext {
   const scenario::Scenario& scenario;
   Cluster& cluster;
   history::History& history;
   const workload::Generator& generator;
   engine::Network& network;
-  metrics::Ledger& ledger;
+  metrics::CommitCounter& commit_counter;
   EventLog& events;
   Inspector& inspector;
   faults::NodeControl& control;
@@ -43,7 +43,7 @@ struct Parts {
 /// It hears all records, so it knows when the run begins and when nodes change. All times are those of the
 /// run.
 /// What is known of a node that has fallen silent.
-struct Muteness {
+struct SilenceDetector {
   Tick since;          ///< When it last sent something to a peer.
   bool ignores_input;  ///< Connections or datagrams wait for it, or a request got no answer.
   bool has_timed_out;  ///< A request got no answer.
@@ -94,23 +94,23 @@ class Transport : public history::Observer {
   virtual std::optional<metrics::Finding> flood() const = 0;
 
   /// Returns nothing unless a node no longer answers clients, or has long sent its peers nothing.
-  virtual std::optional<Muteness> muteness(NodeId /*node*/) const { return {}; }
+  virtual std::optional<SilenceDetector> muteness(NodeId /*node*/) const { return {}; }
 
   /// After the checks: adds what only the transport and its client know.
-  virtual void conclude(metrics::Programs& /*found*/) const {}
+  virtual void conclude(metrics::ProgramResult& /*found*/) const {}
 
   /// The error of a run that cannot be judged, with what may have caused it.
   virtual std::string explained(const std::string& error) const { return error; }
 
   /// Ends the programs of a whole run. Throws CannotRun if that shows their description to be wrong.
-  virtual void stop_programs(const metrics::Programs& found) = 0;
+  virtual void stop_programs(const metrics::ProgramResult& found) = 0;
 
   /// Adds what it has measured.
   virtual void complete(metrics::Outcome& outcome) const = 0;
 };
 
 /// How the phases of a run go for a kind of program.
-struct Pace {
+struct PhaseTiming {
   /// Clients see all the time what nodes hold, so the run ends once all is well. Otherwise only the last read
   /// tells, after the whole quiet time.
   bool is_watched;
@@ -127,8 +127,8 @@ struct TransportKind {
 
   /// Adds what its programs need.
   void (*equip)(const scenario::Scenario& scenario, Cluster::Options& options);
-  Pace (*pace)(const scenario::Scenario& scenario);
-  std::unique_ptr<Transport> (*make)(const Parts& parts);
+  PhaseTiming (*pace)(const scenario::Scenario& scenario);
+  std::unique_ptr<Transport> (*make)(const TransportContext& parts);
 };
 
 /// The finding for a flood of `what`: "200000 messages". `sent` counts the messages of each node.

@@ -14,7 +14,7 @@ class UsageMeter final : public history::Observer {
   /// All must outlive it. It measures only servers, and only if a check or the page needs that.
   UsageMeter(const scenario::Scenario& scenario, const Cluster& cluster, history::History& history);
 
-  void observe(const history::Record& record) override;
+  void observe(const history::HistoryEvent& record) override;
 
  private:
   void sample(Tick now);
@@ -23,7 +23,7 @@ class UsageMeter final : public history::Observer {
   history::History& history_;
   Duration period_;
   Tick due_;
-  std::vector<metrics::Usage> sent_;  // by node, since the last sample
+  std::vector<metrics::ResourceUsage> sent_;  // by node, since the last sample
 };
 
 }  // namespace hearsay::harness

@@ -1,4 +1,4 @@
-// How the world turns what programs do into records, and records into events and the journal.
+// How the world turns what programs do into records, and records into events and the run log.
 
 #include <fmt/format.h>
 
@@ -6,10 +6,10 @@
 
 #include "checks/crash_report.hpp"
 #include "checks/crashes.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/frames.hpp"
 #include "checks/judge.hpp"
-#include "harness/world.hpp"
+#include "harness/program_run.hpp"
 #include "host/build.hpp"
 
 namespace hearsay::harness {
@@ -17,93 +17,93 @@ namespace hearsay::harness {
 using history::NodeChange;
 
 /// Reads the file of each program once.
-void World::note_build(NodeId node) {
+void ProgramRun::note_build(NodeId node) {
   const pid_t process = cluster_.program(node).main_process();
   if (const std::string path = host::program_of(process); programs_.insert(path).second)
-    found_.builds.insert(checks::is_interpreter(path) ? Build::other : host::build_of(process));
+    found_.builds.insert(checks::is_interpreter(path) ? SanitizerBuild::other : host::build_of(process));
 }
 
-void World::logged(NodeId node, std::string_view line, bool is_about_reads) {
+void ProgramRun::logged(NodeId node, std::string_view line, bool is_about_reads) {
   history_.add(history::LogLine{now(), node, line, is_about_reads});
 }
 
-void World::asserted_too_much(NodeId node, const std::string& limit) {
+void ProgramRun::asserted_too_much(NodeId node, const std::string& limit) {
   if (std::exchange(has_unread_assertions_, true)) return;
   found_.cannot_judge(checks::kViolations,
                       fmt::format("some assertions of node {} were not read, since {}", node, limit));
   history_.add(
       metrics::Finding{.text = fmt::format("not checked: some assertions of node {}, since {}", node, limit),
-                       .flaw = checks::kUnreadAssertion,
+                       .kind = checks::kUnreadAssertion,
                        .node = node});
 }
 
-void World::ended(NodeId node, const Ending& ending) {
-  if (control_.has_left(node, ending)) return;
-  cluster_.check_room();
-  if (control_.has_exited(node, ending)) return;
-  const auto what = ending.by == Ending::By::hang ? NodeChange::What::hung : NodeChange::What::crashed;
+void ProgramRun::ended(NodeId node, const ProcessExit& exit) {
+  if (control_.has_left(node, exit)) return;
+  cluster_.check_space();
+  if (control_.has_exited(node, exit)) return;
+  const auto what = exit.by == ProcessExit::Cause::hang ? NodeChange::Type::hung : NodeChange::Type::crashed;
   const Log& log = cluster_.log(node);
   history_.add(
-      NodeChange{now(), node, what, kGoesOn, history_.is_up(node), ending, log.last_words(), log.end()});
+      NodeChange{now(), node, what, kNoFault, history_.is_up(node), exit, log.last_words(), log.end()});
   for (NodeId other = node + 1; other < cluster_.end_of_machine(node); ++other)
-    history_.add(NodeChange{now(), other, what, kGoesOn, history_.is_up(other)});
+    history_.add(NodeChange{now(), other, what, kNoFault, history_.is_up(other)});
   has_lost_a_node_ = true;
   fell_at_ = checks::judge(scenario_, found_.findings, history_.excuses().all()).fell_at;
 }
 
 /// A wrapper may start the program again and again. So all these crashes of a node count as one, and only the
 /// first few are kept.
-void World::crashed_inside(NodeId node, const Ending& ending) {
-  constexpr int kMostKept = 10;
+void ProgramRun::crashed_inside(NodeId node, const ProcessExit& exit) {
+  constexpr int kMaxKept = 10;
   Log& log = cluster_.log(node);
-  if (++crashes_inside_[node] <= kMostKept) {
+  if (++crashes_inside_[node] <= kMaxKept) {
     metrics::Finding finding = checks::finding_of_end(
         history_, "a process of ",
-        {now(), node, NodeChange::What::crashed, kGoesOn, history_.is_up(node), ending, "", log.end()});
+        {now(), node, NodeChange::Type::crashed, kNoFault, history_.is_up(node), exit, "", log.end()});
     finding.text += log.last_words();
     finding.counts_as = fmt::format("inside node {}", node);
     history_.add(finding);
   }
-  log.remark(cluster_.now(), fmt::format("(a process of the server {})", ending.words));
+  log.remark(cluster_.now(), fmt::format("(a process of the server {})", exit.words));
 }
 
 /// While a node starts, its script may run tools that fail until a peer is up.
-bool World::is_panic(NodeId node, const Ending& ending, bool is_inside) const {
-  if (ending.by != Ending::By::status || ending.code == 0 ||
-      !(is_inside ? history_.is_up(node) : history_.lives().of(node).has_been_ready))
+bool ProgramRun::is_panic(NodeId node, const ProcessExit& exit, bool is_inside) const {
+  if (exit.by != ProcessExit::Cause::status || exit.code == 0 ||
+      !(is_inside ? history_.is_up(node) : history_.lifecycles().of(node).has_been_ready))
     return false;
-  const auto report = checks::crash_report_of(ending, history_.last_lines(node).before(now()));
+  const auto report = checks::crash_report_of(exit, history_.last_lines(node).before(now()));
   return report && report->is_panic;
 }
 
-void World::note(const NodeChange& change) {
+void ProgramRun::note(const NodeChange& change) {
   using Kind = metrics::Event::Kind;
   const bool is_first =
-      change.what == NodeChange::What::ready && history_.outages().absence(change.node, -1) == nullptr;
-  if (change.was_up || change.what == NodeChange::What::ready)
+      change.what == NodeChange::Type::ready && history_.outages().absence(change.node, -1) == nullptr;
+  if (change.was_up || change.what == NodeChange::Type::ready)
     events_.add({.at = change.at,
                  .kind = change.was_up ? Kind::down : Kind::up,
                  .to = change.node,
                  .type = is_first ? "is up" : ""});
-  if (change.what == NodeChange::What::starts && change.words.empty() && scenario_.programs.server)
+  if (change.what == NodeChange::Type::starts && change.words.empty() && scenario_.programs.server)
     events_.add({.at = change.at, .kind = Kind::change, .to = change.node, .type = "starts again"});
   if (change.words.empty()) return;
   events_.add({.at = change.at, .kind = Kind::change, .to = change.node, .type = change.words});
-  inspector_.add(metrics::Journal::Change{change.at, change.node, change.words, change.by,
-                                          change.what == NodeChange::What::leaves});
+  inspector_.add(metrics::RunLog::Change{change.at, change.node, change.words, change.by,
+                                         change.what == NodeChange::Type::leaves});
   cluster_.log(change.node).remark(cluster_.now(), fmt::format("(the node {})", change.words));
 }
 
-void World::observe(const history::Record& record) {
+void ProgramRun::observe(const history::HistoryEvent& record) {
   using Kind = metrics::Event::Kind;
   if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && inspector_.is_on())
-    inspector_.add(metrics::Journal::Line{line->at, line->node, std::string(line->text)});
+    inspector_.add(metrics::RunLog::Line{line->at, line->node, std::string(line->text)});
   inspector_.follow(record);
-  if (const auto* usage = std::get_if<metrics::Usage>(&record)) inspector_.add(*usage);
+  if (const auto* usage = std::get_if<metrics::ResourceUsage>(&record)) inspector_.add(*usage);
   const auto* change = std::get_if<NodeChange>(&record);
-  if (change != nullptr && change->what == NodeChange::What::starts && inspector_.is_on())
+  if (change != nullptr && change->what == NodeChange::Type::starts && inspector_.is_on())
     inspector_.add(cluster_.start_of(change->node));
-  if (change != nullptr && change->what == NodeChange::What::ready) note_build(change->node);
+  if (change != nullptr && change->what == NodeChange::Type::ready) note_build(change->node);
   if (change != nullptr && change->goes_down()) take_stacks(change->node);
   if (!history_.has_begun()) return;
   if (const auto* line = std::get_if<history::LogLine>(&record)) cues_.hear(*line);
@@ -118,8 +118,8 @@ void World::observe(const history::Record& record) {
   if (write == nullptr || !write->writes() || write->result != history::Operation::Result::open ||
       write->purpose != history::Purpose::load)
     return;
-  ledger_.open(write->version, write->invoked);
-  network_.faults().unsettled();
+  commit_counter_.open(write->version, write->invoked);
+  network_.faults().count_pending_hits();
   observer_.published(write->version);
   events_.add({.at = write->invoked,
                .kind = Kind::publish,

@@ -4,7 +4,7 @@
 
 namespace hearsay::history {
 
-void Arrivals::observe(const Record& record) {
+void Arrivals::observe(const HistoryEvent& record) {
   if (const auto* write = std::get_if<Operation>(&record);
       write != nullptr && write->purpose == Purpose::after)
     take(*write);
@@ -82,12 +82,12 @@ bool Arrivals::misses_at(NodeId reader) const {
 
 std::uint32_t Arrivals::wanted(NodeId writer) const {
   if (!wait_ || !wait_->nodes.contains(writer)) return 1;
-  return wait_->retries && misses_from(writer) ? waits_ * kSample : wait_->least_writes;
+  return wait_->retries && misses_from(writer) ? waits_ * kSample : wait_->min_writes;
 }
 
-Shares Arrivals::shares() const {
-  Shares all;
-  std::map<NodeId, std::vector<Share>> by_reader;
+ArrivedShares Arrivals::shares() const {
+  ArrivedShares all;
+  std::map<NodeId, std::vector<ArrivedShare>> by_reader;
   for (NodeId writer = 0; writer < writers_.size(); ++writer) {
     const std::vector<NodeId> readers = readers_of(writer);
     if (readers.empty() || !has_share(writer)) continue;
@@ -104,16 +104,16 @@ Shares Arrivals::shares() const {
     all.spread.push_back({arrivals / writes / static_cast<double>(readers.size()), writer, taken(writer)});
   }
   for (const auto& [reader, parts] : by_reader) {
-    Share share = {.node = reader};
-    for (const Share& part : parts) {
+    ArrivedShare share = {.node = reader};
+    for (const ArrivedShare& part : parts) {
       share.value += part.value;
       share.writes += part.writes;
     }
     share.value /= static_cast<double>(parts.size());
     all.received.push_back(share);
   }
-  for (std::vector<Share>* list : {&all.heard, &all.spread, &all.received})
-    std::ranges::stable_sort(*list, {}, &Share::value);
+  for (std::vector<ArrivedShare>* list : {&all.heard, &all.spread, &all.received})
+    std::ranges::stable_sort(*list, {}, &ArrivedShare::value);
   return all;
 }
 

@@ -8,13 +8,13 @@
 #include <set>
 #include <vector>
 
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::history {
 
 /// Each pair has a writer, and a node that lacks some of its last writes.
-using Misses = std::set<std::pair<NodeId, NodeId>>;
+using MissedWrites = std::set<std::pair<NodeId, NodeId>>;
 
 class Arrivals {
  public:
@@ -22,9 +22,10 @@ class Arrivals {
   static constexpr std::uint32_t kSample = 20;
 
   /// `duties` must outlive this object.
-  Arrivals(NodeId nodes, const std::vector<scenario::Duties>& duties) : duties_(duties), writers_(nodes) {}
+  Arrivals(NodeId nodes, const std::vector<scenario::NodeDuties>& duties)
+      : duties_(duties), writers_(nodes) {}
 
-  void observe(const Record& record);
+  void observe(const HistoryEvent& record);
 
   bool has(Version version) const { return writes_.contains(version); }
   const std::optional<ArrivalWait>& wait() const { return wait_; }
@@ -40,7 +41,7 @@ class Arrivals {
   std::uint32_t shown(NodeId writer, NodeId reader) const;
 
   /// Returns the misses among the nodes of the wait. Each of their writers has acknowledged a write.
-  const Misses& misses() const { return misses_; }
+  const MissedWrites& misses() const { return misses_; }
   bool misses_from(NodeId writer) const;
   bool misses_at(NodeId reader) const;
 
@@ -51,7 +52,7 @@ class Arrivals {
   bool has_share(NodeId writer) const {
     return taken(writer) >= (misses_from(writer) ? std::min(kSample, wanted(writer)) : 1);
   }
-  Shares shares() const;
+  ArrivedShares shares() const;
 
   /// When a node has last shown a write for the first time.
   Tick last_arrival() const { return last_arrival_; }
@@ -94,11 +95,11 @@ class Arrivals {
   std::vector<NodeId> readers_of(NodeId writer) const;
   void update_misses_of(NodeId writer);
 
-  const std::vector<scenario::Duties>& duties_;
+  const std::vector<scenario::NodeDuties>& duties_;
   std::vector<Writer> writers_;
   std::map<Version, Write> writes_;
   std::optional<ArrivalWait> wait_;
-  Misses misses_;
+  MissedWrites misses_;
   Delay longest_delay_;
   std::uint32_t waits_ = 0;
   Tick last_arrival_ = 0;

@@ -30,9 +30,9 @@ class SeedChains {
 
  private:
   bool was_dead_for(NodeId node, NodeId seed) const {
-    const NodeChange& end = history_.lives().last_end(seed);
-    return !history_.lives().runs(seed) && end.is_killed() && !end.is_restarted &&
-           end.at <= history_.lives().of(node).started;
+    const NodeChange& end = history_.lifecycles().last_end(seed);
+    return !history_.lifecycles().runs(seed) && end.is_killed() && !end.is_restarted &&
+           end.at <= history_.lifecycles().of(node).started;
   }
 
   bool knows(NodeId node, NodeId other) const {

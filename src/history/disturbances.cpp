@@ -4,14 +4,14 @@
 
 namespace hearsay::history {
 
-void Disturbances::observe(const Record& record) {
+void Disturbances::observe(const HistoryEvent& record) {
   has_begun_ |= enters(record, Phase::load);
   if (const auto* change = std::get_if<NodeChange>(&record); change != nullptr && has_begun_) take(*change);
   if (const auto* windows = std::get_if<OpenFaults>(&record)) {
     steady_.insert(windows->steady.begin(), windows->steady.end());
-    for (const Fate step : open_) note(step, windows->at);
+    for (const FaultId step : open_) note(step, windows->at);
     open_ = windows->faults;
-    for (const Fate step : open_) note(step, windows->at);
+    for (const FaultId step : open_) note(step, windows->at);
   }
   if (!enters(record, Phase::wait)) return;
   for (const NodeId node : down_)  // No fault starts a node any more.
@@ -21,24 +21,24 @@ void Disturbances::observe(const Record& record) {
 /// A pause has a window. A change that no step has made, such as getting ready, belongs to the step before
 /// it.
 void Disturbances::take(const NodeChange& change) {
-  using What = NodeChange::What;
-  if (change.what == What::paused || change.what == What::resumed) return;
-  if (change.by != kGoesOn || change.ending) causes_[change.node] = change.by;
+  using Type = NodeChange::Type;
+  if (change.what == Type::paused || change.what == Type::resumed) return;
+  if (change.by != kNoFault || change.exit) causes_[change.node] = change.by;
   note(causes_[change.node], change.at);
   if (change.goes_down()) down_.insert(change.node);
-  if (change.what == What::starts) down_.erase(change.node);
-  if (change.what == What::starts || change.what == What::leaves || change.comes_back || change.is_restarted)
+  if (change.what == Type::starts) down_.erase(change.node);
+  if (change.what == Type::starts || change.what == Type::leaves || change.comes_back || change.is_restarted)
     away_.insert(change.node);
-  else if (change.what == What::ready || change.goes_down())
+  else if (change.what == Type::ready || change.goes_down())
     away_.erase(change.node);
 }
 
-void Disturbances::note(Fate step, Tick at) {
+void Disturbances::note(FaultId step, Tick at) {
   changed_[step] = at;
   if (!steady_.contains(step)) last_ = at;
 }
 
-Tick Disturbances::calm_since() const {
+Tick Disturbances::fault_free_since() const {
   return last_ != kEver && away_.empty() && std::ranges::includes(steady_, open_) ? last_ : kNever;
 }
 

@@ -6,8 +6,8 @@
 #include <map>
 #include <vector>
 
-#include "history/holdings.hpp"
-#include "history/record.hpp"
+#include "history/history_event.hpp"
+#include "history/observed_versions.hpp"
 
 namespace hearsay::history {
 
@@ -19,26 +19,26 @@ class Entries {
   struct Read {
     Tick asked;
     Tick at;
-    Tick life;             ///< when the node had last started
+    Tick incarnation;      ///< when the node had last started
     Tick unchanged_until;  ///< The node did not serve anything new before this time.
   };
 
   /// Reads of one life of a node that showed the same for a key. It lasts until the next one begins.
   struct Span {
-    std::size_t first;         ///< among the node's reads
-    std::vector<Slot> values;  ///< ascending; none: the key is absent
+    std::size_t first;                 ///< among the node's reads
+    std::vector<VersionIndex> values;  ///< ascending; none: the key is absent
   };
 
   struct Key {
-    std::vector<Slot> writes;              ///< also deletes, in the order in which they began
+    std::vector<VersionIndex> writes;      ///< also deletes, in the order in which they began
     std::vector<std::vector<Span>> spans;  ///< by node
   };
 
-  /// `holdings` must outlive this object, and hear each record before it.
-  explicit Entries(const Holdings& holdings)
-      : holdings_(holdings), reads_(holdings.nodes()), lives_(holdings.nodes()) {}
+  /// `observed_versions` must outlive this object, and hear each record before it.
+  explicit Entries(const ObservedVersions& observed)
+      : observed_(observed), reads_(observed.nodes()), lives_(observed.nodes()) {}
 
-  void observe(const Record& record);
+  void observe(const HistoryEvent& record);
 
   const std::map<std::uint32_t, Key>& keys() const { return keys_; }
   const std::vector<Read>& reads(NodeId node) const { return reads_[node]; }
@@ -47,24 +47,25 @@ class Entries {
   bool is_current(NodeId node) const;
 
   /// What its last read showed.
-  static const std::vector<Slot>& served(const Key& key, NodeId node);
+  static const std::vector<VersionIndex>& served(const Key& key, NodeId node);
 
   /// When a read first showed `value` at the node of `write`, in the life in which that began, if that was
   /// at least kToTakeIn before it. Else kNever.
-  Tick shown_before(Slot value, Slot write) const;
+  Tick shown_before(VersionIndex value, VersionIndex write) const;
 
-  /// Whether one node acknowledged `earlier` at least kToTakeIn before `write` began there, in one life.
-  bool took_before(Slot earlier, Slot write) const;
+  /// Whether one node acknowledged `earlier` at least kToTakeIn before `write` began there, in one
+  /// incarnation.
+  bool took_before(VersionIndex earlier, VersionIndex write) const;
 
  private:
   void take(const Sample& sample);
 
-  const Holdings& holdings_;
+  const ObservedVersions& observed_;
   std::map<std::uint32_t, Key> keys_;
-  std::vector<std::vector<Read>> reads_;  // by node
-  std::vector<Tick> lives_;               // by node
-  std::vector<Tick> life_of_write_;       // by slot
-  Tick last_write_ = 0;                   // when one last began or ended
+  std::vector<std::vector<Read>> reads_;    // by node
+  std::vector<Tick> lives_;                 // by node
+  std::vector<Tick> incarnation_of_write_;  // by slot
+  Tick last_write_ = 0;                     // when one last began or ended
 };
 
 }  // namespace hearsay::history

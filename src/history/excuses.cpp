@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 
 namespace hearsay::history {
@@ -49,14 +49,14 @@ bool Excuse::explains(metrics::Symptom symptom) const {
   return symptom == refusal;
 }
 
-Excuses::Excuses(const scenario::Scenario& scenario, const Lives& lives, const Outages& outages)
-    : lives_(lives), outages_(outages), written_(scenario.cluster.nodes, -1) {
+Excuses::Excuses(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages)
+    : lifecycles_(lifecycles), outages_(outages), written_(scenario.cluster.nodes, -1) {
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     if (const scenario::Fault& fault = scenario.faults[i];
         fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps)
       (scenario::is_cued(fault) ? cued_ : all_)
           .push_back({Excuse::Cause::wrong_clock,
-                      {static_cast<Fate>(i + 1)},
+                      {static_cast<FaultId>(i + 1)},
                       {},
                       fmt::format("after {} made a clock wrong, ", quote(fault.name)),
                       fault.window.at});
@@ -64,13 +64,13 @@ Excuses::Excuses(const scenario::Scenario& scenario, const Lives& lives, const O
 
 bool Excuses::may_end() const { return std::ranges::any_of(all_, awaits_its_end); }
 
-void Excuses::observe(const Record& record) {
+void Excuses::observe(const HistoryEvent& record) {
   if (const auto* message = std::get_if<Message>(&record)) return take(*message);
   if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
-  if (const auto* cue = std::get_if<Cue>(&record)) return take(*cue);
+  if (const auto* cue = std::get_if<FaultOpened>(&record)) return take(*cue);
   if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
     return add_dead_seeds(*hint);
-  if (const auto* right = std::get_if<FoundRight>(&record)) return take(*right);
+  if (const auto* right = std::get_if<ClusterRecovered>(&record)) return take(*right);
   if (const auto* write = std::get_if<Operation>(&record);
       write != nullptr && write->writes() && write->result == Operation::Result::ok)
     written_[write->node] = write->invoked;
@@ -82,7 +82,7 @@ void Excuses::observe(const Record& record) {
   }
 }
 
-void Excuses::take(const Cue& cue) {
+void Excuses::take(const FaultOpened& cue) {
   const auto own = std::ranges::find(cued_, std::vector{cue.fault}, &Excuse::faults);
   if (own == cued_.end()) return;
   all_.emplace_back(std::move(*own)).from = cue.at;
@@ -90,33 +90,34 @@ void Excuses::take(const Cue& cue) {
 }
 
 void Excuses::take(const Message& message) {
-  if (message.by != kGoesOn || message.damaged_by != kGoesOn) last_hit_ = message.at;
+  if (message.by != kNoFault || message.damaged_by != kNoFault) last_hit_ = message.at;
   const auto is_its_own = [&](const Excuse& each) {
     return each.cause == Excuse::Cause::damage && each.until == kNever &&
            each.faults[0] == message.damaged_by;
   };
-  if (message.damaged_by == kGoesOn || std::ranges::any_of(all_, is_its_own)) return;
-  std::set<Fate> named;
+  if (message.damaged_by == kNoFault || std::ranges::any_of(all_, is_its_own)) return;
+  std::set<FaultId> named;
   all_.push_back({Excuse::Cause::damage,
                   {message.damaged_by},
                   {},
                   fmt::format("after {} damaged a datagram at {}, ",
-                              outages_.name_of(message.damaged_by, named), shown_time(message.at)),
+                              outages_.name_of(message.damaged_by, named), format_time(message.at)),
                   message.at});
 }
 
 void Excuses::take(const NodeChange& change) {
-  using What = NodeChange::What;
+  using Type = NodeChange::Type;
   if (phase_ < Phase::load) return;
   last_hit_ = change.at;
-  if (change.what == What::paused) ++paused_;
-  if (change.what == What::resumed && paused_ > 0) --paused_;
-  if (change.what == What::starts) add_start(change.node, change.at);
-  if (change.removes && lives_.runs(*change.removes))
+  if (change.what == Type::paused) ++paused_;
+  if (change.what == Type::resumed && paused_ > 0) --paused_;
+  if (change.what == Type::starts) add_start(change.node, change.at);
+  if (change.removes && lifecycles_.runs(*change.removes))
     add_outsider(*change.removes, change.by, change.at, "after its removal");
-  if (const Lives::Life& life = lives_.of(change.node); change.goes_down() && life.has_given_in)
+  if (const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(change.node);
+      change.goes_down() && incarnation.has_given_in)
     all_.push_back(
-        {Excuse::Cause::failed_join, outages_.faults_that_took(change.node, life.started), change.node,
+        {Excuse::Cause::failed_join, outages_.faults_that_took(change.node, incarnation.started), change.node,
          fmt::format(
              "faults dropped the packets of node {} while it joined, so Hearsay starts it again after them: ",
              change.node),
@@ -124,23 +125,23 @@ void Excuses::take(const NodeChange& change) {
 }
 
 void Excuses::add_start(NodeId node, Tick now) {
-  const NodeChange& end = lives_.last_end(node);
+  const NodeChange& end = lifecycles_.last_end(node);
   if (!end.lost.empty())
     all_.push_back(
         {Excuse::Cause::lost_data,
          {end.by},
          node,
-         fmt::format("node {} lost power at {}, and with it {}. ", node, shown_time(end.at), end.lost),
+         fmt::format("node {} lost power at {}, and with it {}. ", node, format_time(end.at), end.lost),
          now});
-  if (end.moves || lives_.of(node).emptied == end.at)
+  if (end.moves || lifecycles_.of(node).emptied == end.at)
     add_outsider(node, end.by, now, end.moves ? "at a new address" : "with an empty folder");
 }
 
-void Excuses::add_outsider(NodeId node, Fate by, Tick now, const char* mark) {
+void Excuses::add_outsider(NodeId node, FaultId by, Tick now, const char* mark) {
   all_.push_back({Excuse::Cause::outsider,
                   {by},
                   node,
-                  fmt::format("node {} {}, and stays outside: ", node, lives_.of(node).novelty),
+                  fmt::format("node {} {}, and stays outside: ", node, lifecycles_.of(node).novelty),
                   now,
                   kNever,
                   mark});
@@ -148,8 +149,8 @@ void Excuses::add_outsider(NodeId node, Fate by, Tick now, const char* mark) {
 
 void Excuses::add_deaths() {
   for (NodeId node = 0; node < written_.size(); ++node)
-    if (const NodeChange& end = lives_.last_end(node);
-        !lives_.runs(node) && end.is_killed() && !end.is_restarted)
+    if (const NodeChange& end = lifecycles_.last_end(node);
+        !lifecycles_.runs(node) && end.is_killed() && !end.is_restarted)
       all_.push_back(
           {Excuse::Cause::death, {end.by}, {}, fmt::format("while node {} stays down, ", node), end.at});
 }
@@ -163,8 +164,8 @@ void Excuses::add_dead_seeds(const Hint& hint) {
                    kNever,
                    "its seed is dead"};
   for (const NodeId seed : hint.seeds) {
-    excuse.faults.push_back(lives_.last_end(seed).by);
-    excuse.from = std::max(excuse.from, lives_.last_end(seed).at);
+    excuse.faults.push_back(lifecycles_.last_end(seed).by);
+    excuse.from = std::max(excuse.from, lifecycles_.last_end(seed).at);
   }
   all_.push_back(std::move(excuse));
 }
@@ -183,12 +184,12 @@ void Excuses::add_lost_quorum() {
     }
   if (away.empty()) return;
   for (NodeId node = 0; node < written_.size(); ++node)
-    if (!lives_.runs(node) && lives_.last_end(node).is_killed()) away.insert(node);
+    if (!lifecycles_.runs(node) && lifecycles_.last_end(node).is_killed()) away.insert(node);
   if (2 * away.size() >= written_.size()) all_.push_back(std::move(lost));
 }
 
 /// As long as clients write, a node has shown that it is back only when it has taken a write.
-void Excuses::take(const FoundRight& right) {
+void Excuses::take(const ClusterRecovered& right) {
   for (Excuse& excuse : all_) {
     const bool is_shown = phase_ >= Phase::done || !excuse.node || written_[*excuse.node] >= excuse.from;
     if (awaits_its_end(excuse) && is_shown && paused_ == 0 &&

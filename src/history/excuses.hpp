@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "history/lives.hpp"
+#include "history/history_event.hpp"
+#include "history/node_lifecycles.hpp"
 #include "history/outages.hpp"
-#include "history/record.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::history {
@@ -30,7 +30,7 @@ struct Excuse {
   };
 
   Cause cause;
-  std::vector<Fate> faults;
+  std::vector<FaultId> faults;
   std::optional<NodeId> node;  ///< nothing: all nodes
   std::string text;            ///< the words before those of a finding
   Tick from;
@@ -46,9 +46,9 @@ class Excuses {
   static constexpr Duration kToEnd = 30 * kSecond;
 
   /// `lives` and `outages` must outlive this object, and hear each record before it.
-  Excuses(const scenario::Scenario& scenario, const Lives& lives, const Outages& outages);
+  Excuses(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages);
 
-  void observe(const Record& record);
+  void observe(const HistoryEvent& record);
 
   const std::vector<Excuse>& all() const { return all_; }
 
@@ -59,16 +59,16 @@ class Excuses {
 
  private:
   void take(const NodeChange& change);
-  void take(const Cue& cue);
+  void take(const FaultOpened& cue);
   void take(const Message& message);
-  void take(const FoundRight& right);
+  void take(const ClusterRecovered& right);
   void add_start(NodeId node, Tick now);
-  void add_outsider(NodeId node, Fate by, Tick now, const char* mark);
+  void add_outsider(NodeId node, FaultId by, Tick now, const char* mark);
   void add_deaths();
   void add_dead_seeds(const Hint& hint);
   void add_lost_quorum();
 
-  const Lives& lives_;
+  const NodeLifecycles& lifecycles_;
   const Outages& outages_;
   std::vector<Excuse> all_;
   std::vector<Excuse> cued_;   // of faults that have not opened yet

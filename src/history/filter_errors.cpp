@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 
 namespace hearsay::history {
 
-void FilterErrors::observe(const Record& record) {
+void FilterErrors::observe(const HistoryEvent& record) {
   if (const NodeChange* const end = going_down(record))
     std::erase_if(open_, [end](const auto& each) { return each.first.second == end->node; });
   const auto* const error = std::get_if<FilterError>(&record);
@@ -32,7 +32,7 @@ std::string FilterErrors::first_error(std::string_view request) const {
 
 std::string FilterErrors::text_of(const FilterError& error) {
   return fmt::format("the jq filter of {} in [nodes] fails for the answer of node {} at {}: {}",
-                     quote(error.request), error.node, shown_time(error.at), error.error);
+                     quote(error.request), error.node, format_time(error.at), error.error);
 }
 
 }  // namespace hearsay::history

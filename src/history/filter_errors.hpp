@@ -5,16 +5,16 @@
 #include <string_view>
 #include <utility>
 
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 
 namespace hearsay::history {
 
 /// The errors of jq filters for whole answers.
 class FilterErrors {
  public:
-  void observe(const Record& record);
+  void observe(const HistoryEvent& record);
 
-  /// Whether the filter has failed for the last answer of the node's present life.
+  /// Whether the filter has failed for the last answer of the node's present incarnation.
   bool has(std::string_view request, NodeId node) const {
     return open_.contains({std::string(request), node});
   }

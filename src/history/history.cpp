@@ -5,7 +5,7 @@
 #include <functional>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "history/views.hpp"
 
 namespace hearsay::history {
@@ -14,25 +14,25 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
     : is_virtual_(is_virtual),
       states_(scenario.cluster.nodes),
       beliefs_(std::size_t{nodes()} * nodes()),
-      holdings_(nodes()),
+      observed_(nodes()),
       outages_(nodes(), scenario::names(scenario.faults)),
-      lives_(scenario, holdings_, outages_, std::bind_front(&History::believes_alive, this)),
-      excuses_(scenario, lives_, outages_),
+      lifecycles_(scenario, observed_, outages_, std::bind_front(&History::believes_alive, this)),
+      excuses_(scenario, lifecycles_, outages_),
       quotes_(nodes()) {
   for (NodeId node = 0; node < nodes(); ++node)
     duties_.push_back(scenario::duties_of(scenario.programs, node));
-  for (const scenario::Asks::value_type* action : scenario::told_actions(scenario))
-    has_calm_actions_ |= action->second.calm.has_value();
+  for (const scenario::RequestSpecs::value_type* action : scenario::requested_actions(scenario))
+    has_fault_free_actions_ |= action->second.fault_free.has_value();
 }
 
 bool History::is_any_down() const {
   for (NodeId node = 0; node < nodes(); ++node)
-    if (states_[node] == State::down && lives_.of(node).has_joined && !lives_.of(node).has_finished)
+    if (states_[node] == State::down && lifecycles_.of(node).has_joined && !lifecycles_.of(node).has_finished)
       return true;
   return false;
 }
 
-void History::add(const Record& record) {
+void History::add(const HistoryEvent& record) {
   if (const auto* line = std::get_if<LogLine>(&record)) {
     last_lines_[line->node].add(line->at, line->text);
     if (has_begun()) quotes_.add(*line);
@@ -42,7 +42,7 @@ void History::add(const Record& record) {
   if (const auto* round = std::get_if<Round>(&record)) {
     is_settling_ = round->is_settling;
     phase_.at = round->at;
-    phase_.calm_since = round->calm_since;
+    phase_.fault_free_since = round->fault_free_since;
   }
   if (const auto* belief = std::get_if<Belief>(&record))
     believe(belief->node, belief->about, belief->is_alive);
@@ -50,27 +50,27 @@ void History::add(const Record& record) {
   if (const auto* operation = std::get_if<Operation>(&record))
     operations_ = std::max(operations_, operation->number);
   if (const auto* packet = std::get_if<Message>(&record);
-      packet != nullptr && packet->what == Message::What::delivered && has_begun() &&
+      packet != nullptr && packet->what == Message::Type::delivered && has_begun() &&
       std::max(packet->from, packet->to) < nodes())
     delivered_[std::size_t{packet->from} * nodes() + packet->to] = packet->at;
   arrivals_.observe(record);
   filter_errors_.observe(record);
   disturbances_.observe(record);
-  holdings_.observe(record);
+  observed_.observe(record);
   entries_.observe(record);
   outages_.observe(record);
-  lives_.observe(record);
+  lifecycles_.observe(record);
   excuses_.observe(record);
   for (Observer* observer : observers_) observer->observe(record);
 }
 
 void History::take(const NodeChange& change) {
-  if (change.what == NodeChange::What::starts) states_[change.node] = State::starting;
-  if (change.what == NodeChange::What::starts && !lives_.of(change.node).has_joined) {
+  if (change.what == NodeChange::Type::starts) states_[change.node] = State::starting;
+  if (change.what == NodeChange::Type::starts && !lifecycles_.of(change.node).has_joined) {
     members_ += duties_[change.node].is_member ? 1U : 0U;
     tellers_ += duties_[change.node].tells_members ? 1U : 0U;
   }
-  if (change.what == NodeChange::What::ready) states_[change.node] = State::up;
+  if (change.what == NodeChange::Type::ready) states_[change.node] = State::up;
   if (!change.goes_down()) return;
   states_[change.node] = State::down;
   for (NodeId about = 0; about < nodes(); ++about) believe(change.node, about, false);
@@ -79,13 +79,13 @@ void History::take(const NodeChange& change) {
 void History::believe(NodeId node, NodeId about, bool is_alive) {
   if (believes_alive(node, about) == is_alive) return;
   beliefs_[std::size_t{node} * nodes() + about] = is_alive;
-  if (!has_begun() && lives_.of(about).has_joined) is_alive ? ++believed_ : --believed_;
+  if (!has_begun() && lifecycles_.of(about).has_joined) is_alive ? ++believed_ : --believed_;
 }
 
 std::vector<NodeId> History::witnesses() const {
   std::vector<NodeId> all;
   for (NodeId node = 0; node < nodes(); ++node)
-    if (serves_versions(node) && holdings_.holder(node).blind_until != kNever) all.push_back(node);
+    if (serves_versions(node) && observed_.holder(node).blind_until != kNever) all.push_back(node);
   return all;
 }
 
@@ -103,7 +103,7 @@ std::vector<NodeId> History::islands_since(Tick since) const {
 std::string History::logged(NodeId node, Tick from, Tick to) const {
   const Duration late = is_virtual_ ? 0 : 20 * kMillisecond;  // real work takes time
   const std::string line = quotes_.line(node, from, to + late);
-  return line.empty() ? "" : fmt::format(". Node {} logged then: {}", node, shown(line));
+  return line.empty() ? "" : fmt::format(". Node {} logged then: {}", node, quoted_output(line));
 }
 
 const Hint* History::hint(NodeId node, Hint::About about) const {

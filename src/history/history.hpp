@@ -9,17 +9,17 @@
 #include <vector>
 
 #include "history/arrivals.hpp"
-#include "history/debts.hpp"
 #include "history/disturbances.hpp"
 #include "history/entries.hpp"
 #include "history/excuses.hpp"
 #include "history/filter_errors.hpp"
-#include "history/holdings.hpp"
+#include "history/history_event.hpp"
 #include "history/last_lines.hpp"
-#include "history/lives.hpp"
+#include "history/node_lifecycles.hpp"
+#include "history/observed_versions.hpp"
 #include "history/outages.hpp"
 #include "history/quotes.hpp"
-#include "history/record.hpp"
+#include "history/required_writes.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/scenario.hpp"
 
@@ -34,7 +34,7 @@ class History {
   void tell(Observer& observer) { observers_.push_back(&observer); }
 
   /// Takes a record in, and then tells it. An observer may add a record while it hears one.
-  void add(const Record& record);
+  void add(const HistoryEvent& record);
 
   bool is_virtual() const { return is_virtual_; }
 
@@ -47,10 +47,12 @@ class History {
   bool is_waiting() const { return is_settling_ || phase_.phase >= Phase::wait; }
 
   /// Whether some step has an action with "calm", and no fault acts now.
-  bool watches_calm() const { return has_calm_actions_ && disturbances_.calm_since() != kNever; }
+  bool watches_fault_free() const {
+    return has_fault_free_actions_ && disturbances_.fault_free_since() != kNever;
+  }
 
   /// Whether something depends on the cluster being right now. Nodes are then asked for all their state.
-  bool needs_state() const { return is_waiting() || excuses_.may_end() || watches_calm(); }
+  bool needs_state() const { return is_waiting() || excuses_.may_end() || watches_fault_free(); }
 
   /// How many operations have been invoked.
   std::uint64_t operations() const { return operations_; }
@@ -59,13 +61,13 @@ class History {
 
   NodeId nodes() const { return static_cast<NodeId>(states_.size()); }
 
-  const scenario::Duties& duties(NodeId node) const { return duties_[node]; }
+  const scenario::NodeDuties& duties(NodeId node) const { return duties_[node]; }
 
   /// Whether a node is ready, and takes requests.
   bool is_up(NodeId node) const { return states_[node] == State::up; }
   bool serves_versions(NodeId node) const { return is_up(node) && duties_[node].holds_versions; }
   bool takes_writes(NodeId node) const {
-    return is_up(node) && !lives_.of(node).is_leaving && !lives_.of(node).is_joining;
+    return is_up(node) && !lifecycles_.of(node).is_leaving && !lifecycles_.of(node).is_joining;
   }
   bool is_starting(NodeId node) const { return states_[node] == State::starting; }
   /// Whether a node has gone down, and has not started again.
@@ -89,12 +91,12 @@ class History {
   const Arrivals& arrivals() const { return arrivals_; }
   const Disturbances& disturbances() const { return disturbances_; }
   const FilterErrors& filter_errors() const { return filter_errors_; }
-  const Holdings& holdings() const { return holdings_; }
+  const ObservedVersions& observed_versions() const { return observed_; }
   const Entries& entries() const { return entries_; }
   const Outages& outages() const { return outages_; }
-  const Lives& lives() const { return lives_; }
+  const NodeLifecycles& lifecycles() const { return lifecycles_; }
   const Excuses& excuses() const { return excuses_; }
-  Debts debts() const { return {holdings_, lives_}; }
+  RequiredWrites required_writes() const { return {observed_, lifecycles_}; }
 
   const LastLines& last_lines(NodeId node) const { return last_lines_[node]; }
 
@@ -122,23 +124,23 @@ class History {
   bool is_settling_ = false;
   std::uint64_t operations_ = 0;
   std::vector<State> states_;
-  std::vector<scenario::Duties> duties_;
+  std::vector<scenario::NodeDuties> duties_;
   std::vector<bool> beliefs_;
   std::size_t believed_ = 0;
   std::size_t members_ = 0;
   std::size_t tellers_ = 0;
-  Holdings holdings_;
-  Entries entries_{holdings_};
+  ObservedVersions observed_;
+  Entries entries_{observed_};
   Outages outages_;
-  Lives lives_;
+  NodeLifecycles lifecycles_;
   Excuses excuses_;
-  Quotes quotes_;
+  QuotedLines quotes_;
   std::vector<LastLines> last_lines_{states_.size(), LastLines(crash_within())};
   std::vector<Hint> hints_;
   Arrivals arrivals_{nodes(), duties_};
   Disturbances disturbances_;
   FilterErrors filter_errors_;
-  bool has_calm_actions_ = false;
+  bool has_fault_free_actions_ = false;
   std::vector<Tick> delivered_ =
       std::vector<Tick>(beliefs_.size(), kEver);  // It has the last packet of each link.
 };

@@ -33,7 +33,7 @@ std::string_view event_of(const NodeChange& change) {
   constexpr std::array kWhats = {"starts",  "ready",  "crashed", "hung",   "",      "",       "paused",
                                  "resumed", "leaves", "joins",   "joined", "asked", "stepped"};
   if (change.is_supervised_exit()) return "exited";
-  return change.is_killed() ? kWays.at(static_cast<std::size_t>(change.way))
+  return change.is_killed() ? kWays.at(static_cast<std::size_t>(change.stop_mode))
                             : kWhats.at(static_cast<std::size_t>(change.what));
 }
 
@@ -62,7 +62,7 @@ void JsonLines::add_object(Tick at, std::string object) {
     text_ += timed_line(at, object);
 }
 
-void JsonLines::observe(const Record& record) {
+void JsonLines::observe(const HistoryEvent& record) {
   if (phase_ >= Phase::end || !is_whole()) return;
   if (const auto* operation = std::get_if<Operation>(&record)) take(*operation);
   if (const auto* sample = std::get_if<Sample>(&record)) take(*sample);
@@ -71,10 +71,10 @@ void JsonLines::observe(const Record& record) {
   if (const auto* belief = std::get_if<Belief>(&record))
     add(belief->at,
         {{"type", "belief"}, {"node", belief->node}, {"about", belief->about}, {"alive", belief->is_alive}});
-  if (const auto* said = std::get_if<Statement>(&record))
+  if (const auto* said = std::get_if<AgreementReply>(&record))
     add(said->at, {{"type", "agree"}, {"node", said->node}, {"matches", said->matches}});
   if (const auto* line = std::get_if<LogLine>(&record)) add_object(line->at, object_of(*line));
-  if (const auto* step = std::get_if<Step>(&record); step != nullptr && phase_ < Phase::load)
+  if (const auto* step = std::get_if<InstantEnd>(&record); step != nullptr && phase_ < Phase::load)
     began_ = step->at;
 }
 
@@ -102,10 +102,10 @@ void JsonLines::take(const Sample& sample) {
   Fields fields = {{"type", sample.is_whole ? "read" : "news"}, {"node", sample.node}};
   if (sample.is_whole) fields["took_us"] = sample.at - sample.asked;
   if (sample.sum) fields["sum"] = *sample.sum;
-  for (const Slot slot : sample.versions) {
+  for (const VersionIndex index : sample.versions) {
     if (sample.sum) break;
-    fields["values"].push_back(values_[slot]);
-    if (keys_[slot] != 0) fields["keys"].push_back(keys_[slot]);
+    fields["values"].push_back(values_[index]);
+    if (keys_[index] != 0) fields["keys"].push_back(keys_[index]);
   }
   if (!sample.sum) fields.emplace("values", Fields::array());
   if (scenario::is_map(scenario_)) fields.emplace("keys", Fields::array());
@@ -115,10 +115,10 @@ void JsonLines::take(const Sample& sample) {
 void JsonLines::take(const NodeChange& change) {
   if (change.goes_down()) probed_.erase(change.node);
   Fields fields = {{"type", "node"}, {"node", change.node}, {"event", event_of(change)}};
-  if (change.what == NodeChange::What::wiped) fields["wiped"] = true;
-  if (change.by != kGoesOn) fields["fault"] = scenario_.faults.at(change.by - 1U).name;
-  if (change.ending || !change.words.empty())
-    fields["text"] = (change.ending ? change.ending->words : "") + change.words;
+  if (change.what == NodeChange::Type::wiped) fields["wiped"] = true;
+  if (change.by != kNoFault) fields["fault"] = scenario_.faults.at(change.by - 1U).name;
+  if (change.exit || !change.words.empty())
+    fields["text"] = (change.exit ? change.exit->words : "") + change.words;
   add(change.at, fields);
 }
 

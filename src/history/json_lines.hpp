@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::history {
@@ -18,16 +18,16 @@ namespace hearsay::history {
 class JsonLines final : public Observer {
  public:
   static constexpr int kFormat = 1;
-  static constexpr std::size_t kMostBytes = metrics::Journal::kMostBytes;  ///< later records are left out
+  static constexpr std::size_t kMaxBytes = metrics::RunLog::kMaxBytes;  ///< later records are left out
 
   /// The scenario must outlive it.
   explicit JsonLines(const scenario::Scenario& scenario);
 
-  void observe(const Record& record) override;
+  void observe(const HistoryEvent& record) override;
 
   /// The lines from the start until the end of the run, without the last writes.
   const std::string& text() const { return text_; }
-  bool is_whole() const { return bytes_ <= kMostBytes; }
+  bool is_whole() const { return bytes_ <= kMaxBytes; }
 
  private:
   void add(Tick at, const nlohmann::ordered_json& fields);
@@ -41,11 +41,11 @@ class JsonLines final : public Observer {
   std::string text_;
   std::size_t bytes_ = 0;
   Phase phase_ = Phase::start;
-  Tick began_ = 0;                                   // time 0, counted from the start
-  std::vector<std::pair<Tick, std::string>> early_;  // until time 0 is known
-  std::vector<std::int64_t> values_;                 // by slot
-  std::vector<std::uint32_t> keys_;                  // by slot
-  std::map<NodeId, std::vector<Slot>> probed_;       // at the last read
+  Tick began_ = 0;                                      // time 0, counted from the start
+  std::vector<std::pair<Tick, std::string>> early_;     // until time 0 is known
+  std::vector<std::int64_t> values_;                    // by slot
+  std::vector<std::uint32_t> keys_;                     // by slot
+  std::map<NodeId, std::vector<VersionIndex>> probed_;  // at the last read
 };
 
 }  // namespace hearsay::history

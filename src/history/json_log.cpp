@@ -35,9 +35,9 @@ std::string step_to_key(const std::string& key) {
 }
 
 LogFields fields_of_line(std::string_view line) {
-  constexpr std::size_t kMostDepth = 20;
+  constexpr std::size_t kMaxDepth = 20;
   line = trimmed(line);
-  if (!line.starts_with('{') || !line.ends_with('}') || extent_of_json(line).depth > kMostDepth) return {};
+  if (!line.starts_with('{') || !line.ends_with('}') || extent_of_json(line).depth > kMaxDepth) return {};
   LogFields fields;
   if (const auto object = nlohmann::json::parse(line, nullptr, false); object.is_object())
     add_log_fields(object, "", fields);

@@ -7,14 +7,14 @@ namespace hearsay::history {
 
 /// Times begin anew when the cluster has formed, so a line may also be older than those before it.
 void LastLines::add(Tick at, std::string_view text) {
-  constexpr std::size_t kMostBytes = 300;
-  if (!last_.empty() && (at - last_.back().at >= pause_ || burst_ == kMost)) burst_ = 0;
+  constexpr std::size_t kMaxBytes = 300;
+  if (!last_.empty() && (at - last_.back().at >= pause_ || burst_ == kMax)) burst_ = 0;
   for (std::deque<Line>* lines : {&first_, &last_})
     while (!lines->empty() && (lines->front().at <= at - kSecond || lines->front().at > at))
       lines->pop_front();
-  last_.push_back({at, std::string(text.substr(0, kMostBytes))});
-  if (last_.size() > kMost) {
-    if (first_.size() < kMost) first_.push_back(std::move(last_.front()));
+  last_.push_back({at, std::string(text.substr(0, kMaxBytes))});
+  if (last_.size() > kMax) {
+    if (first_.size() < kMax) first_.push_back(std::move(last_.front()));
     last_.pop_front();
   }
   burst_ = std::min(burst_ + 1, last_.size());

@@ -21,11 +21,11 @@ class LastLines {
   /// The lines of the second before `now`. Of very many, it has the first and the last ones.
   std::vector<std::string_view> before(Tick now) const;
 
-  /// The lines of the last burst, if that was in the second before `now`. A burst has at most kMost lines.
+  /// The lines of the last burst, if that was in the second before `now`. A burst has at most kMax lines.
   std::vector<std::string_view> last_burst(Tick now) const;
 
  private:
-  static constexpr std::size_t kMost = 500;
+  static constexpr std::size_t kMax = 500;
 
   struct Line {
     Tick at;

@@ -7,69 +7,71 @@
 #include <span>
 #include <variant>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 
 namespace hearsay::history {
 
-void Outages::observe(const Record& record) {
-  using What = NodeChange::What;
-  if (const auto* message = std::get_if<Message>(&record); message != nullptr && message->by != kGoesOn) {
-    losses_[{message->to, Way::to, message->by - 1U}].push_back(message->at);
+void Outages::observe(const HistoryEvent& record) {
+  using Type = NodeChange::Type;
+  if (const auto* message = std::get_if<Message>(&record); message != nullptr && message->by != kNoFault) {
+    losses_[{message->to, Direction::to, message->by - 1U}].push_back(message->at);
     if (message->from != kInitiator)
-      losses_[{message->from, Way::from, message->by - 1U}].push_back(message->at);
+      losses_[{message->from, Direction::from, message->by - 1U}].push_back(message->at);
   }
   if (enters(record, Phase::load))
     for (std::vector<Absence>& own : absences_)  // times begin anew
       std::erase_if(own, [](const Absence& each) { return each.has_exited; });
   const auto* change = std::get_if<NodeChange>(&record);
   if (change == nullptr) return;
-  if (change->goes_down() || change->what == What::paused)
+  if (change->goes_down() || change->what == Type::paused)
     return absences_[change->node].push_back(
-        {change->what, change->by, change->at, change->way, kNever, change->is_supervised_exit()});
-  if (change->what != What::ready && change->what != What::resumed) return;
+        {change->what, change->by, change->at, change->stop_mode, kNever, change->is_supervised_exit()});
+  if (change->what != Type::ready && change->what != Type::resumed) return;
   for (Absence& absence : absences_[change->node])
-    if (absence.until == kNever && (absence.why == What::paused) == (change->what == What::resumed))
+    if (absence.until == kNever && (absence.why == Type::paused) == (change->what == Type::resumed))
       absence.until = change->at;
 }
 
 std::string Outages::Absence::deed(const std::string& whom) const {
-  if (why == NodeChange::What::paused) return "paused " + whom;
-  if (way == NodeChange::Way::power_off) return "switched " + whom + " off";
-  return (way == NodeChange::Way::stop ? "stopped " : "killed ") + whom;
+  if (why == NodeChange::Type::paused) return "paused " + whom;
+  if (direction == NodeChange::StopMode::power_off) return "switched " + whom + " off";
+  return (direction == NodeChange::StopMode::stop ? "stopped " : "killed ") + whom;
 }
 
 const Outages::Absence* Outages::absence(NodeId node, Tick since, bool or_pause) const {
   for (const Absence& absence : absences_[node])
-    if (absence.until > since && (or_pause || absence.why != NodeChange::What::paused)) return &absence;
+    if (absence.until > since && (or_pause || absence.why != NodeChange::Type::paused)) return &absence;
   return nullptr;
 }
 
-std::vector<Fate> Outages::faults_that_took(NodeId node, Tick since, Tick until) const {
-  std::set<Fate> faults;
+std::vector<FaultId> Outages::faults_that_took(NodeId node, Tick since, Tick until) const {
+  std::set<FaultId> faults;
   for (const auto& [key, times] : losses_)
     if (std::get<0>(key) == node && times.back() >= since && *std::ranges::lower_bound(times, since) <= until)
-      faults.insert(static_cast<Fate>(std::get<2>(key) + 1));
+      faults.insert(static_cast<FaultId>(std::get<2>(key) + 1));
   return {faults.begin(), faults.end()};
 }
 
-std::string Outages::name_of(Fate fault, std::set<Fate>& blamed) const {
-  if (fault == kGoesOn) return "Hearsay";
+std::string Outages::name_of(FaultId fault, std::set<FaultId>& blamed) const {
+  if (fault == kNoFault) return "Hearsay";
   blamed.insert(fault);
   return quote(faults_.at(fault - 1U));
 }
 
-std::string Outages::text_of(const Absence& absence, const std::string& whom, std::set<Fate>& blamed) const {
-  using What = NodeChange::What;
-  if (absence.why == What::crashed || absence.why == What::hung)
-    return fmt::format("{} crashed at {}", whom, shown_time(absence.from));
-  if (absence.has_exited) return fmt::format("{} exited at {}", whom, shown_time(absence.from));
+std::string Outages::text_of(const Absence& absence, const std::string& whom,
+                             std::set<FaultId>& blamed) const {
+  using Type = NodeChange::Type;
+  if (absence.why == Type::crashed || absence.why == Type::hung)
+    return fmt::format("{} crashed at {}", whom, format_time(absence.from));
+  if (absence.has_exited) return fmt::format("{} exited at {}", whom, format_time(absence.from));
   return fmt::format("{} {} at {}{}", name_of(absence.by, blamed), absence.deed(whom),
-                     shown_time(absence.from), absence.why == What::wiped ? " and wiped its data" : "");
+                     format_time(absence.from), absence.why == Type::wiped ? " and wiped its data" : "");
 }
 
-std::string Outages::losses(NodeId node, Way way, Tick since, std::set<Fate>& blamed, Tick until) const {
-  std::span<const Tick> most;
+std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<FaultId>& blamed,
+                            Tick until) const {
+  std::span<const Tick> max;
   std::size_t by = 0;
   int faults = 0;
   for (std::size_t fault = 0; fault < faults_.size(); ++fault) {
@@ -78,15 +80,15 @@ std::string Outages::losses(NodeId node, Way way, Tick since, std::set<Fate>& bl
     const std::span<const Tick> times(std::ranges::lower_bound(found->second, since),
                                       std::ranges::upper_bound(found->second, std::max(since, until)));
     faults += times.empty() ? 0 : 1;
-    if (times.size() <= most.size()) continue;
-    most = times;
+    if (times.size() <= max.size()) continue;
+    max = times;
     by = fault;
   }
-  if (most.empty()) return "";
-  const std::string first = shown_time(most.front());
-  const std::string last = shown_time(most.back());
-  return fmt::format("{} dropped {} {} node {} {}{}", name_of(static_cast<Fate>(by + 1), blamed),
-                     shown_count(most.size(), "message"), way == Way::to ? "to" : "of", node,
+  if (max.empty()) return "";
+  const std::string first = format_time(max.front());
+  const std::string last = format_time(max.back());
+  return fmt::format("{} dropped {} {} node {} {}{}", name_of(static_cast<FaultId>(by + 1), blamed),
+                     format_count(max.size(), "message"), way == Direction::to ? "to" : "of", node,
                      first == last ? "at " + first : fmt::format("from {} to {}", first, last),
                      faults > 1 ? ", and other faults dropped more" : "");
 }

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 
 namespace hearsay::history {
 
@@ -17,10 +17,10 @@ class Outages {
  public:
   /// A time in which a node did not work.
   struct Absence {
-    NodeChange::What why;
-    Fate by;
+    NodeChange::Type why;
+    FaultId by;
     Tick from;
-    NodeChange::Way way = NodeChange::Way::kill;
+    NodeChange::StopMode direction = NodeChange::StopMode::kill;
     Tick until = kNever;
     bool has_exited = false;  ///< by itself, under a restart policy
 
@@ -31,7 +31,7 @@ class Outages {
   /// `faults` has the names of the faults.
   Outages(NodeId nodes, std::vector<std::string> faults) : absences_(nodes), faults_(std::move(faults)) {}
 
-  void observe(const Record& record);
+  void observe(const HistoryEvent& record);
 
   /// The first absence of a node that had not ended at `since`; null: there is none.
   const Absence* absence(NodeId node, Tick since, bool or_pause = false) const;
@@ -39,22 +39,24 @@ class Outages {
   // Each of these sentences names at most one fault, and adds it to `blamed`.
 
   /// `"crash" killed it at 5s`, or `it crashed at 5s`. `whom` replaces "it".
-  std::string text_of(const Absence& absence, const std::string& whom, std::set<Fate>& blamed) const;
+  std::string text_of(const Absence& absence, const std::string& whom, std::set<FaultId>& blamed) const;
 
   /// What the fault that took most did to the messages of a node in a span of time: `"split" took 12 messages
   /// to node 4 from 3s to 9s`. Empty: no fault took any.
-  enum class Way { to, from };
-  std::string losses(NodeId node, Way way, Tick since, std::set<Fate>& blamed, Tick until = kNever) const;
+  enum class Direction { to, from };
+  std::string losses(NodeId node, Direction way, Tick since, std::set<FaultId>& blamed,
+                     Tick until = kNever) const;
 
   /// The name of a fault, in quotes.
-  std::string name_of(Fate fault, std::set<Fate>& blamed) const;
+  std::string name_of(FaultId fault, std::set<FaultId>& blamed) const;
 
   /// The faults that have taken messages to or from a node in a span of time.
-  std::vector<Fate> faults_that_took(NodeId node, Tick since, Tick until = kNever) const;
+  std::vector<FaultId> faults_that_took(NodeId node, Tick since, Tick until = kNever) const;
 
  private:
-  std::vector<std::vector<Absence>> absences_;                                // by node
-  std::map<std::tuple<NodeId, Way, std::size_t>, std::vector<Tick>> losses_;  // by fault, in order of time
+  std::vector<std::vector<Absence>> absences_;  // by node
+  std::map<std::tuple<NodeId, Direction, std::size_t>, std::vector<Tick>>
+      losses_;  // by fault, in order of time
   std::vector<std::string> faults_;
 };
 

@@ -26,9 +26,11 @@ bool is_fixed(const scenario::Selector& nodes) {
 }
 
 bool has_fixed_links(const scenario::Fault& fault) {
-  const auto are_fixed = [](const scenario::Sides& sides) { return is_fixed(sides.a) && is_fixed(sides.b); };
+  const auto are_fixed = [](const scenario::PartitionSides& sides) {
+    return is_fixed(sides.a) && is_fixed(sides.b);
+  };
   return fault.has("between")
-             ? std::ranges::all_of(fault.get<std::vector<scenario::Sides>>("between"), are_fixed)
+             ? std::ranges::all_of(fault.get<std::vector<scenario::PartitionSides>>("between"), are_fixed)
              : are_fixed({fault.from, fault.to});
 }
 
@@ -36,8 +38,8 @@ bool has_fixed_links(const scenario::Fault& fault) {
 bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
   const auto hits = [&fault](NodeId from, NodeId to) {
     if (!fault.has("between")) return scenario::selects(fault.from, from) && scenario::selects(fault.to, to);
-    return std::ranges::any_of(fault.get<std::vector<scenario::Sides>>("between"),
-                               [=](const scenario::Sides& sides) {
+    return std::ranges::any_of(fault.get<std::vector<scenario::PartitionSides>>("between"),
+                               [=](const scenario::PartitionSides& sides) {
                                  return scenario::selects(sides.a, from) && scenario::selects(sides.b, to) &&
                                         !scenario::selects(sides.a, to);
                                });
@@ -48,7 +50,7 @@ bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
 /// Whether a fault hits none of the deciders, and no link between them. A voter that is cut from only some of
 /// them may still lead, and drop those before it is lost.
 bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
-            const std::vector<NodeId>& lost, const Lives& lives) {
+            const std::vector<NodeId>& lost, const NodeLifecycles& lifecycles) {
   if (!fault.is_on_messages)
     return fault.effect != scenario::Effect::asks && fault.has("nodes") &&
            is_fixed(fault.get<scenario::Selector>("nodes")) &&
@@ -60,7 +62,7 @@ bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
     return std::ranges::count_if(deciders, [&](NodeId other) { return hits_link(fault, node, other); });
   };
   const auto may_drop_voters = [&](NodeId node) {
-    const bool was_dead = !lives.runs(node) && lives.last_end(node).at <= fault.window.at;
+    const bool was_dead = !lifecycles.runs(node) && lifecycles.last_end(node).at <= fault.window.at;
     const bool is_isolated = links_hit(node) == std::ssize(deciders);
     return links_hit(node) > 0 && !was_dead && !is_isolated;
   };
@@ -93,21 +95,22 @@ bool can_block_quorum(const scenario::Fault& fault) {
 
 }  // namespace
 
-std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenario::Scenario& scenario,
-                       const History& history) {
-  const Lives& lives = history.lives();
+std::string why_waived(const scenario::RequestSpec& invariant, NodeId node,
+                       const scenario::Scenario& scenario, const History& history) {
+  const NodeLifecycles& lifecycles = history.lifecycles();
   const auto count = [&history](const scenario::Selector& among, const auto& is_such) {
     NodeId nodes = 0;
     for (NodeId each = 0; each < history.nodes(); ++each)
       nodes += scenario::selects(among, each) && is_such(each) ? 1U : 0U;
     return nodes;
   };
-  const auto was_down = [&lives](NodeId each) { return lives.of(each).has_gone_down; };
-  const auto is_lost = [&lives](NodeId each) {
-    return lives.of(each).has_lost_its_place || (lives.of(each).has_gone_down && !lives.runs(each));
+  const auto was_down = [&lifecycles](NodeId each) { return lifecycles.of(each).has_gone_down; };
+  const auto is_lost = [&lifecycles](NodeId each) {
+    return lifecycles.of(each).has_lost_its_place ||
+           (lifecycles.of(each).has_gone_down && !lifecycles.runs(each));
   };
   // Consul elects its first leader only when all its voters have joined.
-  const auto is_awaited = [&lives](NodeId each) { return !lives.of(each).has_joined; };
+  const auto is_awaited = [&lifecycles](NodeId each) { return !lifecycles.of(each).has_joined; };
   for (const auto* needed : {&invariant.needs_all, &invariant.needs_any, &invariant.needs_quorum})
     if (*needed && count(**needed, is_awaited) > 0) return "a node that it needs has not joined yet";
   for (NodeId each = 0; invariant.needs_all && each < history.nodes(); ++each)
@@ -130,10 +133,11 @@ std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenar
   for (NodeId each = 0; each < history.nodes(); ++each)
     if (invariant.needs_any || (scenario::selects(*invariant.needs_quorum, each) && !is_lost(each)))
       deciders.push_back(each);
-  const auto may_unseat = [&](Fate step) {
-    if (std::ranges::any_of(lost, [&](NodeId each) { return lives.last_end(each).by == step; })) return false;
-    return step == kGoesOn || (can_block_quorum(scenario.faults.at(step - 1U)) &&
-                               !spares(scenario.faults.at(step - 1U), deciders, lost, lives));
+  const auto may_unseat = [&](FaultId step) {
+    if (std::ranges::any_of(lost, [&](NodeId each) { return lifecycles.last_end(each).by == step; }))
+      return false;
+    return step == kNoFault || (can_block_quorum(scenario.faults.at(step - 1U)) &&
+                                !spares(scenario.faults.at(step - 1U), deciders, lost, lifecycles));
   };
   const bool has_other_faults = history.disturbances().last_change(may_unseat) != kEver;
   return !lost.empty() && has_other_faults

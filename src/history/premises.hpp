@@ -10,7 +10,7 @@
 namespace hearsay::history {
 
 /// Returns why the invariant need not hold on this node now, or an empty text if it must.
-std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenario::Scenario& scenario,
-                       const History& history);
+std::string why_waived(const scenario::RequestSpec& invariant, NodeId node,
+                       const scenario::Scenario& scenario, const History& history);
 
 }  // namespace hearsay::history

@@ -8,7 +8,7 @@
 
 namespace hearsay::history {
 
-void Quotes::add(const LogLine& line) {
+void QuotedLines::add(const LogLine& line) {
   constexpr std::size_t kKeptOfLine = 256;  // more than a finding shows
   static const scenario::Pattern trouble(
       "(?i)err(or)?\\b|fail|warn|exception|panic|fatal|time(d "
@@ -21,7 +21,7 @@ void Quotes::add(const LogLine& line) {
   all.push_back({line.at, std::string(text)});
 }
 
-std::string Quotes::line(NodeId node, Tick from, Tick to) const {
+std::string QuotedLines::line(NodeId node, Tick from, Tick to) const {
   const std::vector<Line>& all = lines_[node];
   const auto end = std::ranges::upper_bound(all, to, {}, &Line::at);
   return end == all.begin() || std::prev(end)->at < from ? "" : std::prev(end)->text;

@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 
 namespace hearsay::history {
 
-class Quotes {
+class QuotedLines {
  public:
-  explicit Quotes(NodeId nodes) : lines_(nodes) {}
+  explicit QuotedLines(NodeId nodes) : lines_(nodes) {}
 
   void add(const LogLine& line);
 

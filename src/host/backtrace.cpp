@@ -111,7 +111,7 @@ int add_frame(Dwfl_Frame* frame, void* to) {
   bool is_exact = false;  // else it is a return address, which may lie in the next line
   if (!dwfl_frame_pc(frame, &address, &is_exact)) return DWARF_CB_ABORT;
   walk.backtrace.push_back(address - (is_exact ? 0 : 1));
-  if (walk.backtrace.size() == kMostFrames) return DWARF_CB_ABORT;
+  if (walk.backtrace.size() == kMaxFrames) return DWARF_CB_ABORT;
 #if _ELFUTILS_PREREQ(0, 188)  // older releases do not show the registers of a frame
   if (Dwarf_Word top = 0; dwfl_frame_reg(frame, processor().stack_pointer, &top) == 0)
     walk.interrupted = saved_for_signal(

@@ -7,11 +7,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <vector>
-#include "base/ending.hpp"
+#include "base/process_exit.hpp"
 
 namespace hearsay::host {
 
-inline constexpr std::size_t kMostFrames = 64;
+inline constexpr std::size_t kMaxFrames = 64;
 
 /// An address in the code of each frame, the innermost first. Empty if the stack cannot be read.
 using Backtrace = std::vector<std::uint64_t>;

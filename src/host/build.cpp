@@ -15,7 +15,7 @@ std::string program_of(pid_t process) {
 }
 
 /// A sanitizer that is linked statically may leave no symbol, but it starts from .preinit_array.
-Build build_of(pid_t process) {
+SanitizerBuild build_of(pid_t process) {
   const ElfFile file(process);
   const auto has_any = [&file](std::string_view section, std::initializer_list<std::string_view> words) {
     const std::string text = file.contents(section);
@@ -24,12 +24,12 @@ Build build_of(pid_t process) {
   };
   if (has_any(".go.buildinfo", {"-race=true", "-asan=true", "-msan=true"}) ||
       has_any(".dynstr", {"__asan_init", "__tsan_init", "__msan_init", "__ubsan_handle_"}))
-    return Build::with_detector;
+    return SanitizerBuild::with_detector;
   if (file.section(".go.buildinfo") != nullptr)
-    return has_any(".go.buildinfo", {"-compiler="}) ? Build::plain_go : Build::other;
+    return has_any(".go.buildinfo", {"-compiler="}) ? SanitizerBuild::plain_go : SanitizerBuild::other;
   const bool is_c = file.section(".dynstr") != nullptr && file.section(".preinit_array") == nullptr &&
                     !has_any(".comment", {"rustc"});
-  return is_c ? Build::plain_c : Build::other;
+  return is_c ? SanitizerBuild::plain_c : SanitizerBuild::other;
 }
 
 }  // namespace hearsay::host

@@ -12,6 +12,6 @@ namespace hearsay::host {
 std::string program_of(pid_t process);
 
 /// Reads the file of that program. An interpreter counts as a program in C.
-Build build_of(pid_t process);
+SanitizerBuild build_of(pid_t process);
 
 }  // namespace hearsay::host

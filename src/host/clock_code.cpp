@@ -9,8 +9,8 @@
 namespace hearsay::host {
 
 /// The vDSO is the same in all programs, so the functions are looked up in this one.
-std::vector<Replacement> clock_code(std::uint64_t address, std::int64_t date_of_boot) {
-  std::vector<Replacement> all;
+std::vector<VdsoPatch> clock_code(std::uint64_t address, std::int64_t date_of_boot) {
+  std::vector<VdsoPatch> all;
   // The kernel gives the address as a number. NOLINTNEXTLINE(performance-no-int-to-ptr)
   const auto* start = reinterpret_cast<const char*>(getauxval(AT_SYSINFO_EHDR));
   if (start == nullptr) return all;

@@ -10,7 +10,7 @@
 namespace hearsay::host {
 
 /// New code for the function at `offset` in the vDSO.
-struct Replacement {
+struct VdsoPatch {
   std::uint64_t offset;
   std::string code;
 };
@@ -19,7 +19,7 @@ struct Replacement {
 /// forward by `kToReadClock`. The time is in the lower `kClockBits`. The bits above count the reads, so that
 /// a thread which reads the clock in a loop yields to others. `time` becomes a system call, and so does a
 /// function whose old code is too short.
-std::vector<Replacement> clock_code(std::uint64_t address, std::int64_t date_of_boot);
+std::vector<VdsoPatch> clock_code(std::uint64_t address, std::int64_t date_of_boot);
 inline constexpr int kClockBits = 54;
 inline constexpr int kReadsToYield = 1 << (64 - kClockBits);
 

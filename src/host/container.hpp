@@ -10,7 +10,7 @@
 namespace hearsay::host {
 
 /// The kernel knows one user in a container. Each process is told the ids that it has asked for.
-struct Ids {
+struct UserIds {
   std::uint32_t user = 0;
   std::uint32_t group = 0;
 };
@@ -18,7 +18,7 @@ struct Ids {
 struct Container {
   std::vector<std::string> environment = {};  ///< A command in it gets none of the caller's variables.
   std::string folder = "/";
-  Ids ids = {};
+  UserIds ids = {};
   int stop_signal = SIGTERM;
   bool has_init = false;  ///< The first process is not shown as process 1.
 };

@@ -15,7 +15,7 @@ void Supervisor::set_calls_aside() {
   constexpr int kMakeAgain = 513;  // ERESTARTNOINTR
   for (const auto& thread : machine_.threads) {
     if (thread->state == Thread::State::running || thread->state == Thread::State::vforked) continue;
-    const Status status = status_of(thread->id);
+    const ProcessStatus status = status_of(thread->id);
     if (status.has_ended()) thread->is_set_aside = false;
     if (thread->is_set_aside || (status.pending & signal_bit(SIGSTOP)) == 0) continue;
     seccomp_notif_resp response = {.id = thread->call.id, .val = 0, .error = -kMakeAgain, .flags = 0};

@@ -65,7 +65,7 @@ bool Disk::is_with(const std::filesystem::path& path) const {
 }
 
 std::string Disk::lose_power() {
-  constexpr std::size_t kMostNamed = 3;
+  constexpr std::size_t kMaxNamed = 3;
   if (!safe_.error().empty()) keep_all("Hearsay cannot hold on to its files: " + safe_.error());
   const auto name = [this](const std::filesystem::path& path) { return folder_.name_of(path); };
   std::vector<std::string> losses =
@@ -74,8 +74,8 @@ std::string Disk::lose_power() {
   safe_.restore();
   ageing_.reset();
   resized_.clear();
-  safe_ = Synced(folder_.path());
-  const std::size_t more = losses.size() - std::min(losses.size(), kMostNamed);
+  safe_ = SyncedData(folder_.path());
+  const std::size_t more = losses.size() - std::min(losses.size(), kMaxNamed);
   losses.resize(losses.size() - more);
   return fmt::format("{}{}", fmt::join(losses, ", "), more == 0 ? "" : fmt::format(", and {} more", more));
 }

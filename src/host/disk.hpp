@@ -50,8 +50,8 @@ class Disk {
   std::filesystem::path outer_path(const std::filesystem::path& path) const;
 
   NodeFolder folder_;
-  Synced safe_;                   // what a loss of power leaves
-  std::optional<Synced> ageing_;  // the same with all that the folder had at `marked_`
+  SyncedData safe_;                   // what a loss of power leaves
+  std::optional<SyncedData> ageing_;  // the same with all that the folder had at `marked_`
   Tick marked_;
   std::map<ino_t, off_t> resized_;
   std::string why_all_is_kept_;

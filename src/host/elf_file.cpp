@@ -27,9 +27,9 @@ const Elf64_Shdr* ElfFile::section(std::string_view name) const {
 }
 
 std::string ElfFile::contents(const Elf64_Shdr* section) const {
-  constexpr std::uint64_t kMost = 1 << 20;
+  constexpr std::uint64_t kMax = 1 << 20;
   if (section == nullptr) return "";
-  std::string bytes(std::min(section->sh_size, kMost), '\0');
+  std::string bytes(std::min(section->sh_size, kMax), '\0');
   const ssize_t count =
       pread(file_.number(), bytes.data(), bytes.size(), static_cast<off_t>(section->sh_offset));
   bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));

@@ -10,13 +10,13 @@
 
 namespace hearsay::host {
 
-void End::give(std::string_view bytes) {
-  if (is_closed_ || unsent().size() > kMostUnsent) return;
+void StreamEnd::give(std::string_view bytes) {
+  if (is_closed_ || unsent().size() > kMaxUnsent) return;
   unsent_ += bytes;
   has_news_ = true;
 }
 
-std::optional<std::string> End::take_line() {
+std::optional<std::string> StreamEnd::take_line() {
   const std::size_t end = received_.find('\n', searched_);
   if (end == std::string::npos) {
     received_.erase(0, std::exchange(taken_, 0));
@@ -27,7 +27,7 @@ std::optional<std::string> End::take_line() {
   return received_.substr(begin, end - begin);
 }
 
-void End::drop_middle() {
+void StreamEnd::drop_middle() {
   constexpr std::size_t kKept = 1 << 20;
   if (untaken().size() <= 2 * kKept) return;
   const std::size_t from = received_.find('\n', taken_ + kKept);
@@ -35,17 +35,17 @@ void End::drop_middle() {
   if (from < to && to != std::string::npos) received_.erase(from, to - from);
 }
 
-void End::connect(Descriptor input, Descriptor output) {
+void StreamEnd::connect(Descriptor input, Descriptor output) {
   input_ = std::move(input);
   output_ = std::move(output);
 }
 
-void End::sent(std::size_t bytes) {
+void StreamEnd::sent(std::size_t bytes) {
   sent_ += bytes;
   if (2 * sent_ >= unsent_.size()) unsent_.erase(0, std::exchange(sent_, 0));
 }
 
-void End::flush() {
+void StreamEnd::flush() {
   while (!unsent().empty()) {
     const ssize_t written = write(input_.number(), unsent().data(), unsent().size());
     refuses_ |= written < 0 && errno == EPIPE;  // the node closed its input
@@ -57,16 +57,16 @@ void End::flush() {
   if (is_closed_ && unsent().empty() && input_) input_ = {};
 }
 
-void End::receive(std::string_view bytes) {
+void StreamEnd::receive(std::string_view bytes) {
   written_ += bytes.size();
   if (!is_full()) received_ += bytes;
 }
 
 /// Stops after a megabyte, since a node may write for ever.
-void End::drain(bool to_the_end) {
-  constexpr int kMostReads = 16;
+void StreamEnd::drain(bool to_the_end) {
+  constexpr int kMaxReads = 16;
   std::array<char, 65'536> bytes;
-  for (int reads = 0; reads < kMostReads && output_; ++reads) {
+  for (int reads = 0; reads < kMaxReads && output_; ++reads) {
     const ssize_t count = read(output_.number(), bytes.data(), bytes.size());
     has_ended_ = count == 0;
     if (count <= 0) return;
@@ -75,12 +75,12 @@ void End::drain(bool to_the_end) {
   }
 }
 
-void End::widen() {
+void StreamEnd::widen() {
   constexpr int kWide = 1 << 20;
   fcntl(output_.number(), F_SETPIPE_SZ, kWide);
 }
 
-bool End::is_pipe_empty() {
+bool StreamEnd::is_pipe_empty() {
   int bytes = 0;
   if (may_be_in_pipe_ && ioctl(input_.number(), FIONREAD, &bytes) == 0) may_be_in_pipe_ = bytes > 0;
   return !may_be_in_pipe_;

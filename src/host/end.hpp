@@ -12,13 +12,13 @@ namespace hearsay::host {
 
 /// Our side of a stream of bytes to and from a node, such as its standard input and output. It never blocks.
 /// Bytes go through a pair of pipes, unless the supervisor copies them straight to or from the node's memory.
-class End {
+class StreamEnd {
  public:
   // ---- For the user of a node.
 
-  /// Keeps the bytes until the node reads them. Drops them if more than kMostUnsent bytes wait already.
+  /// Keeps the bytes until the node reads them. Drops them if more than kMaxUnsent bytes wait already.
   void give(std::string_view bytes);
-  static constexpr std::size_t kMostUnsent = std::size_t{64} << 20;
+  static constexpr std::size_t kMaxUnsent = std::size_t{64} << 20;
 
   /// The node reads what was given, and then the end of the file.
   void close() { is_closed_ = has_news_ = true; }
@@ -73,8 +73,8 @@ class End {
   /// Keeps what the node wrote, unless this is full. `written` counts all bytes.
   void receive(std::string_view bytes);
   std::uint64_t written() const { return written_; }
-  bool is_full() const { return untaken().size() > kMostUntaken; }
-  static constexpr std::size_t kMostUntaken = std::size_t{128} << 20;
+  bool is_full() const { return untaken().size() > kMaxUntaken; }
+  static constexpr std::size_t kMaxUntaken = std::size_t{128} << 20;
 
  private:
   Descriptor input_;

@@ -52,7 +52,7 @@ Instructions decide_call(const TrappedCall& call) {
   for (std::size_t left = call.is_skipped_if.size(); const auto& [argument, value] : call.is_skipped_if)
     code.insert(code.end(), {load_argument(argument), jump_if(BPF_JEQ, value, 0, 2 * --left + 1)});
   if (!code.empty()) code.push_back(kSkip);
-  const Condition& when = call.when;
+  const TrapCondition& when = call.when;
   code.push_back(when.values.empty() ? kTrap : load_argument(when.argument));
   if (when.values.empty()) return code;
   if (when.family != 0)
@@ -88,7 +88,7 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
 }
 
 /// The kernel runs this at a system call, to decide whether the call is trapped.
-Instructions make_filter(Filter::Traps traps) {
+Instructions make_filter(SeccompFilter::Traps traps) {
   const sock_filter of_32_bits =
       traps.network ? kKill : kAllow;  // such a program would reach the real network
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
@@ -112,7 +112,7 @@ Instructions make_filter(Filter::Traps traps) {
   return code;
 }
 
-const Instructions& filter_code(Filter::Traps traps) {
+const Instructions& filter_code(SeccompFilter::Traps traps) {
   static const std::vector<Instructions> all = [] {
     std::vector<Instructions> each;
     each.reserve(16);
@@ -159,7 +159,7 @@ struct Parcel {
 
 }  // namespace
 
-Filter::Filter(Traps traps) : code_(filter_code(traps)) {
+SeccompFilter::SeccompFilter(Traps traps) : code_(filter_code(traps)) {
   std::array<int, 2> pair = {};
   if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair.data()) != 0)
     throw NotVirtual("too many files are open");
@@ -167,7 +167,7 @@ Filter::Filter(Traps traps) : code_(filter_code(traps)) {
   theirs_ = Descriptor(pair[1]);
 }
 
-bool Filter::install() {
+bool SeccompFilter::install() {
   was_tried_ = true;
   constexpr int kSocket = 3;
   constexpr unsigned kHoldSignals = 1U << 5;   // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
@@ -197,7 +197,7 @@ bool Filter::install() {
   return false;
 }
 
-Descriptor Filter::listener() const {
+Descriptor SeccompFilter::listener() const {
   Parcel parcel;
   const bool has_come = error_ == 0 && recvmsg(ours_.number(), &parcel.message, MSG_CMSG_CLOEXEC) > 0;
   const cmsghdr* header = has_come ? CMSG_FIRSTHDR(&parcel.message) : nullptr;

@@ -16,7 +16,7 @@ namespace hearsay::host {
 /// could answer them: this process sleeps until the program has started.
 inline constexpr std::uint32_t kLaunchMark = 0x48656172;
 
-class Filter {
+class SeccompFilter {
  public:
   /// What it traps, besides the calls that can wait.
   struct Traps {
@@ -27,7 +27,7 @@ class Filter {
   };
 
   /// Throws NotVirtual if this machine has no virtual time.
-  explicit Filter(Traps traps);
+  explicit SeccompFilter(Traps traps);
 
   /// Many systems let only its ancestors attach to a process. Call this before `install` to let others, too.
   void admit_debuggers() { admits_debuggers_ = true; }

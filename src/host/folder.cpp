@@ -63,7 +63,7 @@ Folder::~Folder() {
 }
 
 /// A quota shows only when a write fails.
-std::string why_no_room(const std::string& folder) {
+std::string why_no_space(const std::string& folder) {
   constexpr std::size_t kSmall = 65'536;
   std::string path = folder + "/.room-XXXXXX";
   const Descriptor file(mkostemp(path.data(), O_CLOEXEC));

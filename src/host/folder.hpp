@@ -33,6 +33,6 @@ class Folder {
 };
 
 /// Why a folder has no room for another small file; empty: it has.
-std::string why_no_room(const std::string& folder);
+std::string why_no_space(const std::string& folder);
 
 }  // namespace hearsay::host

@@ -72,7 +72,7 @@ bool is_panic_of_go(pid_t thread, int status) {
   return WIFEXITED(status) && WEXITSTATUS(status) == 2 && go_program_of(thread).is_go;
 }
 
-void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Wait& wait) {
+void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, SyscallWait& wait) {
   constexpr Nanos kFirstSleep = 20'000;  // no other thread of the runtime sleeps this long
   const Nanos long_sleep = processors_of_go(machine) == 1 ? kNanosInSecond : 250 * kNanosInMillisecond;
   thread.is_sysmon |= thread.process->is_go && span == kFirstSleep;

@@ -33,7 +33,7 @@ bool prepare_go(Process& process, std::uint64_t entry);
 bool is_panic_of_go(pid_t thread, int status);
 
 /// Call this when a thread is about to sleep for `span`. Lets it sleep longer if it is sysmon.
-void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Wait& wait);
+void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, SyscallWait& wait);
 
 /// Call this when all threads wait. Wakes each sysmon on time whose program may have no free processor.
 void wake_needed_sysmons(Machine& machine);

@@ -34,7 +34,7 @@ namespace {
 volatile sig_atomic_t guarded = 0;  // the process that is guarded
 
 /// The temporary folder that the guard removes. Empty if there is no guard.
-std::string& room() {
+std::string& space() {
   static std::string path;
   return path;
 }
@@ -44,16 +44,16 @@ std::string name_of_trust(const std::string& folder) {
   return fmt::format("{:016x}", XXH3_64bits(folder.data(), folder.size()));
 }
 
-void remove_room() {
+void remove_space() {
   std::error_code error;
-  if (room().empty()) return;
-  for (const auto& link : std::filesystem::directory_iterator(room(), error)) {
+  if (space().empty()) return;
+  for (const auto& link : std::filesystem::directory_iterator(space(), error)) {
     const std::filesystem::path folder = std::filesystem::read_symlink(link, error);
     const Descriptor lock(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     if (link.path().filename() == name_of_trust(folder) && flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
       remove_tree(folder);
   }
-  remove_tree(room());
+  remove_tree(space());
 }
 
 /// Passes a signal on to the guarded process. A terminal sends ^C to both processes itself.
@@ -126,7 +126,7 @@ int follow_child(pid_t child, const sigset_t& blocked) {
 [[noreturn]] void guard(pid_t child, const sigset_t& blocked) {
   const int status = follow_child(child, blocked);
   end_descendants();
-  remove_room();
+  remove_space();
   end_as(status);
 }
 
@@ -163,7 +163,7 @@ void be_guarded() {
   sigemptyset(&passed);
   for (const int number : kPassedOn) sigaddset(&passed, number);
   sigprocmask(SIG_BLOCK, &passed, &before);
-  room() = make_folder();
+  space() = make_folder();
   if (has_children()) {
     // A guard could not tell their orphans from those of nodes. So this process only waits.
     if (const pid_t child = fork_child()) end_as(follow_child(child, before));
@@ -174,7 +174,7 @@ void be_guarded() {
   }
   fork_detached_guard(before);
   guarded = getpid();
-  std::atexit(remove_room);  // in case the guards are killed
+  std::atexit(remove_space);  // in case the guards are killed
   sigprocmask(SIG_SETMASK, &before, nullptr);
 }
 
@@ -192,18 +192,18 @@ std::filesystem::path temporary_folder() {
 
 /// A node may have removed the room.
 std::string make_folder() {
-  if (!room().empty()) make_folders(room(), room());
-  const std::string place = room().empty() ? temporary_folder().string() : room();
-  std::string path = place + "/hearsay-XXXXXX";
+  if (!space().empty()) make_folders(space(), space());
+  const std::string location = space().empty() ? temporary_folder().string() : space();
+  std::string path = location + "/hearsay-XXXXXX";
   if (mkdtemp(path.data()) == nullptr) throw CannotRun(path + ": cannot make a folder there");
   return path;
 }
 
 std::string entrust_folder(const std::string& path) {
-  if (room().empty() || !open_folder(room())) return "";
+  if (space().empty() || !open_folder(space())) return "";
   std::error_code error;
   const std::string folder = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
-  const std::string link = room() + '/' + name_of_trust(folder);
+  const std::string link = space() + '/' + name_of_trust(folder);
   return symlink(folder.c_str(), link.c_str()) == 0 ? link : "";
 }
 

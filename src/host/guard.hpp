@@ -31,11 +31,11 @@ std::string entrust_folder(const std::string& path);
 void end_descendants();
 
 /// Its destructor ends all processes that nodes started and left behind.
-struct NothingLeft {
-  NothingLeft() = default;
-  ~NothingLeft() { end_descendants(); }
-  NothingLeft(const NothingLeft&) = delete;
-  NothingLeft& operator=(const NothingLeft&) = delete;
+struct CleanupGuard {
+  CleanupGuard() = default;
+  ~CleanupGuard() { end_descendants(); }
+  CleanupGuard(const CleanupGuard&) = delete;
+  CleanupGuard& operator=(const CleanupGuard&) = delete;
 };
 
 }  // namespace hearsay::host

@@ -27,9 +27,9 @@ fs::path layer_of(const fs::path& node_folder) { return node_folder.string() + "
 /// The points of all mounts lie in a layer of their own above the image, or else in the mount that covers
 /// them. The overlay is volatile, since it would else sync the whole file system when it ends.
 ImageRoot image_root_for(const NodeFolder& folder, const std::map<fs::path, fs::path>& shared,
-                         const fs::path& start, std::uint32_t life) {
+                         const fs::path& start, std::uint32_t incarnation) {
   const fs::path layer = layer_of(folder.path());
-  const fs::path work = layer / fmt::format("work-{}", life);
+  const fs::path work = layer / fmt::format("work-{}", incarnation);
   std::map<fs::path, fs::path> mounts = shared;
   for (const fs::path& path : folder.private_paths())
     mounts.emplace(path, folder.place_of(path).value_or(""));
@@ -52,7 +52,7 @@ ImageRoot image_root_for(const NodeFolder& folder, const std::map<fs::path, fs::
                     {}};
   const auto place_of = [&](const fs::path& path) {
     fs::path place = layer / "points" / path.relative_path();
-    for (const Mounting& above : root.plan)
+    for (const BindMount& above : root.plan)
       if (is_within(path, above.path))
         place =
             path == above.path ? fs::path(above.source) : above.source / path.lexically_relative(above.path);

@@ -12,7 +12,7 @@
 namespace hearsay::host {
 
 /// The new root shows a folder or a file of the real machine at this path.
-struct Mounting {
+struct BindMount {
   std::string path;
   std::string source;
   bool may_vanish = false;  ///< Its source belongs to the user, who may remove it meanwhile.
@@ -20,7 +20,7 @@ struct Mounting {
 
 struct ImageRoot {
   std::string overlay;  ///< These are the options of its mount.
-  std::vector<Mounting> plan;
+  std::vector<BindMount> plan;
 };
 
 /// Returns the folder with all that the node has changed in its image. It lies beside the node's folder, so
@@ -36,6 +36,6 @@ inline std::filesystem::path counters_in(const std::filesystem::path& folder_of_
 /// their canonical paths in the image. The root also gets the folder `start`. Throws CannotRun.
 ImageRoot image_root_for(const NodeFolder& folder,
                          const std::map<std::filesystem::path, std::filesystem::path>& shared,
-                         const std::filesystem::path& start, std::uint32_t life);
+                         const std::filesystem::path& start, std::uint32_t incarnation);
 
 }  // namespace hearsay::host

@@ -40,23 +40,23 @@ bool is_of_stack_trace(std::string_view line) {
 
 /// Go and Rust write the cause first, and then may write more lines than anybody reads.
 std::vector<std::string> end_of(std::istream& log) {
-  constexpr std::size_t kMostLines = 20;
+  constexpr std::size_t kMaxLines = 20;
   constexpr std::size_t kBefore = 3;  // a panic
-  constexpr std::size_t kMostBytes = kMostWords;
+  constexpr std::size_t kMaxBytes = kMaxWords;
   std::deque<std::string> lines;
   std::optional<std::size_t> left;  // to take after a panic
   for (std::string line; std::getline(log, line);) {
-    if (is_panic(line)) left = kMostLines - kBefore;
+    if (is_panic(line)) left = kMaxLines - kBefore;
     if (trimmed(line).empty() || (left && *left == 0)) continue;
     if (left) --*left;
-    lines.push_back(line.substr(0, kMostBytes));
-    if (lines.size() > kMostLines) lines.pop_front();
+    lines.push_back(line.substr(0, kMaxBytes));
+    if (lines.size() > kMaxLines) lines.pop_front();
   }
   return {lines.begin(), lines.end()};
 }
 
 std::string last_words_in(std::istream& log) {
-  constexpr std::size_t kMostAfterError = 5;  // lines, such as "shutting down"
+  constexpr std::size_t kMaxAfterError = 5;  // lines, such as "shutting down"
   std::string words;
   std::string error;
   std::size_t after_error = 0;
@@ -75,7 +75,7 @@ std::string last_words_in(std::istream& log) {
     error = words;
     after_error = 0;
   }
-  return (error.empty() || after_error > kMostAfterError ? words : error).substr(0, kMostWords);
+  return (error.empty() || after_error > kMaxAfterError ? words : error).substr(0, kMaxWords);
 }
 
 }  // namespace hearsay::host

@@ -8,7 +8,7 @@
 namespace hearsay::host {
 
 /// Longer lines are cut.
-inline constexpr std::size_t kMostWords = 2'000;
+inline constexpr std::size_t kMaxWords = 2'000;
 
 /// The line of a log that most likely says why a program ended. That is the first panic or failed assertion,
 /// or else an error among the last lines outside a stack trace, or else the last of these. Empty if there is

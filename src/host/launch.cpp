@@ -63,7 +63,7 @@ struct Plan {
   const char* folder;
   std::array<int, 3> files;
   rlimit open_files;
-  Filter* filter;
+  SeccompFilter* filter;
   const PrivatePaths* paths;
   std::uint64_t capabilities;
 };
@@ -157,7 +157,7 @@ std::vector<std::string> texts_in(const std::string& path) {
 
 void raise_file_limit() { file_limit(); }
 
-pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter,
+pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
             const PrivatePaths* paths) {
   Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter, paths, kept_capabilities()};
   for (const Launch& launch : launches)

@@ -28,7 +28,7 @@ void raise_file_limit();
 /// Starts the first of the launches that works, in a process group of its own. All must have the same folder.
 /// If none works, the process exits with 127. `files` become its standard input, output and error. If
 /// `filter` is not null, the calls of the program are trapped. Throws CannotRun if no process can be started.
-pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter,
+pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
             const PrivatePaths* paths = nullptr);
 
 /// The Launch that would start the program which `process` runs now. Its NODE_DIR is `folder`. Returns

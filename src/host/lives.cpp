@@ -24,7 +24,7 @@ Thread& Supervisor::add_thread(pid_t id) {
   auto& processes = machine_.processes;
   auto found = std::ranges::find(processes, leader, &Process::id);
   if (found == processes.end()) {
-    const Key randomness = machine_.randomness.with(processes.size() + machine_.ended_count);
+    const RandomKey randomness = machine_.randomness.with(processes.size() + machine_.ended_count);
     std::erase(machine_.ended, leader);  // Linux reuses ids
     const Process& parent = birth_ ? *birth_->parent : *processes.front();
     found = processes.insert(found, std::make_unique<Process>(leader, randomness, parent));
@@ -45,7 +45,7 @@ void Supervisor::begin_program(Thread& thread) {
     if (const Thread& other = *machine_.threads[i]; other.process == &process && &other != &thread)
       forget(other);
   wake_vforked(process);
-  keep_place_for_epoll(Call(machine_, thread));
+  keep_place_for_epoll(Syscall(machine_, thread));
 }
 
 /// When a thread has ended, the kernel changes a futex for those that join it.
@@ -77,16 +77,16 @@ void Supervisor::note_end(Process& process) {
   if (has_parent) (*parent)->output.add_child(process.output, machine_.now);
   if (has_parent && (process.is_deliberate || is_python(process.exiting)))
     (*parent)->is_deliberate = process.is_deliberate;
-  Ending ending = Ending::of_wait(wait_status_of(process.id()));
-  const auto is_same = [&](const Ending& other) { return other.words == ending.words; };
-  if (has_parent && (ending.has_status(0) ||
-                     (machine_.ends.size() >= kMany && std::ranges::any_of(machine_.ends, is_same))))
+  ProcessExit exit = ProcessExit::of_wait(wait_status_of(process.id()));
+  const auto is_same = [&](const ProcessExit& other) { return other.words == exit.words; };
+  if (has_parent &&
+      (exit.has_status(0) || (machine_.ends.size() >= kMany && std::ranges::any_of(machine_.ends, is_same))))
     return;
   if (machine_.traces.begins != nullptr)
-    ending.output = std::make_shared<LastOutput>(process.output.lines(machine_.now, process.last_caller));
-  ending.program = process.exiting;
-  ending.is_deliberate = process.is_deliberate;
-  machine_.ends.push_back(std::move(ending));
+    exit.output = std::make_shared<LastOutput>(process.output.lines(machine_.now, process.last_caller));
+  exit.program = process.exiting;
+  exit.is_deliberate = process.is_deliberate;
+  machine_.ends.push_back(std::move(exit));
 }
 
 void Supervisor::forget_ended() {
@@ -106,7 +106,7 @@ void Supervisor::forget_ended() {
     if (birth_ && birth_->parent == process) birth_.reset();
     processes.erase(processes.begin() + static_cast<std::ptrdiff_t>(i));
     machine_.signalled();  // its parent gets SIGCHLD
-    ++happenings_;
+    ++events_;
   }
   reap_orphans();
 }
@@ -136,9 +136,9 @@ void Supervisor::wake_vforked(const Process& child) {
 
 /// A signal wakes a thread whose call is trapped. Waits until the thread sleeps again, or has left the call.
 /// An answer in between could get lost.
-Status Supervisor::await_sleep(const Thread& thread) const {
+ProcessStatus Supervisor::await_sleep(const Thread& thread) const {
   for (;; sched_yield()) {
-    Status status = status_of(thread.id);
+    ProcessStatus status = status_of(thread.id);
     if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0 &&
         errno != EINTR)
       return {};
@@ -150,10 +150,10 @@ Status Supervisor::await_sleep(const Thread& thread) const {
 /// its call ends.
 void Supervisor::notice_signals() {
   machine_.has_new_signals = false;
-  ++happenings_;
+  ++events_;
   for (const auto& thread : machine_.threads) {
     if (thread->state == Thread::State::running || thread->state == Thread::State::vforked) continue;
-    const Status status = await_sleep(*thread);
+    const ProcessStatus status = await_sleep(*thread);
     thread->has_signal =
         status.state == 'D' && (status.pending & ~status.blocked & ~signal_bit(SIGSTOP)) != 0;
     if (!status.has_ended()) continue;

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ending.hpp"
+#include "base/process_exit.hpp"
 #include "base/random.hpp"
 #include "base/stall.hpp"
 #include "host/descriptor.hpp"
@@ -53,9 +53,9 @@ struct SyncedWrite {
 };
 
 struct Machine {
-  End& standard;        ///< the node's standard input and output
+  StreamEnd& standard;  ///< the node's standard input and output
   Descriptor listener;  ///< reports the trapped calls
-  Key randomness;
+  RandomKey randomness;
 
   /// Whether signals wait until we end a trapped call (Linux 5.19). If not, they end it by themselves.
   bool holds_signals = true;
@@ -82,7 +82,7 @@ struct Machine {
   std::vector<Timer> timers = {};
 
   /// How processes have ended since the node was last asked. A child that exits with 0 is not among them.
-  std::vector<Ending> ends = {};
+  std::vector<ProcessExit> ends = {};
   Traces traces = {};
 
   std::set<std::string> own_sockets =

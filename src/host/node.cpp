@@ -68,7 +68,7 @@ std::array<Descriptor, 2> open_pipe() {
 
 }  // namespace
 
-Node::Node(Setup setup) : setup_(std::move(setup)) {}
+Node::Node(NodeSetup setup) : setup_(std::move(setup)) {}
 
 Node::~Node() { kill(); }
 
@@ -99,7 +99,7 @@ void Node::find_shortcut(Tick now) {
   shortcuts().add(setup_.command, is_same ? first : std::nullopt);
   kill();
   remove_tree(std::exchange(setup_.folder, own));
-  setup_.life -= 2;  // this node starts in the same way as all others
+  setup_.incarnation -= 2;  // this node starts in the same way as all others
   launch(now);
 }
 
@@ -113,10 +113,10 @@ void Node::launch(Tick now) {
   auto [our_output, their_output] = open_pipe();
   for (const Descriptor* ours : {&our_input, &our_output}) fcntl(ours->number(), F_SETFL, O_NONBLOCK);
   standard_.connect(std::move(our_input), std::move(our_output));
-  std::optional<Filter> filter;
+  std::optional<SeccompFilter> filter;
   if (setup_.randomness)
-    filter.emplace(Filter::Traps{setup_.traps_writes, has_network, setup_.traps_files,
-                                 setup_.command.container != nullptr});
+    filter.emplace(SeccompFilter::Traps{setup_.traps_writes, has_network, setup_.traps_files,
+                                        setup_.command.container != nullptr});
   if (filter && setup_.has_debugger) filter->admit_debuggers();
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
@@ -133,8 +133,8 @@ void Node::launch(Tick now) {
   files.set(STDOUT_FILENO, std::make_shared<File>(File{File::Kind::output, std::move(their_output)}));
   if (has_network) files.set(STDERR_FILENO, files.known(STDOUT_FILENO));
   supervisor_ = std::make_unique<Supervisor>(
-      Machine{standard_, filter->listener(), setup_.randomness->with(setup_.life++), filter->holds_signals(),
-              setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
+      Machine{standard_, filter->listener(), setup_.randomness->with(setup_.incarnation++),
+              filter->holds_signals(), setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
               kDateOfBoot + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000,
               setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
@@ -200,7 +200,7 @@ pid_t Node::process_to_signal(pid_t shown) {
   Machine& machine = supervisor_->machine();
   machine.signalled();
   for (const auto& process : machine.processes)
-    if (process->shown_id == shown || process->id() == shown) return process->id();
+    if (process->format_id == shown || process->id() == shown) return process->id();
   return 0;
 }
 
@@ -259,11 +259,12 @@ void Node::kill() {
   standard_ = {};
 }
 
-std::optional<Ending> Node::ending() {
+std::optional<ProcessExit> Node::ending() {
   constexpr std::uint64_t kAtOnce = 10;  // calls
-  if (standard_.untaken().size() > kMostLine) {
+  if (standard_.untaken().size() > kMaxLine) {
     kill();
-    return Ending{Ending::By::breach, fmt::format("wrote a line of more than {} MiB", kMostLine >> 20)};
+    return ProcessExit{ProcessExit::Cause::breach,
+                       fmt::format("wrote a line of more than {} MiB", kMaxLine >> 20)};
   }
   if (setup_.network != nullptr ? !server_has_ended() : !standard_.has_ended()) return {};
   if (const Machine* machine = supervisor_ ? &supervisor_->machine() : nullptr;
@@ -272,13 +273,13 @@ std::optional<Ending> Node::ending() {
     throw NotVirtual("it insists on io_uring; let it fall back on epoll, as most libraries do");
   const std::string half =
       standard_.untaken().empty() || setup_.network != nullptr ? "" : ", in the middle of a line";
-  Ending ending = reap();
-  ending.words += half;
-  return ending;
+  ProcessExit exit = reap();
+  exit.words += half;
+  return exit;
 }
 
-std::vector<Ending> Node::take_ends() {
-  return supervisor_ ? std::exchange(supervisor_->machine().ends, {}) : std::vector<Ending>();
+std::vector<ProcessExit> Node::take_ends() {
+  return supervisor_ ? std::exchange(supervisor_->machine().ends, {}) : std::vector<ProcessExit>();
 }
 
 std::vector<TraceLine> Node::take_trace_lines() {
@@ -315,19 +316,19 @@ bool Node::server_has_ended() const {
 
 /// Call this when the program closed its output. Waits briefly for its exit, else kills it. Returns how it
 /// ended.
-Ending Node::reap() {
+ProcessExit Node::reap() {
   int status = 0;
   for (int waits = 0; waits < 100 && waitpid(process_, &status, WNOHANG) == 0; ++waits) {
     if (waits == 99) {
       kill();
-      return {Ending::By::breach, "closed its standard output"};
+      return {ProcessExit::Cause::breach, "closed its standard output"};
     }
     usleep(1000);
   }
   signal(SIGKILL);  // kills the processes that it started
   process_ = 0;
   kill();
-  return Ending::of_wait(status);
+  return ProcessExit::of_wait(status);
 }
 
 Duration Node::work() const { return processor_time_of(process_); }

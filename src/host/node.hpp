@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/ending.hpp"
+#include "base/process_exit.hpp"
 #include "base/random.hpp"
 #include "base/stall.hpp"
 #include "base/time.hpp"
@@ -31,15 +31,15 @@ namespace net {
 class Stack;
 }
 
-struct Setup {
+struct NodeSetup {
   Command command;
   std::string folder;  ///< belongs to the node; NODE_DIR tells the program its path
   std::string log;     ///< the file for its standard error. Both paths are canonical
 
   /// With this, the program runs in virtual time, and its random numbers come from here.
-  std::optional<Key> randomness = {};
+  std::optional<RandomKey> randomness = {};
 
-  std::uint64_t life = 0;  ///< each life of a node draws other numbers from there
+  std::uint64_t incarnation = 0;  ///< each life of a node draws other numbers from there
 
   /// In virtual time, this is asked while the program works. If it returns true, the node throws Abandoned.
   std::function<bool()> is_abandoned = {};
@@ -85,7 +85,7 @@ struct Setup {
 
 class Node {
  public:
-  explicit Node(Setup setup);
+  explicit Node(NodeSetup setup);
   ~Node();
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
@@ -103,21 +103,21 @@ class Node {
   Tick next() const;
 
   /// Its standard input and output. Input that is given before `start` waits for the program.
-  End& standard() { return standard_; }
-  const End& standard() const { return standard_; }
+  StreamEnd& standard() { return standard_; }
+  const StreamEnd& standard() const { return standard_; }
 
   /// Call this after `run`, when all lines are taken. If the program has ended, returns how. Kills a program
   /// that writes too long a line. On a network, a program that exits with 0 has ended only when its children
   /// have, too.
-  std::optional<Ending> ending();
+  std::optional<ProcessExit> ending();
 
-  static constexpr std::size_t kMostLine = std::size_t{16} << 20;
+  static constexpr std::size_t kMaxLine = std::size_t{16} << 20;
 
   /// In virtual time: how its processes have ended since the last call, except for children that exit with 0.
   /// A wrapper may have started the program again.
-  std::vector<Ending> take_ends();
+  std::vector<ProcessExit> take_ends();
 
-  /// The lines of traces since the last call. See Setup::begins_trace.
+  /// The lines of traces since the last call. See NodeSetup::begins_trace.
   std::vector<TraceLine> take_trace_lines();
 
   /// In virtual time: from now on, or from its start, a tracer waits for the program to crash. That may
@@ -197,10 +197,10 @@ class Node {
   void signal(int number) const;
   bool expects_signal(int number) const;
   bool server_has_ended() const;
-  Ending reap();
+  ProcessExit reap();
 
-  Setup setup_;
-  End standard_;
+  NodeSetup setup_;
+  StreamEnd standard_;
   pid_t process_ = 0;
   bool is_terminated_ = false;
   std::unique_ptr<Supervisor> supervisor_;

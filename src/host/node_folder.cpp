@@ -103,8 +103,8 @@ fs::path NodeFolder::place_to_write(const std::string& name) const {
 std::vector<fs::path> NodeFolder::write(const std::string& name, std::string_view text) const {
   const Path place = place_to_write(name);
   std::vector<Path> made = make_folders(of_run(), place.parent_path());
-  const Writable folder(place.parent_path());
-  const Writable old(place);
+  const WriteAccess folder(place.parent_path());
+  const WriteAccess old(place);
   const Descriptor file = open_to_write(place, O_TRUNC);
   for (ssize_t count = 0; file && !text.empty(); text.remove_prefix(static_cast<std::size_t>(count)))
     if (count = ::write(file.number(), text.data(), text.size()); count <= 0) break;

@@ -65,7 +65,7 @@ void make_one_folder(const fs::path& path, mode_t mode) {
 
 std::optional<fs::path> resolved_path(const fs::path& seen,
                                       const std::function<fs::path(const fs::path&)>& place_of) {
-  constexpr int kMostLinks = 40;  // as in Linux
+  constexpr int kMaxLinks = 40;  // as in Linux
   std::deque<fs::path> left(seen.begin(), seen.end());
   fs::path at;
   for (int links = 0; !left.empty();) {
@@ -76,7 +76,7 @@ std::optional<fs::path> resolved_path(const fs::path& seen,
     std::error_code is_no_link;
     const fs::path target = fs::read_symlink(place_of(at), is_no_link);
     if (is_no_link) continue;
-    if (++links > kMostLinks) return {};
+    if (++links > kMaxLinks) return {};
     at = at.parent_path();
     left.insert(left.begin(), target.begin(), target.end());
   }
@@ -96,7 +96,7 @@ std::vector<fs::path> make_folders(const fs::path& base, const fs::path& path) {
     return {path};
   }
   std::vector<fs::path> made = make_folders(base, path.parent_path());
-  const Writable parent(path.parent_path());
+  const WriteAccess parent(path.parent_path());
   make_one_folder(path, ACCESSPERMS);
   made.push_back(path);
   return made;
@@ -118,10 +118,10 @@ Descriptor open_to_write(const fs::path& path, int flags) {
 
 void remove_tree(const fs::path& path) { remove_in(open_folder(path.parent_path()), path.filename()); }
 
-Writable::Writable(const fs::path& path)
+WriteAccess::WriteAccess(const fs::path& path)
     : handle_(handle_in(open_folder(path.parent_path()), path.filename())), before_(allow_all(handle_)) {}
 
-Writable::~Writable() {
+WriteAccess::~WriteAccess() {
   if (before_) chmod(handle_.path().c_str(), *before_);
 }
 

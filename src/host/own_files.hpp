@@ -37,12 +37,12 @@ void remove_tree(const std::filesystem::path& path);
 
 /// While this exists, we can change a folder or a file, whatever its mode. Links and files with several
 /// names stay as they are.
-class Writable {
+class WriteAccess {
  public:
-  explicit Writable(const std::filesystem::path& path);
-  ~Writable();
-  Writable(const Writable&) = delete;
-  Writable& operator=(const Writable&) = delete;
+  explicit WriteAccess(const std::filesystem::path& path);
+  ~WriteAccess();
+  WriteAccess(const WriteAccess&) = delete;
+  WriteAccess& operator=(const WriteAccess&) = delete;
 
  private:
   Descriptor handle_;

@@ -79,7 +79,7 @@ bool make_mount_point(const fs::directory_entry& entry, const fs::path& point) {
 /// paths, and shows each entry of the real parent. It lies in the folder of the run, so all nodes share what
 /// they add to it, and no fault takes that.
 void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, const NodeFolder& folder,
-                  std::vector<Mounting>& plan) {
+                  std::vector<BindMount>& plan) {
   const fs::path stand_in =
       folder.of_run() / fmt::format("parent-{:016x}", XXH3_64bits(parent.c_str(), parent.native().size()));
   make_folders(folder.of_run(), stand_in);
@@ -91,7 +91,7 @@ void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, 
                                               printable(parent.string()), error.message()));
   for (const fs::path& path : missing) make_folders(stand_in, stand_in / path.lexically_relative(parent));
   {
-    const Writable open(stand_in);
+    const WriteAccess open(stand_in);
     for (const fs::directory_entry& entry : entries)
       if (make_mount_point(entry, stand_in / entry.path().filename()))
         plan.push_back({entry.path(), entry.path(), true});
@@ -100,8 +100,8 @@ void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, 
 }
 
 /// If a private path hides the folder of the run, that is shown again.
-std::vector<Mounting> plan_mounts(const NodeFolder& folder) {
-  std::vector<Mounting> plan = {{"/", "/"}};
+std::vector<BindMount> plan_mounts(const NodeFolder& folder) {
+  std::vector<BindMount> plan = {{"/", "/"}};
   for (const auto& [parent, missing] : missing_paths(folder)) add_stand_in(parent, missing, folder, plan);
   for (const fs::path& path : folder.private_paths())
     plan.push_back({path, folder.place_of(path).value_or("")});
@@ -112,9 +112,9 @@ std::vector<Mounting> plan_mounts(const NodeFolder& folder) {
 /// What the process that makes the namespace needs, and what it finds. It shares our memory and our files.
 struct Builder {
   std::string stage;
-  std::string root;            // in the stage
-  std::vector<Mounting> plan;  // its paths begin with `root`
-  std::string overlay = {};    // The root is an overlay with these options, unless they are empty.
+  std::string root;             // in the stage
+  std::vector<BindMount> plan;  // its paths begin with `root`
+  std::string overlay = {};     // The root is an overlay with these options, unless they are empty.
   int users = -1;
   int mounts = -1;
   int error = 0;
@@ -134,7 +134,7 @@ bool build_root(Builder& builder) {
   if (!builder.overlay.empty() &&
       mount("overlay", builder.root.c_str(), "overlay", 0, builder.overlay.c_str()) != 0)
     return false;
-  for (const Mounting& step : builder.plan) {
+  for (const BindMount& step : builder.plan) {
     builder.failed_at = step.path.c_str();
     if (mount(step.source.c_str(), step.path.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0 &&
         !step.may_vanish)
@@ -230,7 +230,7 @@ PrivatePaths::PrivatePaths(const NodeFolder& folder)
   const fs::path stage = folder.of_run() / "stage";
   make_folders(folder.of_run(), stage);
   Builder builder = {stage, stage / "root", plan_mounts(folder)};
-  for (Mounting& step : builder.plan) step.path.insert(0, builder.root);
+  for (BindMount& step : builder.plan) step.path.insert(0, builder.root);
   run_builder(builder);
   if (builder.error != 0 && builder.failed_at == nullptr) {
     users_ = make_user_namespace(map_ids);
@@ -252,7 +252,7 @@ PrivatePaths::PrivatePaths(const NodeFolder& folder, ImageRoot root) : start_("/
   const fs::path stage = folder.of_run() / "stage";
   make_folders(folder.of_run(), stage);
   Builder builder = {stage, stage / "root", std::move(root.plan), std::move(root.overlay)};
-  for (Mounting& step : builder.plan) step.path.insert(0, builder.root);
+  for (BindMount& step : builder.plan) step.path.insert(0, builder.root);
   users_ = make_user_namespace(map_to_root);
   builder.error = errno;
   builder.users = users_.number();

@@ -34,7 +34,7 @@ std::string value_in(std::string_view text, std::string_view key) {
   return std::string(text.substr(std::min(text.find_first_not_of(" \t"), text.size())));
 }
 
-Status status_of(pid_t thread) {
+ProcessStatus status_of(pid_t thread) {
   const std::string text = read_small_file(fmt::format("/proc/{}/status", thread));
   if (text.empty()) return {};
   const auto number = [&](std::string_view key, int base) {

@@ -22,7 +22,7 @@ std::string value_in(std::string_view text, std::string_view key);
 /// The bit of a signal in a set of signals.
 constexpr std::uint64_t signal_bit(int signal) { return std::uint64_t{1} << (signal - 1); }
 
-struct Status {
+struct ProcessStatus {
   char state = 'X';  ///< 'R' running, 'S' asleep, 'D' deaf to most signals, 'T' stopped, 'Z' ended, 'X' gone
   std::string name = {};
   std::uint64_t pending = 0;  ///< signals for the thread or its process
@@ -34,7 +34,7 @@ struct Status {
   bool has_ended() const { return state == 'X' || state == 'Z'; }
 };
 
-Status status_of(pid_t thread);
+ProcessStatus status_of(pid_t thread);
 
 /// The status that `wait` will give for a process which has ended, and which nobody has waited for yet.
 int wait_status_of(pid_t process);

@@ -40,13 +40,13 @@ std::map<std::uint64_t, std::uint64_t> auxiliary_vector(pid_t process) {
 
 }  // namespace
 
-Process::Process(pid_t id, const Key& randomness)
-    : shown_id(id), id_(id), handle_(syscall(SYS_pidfd_open, id, 0)), randomness_(randomness) {
+Process::Process(pid_t id, const RandomKey& randomness)
+    : format_id(id), id_(id), handle_(syscall(SYS_pidfd_open, id, 0)), randomness_(randomness) {
   if (!handle_ && (errno == EMFILE || errno == ENFILE))
     throw CannotRun("cannot watch all nodes: too many open files; `ulimit -n` shows the limit");
 }
 
-Process::Process(pid_t id, const Key& randomness, const Process& parent) : Process(id, randomness) {
+Process::Process(pid_t id, const RandomKey& randomness, const Process& parent) : Process(id, randomness) {
   files = parent.files;
   ids = parent.ids;
   parent_ = parent.id_;
@@ -91,7 +91,7 @@ bool Process::begin(Nanos date_of_boot) {
   while (const std::size_t size = text_at(address).size()) {
     address += size;
   }
-  const std::vector<Replacement> code = clock_code(++address, date_of_boot);
+  const std::vector<VdsoPatch> code = clock_code(++address, date_of_boot);
   const std::uint64_t vdso = told[AT_SYSINFO_EHDR];
   if (vdso != 0 && !code.empty()) {
     std::string old(code[0].code.size(), ' ');
@@ -130,8 +130,8 @@ bool Process::is_in_vdso(std::uint64_t address) const {
 
 bool Process::is_behind(Nanos time) {
   // After so many reads of its clock, a program makes a call in which we read the clock.
-  constexpr Nanos kMostUnseen = kToReadClock * kReadsToYield;
-  return time > clock_ && (time - clock_ > kMostUnseen || time > clock());
+  constexpr Nanos kMaxUnseen = kToReadClock * kReadsToYield;
+  return time > clock_ && (time - clock_ > kMaxUnseen || time > clock());
 }
 
 void Process::resume_at(Nanos time) {

@@ -20,10 +20,10 @@ namespace hearsay::host {
 class Process {
  public:
   /// A process that runs a new program. `randomness` gives its random numbers.
-  Process(pid_t id, const Key& randomness);
+  Process(pid_t id, const RandomKey& randomness);
 
   /// A copy that `parent` made of itself.
-  Process(pid_t id, const Key& randomness, const Process& parent);
+  Process(pid_t id, const RandomKey& randomness, const Process& parent);
 
   pid_t id() const { return id_; }
   pid_t parent() const { return parent_; }
@@ -73,7 +73,7 @@ class Process {
   bool write_before(Nanos time, std::uint64_t address, std::string_view bytes);
 
   /// The next random numbers. They begin anew with each program.
-  Block draw() { return randomness_.block(drawn_++, 0, 0, 0); }
+  RandomBlock draw() { return randomness_.block(drawn_++, 0, 0, 0); }
 
   /// A descriptor that is readable once the process has ended, with all its threads.
   int handle() const { return handle_.number(); }
@@ -88,8 +88,8 @@ class Process {
   Nanos computed() const;
 
   Files files;
-  pid_t shown_id;  ///< what getpid returns. See calls/identity.cpp
-  Ids ids;         ///< Only a process in a container is told these.
+  pid_t format_id;  ///< what getpid returns. See calls/identity.cpp
+  UserIds ids;      ///< Only a process in a container is told these.
   bool keeps_place_for_epoll = false;
   bool is_go = false;         ///< it runs a program in Go. See go_runtime.hpp
   bool needs_sysmon = false;  ///< Go's monitor thread must not oversleep
@@ -110,7 +110,7 @@ class Process {
   pid_t parent_ = 0;
   Descriptor handle_;
   Descriptor memory_;
-  Key randomness_;
+  RandomKey randomness_;
   std::uint32_t drawn_ = 0;
   std::uint64_t vdso_ = 0;
   std::uint64_t clock_address_ = 0;

@@ -10,11 +10,11 @@ namespace {
 constexpr std::size_t kHalfOfRecentOutput = 64 << 10;
 
 std::vector<std::string> split_output(std::string_view text) {
-  constexpr std::size_t kMostOfLine = 300;
+  constexpr std::size_t kMaxOfLine = 300;
   std::vector<std::string> lines;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
-    lines.emplace_back(text.substr(0, std::min(end, kMostOfLine)));
+    lines.emplace_back(text.substr(0, std::min(end, kMaxOfLine)));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return lines;
@@ -35,13 +35,13 @@ RecentOutput::Write RecentOutput::Writes::pop() {
 }
 
 void RecentOutput::add(pid_t thread, Nanos now, std::string_view bytes) {
-  constexpr std::size_t kMostOfWrite = kHalfOfRecentOutput / 2;
+  constexpr std::size_t kMaxOfWrite = kHalfOfRecentOutput / 2;
   now -= stalled_;
   for (Writes* writes : {&first_, &last_})
     while (!writes->all.empty() && now - writes->all.front().at >= kNanosInSecond) writes->pop();
-  last_.push({thread, now, std::string(bytes.substr(0, kMostOfWrite))});
-  if (bytes.size() > kMostOfWrite)
-    last_.push({thread, now, std::string(bytes.substr(std::max(kMostOfWrite, bytes.size() - kMostOfWrite)))});
+  last_.push({thread, now, std::string(bytes.substr(0, kMaxOfWrite))});
+  if (bytes.size() > kMaxOfWrite)
+    last_.push({thread, now, std::string(bytes.substr(std::max(kMaxOfWrite, bytes.size() - kMaxOfWrite)))});
   while (last_.size > kHalfOfRecentOutput)
     if (Write oldest = last_.pop(); first_.size < kHalfOfRecentOutput) first_.push(std::move(oldest));
 }

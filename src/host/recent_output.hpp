@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/ending.hpp"
+#include "base/process_exit.hpp"
 #include "host/virtual_clock.hpp"
 
 namespace hearsay::host {

@@ -21,11 +21,11 @@ namespace {
 
 /// Stops a thread whose call is trapped, before it runs any code. Returns whether that worked.
 bool stop(const Supervisor& supervisor, const Thread& thread) {
-  constexpr int kMostPauses = 1'000;
+  constexpr int kMaxPauses = 1'000;
   if (ptrace(PTRACE_SEIZE, thread.id, 0, 0) != 0 || ptrace(PTRACE_INTERRUPT, thread.id, 0, 0) != 0)
     return false;
   supervisor.release(thread);
-  for (int pauses = 0; pauses < kMostPauses; ++pauses, usleep(1'000))
+  for (int pauses = 0; pauses < kMaxPauses; ++pauses, usleep(1'000))
     if (siginfo_t news = {};
         waitid(P_PID, static_cast<id_t>(thread.id), &news, WSTOPPED | WNOHANG | __WALL) != 0 ||
         news.si_pid != 0)
@@ -69,7 +69,7 @@ Stacks traced_stacks(const Supervisor& supervisor, pid_t process) {
 
 /// The runtimes of Go and Java print better stacks than a tracer sees, if they get a signal.
 Stacks Node::dump_stacks(Tick now) {
-  constexpr int kMostRuns = 1'000;
+  constexpr int kMaxRuns = 1'000;
   if (!supervisor_) return {};
   Machine& machine = supervisor_->machine();
   const pid_t process = main_process();
@@ -86,7 +86,7 @@ Stacks Node::dump_stacks(Tick now) {
   ::kill(process, is_go ? SIGABRT : SIGQUIT);
   machine.signalled();
   try {
-    for (int runs = 0; runs < kMostRuns && next() <= now + kSecond; ++runs) run(std::max(now, next()));
+    for (int runs = 0; runs < kMaxRuns && next() <= now + kSecond; ++runs) run(std::max(now, next()));
   } catch (const EnoughLines&) {
     machine.traces.enough = 0;
   }

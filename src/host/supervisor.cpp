@@ -49,9 +49,9 @@ Supervisor::~Supervisor() {
 }
 
 void Supervisor::run(Tick now) {
-  End& standard = machine_.standard;
+  StreamEnd& standard = machine_.standard;
   machine_.began = machine_.now = std::max(machine_.now, kUpAtZero + now * 1000);
-  ++happenings_;
+  ++events_;
   first_call_ = machine_.calls;
   silence_ = {};
   Process* const late = has_news() ? nullptr : overslept(machine_);
@@ -66,7 +66,7 @@ void Supervisor::run(Tick now) {
   work();
   rest();
   if (standard.is_full())
-    throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", End::kMostUntaken >> 20));
+    throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", StreamEnd::kMaxUntaken >> 20));
   end_instant();
   // Work that waited for sysmon shows that the program has fewer processors than it sees.
   for (const auto& process : machine_.processes)
@@ -77,7 +77,7 @@ void Supervisor::step_clock(Nanos step) {
   machine_.date_of_boot += step;
   for (const auto& process : machine_.processes) process->set_date(machine_.date_of_boot);
   for (const auto& thread : machine_.threads)
-    if (Wait& wait = thread->wait; wait.ends_at_date && wait.until != kForever) wait.until -= step;
+    if (SyscallWait& wait = thread->wait; wait.ends_at_date && wait.until != kForever) wait.until -= step;
   step_timers(machine_, step);
   next_ = 0;
 }
@@ -103,7 +103,7 @@ void Supervisor::work() {
 
 void Supervisor::count_work() {
   ++machine_.calls;
-  ++happenings_;
+  ++events_;
 }
 
 void Supervisor::rest() {
@@ -195,16 +195,17 @@ Nanos Supervisor::stall_before(const TrappedCall& row) const {
   if (machine_.stalls.empty() || machine_.now < machine_.traces.until ||
       (!row.is_write && std::ranges::count(kOthers, row.number) == 0))
     return 0;
-  const Key key = machine_.randomness.with("stalls").with(machine_.calls);
+  const RandomKey key = machine_.randomness.with("stalls").with(machine_.calls);
   Nanos sum = 0;
   for (std::uint32_t i = 0; i < machine_.stalls.size(); ++i)
-    if (const Block drawn = key.block(i, 0, 0, 0); std::ldexp(drawn[0], -32) < machine_.stalls[i].probability)
+    if (const RandomBlock drawn = key.block(i, 0, 0, 0);
+        std::ldexp(drawn[0], -32) < machine_.stalls[i].probability)
       sum += machine_.stalls[i].longest * 1000 >> drawn[1] % kHalvings;
   return sum;
 }
 
 void Supervisor::handle(Thread& thread) {
-  Call call(machine_, thread);
+  Syscall call(machine_, thread);
   const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
   thread.process->last_caller = thread.id;
   note_synced_write(machine_);
@@ -214,31 +215,31 @@ void Supervisor::handle(Thread& thread) {
   if (const Nanos stall = std::exchange(thread.is_late, false) ? 0 : stall_before(row); stall > 0) {
     thread.is_late = true;
     thread.process->output.add_stall(stall);
-    return settle(thread, Answer::wait({.until = call.after(stall)}));
+    return settle(thread, SyscallResult::wait({.until = call.after(stall)}));
   }
   machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
   if (!machine_.has_stopped) mind_synced_write(call);
-  settle(thread, machine_.has_stopped ? Answer::wait({}) : row.handle(call));
+  settle(thread, machine_.has_stopped ? SyscallResult::wait({}) : row.handle(call));
 }
 
 // ---- Calls end.
 
-void Supervisor::settle(Thread& thread, const Answer& answer) {
-  if (answer.kind == Answer::Kind::wait) {
+void Supervisor::settle(Thread& thread, const SyscallResult& answer) {
+  if (answer.kind == SyscallResult::Kind::wait) {
     thread.state = Thread::State::waiting;
     thread.wait = answer.waits;
     thread.waits_since = machine_.calls;
-    thread.attempted = happenings_;
+    thread.attempted = events_;
     return;
   }
-  if (answer.kind != Answer::Kind::yield) return resume(thread, answer);
+  if (answer.kind != SyscallResult::Kind::yield) return resume(thread, answer);
   thread.state = Thread::State::ready;
   thread.result = answer.result;
   if (machine_.has_new_signals) notice_signals();
   if (!is_running(spinner_) && !give_turn(&thread)) try_turn(thread);
 }
 
-void Supervisor::resume(Thread& thread, const Answer& answer) {
+void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
   if (machine_.has_new_signals && machine_.holds_signals) await_sleep(thread);
   if (last_process_ != thread.process && last_process_ != nullptr)
     machine_.now = std::max(machine_.now, last_process_->clock());
@@ -248,7 +249,7 @@ void Supervisor::resume(Thread& thread, const Answer& answer) {
   thread.process->resume_at(machine_.now);
   seccomp_notif_resp response = {};
   response.id = thread.call.id;
-  if (answer.kind != Answer::Kind::give)
+  if (answer.kind != SyscallResult::Kind::give)
     response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
   else if (answer.result < 0)
     response.error = static_cast<std::int32_t>(answer.result);
@@ -256,12 +257,12 @@ void Supervisor::resume(Thread& thread, const Answer& answer) {
     response.val = answer.result;
   if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) != 0)
     return;  // a signal ended the call or the thread
-  if (answer.kind == Answer::Kind::fork) {
+  if (answer.kind == SyscallResult::Kind::fork) {
     birth_ = {thread.process, (answer.result & CLONE_THREAD) == 0};
     if ((answer.result & CLONE_VFORK) != 0) thread.state = Thread::State::vforked;
-  } else if (answer.kind == Answer::Kind::exit) {
+  } else if (answer.kind == SyscallResult::Kind::exit) {
     await_exit(thread);
-  } else if (answer.kind == Answer::Kind::exit_all) {
+  } else if (answer.kind == SyscallResult::Kind::exit_all) {
     while (!thread.process->wait_for_end(kPatience)) machine_.standard.drain();
     forget_ended();
   }
@@ -274,7 +275,7 @@ bool Supervisor::give_turn(const Thread* not_to) {
   candidates_.clear();
   for (const auto& thread : machine_.threads) {
     const bool may_end = thread->has_signal || thread->wait.until <= machine_.now ||
-                         (thread->wait.attempt != nullptr && thread->attempted != happenings_);
+                         (thread->wait.attempt != nullptr && thread->attempted != events_);
     const bool may_go_on = thread->state == Thread::State::unhandled ||
                            thread->state == Thread::State::ready ||
                            (thread->state == Thread::State::waiting && may_end);
@@ -292,25 +293,26 @@ bool Supervisor::give_turn(const Thread* not_to) {
 bool Supervisor::try_turn(Thread& thread) {
   if (thread.is_late && thread.wait.until > machine_.now) return false;  // a signal waits, too
   if (thread.state == Thread::State::unhandled || thread.is_late) {
-    ++happenings_;
+    ++events_;
     handle(thread);
     return true;
   }
-  const std::optional<Answer> answer =
-      thread.state == Thread::State::ready ? Answer::give(thread.result) : end_of_wait(thread);
+  const std::optional<SyscallResult> answer =
+      thread.state == Thread::State::ready ? SyscallResult::give(thread.result) : end_of_wait(thread);
   if (answer) settle(thread, *answer);
   return answer.has_value();
 }
 
 /// As in Linux, what the call waits for comes before its timeout, and that before a signal.
-std::optional<Answer> Supervisor::end_of_wait(Thread& thread) {
-  Call call(machine_, thread);
-  const Wait& wait = thread.wait;
-  if (wait.attempt != nullptr && std::exchange(thread.attempted, happenings_) != happenings_)
-    if (std::optional<Answer> answer = wait.attempt(call)) return answer;
-  if (wait.until <= machine_.now) return wait.on_timeout != nullptr ? wait.on_timeout(call) : Answer::give(0);
+std::optional<SyscallResult> Supervisor::end_of_wait(Thread& thread) {
+  Syscall call(machine_, thread);
+  const SyscallWait& wait = thread.wait;
+  if (wait.attempt != nullptr && std::exchange(thread.attempted, events_) != events_)
+    if (std::optional<SyscallResult> answer = wait.attempt(call)) return answer;
+  if (wait.until <= machine_.now)
+    return wait.on_timeout != nullptr ? wait.on_timeout(call) : SyscallResult::give(0);
   if (!std::exchange(thread.has_signal, false)) return {};
-  return wait.on_signal != nullptr ? wait.on_signal(call) : Answer::go_on();
+  return wait.on_signal != nullptr ? wait.on_signal(call) : SyscallResult::go_on();
 }
 
 }  // namespace hearsay::host

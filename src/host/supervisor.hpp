@@ -110,11 +110,11 @@ class Supervisor {
   bool loses_turn(const Thread& thread);
   Nanos stall_before(const TrappedCall& row) const;
   void handle(Thread& thread);
-  void settle(Thread& thread, const Answer& answer);
-  void resume(Thread& thread, const Answer& answer);
+  void settle(Thread& thread, const SyscallResult& answer);
+  void resume(Thread& thread, const SyscallResult& answer);
   bool give_turn(const Thread* not_to = nullptr);
   bool try_turn(Thread& thread);
-  std::optional<Answer> end_of_wait(Thread& thread);
+  std::optional<SyscallResult> end_of_wait(Thread& thread);
 
   // ---- Threads and processes come and go (lives.cpp).
   Thread& add_thread(pid_t id);
@@ -126,7 +126,7 @@ class Supervisor {
   void reap_orphans();
   void wake_vforked(const Process& child);
   void notice_signals();
-  Status await_sleep(const Thread& thread) const;
+  ProcessStatus await_sleep(const Thread& thread) const;
 
   // ---- A node breaks the law, or never rests (watchdog.cpp).
   void bear_silence();
@@ -155,7 +155,7 @@ class Supervisor {
   Process* last_process_ = nullptr;           // that ran
   const Thread* spinner_ = nullptr;           // it runs beside the others, since it waits for them in a loop
   bool overlapped_ = false;                   // a call came while another thread still ran
-  std::uint64_t happenings_ = 0;              // counts whatever may end a wait
+  std::uint64_t events_ = 0;                  // counts whatever may end a wait
   std::uint64_t first_call_ = 0;              // of this `run`
   std::optional<std::uint64_t> hidden_work_;  // of the network, when the node last rested
   Silence silence_;

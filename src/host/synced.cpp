@@ -16,7 +16,7 @@
 #include <tuple>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "host/own_files.hpp"
 
 namespace hearsay::host {
@@ -64,7 +64,7 @@ Descriptor handle_of(const fs::path& path) {
 
 /// It may be read-only.
 void cut_file(const fs::path& path, off_t length) {
-  const Writable file(path);
+  const WriteAccess file(path);
   std::ignore = truncate(path.c_str(), length);
 }
 
@@ -93,21 +93,21 @@ std::optional<std::set<std::string>> changed_names(const Descriptor& changes) {
 
 }  // namespace
 
-Synced::Synced(fs::path folder) : folder_(std::move(folder)), root_(status_at(folder_).st_ino) {
+SyncedData::SyncedData(fs::path folder) : folder_(std::move(folder)), root_(status_at(folder_).st_ino) {
   kept_[root_] = {.handle = handle_of(folder_), .mode = status_at(folder_).st_mode};
   sync_all();
 }
 
 // ---- Programs sync.
 
-void Synced::sync_all() {
+void SyncedData::sync_all() {
   sync(folder_);
   walk(folder_, [this](const fs::path& path) {
     if (!S_ISLNK(status_at(path).st_mode)) sync(path);
   });
 }
 
-bool Synced::sync(const fs::path& path, std::optional<off_t> until) {
+bool SyncedData::sync(const fs::path& path, std::optional<off_t> until) {
   struct stat is = {};
   if (stat(path.c_str(), &is) != 0 || (!S_ISREG(is.st_mode) && !S_ISDIR(is.st_mode))) return true;
   std::error_code is_deleted;
@@ -126,7 +126,7 @@ bool Synced::sync(const fs::path& path, std::optional<off_t> until) {
 }
 
 /// Returns false if the path is not in the folder.
-bool Synced::keep_path(const fs::path& path) {
+bool SyncedData::keep_path(const fs::path& path) {
   auto [outer, inner] = std::mismatch(folder_.begin(), folder_.end(), path.begin(), path.end());
   if (outer != folder_.end()) return false;
   ino_t folder = root_;
@@ -135,7 +135,7 @@ bool Synced::keep_path(const fs::path& path) {
 }
 
 /// A rename is atomic, so the file loses the names that it no longer has.
-ino_t Synced::keep_name(ino_t folder, const fs::path& path) {
+ino_t SyncedData::keep_name(ino_t folder, const fs::path& path) {
   const struct stat is = status_at(path);
   const Place place = {folder, path.filename()};
   const auto [found, is_new] = kept_.try_emplace(is.st_ino);
@@ -156,7 +156,7 @@ ino_t Synced::keep_name(ino_t folder, const fs::path& path) {
 }
 
 /// A large folder is not listed each time, since a program may sync it after each new file.
-void Synced::keep_names(ino_t folder, const fs::path& path) {
+void SyncedData::keep_names(ino_t folder, const fs::path& path) {
   constexpr std::size_t kLarge = 100;
   Kept& kept = kept_.at(folder);
   std::optional<std::set<std::string>> names = changed_names(kept.changes);
@@ -175,14 +175,14 @@ void Synced::keep_names(ino_t folder, const fs::path& path) {
       drop({folder, name}, found->second);
 }
 
-void Synced::drop(const Place& place, ino_t file) {
+void SyncedData::drop(const Place& place, ino_t file) {
   kept_.at(place.first).names.erase(place.second);
   kept_.at(file).places.erase(place);
   dropped_.push_back(file);
 }
 
 /// A file that has lost its last place may only have been renamed. It then keeps its new path.
-void Synced::forget(ino_t file) {
+void SyncedData::forget(ino_t file) {
   const auto found = kept_.find(file);
   if (found == kept_.end() || !found->second.places.empty()) return;
   const Kept& kept = found->second;
@@ -201,35 +201,35 @@ void Synced::forget(ino_t file) {
 
 // ---- The power goes.
 
-void Synced::compare(const Kept& folder, const fs::path& path, const Name& name_of,
-                     std::vector<std::string>& losses) const {
-  const auto shown_path = [&](const fs::path& each) { return shown(name_of(each)); };
+void SyncedData::compare(const Kept& folder, const fs::path& path, const Name& name_of,
+                         std::vector<std::string>& losses) const {
+  const auto format_path = [&](const fs::path& each) { return quoted_output(name_of(each)); };
 
   const std::set<fs::path> paths = paths_in(path);
   for (const fs::path& each : paths) {
     const struct stat is = status_at(each);
     const auto name = folder.names.find(each.filename());
     if (name == folder.names.end() || name->second != is.st_ino) {
-      losses.push_back((name == folder.names.end() ? "all of " : "the new ") + shown_path(each));
+      losses.push_back((name == folder.names.end() ? "all of " : "the new ") + format_path(each));
     } else if (const Kept& file = kept_.at(is.st_ino); S_ISDIR(is.st_mode)) {
       compare(file, each, name_of, losses);
     } else if (S_ISREG(is.st_mode) && is.st_size > file.length) {
       losses.push_back(fmt::format("{} {} of {}", file.length == 0 ? "all" : "the last",
-                                   shown_count(static_cast<std::uint64_t>(is.st_size - file.length), "byte"),
-                                   shown_path(each)));
+                                   format_count(static_cast<std::uint64_t>(is.st_size - file.length), "byte"),
+                                   format_path(each)));
     }
   }
   for (const auto& [name, file] : folder.names)
-    if (!paths.contains(path / name)) losses.push_back("the removal of " + shown_path(path / name));
+    if (!paths.contains(path / name)) losses.push_back("the removal of " + format_path(path / name));
 }
 
-std::vector<std::string> Synced::losses(const Name& name) const {
+std::vector<std::string> SyncedData::losses(const Name& name) const {
   std::vector<std::string> all;
   compare(kept_.at(root_), folder_, name, all);
   return all;
 }
 
-struct Synced::Rebuilt {
+struct SyncedData::Rebuilt {
   std::map<ino_t, nlink_t> names;  // how many each file has in the old folder
   std::map<ino_t, fs::path> made;  // the first new name of each file
   std::map<fs::path, off_t> cuts;
@@ -237,7 +237,7 @@ struct Synced::Rebuilt {
 
 /// A file that has no name any more can only be copied. So is one that must be cut, and that has a name
 /// outside of the folder, too.
-void Synced::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt) const {
+void SyncedData::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt) const {
   const auto give_owner_and_mode = [](const Kept& file, const fs::path& target) {
     const struct stat is = status_of_handle(file.handle);
     std::ignore = lchown(target.c_str(), is.st_uid, is.st_gid);
@@ -266,7 +266,7 @@ void Synced::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt)
         mknod(target.c_str(), file.mode, 0);
       if (error)
         throw CannotRun(fmt::format("cannot restore the synced file {} after a loss of power: {}",
-                                    shown(name), error.message()));
+                                    quoted_output(name), error.message()));
       give_owner_and_mode(file, target);
     }
     if (is_cut) rebuilt.cuts[target] = file.length;
@@ -274,10 +274,10 @@ void Synced::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt)
   give_owner_and_mode(folder, path);
 }
 
-void Synced::restore() const {
+void SyncedData::restore() const {
   const fs::path anew = folder_.string() + ".synced";
   make_folders(folder_.parent_path(), folder_.parent_path());
-  const Writable of_run(folder_.parent_path());
+  const WriteAccess of_run(folder_.parent_path());
   remove_tree(anew);
   Rebuilt rebuilt;
   walk(folder_, [&](const fs::path& path) { ++rebuilt.names[status_at(path).st_ino]; });

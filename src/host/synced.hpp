@@ -19,10 +19,10 @@
 
 namespace hearsay::host {
 
-class Synced {
+class SyncedData {
  public:
   /// All that the folder has now is synced. Its path must be canonical.
-  explicit Synced(std::filesystem::path folder);
+  explicit SyncedData(std::filesystem::path folder);
 
   /// A file keeps its length, and a folder its names. Each also keeps its own path. With `until`, a file
   /// keeps only so many bytes, or as many as before. `path` may be /proc/PID/fd/N. Returns false if it is a

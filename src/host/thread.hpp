@@ -13,25 +13,25 @@
 
 namespace hearsay::host {
 
-class Call;
+class Syscall;
 class Process;
-struct Answer;
+struct SyscallResult;
 
 /// What a call waits for. The supervisor calls these functions only when it can answer at once. So they may
 /// do what the call does.
-struct Wait {
+struct SyscallWait {
   /// When the call ends by itself.
   Nanos until = kForever;
 
   /// Ends the call if what it waits for has come. Null: only time, a signal or another handler ends it.
-  std::optional<Answer> (*attempt)(Call& call) = nullptr;
+  std::optional<SyscallResult> (*attempt)(Syscall& call) = nullptr;
 
   /// Ends the call at `until`. Null: it returns 0.
-  Answer (*on_timeout)(Call& call) = nullptr;
+  SyscallResult (*on_timeout)(Syscall& call) = nullptr;
 
   /// Ends the call because a signal handler must run; nothing: it waits on. Null: the kernel executes the
   /// call, sees the signal at once, and ends or restarts the call by its own rules.
-  std::optional<Answer> (*on_signal)(Call& call) = nullptr;
+  std::optional<SyscallResult> (*on_signal)(Syscall& call) = nullptr;
 
   std::uint64_t futex = 0;       ///< the address of the futex that it waits for
   bool ends_at_date = false;     ///< so a step of the wall clock moves `until`
@@ -40,7 +40,7 @@ struct Wait {
   Nanos asked_until = kForever;  ///< when a thread that oversleeps wanted to wake
 };
 
-struct Answer {
+struct SyscallResult {
   enum class Kind {
     go_on,     ///< the kernel executes the call
     give,      ///< the call returns `result`, and the kernel never sees it
@@ -51,11 +51,11 @@ struct Answer {
     exit_all,  ///< the same for its whole process
   } kind = Kind::go_on;
   std::int64_t result = 0;  ///< negative: the number of an error. For `fork`: the flags of clone
-  Wait waits = {};
+  SyscallWait waits = {};
 
-  static Answer go_on() { return {}; }
-  static Answer give(std::int64_t result) { return {.kind = Kind::give, .result = result}; }
-  static Answer wait(const Wait& waits) { return {.kind = Kind::wait, .waits = waits}; }
+  static SyscallResult go_on() { return {}; }
+  static SyscallResult give(std::int64_t result) { return {.kind = Kind::give, .result = result}; }
+  static SyscallResult wait(const SyscallWait& waits) { return {.kind = Kind::wait, .waits = waits}; }
 };
 
 struct Thread {
@@ -69,7 +69,7 @@ struct Thread {
     vforked,    ///< it sleeps until its child runs a program of its own, or ends
   } state = State::running;
   seccomp_notif call = {};  ///< its last call
-  Wait wait = {};
+  SyscallWait wait = {};
   std::int64_t result = 0;
   std::uint64_t waits_since = 0;  ///< the number of the call in which it waits
   std::uint64_t attempted = 0;    ///< how much had happened when `wait.attempt` last failed
@@ -83,7 +83,7 @@ struct Thread {
   bool is_set_aside = false;              ///< see debugger.cpp
   bool is_sysmon = false;                 ///< it is Go's monitor thread
   bool asks_for_sender = false;           ///< see calls/identity.cpp
-  Printing printing = {};
+  PendingOutput printing = {};
 };
 
 }  // namespace hearsay::host

@@ -32,7 +32,7 @@ bool is_stopped(pid_t thread) {
 bool leads_to(const Backtrace& now, const Backtrace& at_signal) {
   for (auto from = now.begin(); from != now.end(); ++from)
     if (const auto [ours, theirs] = std::mismatch(from, now.end(), at_signal.begin(), at_signal.end());
-        ours == now.end() && (theirs == at_signal.end() || now.size() == kMostFrames))
+        ours == now.end() && (theirs == at_signal.end() || now.size() == kMaxFrames))
       return true;
   return false;
 }
@@ -128,7 +128,7 @@ bool Tracer::note_loop(pid_t thread) {
 /// Returns whether the signal ends the process, and then takes the stack. If a handler has raised the signal,
 /// the stack is that of the fault which the handler got.
 bool Tracer::note_signal(pid_t thread, int signal) {
-  const Status status = status_of(thread);
+  const ProcessStatus status = status_of(thread);
   Backtrace backtrace = backtrace_of(thread);
   if ((status.handled & signal_bit(signal)) != 0) {
     handled_[status.process] = {thread, signal, std::move(backtrace)};

@@ -21,7 +21,7 @@ struct TraceLine {
 };
 
 /// What one thread is printing.
-struct Printing {
+struct PendingOutput {
   std::string line = {};  ///< The line that has no end yet.
   Nanos trace_until = 0;
 };
@@ -37,7 +37,7 @@ struct Traces {
   Nanos until = 0;                    ///< Some thread prints a trace until then, and no thread stalls.
   std::size_t enough = 0;  ///< With so many lines, `add` throws EnoughLines. With 0, it never does.
 
-  void add(pid_t thread, Printing& printing, Nanos now, std::string_view bytes, bool is_relayed);
+  void add(pid_t thread, PendingOutput& printing, Nanos now, std::string_view bytes, bool is_relayed);
 };
 
 }  // namespace hearsay::host

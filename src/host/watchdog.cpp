@@ -34,8 +34,8 @@ constexpr Nanos kSpins = kNanosInSecond / 2;
 
 /// A node that makes so many calls in one instant, or writes so many bytes of output, is in a loop. These
 /// limits count work, so they are the same on each machine. They grow with a `hangs_after` above kUsualHang.
-constexpr double kMostCalls = 1'000'000;
-constexpr double kMostOutput = std::uint64_t{2} << 30;
+constexpr double kMaxCalls = 1'000'000;
+constexpr double kMaxOutput = std::uint64_t{2} << 30;
 constexpr Nanos kUsualHang = 20 * kNanosInSecond;
 
 constexpr std::uint64_t kManyCalls = 10'000;
@@ -43,7 +43,7 @@ constexpr std::uint64_t kManyCalls = 10'000;
 constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
 
 /// The bytes of memory that one node may use: half of what this machine, its container or `ulimit -m` gives.
-double most_memory_of_node() {
+double max_memory_of_node() {
   const auto machine = static_cast<double>(sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE));
   return std::min({machine, memory_of_container(), memory_by_ulimit().value_or(machine)}) / 2;
 }
@@ -52,7 +52,7 @@ std::string where_asleep(const Thread& thread) {
   constexpr std::pair<int, std::string_view> kNames[] = {
       {SYS_fcntl, "fcntl"}, {SYS_flock, "flock"},     {SYS_futex, "futex"}, {SYS_msgrcv, "msgrcv"},
       {SYS_semop, "semop"}, {SYS_sendmsg, "sendmsg"}, {SYS_write, "write"}, {SYS_openat, "openat"}};
-  const Status status = status_of(thread.id);
+  const ProcessStatus status = status_of(thread.id);
   if (status.state == 'T')
     return fmt::format(
         R"(a signal such as SIGSTOP has stopped its thread "{}". To stop a node, use the fault "pause")",
@@ -79,20 +79,20 @@ Nanos Supervisor::computed() const {
 void Supervisor::mind_memory() const {
   double sum = 0;
   for (const auto& process : machine_.processes) sum += memory_of_its_own(process->id());
-  if (sum > most_memory_of_node())
+  if (sum > max_memory_of_node())
     throw OutOfMemory(
         fmt::format("uses more than {:.0f} MiB of memory, which is half of what Hearsay has here",
-                    most_memory_of_node() / (1 << 20)));
+                    max_memory_of_node() / (1 << 20)));
 }
 
-/// A loop that computes much in each turn would need hours for kMostCalls. So the processor time of the whole
+/// A loop that computes much in each turn would need hours for kMaxCalls. So the processor time of the whole
 /// instant has a limit, too. It is well above `hangs_after`, since a correct program may work in steps.
 void Supervisor::mind_work() {
   const double scale = std::max(1.0, static_cast<double>(machine_.hangs_after) / kUsualHang);
   const Nanos now = computed();
   if (!instant_.computed) instant_.computed = now;
-  if (static_cast<double>(instant_.calls) >= scale * kMostCalls ||
-      static_cast<double>(machine_.standard.written() - instant_.first_byte) > scale * kMostOutput ||
+  if (static_cast<double>(instant_.calls) >= scale * kMaxCalls ||
+      static_cast<double>(machine_.standard.written() - instant_.first_byte) > scale * kMaxOutput ||
       now - *instant_.computed - kUsualHang > machine_.hangs_after)
     throw NeverPauses();
 }
@@ -150,13 +150,13 @@ void Supervisor::release(const Thread& thread) const {
 /// back on real time. So its clock goes a little ahead, until the next thread wakes. Returns whether it did.
 /// Go gives each goroutine that spins 10 ms, so it needs longer steps.
 bool Supervisor::lets_time_pass() {
-  constexpr Nanos kMostSteps = 100;
+  constexpr Nanos kMaxSteps = 100;
   if (machine_.network == nullptr) return false;
   const Nanos step = (wake_all_sysmons(machine_) ? 10 : 1) * kNanosInMillisecond;
   Nanos next = kForever;
   for (const auto& thread : machine_.threads)
     if (thread->state == Thread::State::waiting) next = std::min(next, thread->wait.until);
-  if (next - machine_.began > kMostSteps * step) return false;
+  if (next - machine_.began > kMaxSteps * step) return false;
   machine_.now = std::max(machine_.now, next) + step;
   return true;
 }
@@ -179,7 +179,7 @@ void Supervisor::bear_silence() {
   const Thread* awake = nullptr;
   for (const auto& thread : machine_.threads) {
     if (thread->state != Thread::State::running) continue;
-    const Status status = status_of(thread->id);
+    const ProcessStatus status = status_of(thread->id);
     if (status.has_ended()) note_end(*thread->process);
     if (status.has_ended()) return forget(*thread);
     (status.state == 'S' || status.state == 'T' ? asleep : awake) = thread.get();
@@ -190,7 +190,7 @@ void Supervisor::bear_silence() {
   if (is_stuck ? silence_.in_a_row >= kForAnother
                : awake != nullptr && (computing > kSpins || awake == spinner_)) {
     spinner_ = is_stuck ? asleep : awake;
-    ++happenings_;
+    ++events_;
     if (give_turn() || (!is_stuck && lets_time_pass() && give_turn())) {
       silence_.in_a_row = silence_.asleep = 0;
       return;

@@ -26,7 +26,7 @@ constexpr unsigned kReportsUntilOverloaded = 20;
 constexpr int kOverloadFactor = 3;
 
 /// libevent would end the process if it could not open the files of its loop.
-Loop make_loop(NodeId nodes) {
+EventLoop make_loop(NodeId nodes) {
   raise_descriptor_limit(nodes);
   return {};
 }
@@ -44,7 +44,7 @@ Cluster::Cluster(const scenario::Scenario& scenario, engine::Observer& observer,
 
 /// Under a waiting clock, connections have no timeout, since it would expire during ^Z.
 std::vector<Cluster::Node> Cluster::start_nodes() {
-  const scenario::Cluster& cluster = scenario_.cluster;
+  const scenario::ClusterConfig& cluster = scenario_.cluster;
   NodeHandler& handler = *this;
   std::vector<Node> nodes;
   for (NodeId node = 0; node < cluster.nodes; ++node) {
@@ -55,7 +55,7 @@ std::vector<Cluster::Node> Cluster::start_nodes() {
 }
 
 std::uint16_t Cluster::open_to_control(const ControlOptions& options) {
-  control_ = std::make_unique<Control>(
+  control_ = std::make_unique<ClusterControl>(
       options, scenario_, loop_, engine_, latencies_, [this] { return event_time(); },
       [this] { apply_node_changes(); });
   return control_->port();
@@ -73,14 +73,14 @@ metrics::Outcome Cluster::run() {
   run_until_done();
   observer_.progress(engine_.progress());
   const Duration waited = clock_.waited();
-  const metrics::Lag lag = lag_.lag();
+  const metrics::DurationQuantiles lag = lag_.lag();
   if (clock_waits_ && !interrupted_ && engine_.start_repair()) {
     skips_idle_time_ = true;  // No time is measured from here on.
     run_until_done();
   }
   check_descriptor_limit();
   check_accounts();
-  latencies_.update(engine_.ledger(), engine_.now());
+  latencies_.update(engine_.commit_counter(), engine_.now());
   metrics::Outcome outcome = engine_.finish(interrupted_);
   outcome.world = "live";
   outcome.lag = lag;
@@ -94,10 +94,10 @@ void Cluster::run_until_done() {
     apply_due_events();
     serve_deferred_requests();
     client_.start_transfers();
-    const bool has_room = read_responses();  // A node that is down refuses at once.
+    const bool has_space = read_responses();  // A node that is down refuses at once.
     if (wall_time() >= next_report_) report_progress();
-    if (interrupted_ || engine_.done() || event_time() >= last_instant() + kSlack) break;
-    if (has_room)
+    if (interrupted_ || engine_.is_done() || event_time() >= last_instant() + kSlack) break;
+    if (has_space)
       loop_.turn(0);
     else
       sleep();
@@ -109,13 +109,13 @@ void Cluster::run_until_done() {
 void Cluster::apply_due_events() {
   for (const Tick until = wall_time() + kMaxBatchTime; wall_time() < until;) {
     const Tick clock = now();
-    if (taken_.empty()) taken_ = engine_.take(std::min(clock, last_instant()));
+    if (taken_.empty()) taken_ = engine_.take_due(std::min(clock, last_instant()));
     if (taken_.empty() || must_wait(taken_)) return;
     const std::span<engine::Event> due = std::exchange(taken_, {});
     const Tick at = clock_waits_ ? std::max(due.front().at, engine_.now()) : clock;
     for (const engine::Event& event : due)
       if (event.kind == EventKind::timer)
-        add_lag(event.node, event.left());
+        add_lag(event.node, event.sent_at());
       else if (event.kind != EventKind::message)
         lag_.add(clock_.lag(event.at));
     const auto requests = std::ranges::partition(
@@ -142,18 +142,18 @@ void Cluster::apply_events(Tick at, std::span<engine::Event> events) {
 
 /// Does to the HTTP servers what faults have done to the engine's nodes.
 void Cluster::apply_node_changes() {
-  using What = engine::Engine::NodeChange::What;
+  using Type = engine::Engine::NodeChange::Type;
   for (const auto [what, node] : engine_.changes()) {
     nodes_[node].held_until = engine_.now();
     switch (what) {
-      case What::down:
+      case Type::down:
         stop_node(node);
         break;
-      case What::up:
+      case Type::up:
         nodes_[node].server->start();
         nodes_[node].restarted_at = engine_.now();
         break;
-      case What::attention:
+      case Type::attention:
         deferred_.attention_changed(node, engine_.now());
     }
   }
@@ -163,7 +163,7 @@ void Cluster::apply_node_changes() {
 void Cluster::stop_node(NodeId node) {
   deferred_.clear(node, [](evhttp_request*) {});
   nodes_[node].server->stop();
-  if (!engine_.nodes().attends(node)) client_.cancel_queued(node);
+  if (!engine_.nodes().handles_at_once(node)) client_.cancel_queued(node);
   client_.resume(node, engine_.now());
 }
 
@@ -184,12 +184,12 @@ void Cluster::report_progress() {
   check_machine();
   if (control_) {
     control_->update_viewers();
-    latencies_.update(engine_.ledger(), engine_.now());  // so that no scrape has much to add
+    latencies_.update(engine_.commit_counter(), engine_.now());  // so that no scrape has much to add
   }
   engine::Progress progress = engine_.progress();
   progress.lag = lag_.max();
   progress.waited = clock_.waited();
-  const std::uint64_t delivered = engine_.ledger().messages().delivered;
+  const std::uint64_t delivered = engine_.commit_counter().messages().delivered;
   const bool is_working = std::exchange(delivered_at_report_, delivered) != delivered;
   report_times_.push_back(now());
   if (report_times_.size() > kReportsUntilOverloaded) {
@@ -225,8 +225,8 @@ void Cluster::check_accounts() {
   const auto taken = static_cast<std::size_t>(std::ranges::count_if(taken_, &engine::Event::is_in_flight));
   const auto answers = static_cast<std::size_t>(std::ranges::count_if(
       nodes_, [](const Node& node) { return node.answer && node.answer->is_in_flight(); }));
-  HEARSAY_CHECK(engine_.ledger().messages().in_flight ==
-                    engine_.messages_here() + client_.count_undelivered() + answers + taken,
+  HEARSAY_CHECK(engine_.commit_counter().messages().in_flight ==
+                    engine_.count_queued_messages() + client_.count_undelivered() + answers + taken,
                 "the messages in flight are not those that the world carries");
 }
 
@@ -238,7 +238,7 @@ Tick Cluster::wall_time() const {
 Tick Cluster::last_instant() const { return std::min(engine_.end(), kNever - 3 * kSlack) + 1; }
 
 Tick Cluster::next_event() const {
-  const Tick next = taken_.empty() ? engine_.next() : taken_.front().at;
+  const Tick next = taken_.empty() ? engine_.next_due() : taken_.front().at;
   return next <= last_instant() ? next : kNever;
 }
 

@@ -3,7 +3,7 @@
 // The live world. Each node is an HTTP server on 127.0.0.1, and one client sends all messages. All of them
 // run on one event loop in one thread.
 //
-//   protocol -> faults -> encode -> libcurl == request ==> libevent -> decode -> protocol -> ledger
+//   protocol -> faults -> encode -> libcurl == request ==> libevent -> decode -> protocol -> commit counter
 //   protocol <------------ decode <- libcurl <= response == libevent <- encode <- faults
 //
 // cluster.cpp has the loop and the clock. cluster_messages.cpp follows a message along these arrows.
@@ -51,7 +51,9 @@ class Cluster final : private NodeHandler {
   std::vector<std::uint16_t> ports() const;
 
   /// The name of the fault that has this number in events.
-  std::string fault(Fate fate) const { return engine_.evidence().at(fate - std::size_t{1}).name; }
+  std::string fault(FaultId dropped_by) const {
+    return engine_.fault_hits().at(dropped_by - std::size_t{1}).name;
+  }
 
   /// After `run`: the last state of the latencies that the control interface shows.
   const metrics::CommitLatencies& latencies() const { return latencies_; }
@@ -113,11 +115,11 @@ class Cluster final : private NodeHandler {
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;
   const bool clock_waits_;
-  Loop loop_;
+  EventLoop loop_;
   std::vector<Node> nodes_;
-  Client client_;
+  GossipClient client_;
   engine::Engine engine_;
-  Decoder decoder_{engine_};
+  BodyDecoder decoder_{engine_};
   engine::Inbox<evhttp_request*> deferred_{engine_.nodes()};
   std::span<engine::Event> taken_;  // These events of the next instant wait for earlier requests.
   ScenarioClock clock_;
@@ -130,7 +132,7 @@ class Cluster final : private NodeHandler {
   std::deque<Tick> report_times_;  // the scenario times of the last reports
   std::uint64_t turned_away_before_ = connections_turned_away();
   std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
-  std::unique_ptr<Control> control_;  // null: there is no control interface
+  std::unique_ptr<ClusterControl> control_;  // null: there is no control interface
 };
 
 /// Runs a scenario in this world: Cluster from start to end.

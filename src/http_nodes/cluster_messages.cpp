@@ -15,17 +15,17 @@ namespace hearsay::http_nodes {
 
 /// The accounts already have a message that is cut as dropped.
 void Cluster::send_request(const engine::Event& message) {
-  std::string body = engine_.body(engine_.payloads().read(message.what));
+  std::string body = engine_.encode_body(engine_.payloads().read(message.content));
   nodes_[message.node].server->expect_body(body.size());
   client_.send({.message = message, .body = std::move(body)});
-  if (message.cut) engine_.forget(message);
+  if (message.cut) engine_.free_message(message);
 }
 
 // ---- 2. At a paused or slow node, the request waits in line. The clock does not wait for it.
 
 /// A peer's request waits from when it was due. Else the transfer times of a long line would add up.
 bool Cluster::defer(NodeId node, evhttp_request* request) {
-  if (engine_.nodes().attends(node)) return false;
+  if (engine_.nodes().handles_at_once(node)) return false;
   Tick since = event_time();
   if (is_from_peer(node, header_of(request, kTicketHeader))) {
     if (clock_waits_) since = std::min(since, client_.oldest_due(node));
@@ -81,10 +81,10 @@ GossipResponse Cluster::on_external_gossip(NodeId node, const wire::Body& body) 
 
 GossipResponse Cluster::response_to(const wire::Body& request) const {
   const engine::Engine::Reply& reply = engine_.reply();
-  if (request.only && reply.payload.tells.empty() && reply.payload.wants.empty())
+  if (request.only && reply.payload.carries.empty() && reply.payload.wants.empty())
     return {reply.known ? GossipResponse::Kind::known : GossipResponse::Kind::learned};
-  GossipResponse response = {GossipResponse::Kind::json, engine_.body(reply.payload)};
-  if (reply.answer && reply.answer->garbled) wire::corrupt(response.body);
+  GossipResponse response = {GossipResponse::Kind::json, engine_.encode_body(reply.payload)};
+  if (reply.answer && reply.answer->is_corrupted) wire::corrupt(response.body);
   return response;
 }
 
@@ -105,7 +105,7 @@ void Cluster::on_response(const TransferResult& response, Tick at) {
   check_transfer(response);
   if (!response.was_delivered) {
     engine::Event failed = response.request;
-    failed.cut = failed.attended = true;
+    failed.cut = failed.has_waited = true;
     add_lag(failed.node, failed.at);
     return apply_events(at, {&failed, 1});
   }
@@ -136,21 +136,21 @@ void Cluster::check_transfer(const TransferResult& response) const {
 // ---- The other routes, for external clients.
 
 std::vector<Version> Cluster::versions(NodeId node) {
-  const metrics::Ledger& ledger = engine_.ledger();
+  const metrics::CommitCounter& commit_counter = engine_.commit_counter();
   std::vector<Version> held;
-  for (Slot slot = 0; slot < ledger.opened(); ++slot)
-    if (ledger.holds(slot, node)) held.push_back(ledger.version(slot));
+  for (VersionIndex index = 0; index < commit_counter.count_opened(); ++index)
+    if (commit_counter.holds(index, node)) held.push_back(commit_counter.version(index));
   std::ranges::sort(held);
   held.erase(std::ranges::unique(held).begin(), held.end());  // An altered version has the number of another.
   return held;
 }
 
 std::map<std::string, std::string> Cluster::state(NodeId node) {
-  return engine_.ledger().state().values(node, engine_.ledger().holding());
+  return engine_.commit_counter().state().values(node, engine_.commit_counter().holds_function());
 }
 
 std::optional<std::string> Cluster::value(NodeId node, const std::string& key) {
-  return engine_.ledger().state().value(key, node, engine_.ledger().holding());
+  return engine_.commit_counter().state().value(key, node, engine_.commit_counter().holds_function());
 }
 
 std::optional<Version> Cluster::write(NodeId node, Entry entry) {

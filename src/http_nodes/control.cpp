@@ -10,9 +10,9 @@ constexpr Duration kStatusEvery = 250 * kMillisecond;
 
 }  // namespace
 
-Control::Control(const ControlOptions& options, const scenario::Scenario& scenario, Loop& loop,
-                 engine::Engine& engine, metrics::CommitLatencies& latencies, std::function<Tick()> now,
-                 std::function<void()> changed)
+ClusterControl::ClusterControl(const ControlOptions& options, const scenario::Scenario& scenario,
+                               EventLoop& loop, engine::Engine& engine, metrics::CommitLatencies& latencies,
+                               std::function<Tick()> now, std::function<void()> changed)
     : engine_(engine),
       nodes_(scenario.cluster.nodes),
       now_(std::move(now)),
@@ -25,14 +25,14 @@ Control::Control(const ControlOptions& options, const scenario::Scenario& scenar
   if (recorder_ != nullptr) feed_.emplace(scenario, *recorder_, !options.watch_only);
 }
 
-void Control::update_viewers() {
+void ClusterControl::update_viewers() {
   if (!feed_) return;
-  std::vector<Slot> spreading;
+  std::vector<VersionIndex> spreading;
   for (const auto& [version, spread] : recorder_->spreads())
-    if (const auto slot = engine_.ledger().find(version)) spreading.push_back(*slot);
-  for (const Slot slot : spreading) {
-    const metrics::VersionRecord& record = engine_.ledger().record(slot);
-    if (feed_->has_news(record, engine_.ledger().settled(slot), now_()) && !viewers_.empty())
+    if (const auto index = engine_.commit_counter().find(version)) spreading.push_back(*index);
+  for (const VersionIndex index : spreading) {
+    const metrics::VersionRecord& record = engine_.commit_counter().record(index);
+    if (feed_->has_news(record, engine_.commit_counter().settled(index), now_()) && !viewers_.empty())
       viewers_.tell("version", feed_->version(record));
   }
   if (viewers_.empty() || now_() < next_status_) return;
@@ -40,7 +40,7 @@ void Control::update_viewers() {
   next_status_ = now_() + kStatusEvery;
 }
 
-page::Feed::Now Control::state() {
+page::Feed::Now ClusterControl::state() {
   const control::Status now = status();
   return {.at = now.now,
           .published = now.published,
@@ -48,12 +48,12 @@ page::Feed::Now Control::state() {
           .down = now.down,
           .paused = now.paused,
           .messages = now.messages,
-          .evidence = evidence(),
+          .hits = fault_hits(),
           .latencies = &latencies()};
 }
 
-control::Status Control::status() {
-  const metrics::Ledger& ledger = engine_.ledger();
+control::Status ClusterControl::status() {
+  const metrics::CommitCounter& commit_counter = engine_.commit_counter();
   control::Status status;
   status.now = now_();
   status.nodes = nodes_;
@@ -61,56 +61,56 @@ control::Status Control::status() {
     if (!engine_.nodes().is_up(node)) status.down.push_back(node);
     if (engine_.nodes().is_paused(node)) status.paused.push_back(node);
   }
-  status.published = ledger.opened();
+  status.published = commit_counter.count_opened();
   status.in_time = engine_.published();
-  status.committed = ledger.commits();
-  status.messages = ledger.messages();
+  status.committed = commit_counter.commits();
+  status.messages = commit_counter.messages();
   return status;
 }
 
-const metrics::CommitLatencies& Control::latencies() {
-  latencies_.update(engine_.ledger(), engine_.progress().now);
+const metrics::CommitLatencies& ClusterControl::latencies() {
+  latencies_.update(engine_.commit_counter(), engine_.progress().now);
   return latencies_;
 }
 
-std::vector<metrics::Evidence> Control::evidence() { return engine_.evidence(); }
+std::vector<metrics::FaultHits> ClusterControl::fault_hits() { return engine_.fault_hits(); }
 
-void Control::replace_faults(const std::vector<scenario::Fault>& faults, Tick since) {
+void ClusterControl::replace_faults(const std::vector<scenario::Fault>& faults, Tick since) {
   engine_.replace_faults(now_(), faults, since);
   if (feed_) feed_->replace_faults(faults, since);
   changed_();
 }
 
-void Control::act(const std::function<void(faults::NodeControl&)>& act) {
+void ClusterControl::act(const std::function<void(faults::NodeControl&)>& act) {
   engine_.control(now_(), act);
   changed_();
 }
 
-bool Control::kill(NodeId node, bool wipe) {
+bool ClusterControl::kill(NodeId node, bool wipe) {
   if (!engine_.nodes().is_up(node)) return false;
   act([&](faults::NodeControl& nodes) { nodes.kill(node, wipe); });
   return true;
 }
 
-bool Control::restart(NodeId node) {
+bool ClusterControl::restart(NodeId node) {
   if (engine_.nodes().is_up(node)) return false;
   act([&](faults::NodeControl& nodes) { nodes.restart(node); });
   return true;
 }
 
-bool Control::pause(NodeId node) {
+bool ClusterControl::pause(NodeId node) {
   if (!engine_.nodes().is_up(node) || engine_.nodes().is_paused(node)) return false;
   act([&](faults::NodeControl& nodes) { nodes.pause(node); });
   paused_.insert(node);
   return true;
 }
 
-bool Control::resume(NodeId node) {
+bool ClusterControl::resume(NodeId node) {
   if (paused_.erase(node) == 0) return false;
   act([&](faults::NodeControl& nodes) { nodes.resume(node); });
   return true;
 }
 
-std::optional<Version> Control::publish() { return engine_.publish_now(now_()); }
+std::optional<Version> ClusterControl::publish() { return engine_.publish_now(now_()); }
 
 }  // namespace hearsay::http_nodes

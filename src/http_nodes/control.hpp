@@ -23,18 +23,18 @@ namespace hearsay::http_nodes {
 struct ControlOptions {
   std::uint16_t port = 0;              ///< of 127.0.0.1; 0: a free one
   std::string token;                   ///< needed for changes; not empty
-  scenario::Known known;               ///< what posted faults may name
+  scenario::Registry known;            ///< what posted faults may name
   page::Recorder* recorder = nullptr;  ///< the observer of the cluster, for a page; null: there is no page
   bool watch_only = false;             ///< the page changes nothing
 };
 
-class Control final : private control::Controlled {
+class ClusterControl final : private control::ControlledCluster {
  public:
   /// Starts to serve. `scenario`, `loop`, `engine` and `latencies` must outlive this; `now` tells the time of
   /// the run, and `changed` is called when something was done to nodes. Throws CannotRun as a Listener does.
-  Control(const ControlOptions& options, const scenario::Scenario& scenario, Loop& loop,
-          engine::Engine& engine, metrics::CommitLatencies& latencies, std::function<Tick()> now,
-          std::function<void()> changed);
+  ClusterControl(const ControlOptions& options, const scenario::Scenario& scenario, EventLoop& loop,
+                 engine::Engine& engine, metrics::CommitLatencies& latencies, std::function<Tick()> now,
+                 std::function<void()> changed);
 
   std::uint16_t port() const { return server_.port(); }
 
@@ -44,7 +44,7 @@ class Control final : private control::Controlled {
  private:
   control::Status status() override;
   const metrics::CommitLatencies& latencies() override;
-  std::vector<metrics::Evidence> evidence() override;
+  std::vector<metrics::FaultHits> fault_hits() override;
   void replace_faults(const std::vector<scenario::Fault>& faults, Tick since) override;
   bool kill(NodeId node, bool wipe) override;
   bool restart(NodeId node) override;
@@ -63,7 +63,7 @@ class Control final : private control::Controlled {
   control::Api api_;
   page::Recorder* recorder_;
   std::optional<page::Feed> feed_;  // if there is a recorder
-  Viewers viewers_;
+  DashboardViewers viewers_;
   Tick next_status_ = 0;  // when viewers get the next status
   ControlServer server_;
 };

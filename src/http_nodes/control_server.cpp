@@ -66,13 +66,14 @@ void reply(evhttp_request* request, const control::Response& response) {
 
 }  // namespace
 
-ControlServer::ControlServer(std::uint16_t port, Loop& loop, control::Api& api, Viewers* viewers)
+ControlServer::ControlServer(std::uint16_t port, EventLoop& loop, control::Api& api,
+                             DashboardViewers* viewers)
     : listener_(port, "--control 127.0.0.1:0"),
       loop_(loop),
       api_(api),
       viewers_(viewers),
       http_(loop, listener_.descriptor(),
-            {.body_bytes = 2 * control::kMostBody, .header_bytes = 2 * kMaxHeaderBytes},
+            {.body_bytes = 2 * control::kMaxBody, .header_bytes = 2 * kMaxHeaderBytes},
             &ControlServer::handle, this) {
   listener_.listen();
 }

@@ -11,14 +11,14 @@
 
 namespace hearsay::http_nodes {
 
-class Loop;
+class EventLoop;
 
 class ControlServer {
  public:
   /// Starts to serve `api` on `port` of 127.0.0.1; 0 takes a free port. Also serves the page, unless
   /// `viewers` is null. `loop`, `api` and `viewers` must outlive the server. Throws CannotRun as a Listener
   /// does.
-  ControlServer(std::uint16_t port, Loop& loop, control::Api& api, Viewers* viewers);
+  ControlServer(std::uint16_t port, EventLoop& loop, control::Api& api, DashboardViewers* viewers);
 
   std::uint16_t port() const { return listener_.port(); }
 
@@ -27,9 +27,9 @@ class ControlServer {
   void handle(evhttp_request* request);
 
   Listener listener_;
-  Loop& loop_;
+  EventLoop& loop_;
   control::Api& api_;
-  Viewers* viewers_;
+  DashboardViewers* viewers_;
   HttpServer http_;
 };
 

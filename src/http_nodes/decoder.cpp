@@ -34,32 +34,36 @@ Versions union_of(std::vector<Versions::Range>& ranges) {
 
 }  // namespace
 
-std::optional<protocol::Payload> Decoder::decode(const wire::Body& body, Sender sender, Tick now) {
-  const Version limit = wire::kMaxNewVersions + (sender == Sender::peer ? engine_.ledger().opened() : 0);
-  if (!has_at_most(body.tells, limit)) return std::nullopt;
-  std::vector<Versions::Range> told;
+std::optional<protocol::Payload> BodyDecoder::decode(const wire::Body& body, Sender sender, Tick now) {
+  const Version limit =
+      wire::kMaxNewVersions + (sender == Sender::peer ? engine_.commit_counter().count_opened() : 0);
+  if (!has_at_most(body.carries, limit)) return std::nullopt;
+  std::vector<Versions::Range> carried;
   const auto add = [&](Version version, const Write* write) {
-    const std::optional<Slot> slot = slot_of(version, write, sender, now);
-    if (slot) told.push_back({*slot, *slot + 1});
-    return slot.has_value();
+    const std::optional<VersionIndex> index = slot_of(version, write, sender, now);
+    if (index) carried.push_back({*index, *index + 1});
+    return index.has_value();
   };
-  for (const auto [first, last] : body.tells)
+  for (const auto [first, last] : body.carries)
     for (Version offset = 0; offset <= last - first; ++offset)
       if (!add(first + offset, nullptr)) return std::nullopt;
   for (const Write& write : body.writes)
     if (!add(write.stamp.name, &write)) return std::nullopt;
   return protocol::Payload{
-      .tells = union_of(told), .holds = known_versions(body.holds), .wants = known_versions(body.wants)};
+      .carries = union_of(carried), .holds = known_versions(body.holds), .wants = known_versions(body.wants)};
 }
 
-std::optional<Slot> Decoder::slot_of(Version version, const Write* write, Sender sender, Tick now) {
-  const metrics::Ledger& ledger = engine_.ledger();
-  const auto matches = [&](Slot slot) { return is_same_write(ledger.record(slot).write.get(), write); };
-  const std::optional<Slot> published = ledger.find(version);
+std::optional<VersionIndex> BodyDecoder::slot_of(Version version, const Write* write, Sender sender,
+                                                 Tick now) {
+  const metrics::CommitCounter& commit_counter = engine_.commit_counter();
+  const auto matches = [&](VersionIndex index) {
+    return is_same_write(commit_counter.record(index).write.get(), write);
+  };
+  const std::optional<VersionIndex> published = commit_counter.find(version);
   if (published && (sender == Sender::external || matches(*published))) return published;
   for (auto [each, end] = altered_.equal_range(version); each != end; ++each)
     if (matches(each->second)) return each->second;
-  const std::optional<Slot> foreign =
+  const std::optional<VersionIndex> foreign =
       engine_.open_foreign(version, now, write == nullptr ? nullptr : std::make_shared<const Write>(*write));
   if (foreign && sender == Sender::peer) engine_.mark_unpublished(*foreign);
   if (foreign && published) altered_.emplace(version, *foreign);
@@ -67,7 +71,7 @@ std::optional<Slot> Decoder::slot_of(Version version, const Write* write, Sender
 }
 
 /// Leaves out the numbers that no version of the run has.
-Versions Decoder::known_versions(const std::vector<wire::Range>& ranges) {
+Versions BodyDecoder::known_versions(const std::vector<wire::Range>& ranges) {
   if (ranges.empty()) return {};
   update_index();
   std::vector<wire::Range> ascending = ranges;
@@ -82,18 +86,18 @@ Versions Decoder::known_versions(const std::vector<wire::Range>& ranges) {
       const auto [row_last, slots] = *row;
       const Version row_first = row_last - (slots.end - slots.begin - 1);
       if (row_first > range.last) break;
-      found.push_back({slots.begin + static_cast<Slot>(std::max(first, row_first) - row_first),
-                       slots.end - static_cast<Slot>(row_last - std::min(range.last, row_last))});
+      found.push_back({slots.begin + static_cast<VersionIndex>(std::max(first, row_first) - row_first),
+                       slots.end - static_cast<VersionIndex>(row_last - std::min(range.last, row_last))});
     }
   }
   return union_of(found);
 }
 
-void Decoder::update_index() {
-  const metrics::Ledger& ledger = engine_.ledger();
-  for (; indexed_ < ledger.opened(); ++indexed_) {
-    const Version version = ledger.version(indexed_);
-    if (ledger.find(version) != indexed_) continue;  // It was altered.
+void BodyDecoder::update_index() {
+  const metrics::CommitCounter& commit_counter = engine_.commit_counter();
+  for (; indexed_ < commit_counter.count_opened(); ++indexed_) {
+    const Version version = commit_counter.version(indexed_);
+    if (commit_counter.find(version) != indexed_) continue;  // It was altered.
     Versions::Range slots = {indexed_, indexed_ + 1};
     if (const auto row = index_.find(version - 1); row != index_.end() && row->second.end == indexed_) {
       slots.begin = row->second.begin;

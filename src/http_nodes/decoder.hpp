@@ -15,10 +15,10 @@ namespace hearsay::http_nodes {
 
 enum class Sender { peer, external };
 
-class Decoder {
+class BodyDecoder {
  public:
   /// `engine` must outlive the decoder.
-  explicit Decoder(engine::Engine& engine) : engine_(engine) {}
+  explicit BodyDecoder(engine::Engine& engine) : engine_(engine) {}
 
   /// A version that nobody has published enters the run as a foreign one. So does a version that a peer tells
   /// with other entries than it was published with; an external client may name a version by its number
@@ -29,14 +29,14 @@ class Decoder {
   std::optional<protocol::Payload> decode(const wire::Body& body, Sender sender, Tick now);
 
  private:
-  std::optional<Slot> slot_of(Version version, const Write* write, Sender sender, Tick now);
+  std::optional<VersionIndex> slot_of(Version version, const Write* write, Sender sender, Tick now);
   Versions known_versions(const std::vector<wire::Range>& ranges);
   void update_index();
 
   engine::Engine& engine_;
   std::map<Version, Versions::Range> index_;  // rows of consecutive versions and slots, by their last version
-  Slot indexed_ = 0;
-  std::multimap<Version, Slot> altered_;  // foreign versions that have the number of another one
+  VersionIndex indexed_ = 0;
+  std::multimap<Version, VersionIndex> altered_;  // foreign versions that have the number of another one
 };
 
 }  // namespace hearsay::http_nodes

@@ -15,10 +15,10 @@ constexpr std::size_t kNodesPerMulti = 64;       // A multi handle has a hash ta
 
 }  // namespace
 
-Client::Client(Loop& loop, const std::vector<std::uint16_t>& ports) : peers_(ports.size()) {
+GossipClient::GossipClient(EventLoop& loop, const std::vector<std::uint16_t>& ports) : peers_(ports.size()) {
   const std::size_t multis = 1 + ports.size() / kNodesPerMulti;
   const auto connections = static_cast<long>(ports.size() / multis + kMaxActiveTransfers + 1);
-  for (std::size_t i = 0; i < multis; ++i) multis_.push_back(std::make_unique<Multi>(loop, connections));
+  for (std::size_t i = 0; i < multis; ++i) multis_.push_back(std::make_unique<CurlMulti>(loop, connections));
   for (std::size_t node = 0; node < ports.size(); ++node) {
     const std::string url = fmt::format("http://127.0.0.1:{}/gossip", ports[node]);
     peers_[node].url.reset(curl_url());
@@ -26,12 +26,12 @@ Client::Client(Loop& loop, const std::vector<std::uint16_t>& ports) : peers_(por
   }
 }
 
-Client::~Client() {
+GossipClient::~GossipClient() {
   for (NodeId node = 0; node < peers_.size(); ++node)
     if (peers_[node].transfer) multi_of(node).remove(peers_[node].transfer->handle());
 }
 
-void Client::send(Request request) {
+void GossipClient::send(GossipRequest request) {
   const NodeId node = request.message.node;
   Peer& peer = peers_[node];
   if (!peer.transfer && peer.queue.empty()) ready_.push_back(node);
@@ -39,13 +39,13 @@ void Client::send(Request request) {
   update_due(node);
 }
 
-void Client::start_transfers() {
+void GossipClient::start_transfers() {
   for (; !ready_.empty() && active_transfers_ < kMaxActiveTransfers; ready_.pop_front())
     start_transfer(ready_.front());
   for (const auto& multi : multis_) multi->run_timers();
 }
 
-void Client::start_transfer(NodeId node) {
+void GossipClient::start_transfer(NodeId node) {
   if (spare_transfers_.empty()) spare_transfers_.push_back(std::make_unique<Transfer>());
   Peer& peer = peers_[node];
   peer.transfer = std::move(spare_transfers_.back());
@@ -56,7 +56,7 @@ void Client::start_transfer(NodeId node) {
   multi_of(node).add(peer.transfer->handle());
 }
 
-std::optional<TransferResult> Client::next_response() {
+std::optional<TransferResult> GossipClient::next_response() {
   if (!cancelled_.empty()) {
     TransferResult response = {.request = cancelled_.front().message, .error = "the request was cancelled"};
     cancelled_.pop_front();
@@ -71,7 +71,7 @@ std::optional<TransferResult> Client::next_response() {
   return std::nullopt;
 }
 
-TransferResult Client::finish_transfer(NodeId node, CURLcode result) {
+TransferResult GossipClient::finish_transfer(NodeId node, CURLcode result) {
   Peer& peer = peers_[node];
   check_curl(multi_of(node).remove(peer.transfer->handle()));
   Transfer& transfer = *spare_transfers_.emplace_back(std::move(peer.transfer));
@@ -82,36 +82,36 @@ TransferResult Client::finish_transfer(NodeId node, CURLcode result) {
   return transfer.finish(result);
 }
 
-bool Client::awaits(NodeId node, std::string_view ticket) const {
+bool GossipClient::awaits(NodeId node, std::string_view ticket) const {
   return peers_[node].transfer && peers_[node].transfer->awaits(ticket);
 }
 
-const engine::Event& Client::deliver(NodeId node) {
+const engine::Event& GossipClient::deliver(NodeId node) {
   Transfer& transfer = *peers_[node].transfer;
   transfer.mark_delivered();
   return transfer.message();
 }
 
-void Client::suspend(NodeId node) {
+void GossipClient::suspend(NodeId node) {
   if (!std::exchange(peers_[node].is_suspended, true)) --active_transfers_;
   update_due(node);
 }
 
-void Client::resume(NodeId node, Tick at) {
+void GossipClient::resume(NodeId node, Tick at) {
   if (!std::exchange(peers_[node].is_suspended, false)) return;
   ++active_transfers_;
   peers_[node].resumed_at = at;
   update_due(node);
 }
 
-void Client::cancel_queued(NodeId node) {
+void GossipClient::cancel_queued(NodeId node) {
   std::erase(ready_, node);
   std::ranges::move(peers_[node].queue, std::back_inserter(cancelled_));
   peers_[node].queue.clear();
   update_due(node);
 }
 
-void Client::update_due(NodeId node) {
+void GossipClient::update_due(NodeId node) {
   Peer& peer = peers_[node];
   Tick due = kNever;
   if (!peer.is_suspended && (peer.transfer || !peer.queue.empty()))
@@ -123,14 +123,14 @@ void Client::update_due(NodeId node) {
   peer.due = due;
 }
 
-std::optional<NodeId> Client::find_stuck_transfer(unsigned checks) {
+std::optional<NodeId> GossipClient::find_stuck_transfer(unsigned checks) {
   for (const auto& [due, node] : by_due_)
     if (peers_[node].transfer && peers_[node].transfer->count_idle_checks() >= checks) return node;
   return std::nullopt;
 }
 
-std::size_t Client::count_undelivered() const {
-  const auto is_whole = [](const Request& request) { return !request.message.cut; };
+std::size_t GossipClient::count_undelivered() const {
+  const auto is_whole = [](const GossipRequest& request) { return !request.message.cut; };
   auto count = std::ranges::count_if(cancelled_, is_whole);
   for (const Peer& peer : peers_)
     count += std::ranges::count_if(peer.queue, is_whole) +

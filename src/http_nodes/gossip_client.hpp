@@ -23,15 +23,15 @@ namespace hearsay::http_nodes {
 ///
 /// Each request has a ticket in a header. The ticket says which message this is, and carries no content. A
 /// message counts as delivered when its node has handled it, whatever becomes of the response.
-class Client {
+class GossipClient {
  public:
   /// Node i listens on `ports[i]`. `loop` must outlive the client.
-  Client(Loop& loop, const std::vector<std::uint16_t>& ports);
-  ~Client();
-  Client(Client&&) = delete;
+  GossipClient(EventLoop& loop, const std::vector<std::uint16_t>& ports);
+  ~GossipClient();
+  GossipClient(GossipClient&&) = delete;
 
   /// Queues a request. It is due at `message.at`.
-  void send(Request request);
+  void send(GossipRequest request);
 
   /// Starts queued requests while there is room.
   void start_transfers();
@@ -75,24 +75,24 @@ class Client {
   };
   struct Peer {
     std::unique_ptr<CURLU, FreeUrl> url;
-    std::deque<Request> queue;
+    std::deque<GossipRequest> queue;
     std::unique_ptr<Transfer> transfer;  // null: none is in progress
     bool is_suspended = false;
     Tick resumed_at = 0;
     Tick due = kNever;  // its key in `by_due_`
   };
 
-  Multi& multi_of(NodeId node) { return *multis_[node % multis_.size()]; }
+  CurlMulti& multi_of(NodeId node) { return *multis_[node % multis_.size()]; }
   void start_transfer(NodeId node);
   TransferResult finish_transfer(NodeId node, CURLcode result);
   void update_due(NodeId node);
 
-  std::vector<std::unique_ptr<Multi>> multis_;
+  std::vector<std::unique_ptr<CurlMulti>> multis_;
   std::vector<Peer> peers_;
   std::vector<std::unique_ptr<Transfer>> spare_transfers_;
   std::deque<NodeId> ready_;                  // peers with a queue and without a transfer
   std::set<std::pair<Tick, NodeId>> by_due_;  // peers with unfinished requests, unless they are suspended
-  std::deque<Request> cancelled_;
+  std::deque<GossipRequest> cancelled_;
   std::size_t active_transfers_ = 0;  // without suspended ones
   std::size_t next_multi_ = 0;        // `next_response` goes on here
   std::uint64_t connections_ = 0;

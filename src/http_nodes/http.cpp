@@ -62,7 +62,7 @@ void on_accept_failed(evconnlistener* listener, void*) { reserve.turn_away(evcon
 
 void HttpServer::FreeHttp::operator()(evhttp* http) const { evhttp_free(http); }
 
-HttpServer::HttpServer(Loop& loop, int listening, const HttpLimits& limits,
+HttpServer::HttpServer(EventLoop& loop, int listening, const HttpLimits& limits,
                        void (*handle)(evhttp_request*, void*), void* self)
     : http_(evhttp_new(loop.base())) {
   evhttp* const http = http_.get();

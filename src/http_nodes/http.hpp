@@ -13,7 +13,7 @@ struct evhttp_request;
 
 namespace hearsay::http_nodes {
 
-class Loop;
+class EventLoop;
 
 /// libevent refuses a request that exceeds the two sizes with an error page of its own. To send a better
 /// error, a server sets them higher than what it accepts.
@@ -31,7 +31,7 @@ inline constexpr std::size_t kMaxHeaderBytes = 8192;
 class HttpServer {
  public:
   /// Calls `handle` with `self` for each request.
-  HttpServer(Loop& loop, int listening, const HttpLimits& limits, void (*handle)(evhttp_request*, void*),
+  HttpServer(EventLoop& loop, int listening, const HttpLimits& limits, void (*handle)(evhttp_request*, void*),
              void* self);
   HttpServer(HttpServer&&) = delete;
 

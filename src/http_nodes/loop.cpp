@@ -36,19 +36,19 @@ void add_event(const Event& event, const timeval* timeout) {
 }
 
 // Without SIGPIPE, writing to a closed connection is an error of that write, not the end of the process.
-Loop::Loop()
+EventLoop::EventLoop()
     : base_(make_base()),
       timer_(evtimer_new(
           base_, [](int, short, void*) {}, nullptr)) {
   std::signal(SIGPIPE, SIG_IGN);
 }
 
-Loop::~Loop() {
+EventLoop::~EventLoop() {
   timer_.reset();
   event_base_free(base_);
 }
 
-void Loop::turn(Duration longest) {
+void EventLoop::turn(Duration longest) {
   rethrow();
   const timeval timeout = {longest / kSecond, longest % kSecond};
   add_event(timer_, &timeout);
@@ -56,12 +56,12 @@ void Loop::turn(Duration longest) {
   rethrow();
 }
 
-void Loop::keep(std::exception_ptr thrown) noexcept {
+void EventLoop::keep(std::exception_ptr thrown) noexcept {
   if (!thrown_) thrown_ = std::move(thrown);
   event_base_loopbreak(base_);
 }
 
-void Loop::rethrow() {
+void EventLoop::rethrow() {
   if (thrown_) std::rethrow_exception(std::exchange(thrown_, nullptr));
 }
 

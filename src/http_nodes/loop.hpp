@@ -21,12 +21,12 @@ void add_event(const Event& event, const timeval* timeout = nullptr);
 
 /// An event loop. Its callbacks are called by C code, which exceptions must not cross, so `guard` carries
 /// them to `turn`. Use it on one thread.
-class Loop {
+class EventLoop {
  public:
-  Loop();
-  ~Loop();
-  Loop(const Loop&) = delete;
-  Loop& operator=(const Loop&) = delete;
+  EventLoop();
+  ~EventLoop();
+  EventLoop(const EventLoop&) = delete;
+  EventLoop& operator=(const EventLoop&) = delete;
 
   event_base* base() const { return base_; }
 

@@ -11,34 +11,34 @@
 
 namespace hearsay::http_nodes {
 
-Multi::Multi(Loop& loop, long connections)
-    : loop_(loop), timer_(evtimer_new(loop.base(), &Multi::on_timeout, this)), multi_(curl_multi_init()) {
+CurlMulti::CurlMulti(EventLoop& loop, long connections)
+    : loop_(loop), timer_(evtimer_new(loop.base(), &CurlMulti::on_timeout, this)), multi_(curl_multi_init()) {
   if (multi_ == nullptr || timer_ == nullptr) throw std::bad_alloc();
-  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_SOCKETFUNCTION, &Multi::on_socket));
+  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_SOCKETFUNCTION, &CurlMulti::on_socket));
   check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_SOCKETDATA, this));
-  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_TIMERFUNCTION, &Multi::on_timer));
+  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_TIMERFUNCTION, &CurlMulti::on_timer));
   check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_TIMERDATA, this));
   check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_MAXCONNECTS, connections));
   check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_PIPELINING, long{CURLPIPE_NOTHING}));
 }
 
-void Multi::add(CURL* easy) {
-  check_curl(curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, &Multi::on_open));
-  check_curl(curl_easy_setopt(easy, CURLOPT_CLOSESOCKETFUNCTION, &Multi::on_close));
+void CurlMulti::add(CURL* easy) {
+  check_curl(curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, &CurlMulti::on_open));
+  check_curl(curl_easy_setopt(easy, CURLOPT_CLOSESOCKETFUNCTION, &CurlMulti::on_close));
   check_curl(curl_easy_setopt(easy, CURLOPT_CLOSESOCKETDATA, this));
   check_curl(curl_multi_add_handle(multi_.get(), easy));
 }
 
-CURLMcode Multi::remove(CURL* easy) { return curl_multi_remove_handle(multi_.get(), easy); }
+CURLMcode CurlMulti::remove(CURL* easy) { return curl_multi_remove_handle(multi_.get(), easy); }
 
-void Multi::run_timers() {
+void CurlMulti::run_timers() {
   if (!is_timer_due_) return;
   is_timer_due_ = false;
   int running = 0;
   check_curl(curl_multi_socket_action(multi_.get(), CURL_SOCKET_TIMEOUT, 0, &running));
 }
 
-CURL* Multi::next_finished(CURLcode& result) {
+CURL* CurlMulti::next_finished(CURLcode& result) {
   int left = 0;
   while (const CURLMsg* message = curl_multi_info_read(multi_.get(), &left)) {
     if (message->msg != CURLMSG_DONE) continue;
@@ -48,13 +48,13 @@ CURL* Multi::next_finished(CURLcode& result) {
   return nullptr;
 }
 
-int Multi::on_socket(CURL*, curl_socket_t socket, int what, void* self, void*) {
-  auto& multi = *static_cast<Multi*>(self);
+int CurlMulti::on_socket(CURL*, curl_socket_t socket, int what, void* self, void*) {
+  auto& multi = *static_cast<CurlMulti*>(self);
   multi.loop_.guard([&] { multi.watch(socket, what); });
   return 0;
 }
 
-void Multi::watch(curl_socket_t socket, int what) {
+void CurlMulti::watch(curl_socket_t socket, int what) {
   const auto [found, is_new] = watches_.try_emplace(socket);
   Watch& watch = found->second;
   if (is_new) watch = make_watch(socket);
@@ -67,20 +67,20 @@ void Multi::watch(curl_socket_t socket, int what) {
   if (watch.wants_write) add_event(watch.write);
 }
 
-Multi::Watch Multi::make_watch(curl_socket_t socket) {
+CurlMulti::Watch CurlMulti::make_watch(curl_socket_t socket) {
   Watch watch;
-  watch.read.reset(event_new(loop_.base(), socket, EV_READ | EV_PERSIST, &Multi::on_readable, this));
-  watch.write.reset(event_new(loop_.base(), socket, EV_WRITE, &Multi::on_writable, this));
+  watch.read.reset(event_new(loop_.base(), socket, EV_READ | EV_PERSIST, &CurlMulti::on_readable, this));
+  watch.write.reset(event_new(loop_.base(), socket, EV_WRITE, &CurlMulti::on_writable, this));
   if (watch.read == nullptr || watch.write == nullptr) throw std::bad_alloc();
   return watch;
 }
 
-void Multi::on_readable(int socket, short, void* self) {
-  auto& multi = *static_cast<Multi*>(self);
+void CurlMulti::on_readable(int socket, short, void* self) {
+  auto& multi = *static_cast<CurlMulti*>(self);
   multi.loop_.guard([&] { multi.read(socket); });
 }
 
-void Multi::read(curl_socket_t socket) {
+void CurlMulti::read(curl_socket_t socket) {
   Watch& watch = watches_.at(socket);
   if (!watch.wants_read) {
     // The other side closed an idle connection; libcurl will see that when it wants to use it again.
@@ -92,12 +92,12 @@ void Multi::read(curl_socket_t socket) {
   check_curl(curl_multi_socket_action(multi_.get(), socket, CURL_CSELECT_IN, &running));
 }
 
-void Multi::on_writable(int socket, short, void* self) {
-  auto& multi = *static_cast<Multi*>(self);
+void CurlMulti::on_writable(int socket, short, void* self) {
+  auto& multi = *static_cast<CurlMulti*>(self);
   multi.loop_.guard([&] { multi.write(socket); });
 }
 
-void Multi::write(curl_socket_t socket) {
+void CurlMulti::write(curl_socket_t socket) {
   int running = 0;
   check_curl(curl_multi_socket_action(multi_.get(), socket, CURL_CSELECT_OUT, &running));
   const auto found = watches_.find(socket);
@@ -105,14 +105,14 @@ void Multi::write(curl_socket_t socket) {
 }
 
 // Closes connections by reset. So none stays in TIME_WAIT, and repeated runs do not use up the free ports.
-int Multi::on_open(void*, curl_socket_t socket, curlsocktype) {
+int CurlMulti::on_open(void*, curl_socket_t socket, curlsocktype) {
   const linger at_once = {1, 0};
   setsockopt(socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
   return CURL_SOCKOPT_OK;
 }
 
-int Multi::on_timer(CURLM*, long timeout_ms, void* self) {
-  auto* multi = static_cast<Multi*>(self);
+int CurlMulti::on_timer(CURLM*, long timeout_ms, void* self) {
+  auto* multi = static_cast<CurlMulti*>(self);
   event* timer = multi->timer_.get();
   multi->is_timer_due_ = timeout_ms == 0;
   if (timeout_ms <= 0) return event_del(timer);
@@ -120,10 +120,10 @@ int Multi::on_timer(CURLM*, long timeout_ms, void* self) {
   return event_add(timer, &timeout);
 }
 
-void Multi::on_timeout(int, short, void* self) { static_cast<Multi*>(self)->is_timer_due_ = true; }
+void CurlMulti::on_timeout(int, short, void* self) { static_cast<CurlMulti*>(self)->is_timer_due_ = true; }
 
-int Multi::on_close(void* self, curl_socket_t socket) {
-  static_cast<Multi*>(self)->watches_.erase(socket);
+int CurlMulti::on_close(void* self, curl_socket_t socket) {
+  static_cast<CurlMulti*>(self)->watches_.erase(socket);
   return close(socket);
 }
 

@@ -10,12 +10,12 @@
 namespace hearsay::http_nodes {
 
 /// A libcurl multi handle whose sockets and timers an event loop serves. One thread.
-class Multi {
+class CurlMulti {
  public:
   /// `connections`: how many it keeps open between transfers. `loop` must outlive it.
-  Multi(Loop& loop, long connections);
-  Multi(const Multi&) = delete;
-  Multi& operator=(const Multi&) = delete;
+  CurlMulti(EventLoop& loop, long connections);
+  CurlMulti(const CurlMulti&) = delete;
+  CurlMulti& operator=(const CurlMulti&) = delete;
 
   /// Adds a transfer, which the next `run_timers` starts. Remove `easy` before it is freed.
   void add(CURL* easy);
@@ -55,7 +55,7 @@ class Multi {
   void write(curl_socket_t socket);
   Watch make_watch(curl_socket_t socket);
 
-  Loop& loop_;
+  EventLoop& loop_;
   Event timer_;
   bool is_timer_due_ = false;
   std::unordered_map<curl_socket_t, Watch> watches_;

@@ -14,7 +14,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "metrics/state.hpp"
+#include "metrics/key_value_state.hpp"
 
 namespace hearsay::http_nodes {
 namespace {
@@ -60,7 +60,7 @@ const char* current_date() {
 
 }  // namespace
 
-NodeServer::NodeServer(NodeId id, std::uint16_t port, Loop& loop, NodeHandler& handler,
+NodeServer::NodeServer(NodeId id, std::uint16_t port, EventLoop& loop, NodeHandler& handler,
                        bool closes_idle_connections)
     : id_(id),
       listener_(port, "--set cluster.start_port=0, or to `hearsay up` --start-port 0"),
@@ -178,14 +178,13 @@ void NodeServer::serve_keys(evhttp_request* request, std::string_view path) {
   if (!key)
     return reply(request, 400, "Bad Request",
                  "a key is UTF-8 text, percent-encoded, such as /kv/timeout; a percent sign is %25");
-  if (key->size() > wire::kMostKey)
-    return reply(request, 413, "Payload Too Large",
-                 fmt::format("a key has at most {} bytes", wire::kMostKey));
+  if (key->size() > wire::kMaxKey)
+    return reply(request, 413, "Payload Too Large", fmt::format("a key has at most {} bytes", wire::kMaxKey));
   if (method == EVHTTP_REQ_PUT) {
     const std::string_view value = body_of(request);
-    if (value.size() > wire::kMostValue)
+    if (value.size() > wire::kMaxValue)
       return reply(request, 413, "Payload Too Large",
-                   fmt::format("a value has at most {} bytes", wire::kMostValue));
+                   fmt::format("a value has at most {} bytes", wire::kMaxValue));
     if (!is_text(value)) return reply(request, 400, "Bad Request", "a value is UTF-8 text");
     return write(request, {*key, std::string(value)});
   }
@@ -203,7 +202,7 @@ void NodeServer::write(evhttp_request* request, Entry entry) {
     return reply(request, 507, "Insufficient Storage",
                  fmt::format("this cluster takes at most {} versions, and {} MiB of keys and values, "
                              "including overwritten and deleted ones",
-                             kMaxVersions, metrics::State::kMostBytes >> 20));
+                             kMaxVersions, metrics::KeyValueState::kMaxBytes >> 20));
   reply(request, 200, "OK", fmt::format("{{\"version\":{}}}\n", *version), "application/json");
 }
 

@@ -79,7 +79,7 @@ class NodeServer {
  public:
   /// Starts to serve node `id` on `port`; 0 takes a free port. `loop` and `handler` must outlive the server.
   /// Throws CannotRun as a Listener does.
-  NodeServer(NodeId id, std::uint16_t port, Loop& loop, NodeHandler& handler,
+  NodeServer(NodeId id, std::uint16_t port, EventLoop& loop, NodeHandler& handler,
              bool closes_idle_connections = true);
   ~NodeServer();
   NodeServer(NodeServer&&) = delete;
@@ -111,7 +111,7 @@ class NodeServer {
 
   NodeId id_;
   Listener listener_;
-  Loop& loop_;
+  EventLoop& loop_;
   NodeHandler& handler_;
   HttpLimits limits_ = {.body_bytes = kMaxJsonBodyBytes, .header_bytes = 2 * kMaxHeaderBytes};
   std::optional<HttpServer> http_;  // empty while the node is down

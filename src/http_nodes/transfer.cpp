@@ -77,12 +77,12 @@ void Transfer::issue_ticket() {
   headers_ = std::move(headers);
 }
 
-void Transfer::prepare(Request request, CURLU* url) {
+void Transfer::prepare(GossipRequest request, CURLU* url) {
   request_ = std::move(request);
   was_delivered_ = has_sent_part_ = false;
   attempts_ = idle_checks_ = 0;
   std::string& body = request_.body;
-  if (message().garbled) wire::corrupt(body);
+  if (message().is_corrupted) wire::corrupt(body);
   set(CURLOPT_CURLU, url);
   // A request that is cut announces one byte more than it has.
   set(CURLOPT_POSTFIELDSIZE, static_cast<long>(body.size()) + (message().cut ? 1 : 0));

@@ -12,7 +12,7 @@
 namespace hearsay::http_nodes {
 
 /// A message on its way to `message.node`.
-struct Request {
+struct GossipRequest {
   engine::Event message;
   std::string body;
 };
@@ -38,9 +38,9 @@ class Transfer {
   /// Whether this process has issued the ticket, now or earlier.
   static bool is_own_ticket(std::string_view ticket);
 
-  /// Prepares the handle. A garbled message gets a corrupt body. For a message that is cut, the connection
+  /// Prepares the handle. A corrupted message gets a corrupt body. For a message that is cut, the connection
   /// closes in the middle of the request. `url` must outlive the transfer.
-  void prepare(Request request, CURLU* url);
+  void prepare(GossipRequest request, CURLU* url);
 
   /// Call this when libcurl has finished. A failure makes the ticket invalid, so a node ignores the request
   /// if it still arrives.
@@ -79,7 +79,7 @@ class Transfer {
   std::unique_ptr<curl_slist, FreeList> headers_;
   std::unique_ptr<CURL, FreeEasy> easy_;
   std::string ticket_;
-  Request request_ = {};
+  GossipRequest request_ = {};
   std::string response_;
   bool was_delivered_ = false;
   bool has_sent_part_ = false;  // of a request that is cut

@@ -42,12 +42,12 @@ std::size_t unread(evhttp_connection* connection) {
 }  // namespace
 
 /// The connections themselves end with the server.
-Viewers::~Viewers() {
+DashboardViewers::~DashboardViewers() {
   for (const auto& [connection, request] : listening_)
     evhttp_connection_set_closecb(connection, nullptr, nullptr);
 }
 
-bool Viewers::answer(evhttp_request* request, std::string_view path) {
+bool DashboardViewers::answer(evhttp_request* request, std::string_view path) {
   if (path == "/")
     reply(request, "text/html; charset=utf-8", page::kPage);
   else if (path == "/page.css")
@@ -63,17 +63,17 @@ bool Viewers::answer(evhttp_request* request, std::string_view path) {
   return true;
 }
 
-void Viewers::listen(evhttp_request* request) {
+void DashboardViewers::listen(evhttp_request* request) {
   add_headers(request, "text/event-stream");
   evhttp_send_reply_start(request, 200, nullptr);
   evhttp_connection* connection = evhttp_request_get_connection(request);
-  evhttp_connection_set_closecb(connection, &Viewers::gone, this);
+  evhttp_connection_set_closecb(connection, &DashboardViewers::gone, this);
   listening_[connection] = request;
 }
 
 /// When a browser closes its connection, libevent detaches the request. Ending the response then frees it.
-void Viewers::gone(evhttp_connection* connection, void* self) {
-  auto& listening = static_cast<Viewers*>(self)->listening_;
+void DashboardViewers::gone(evhttp_connection* connection, void* self) {
+  auto& listening = static_cast<DashboardViewers*>(self)->listening_;
   const auto found = listening.find(connection);
   if (found == listening.end()) return;
   evhttp_request* request = found->second;
@@ -81,7 +81,7 @@ void Viewers::gone(evhttp_connection* connection, void* self) {
   if (evhttp_request_get_connection(request) == nullptr) evhttp_send_reply_end(request);
 }
 
-void Viewers::tell(std::string_view event, const std::string& data) {
+void DashboardViewers::tell(std::string_view event, const std::string& data) {
   const std::string text = "event: " + std::string(event) + "\ndata: " + data + "\n\n";
   const std::unique_ptr<evbuffer, decltype(&evbuffer_free)> chunk(evbuffer_new(), &evbuffer_free);
   std::vector<evhttp_connection*> slow;

@@ -12,13 +12,13 @@ struct evhttp_request;
 
 namespace hearsay::http_nodes {
 
-class Viewers {
+class DashboardViewers {
  public:
   /// `recording` returns the JSON that a new browser loads first.
-  explicit Viewers(std::function<std::string()> recording) : recording_(std::move(recording)) {}
-  ~Viewers();
-  Viewers(const Viewers&) = delete;
-  Viewers& operator=(const Viewers&) = delete;
+  explicit DashboardViewers(std::function<std::string()> recording) : recording_(std::move(recording)) {}
+  ~DashboardViewers();
+  DashboardViewers(const DashboardViewers&) = delete;
+  DashboardViewers& operator=(const DashboardViewers&) = delete;
 
   /// Answers a request for the page, its files or its events. Returns false if `path` is anything else.
   bool answer(evhttp_request* request, std::string_view path);

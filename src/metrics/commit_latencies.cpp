@@ -8,15 +8,16 @@
 
 namespace hearsay::metrics {
 
-void CommitLatencies::update(const Ledger& ledger, Tick now) {
-  while (next_ < ledger.opened()) open_.push_back(next_++);
-  const auto ended = std::partition(open_.begin(), open_.end(), [&](Slot slot) {
-    return !ledger.committed(slot) && !ledger.settled(slot) && now <= ledger.deadline(slot);
+void CommitLatencies::update(const CommitCounter& commit_counter, Tick now) {
+  while (next_ < commit_counter.count_opened()) open_.push_back(next_++);
+  const auto ended = std::partition(open_.begin(), open_.end(), [&](VersionIndex index) {
+    return !commit_counter.is_committed(index) && !commit_counter.settled(index) &&
+           now <= commit_counter.deadline(index);
   });
   const auto before = std::ssize(ascending_);
-  for (auto slot = ended; slot != open_.end(); ++slot) {
-    const VersionRecord& record = ledger.record(*slot);
-    const Duration took = ledger.committed(*slot) ? record.committed - record.published : kNever;
+  for (auto index = ended; index != open_.end(); ++index) {
+    const VersionRecord& record = commit_counter.record(*index);
+    const Duration took = commit_counter.is_committed(*index) ? record.committed - record.published : kNever;
     ascending_.push_back(took);
     if (took != kNever) sum_ += took;
   }

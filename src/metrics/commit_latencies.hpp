@@ -11,23 +11,23 @@
 
 namespace hearsay::metrics {
 
-class Ledger;
+class CommitCounter;
 
-struct LatencyFigure {
+struct LatencyQuantile {
   std::string_view name;
   double share;  ///< the quantile
 };
 
 /// The quantiles of commit latency that results show.
-inline constexpr std::array<LatencyFigure, 5> kLatencyFigures = {
+inline constexpr std::array<LatencyQuantile, 5> kLatencyQuantiles = {
     {{"min", 0}, {"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"max", 1}}};
 
 /// The exact commit latencies of a cluster that still runs, including the versions of outside clients. A
 /// version counts once it is committed or lost.
 class CommitLatencies {
  public:
-  /// Adds the versions that were committed or lost since the last call. Always pass the same ledger.
-  void update(const Ledger& ledger, Tick now);
+  /// Adds the versions that were committed or lost since the last call. Always pass the same commit counter.
+  void update(const CommitCounter& commit_counter, Tick now);
 
   /// Lost versions count as infinitely late. Nothing if the quantile falls on one, or if no version counts
   /// yet.
@@ -40,8 +40,8 @@ class CommitLatencies {
 
  private:
   std::vector<Duration> ascending_;  // lost: kNever
-  std::vector<Slot> open_;           // the slots below `next_` that do not count yet
-  Slot next_ = 0;
+  std::vector<VersionIndex> open_;   // the slots below `next_` that do not count yet
+  VersionIndex next_ = 0;
   Duration sum_ = 0;
 };
 

@@ -2,7 +2,7 @@
 
 namespace hearsay::metrics {
 
-void Downtimes::down(NodeId node, Tick at, Fate by) {
+void Downtimes::down(NodeId node, Tick at, FaultId by) {
   all_.push_back({at, kNever, last_[node], by});
   last_.put(node, static_cast<std::uint32_t>(all_.size() - 1));
 }
@@ -14,8 +14,8 @@ void Downtimes::up(NodeId node, Tick at) {
 
 void Downtimes::wiped(NodeId node) { all_[last_[node]].wipes = true; }
 
-std::vector<Fate> Downtimes::causes(NodeId node, Tick published, Tick last_learned, bool has_drops) const {
-  std::vector<Fate> faults;
+std::vector<FaultId> Downtimes::causes(NodeId node, Tick published, Tick last_learned, bool has_drops) const {
+  std::vector<FaultId> faults;
   const Downtime* first = nullptr;
   for (const Downtime* each = &all_[last_[node]]; each->until > published; each = &all_[each->earlier]) {
     if (each->from <= last_learned || each->wipes || each->until == kNever) faults.push_back(each->by);

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/batch.hpp"
+#include "base/message_batch.hpp"
 #include "base/sparse.hpp"
 
 namespace hearsay::metrics {
@@ -14,7 +14,7 @@ class Downtimes {
  public:
   explicit Downtimes(NodeId nodes) : last_(nodes) {}
 
-  void down(NodeId node, Tick at, Fate by);
+  void down(NodeId node, Tick at, FaultId by);
   void up(NodeId node, Tick at);
   void wiped(NodeId node);
 
@@ -24,19 +24,19 @@ class Downtimes {
   /// Returns the fault of each downtime that explains why a node lacks a version. Such a downtime overlaps
   /// the spread of the version, wipes the node, or still lasts. Without one, the first later downtime counts,
   /// unless `has_drops` gives another explanation.
-  std::vector<Fate> causes(NodeId node, Tick published, Tick last_learned, bool has_drops) const;
+  std::vector<FaultId> causes(NodeId node, Tick published, Tick last_learned, bool has_drops) const;
 
  private:
   struct Downtime {
     Tick from = kEver;
     Tick until = kEver;
     std::uint32_t earlier = 0;  // The index of this node's previous downtime.
-    Fate by = kGoesOn;
+    FaultId by = kNoFault;
     bool wipes = false;
   };
 
   std::vector<Downtime> all_ = std::vector<Downtime>(1);  // Index 0 ends each node's list.
-  Sparse<std::uint32_t> last_;
+  SparseNodeMap<std::uint32_t> last_;
   bool has_restarts_ = false;
 };
 

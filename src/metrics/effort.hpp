@@ -9,14 +9,14 @@
 
 namespace hearsay::metrics {
 
-class Effort {
+class SearchEffort {
  public:
   struct Count {
     std::uint64_t runs = 0;
     std::uint64_t work = 0;
 
     /// The trapped system calls, which follow the processor time more closely than `work` does. See
-    /// host::Setup::calls for their weights.
+    /// host::NodeSetup::calls for their weights.
     std::uint64_t calls = 0;
 
     Count& operator+=(const Count& more) {
@@ -33,7 +33,7 @@ class Effort {
     include({std::string(purpose), identity}, count);
   }
 
-  Effort& operator+=(const Effort& other) {
+  SearchEffort& operator+=(const SearchEffort& other) {
     for (const auto& [key, count] : other.all_) include(key, count);
     return *this;
   }

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "base/batch.hpp"
 #include "base/ids.hpp"
+#include "base/message_batch.hpp"
 #include "base/time.hpp"
 #include "metrics/connection.hpp"
 
@@ -18,13 +18,13 @@ struct Event {
   enum class Kind : std::uint8_t {
     open,     ///< the window of a fault opened
     close,    ///< the window of a fault closed
-    up,       ///< node `to` came up, in its life `life`
+    up,       ///< node `to` came up, in its incarnation `incarnation`
     down,     ///< node `to` went down
     deliver,  ///< `to` took in a message from `from`
     fail,     ///< a message from `from` to `to` failed: its connection broke, or `to` was down
-    learn,    ///< node `to`, in its life `life`, learned the version from `from`
+    learn,    ///< node `to`, in its incarnation `incarnation`, learned the version from `from`
     commit,   ///< the version was committed
-    send,     ///< `from` sent message `index` of `round` to `to`; `life` is the sender's life
+    send,     ///< `from` sent message `index` of `round` to `to`; `incarnation` is the sender's life
     publish,  ///< the version entered: by the initiator, or an outside client
 
     // Only for servers with `members`. At time 0, all that have joined believe each other alive. A node that
@@ -40,14 +40,14 @@ struct Event {
   Version version = 0;             ///< 0 where there is none
   std::vector<Version> more = {};  ///< the other versions, if a message tells several
   NodeId from = 0;                 ///< kInitiator: the initiator, or an outside client
-  Life life = 0;
+  Incarnation incarnation = 0;
   Round round = 0;             ///< only for send
   std::uint32_t index = 0;     ///< only for send
   NodeId to = 0;               ///< the receiver, or the node that the event is about
-  Fate fate = kGoesOn;         ///< send: the fault that dropped the message, if any; open, close: the fault
+  FaultId fault = kNoFault;    ///< send: the fault that dropped the message, if any; open, close: the fault
   std::uint32_t duration = 0;  ///< send, unless dropped: microseconds from send or release to arrival
   std::uint32_t copy = 0;      ///< send: the number of a copy that a fault made; 0: an original
-  Marks marks = 0;             ///< send: the marks that faults set; deliver: kGarbled if it was rejected
+  MessageMarks marks = 0;      ///< send: the marks that faults set; deliver: kCorrupted if it was rejected
   Tick left = 0;               ///< learn: when the message that told the version left
   std::string type = {};  ///< send: the "type" that a user's program gave the message. Else words for people
   bool is_of_machine = false;  ///< send: the program was down, and its machine refused or closed a connection

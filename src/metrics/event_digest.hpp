@@ -16,8 +16,8 @@ class EventDigest final : public EventSink {
     };
     const auto pair = [](std::uint32_t a, std::uint32_t b) { return std::uint64_t{a} << 32 | b; };
     add(static_cast<std::uint64_t>(event.version), static_cast<std::uint64_t>(event.left));
-    add(pair(event.from, event.life), pair(event.round, event.index));
-    add(pair(event.to, event.duration), pair(event.copy, std::uint32_t{event.fate} << 8 | event.marks));
+    add(pair(event.from, event.incarnation), pair(event.round, event.index));
+    add(pair(event.to, event.duration), pair(event.copy, std::uint32_t{event.fault} << 8 | event.marks));
     for (const Version version : event.more) add(static_cast<std::uint64_t>(version), 0);
     digest_.add(hash);
   }

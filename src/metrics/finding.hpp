@@ -10,17 +10,17 @@
 #include <utility>
 #include <vector>
 
-#include "base/batch.hpp"
-#include "base/ending.hpp"
 #include "base/ids.hpp"
+#include "base/message_batch.hpp"
+#include "base/process_exit.hpp"
 #include "base/time.hpp"
 
 namespace hearsay::metrics {
 
 /// A kind of mistake that programs make.
-struct Flaw {
-  std::string kind = {};    ///< its name, such as "not-retried". Compare kinds, never sentences
-  std::string should = {};  ///< what a program without this flaw does
+struct FindingKind {
+  std::string name = {};    ///< its name, such as "not-retried". Compare kinds, never sentences
+  std::string should = {};  ///< what a program without this kind of finding does
 };
 
 /// What kind of trouble a finding shows. An excuse explains only some kinds.
@@ -38,7 +38,7 @@ enum class Symptom : std::uint8_t {
 };
 
 /// Where and when a finding lies. That decides which excuses may explain it.
-struct Scope {
+struct FindingScope {
   std::vector<Symptom> symptoms = {Symptom::other};
 
   /// The groups of nodes that differ from each other. kInitiator stands for a node that is not known. Empty:
@@ -56,16 +56,16 @@ struct Scope {
 struct Finding {
   std::uint32_t run = 0;  ///< the index of the run in a merged result
   std::string text = {};  ///< a sentence without a full stop
-  Flaw flaw = {};
+  FindingKind kind = {};
   Version version = 0;       ///< the version that a node lacks; 0: none
   NodeId node = kInitiator;  ///< the node that lacks it, or made the mistake; kInitiator: no single one
   Tick at = kNever;          ///< the moment that matters; kNever: there is none
   std::vector<std::string> log =
       {};  ///< the end of the log at a crash, or a detector's report. Stores do not keep it
 
-  /// The figure that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
-  /// expectation judges. A run has at most one of those for each kind of flaw and each request.
-  std::string figure = {};
+  /// The metric that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
+  /// expectation judges. A run has at most one of those for each kind of kind of finding and each request.
+  std::string metric = {};
 
   /// The message to `node` that the text quotes. Stores do not keep it.
   struct Quoted {
@@ -75,14 +75,14 @@ struct Finding {
   std::optional<Quoted> quoted = {};
 
   // Of the following, stores keep what store/details.cpp declares.
-  Scope scope = {};
-  std::uint64_t lacking = 0;          ///< its part of Programs::lacking
-  std::set<Fate> blamed = {};         ///< the faults that its text names
-  bool has_untested_blame = false;    ///< Its text and its kind may name faults that it does not need.
-  bool has_new_kind = false;          ///< The test of its blame has changed its kind.
-  std::string counts_as = {};         ///< findings that share this count as one; empty: it counts by itself
-  std::string request = {};           ///< It names the invariant that is broken, or the late action.
-  std::optional<Ending> ending = {};  ///< of the process that crashed or hung
+  FindingScope scope = {};
+  std::uint64_t lacking = 0;        ///< its part of Programs::lacking
+  std::set<FaultId> blamed = {};    ///< the faults that its text names
+  bool has_untested_blame = false;  ///< Its text and its kind may name faults that it does not need.
+  bool has_new_kind = false;        ///< The test of its blame has changed its kind.
+  std::string counts_as = {};       ///< findings that share this count as one; empty: it counts by itself
+  std::string request = {};         ///< It names the invariant that is broken, or the late action.
+  std::optional<ProcessExit> exit = {};  ///< of the process that crashed or hung
 
   // The parts of its signature: see checks/signature.hpp.
   std::string mark = {};                     ///< what tells it from other bugs of its kind
@@ -103,12 +103,12 @@ struct Finding {
   // What it causes, or what has caused it.
   std::optional<NodeId> takes_out = {};  ///< the cluster has lost this node by it
 
-  /// The figure and the node of the finding that this one only accompanies.
+  /// The metric and the node of the finding that this one only accompanies.
   std::optional<std::pair<std::string, NodeId>> part_of = {};
 
   /// What the finding was before an excuse turned it into a warning.
   struct Excused {
-    std::string figure;
+    std::string metric;
     std::string kind;
     std::vector<std::string> faults;
   };
@@ -119,7 +119,7 @@ struct Finding {
   std::set<std::string> places =
       {};  ///< Each pair of lines between which a race with this signature happened.
 
-  bool lacks_frame() const { return ending && !frame; }
+  bool lacks_frame() const { return exit && !frame; }
 
   void set_former_signature(const std::string& signature) {
     former_signature = signature;
@@ -127,8 +127,8 @@ struct Finding {
   }
 };
 
-/// Counts findings as their figure does.
-class Count {
+/// Counts findings as their metric does.
+class FindingCount {
  public:
   void add(const Finding& finding) {
     if (finding.counts_as.empty() || shared_.insert(finding.counts_as).second) ++value_;

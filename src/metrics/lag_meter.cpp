@@ -14,7 +14,7 @@ void LagMeter::add(Duration late) {
   max_ = std::max(max_, late);
 }
 
-Lag LagMeter::lag() const { return {quantile(0.5), quantile(0.99), max_}; }
+DurationQuantiles LagMeter::lag() const { return {quantile(0.5), quantile(0.99), max_}; }
 
 // Values below 2^(kSubBits + 1) have a bucket each; every further power of two is divided in 2^kSubBits.
 std::size_t LagMeter::bucket(std::uint64_t late) {

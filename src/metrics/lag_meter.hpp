@@ -15,7 +15,7 @@ class LagMeter {
   /// Something happened `late` after it was due; negative counts as 0.
   void add(Duration late);
 
-  Lag lag() const;
+  DurationQuantiles lag() const;
   Duration max() const { return max_; }
 
  private:

@@ -10,15 +10,15 @@ std::optional<double> Loss::rate() const {
 Losses losses_of(const Outcome& outcome, bool of_servers) {
   if (!outcome.programs) return {{LossUnit::messages, {outcome.messages.dropped, outcome.messages.sent}}};
   const auto sum_of = [&programs = *outcome.programs](std::string_view name) {
-    const std::optional<Tally> tally = programs.tally_of(name);
-    return tally ? std::optional(static_cast<std::uint64_t>(tally->sum)) : std::nullopt;
+    const std::optional<MetricStats> stats = programs.stats_of(name);
+    return stats ? std::optional(static_cast<std::uint64_t>(stats->sum)) : std::nullopt;
   };
   Loss all = {outcome.messages.dropped, sum_of(kExposedMessages)};
   if (!of_servers) return {{LossUnit::messages, all}};
 
-  // The ledger counts a dropped request as one message, in place of its packets.
+  // The commit counter counts a dropped request as one message, in place of its packets.
   Loss requests = {0, sum_of(kExposedRequests)};
-  for (const Evidence& fault : outcome.faults) requests.dropped += fault.units.requests;
+  for (const FaultHits& fault : outcome.faults) requests.dropped += fault.units.requests;
   all.dropped -= requests.dropped;
   if (all.sent) *all.sent -= requests.dropped;
   all.dropped += sum_of(kLostFragments).value_or(0);

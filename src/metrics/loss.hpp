@@ -11,17 +11,18 @@
 
 namespace hearsay::metrics {
 
-/// A run of programs has these tallies. They count the traffic outside of its recovery periods, in which no
-/// fault acts. The first counts as the ledger does. The second counts the HTTP requests between servers.
+/// A run of programs has these statistics. They count the traffic outside of its recovery periods, in which
+/// no fault acts. The first counts as the commit counter does. The second counts the HTTP requests between
+/// servers.
 inline constexpr std::string_view kExposedMessages = "exposed_messages";
 inline constexpr std::string_view kExposedRequests = "exposed_requests";
 
-/// The ledger counts a datagram once. These tallies count its further fragments, and those of them that were
-/// lost.
+/// The commit counter counts a datagram once. These statistics count its further fragments, and those of them
+/// that were lost.
 inline constexpr std::string_view kFragments = "fragments";
 inline constexpr std::string_view kLostFragments = "lost_fragments";
 
-/// This tally has all messages of a run of programs, which a merged result has only as a sum.
+/// This statistics has all messages of a run of programs, which a merged result has only as a sum.
 inline constexpr std::string_view kSentMessages = "sent_messages";
 
 enum class LossUnit : std::uint8_t { messages, packets, requests };

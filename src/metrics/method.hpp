@@ -2,9 +2,9 @@
 
 namespace hearsay::metrics {
 
-/// The rules by which a release measured. Stored results keep this, because a figure may have had another
+/// The rules by which a release measured. Stored results keep this, because a metric may have had another
 /// meaning. Stores keep the numbers, so a number never changes.
-enum class Method {
+enum class MeasurementMethod {
   first = 1,   ///< the initiator never sent a version again; expectations judged the merged runs
   second = 2,  ///< coverage counted nodes when a version settled; a seed gave programs other runs
   third = 3,   ///< for programs, a later kill took commits back, and writes fell in step with their timers

@@ -18,14 +18,14 @@ double ratio(std::uint64_t part, std::uint64_t whole) {
 
 void count(Summary& summary, const VersionRecord& version) {
   ++summary.published;
-  if (version.end == End::open) {
+  if (version.end == VersionEnd::open) {
     ++summary.open;
     return;
   }
-  if (version.end == End::committed) ++summary.committed;
-  if (version.end == End::lost) ++summary.lost;
+  if (version.end == VersionEnd::committed) ++summary.committed;
+  if (version.end == VersionEnd::lost) ++summary.lost;
   if (version.never_entered()) ++summary.never_entered;
-  if (version.end == End::committed && version.overtaken > 0) ++summary.overtaken;
+  if (version.end == VersionEnd::committed && version.overtaken > 0) ++summary.overtaken;
   summary.coverage += share_holding(version);
   summary.latencies.push_back(version.latency());
 }
@@ -45,7 +45,7 @@ Digest fold(const Digest& so_far, const Digest& next) {
   return {hash.low64, hash.high64};
 }
 
-void merge(Evidence& into, const Evidence& next) {
+void merge(FaultHits& into, const FaultHits& next) {
   HEARSAY_CHECK(into.name == next.name, "merged runs are of one scenario");
   into.eligible += next.eligible;
   into.hit += next.hit;
@@ -58,9 +58,9 @@ void merge(Evidence& into, const Evidence& next) {
   into.independent &= next.independent && into.chance == next.chance;
   if (into.chance != next.chance) into.chance.reset();
   into.instants += next.instants;
-  const std::size_t room = Evidence::kMostTimes - into.times.size();
+  const std::size_t space = FaultHits::kMaxTimes - into.times.size();
   into.times.insert(into.times.end(), next.times.begin(),
-                    next.times.begin() + static_cast<std::ptrdiff_t>(std::min(room, next.times.size())));
+                    next.times.begin() + static_cast<std::ptrdiff_t>(std::min(space, next.times.size())));
 }
 
 void merge(PhaseMessages& into, const PhaseMessages& next) {
@@ -78,25 +78,25 @@ void merge(std::optional<Recovery>& into, const std::optional<Recovery>& next) {
   into->late = std::max(into->late, next->late);
 }
 
-void merge(std::optional<Served>& into, std::optional<Served>&& next, std::uint32_t run) {
+void merge(std::optional<ServedValues>& into, std::optional<ServedValues>&& next, std::uint32_t run) {
   if (!into || !next) return;
-  for (Apart& apart : next->apart) apart.run = run;
+  for (DivergentKey& apart : next->apart) apart.run = run;
   std::ranges::move(next->apart, std::back_inserter(into->apart));
   into->staleness = *worst(into->staleness, next->staleness);
   into->late = std::max(into->late, next->late);
   into->beaten += next->beaten;
 }
 
-void merge(MaelstromFigures& into, const MaelstromFigures& next) {
-  using Figures = MaelstromFigures;
-  for (const auto count : {&Figures::operations, &Figures::answered, &Figures::messages, &Figures::stable,
-                           &Figures::stale, &Figures::lost})
+void merge(MaelstromMetrics& into, const MaelstromMetrics& next) {
+  using Metrics = MaelstromMetrics;
+  for (const auto count : {&Metrics::operations, &Metrics::answered, &Metrics::messages, &Metrics::stable,
+                           &Metrics::stale, &Metrics::lost})
     into.*count += next.*count;
-  for (const auto time : {&Figures::median, &Figures::p95, &Figures::p99, &Figures::max})
+  for (const auto time : {&Metrics::median, &Metrics::p95, &Metrics::p99, &Metrics::max})
     into.*time = std::max(into.*time, next.*time);
 }
 
-void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::uint32_t run) {
+void merge(std::optional<ProgramResult>& into, std::optional<ProgramResult>&& next, std::uint32_t run) {
   if (!into || !next) return;
   into->unanswered += next->unanswered;
   into->busy |= next->busy;
@@ -117,10 +117,10 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
                 [&others = next->inapplicable](const auto& each) { return !others.contains(each.first); });
   for (const auto& [bound, why] : next->bounds)
     if (std::string& own = into->bounds.try_emplace(bound, why).first->second; why.empty()) own.clear();
-  into->figures.resize(run);
-  into->figures.push_back(next->figures.empty() ? Tallies() : std::move(next->figures.front()));
+  into->stats.resize(run);
+  into->stats.push_back(next->stats.empty() ? StatsByMetric() : std::move(next->stats.front()));
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);
-  for (Programs::WorstCase& each : next->worst_cases)
+  for (ProgramResult::WorstCase& each : next->worst_cases)
     into->worst_cases.emplace_back(std::move(each)).run = run;
   for (Finding& finding : next->findings) finding.run = run;
   std::ranges::move(next->findings, std::back_inserter(into->findings));
@@ -133,67 +133,68 @@ void append(std::vector<VersionRecord>& into, std::vector<VersionRecord>&& next,
 
 }  // namespace
 
-std::vector<Finding> Programs::findings_of(std::string_view figure) const {
+std::vector<Finding> ProgramResult::findings_of(std::string_view metric) const {
   std::vector<Finding> all;
   std::ranges::copy_if(findings, std::back_inserter(all),
-                       [figure](const Finding& each) { return each.figure == figure; });
+                       [metric](const Finding& each) { return each.metric == metric; });
   return all;
 }
 
-std::string Programs::worst_case_of(std::string_view metric, std::size_t run) const {
+std::string ProgramResult::worst_case_of(std::string_view metric, std::size_t run) const {
   for (const WorstCase& each : worst_cases)
     if (each.run == run && each.metric == metric) return each.text;
   for (const Finding& each : findings)
-    if (each.run == run && each.figure == metric) return each.text;
+    if (each.run == run && each.metric == metric) return each.text;
   return "";
 }
 
-std::uint64_t Programs::count_of(std::string_view figure) const {
-  Count count;
+std::uint64_t ProgramResult::count_of(std::string_view metric) const {
+  FindingCount count;
   for (const Finding& finding : findings)
-    if (finding.figure == figure) count.add(finding);
+    if (finding.metric == metric) count.add(finding);
   return count.value();
 }
 
-std::optional<Tally> Programs::tally_of(std::string_view figure) const {
-  if (figures.empty()) return {};
-  Tally all;
-  for (const Tallies& run : figures) {
-    const auto found = run.find(figure);
+std::optional<MetricStats> ProgramResult::stats_of(std::string_view metric) const {
+  if (stats.empty()) return {};
+  MetricStats all;
+  for (const StatsByMetric& run : stats) {
+    const auto found = run.find(metric);
     if (found == run.end()) return {};
     all += found->second;
   }
   return all;
 }
 
-void Programs::add(std::string_view figure, Finding finding) {
-  finding.figure = figure;
+void ProgramResult::add(std::string_view metric, Finding finding) {
+  finding.metric = metric;
   findings.push_back(std::move(finding));
 }
 
-Tally& Programs::measure(std::string_view figure) {
-  figures.resize(1);
-  return figures.front()[std::string(figure)];
+MetricStats& ProgramResult::measure(std::string_view metric) {
+  stats.resize(1);
+  return stats.front()[std::string(metric)];
 }
 
 void Shortfalls::add(NodeId node, std::uint64_t versions) {
   auto place = std::ranges::lower_bound(named, node, {}, &OfNode::node);
   if (place == named.end() || place->node != node) place = named.insert(place, {node, 0});
   place->versions += versions;
-  if (named.size() <= kMostNamed) return;
+  if (named.size() <= kMaxNamed) return;
   of_others += named.back().versions;
   named.pop_back();
 }
 
 double share_holding(const VersionRecord& version) {
   if (version.coverage) return *version.coverage;
-  if (version.required == 0) return version.end == End::committed ? 1 : 0;  // all have gone down since
+  if (version.required == 0) return version.end == VersionEnd::committed ? 1 : 0;  // all have gone down since
   return static_cast<double>(version.holding) / version.required;
 }
 
-std::optional<Lag> worst(const std::optional<Lag>& a, const std::optional<Lag>& b) {
+std::optional<DurationQuantiles> worst(const std::optional<DurationQuantiles>& a,
+                                       const std::optional<DurationQuantiles>& b) {
   if (!a || !b) return a ? a : b;
-  return Lag{std::max(a->p50, b->p50), std::max(a->p99, b->p99), std::max(a->max, b->max)};
+  return DurationQuantiles{std::max(a->p50, b->p50), std::max(a->p99, b->p99), std::max(a->max, b->max)};
 }
 
 HitUnits& HitUnits::operator+=(const HitUnits& other) {
@@ -204,7 +205,7 @@ HitUnits& HitUnits::operator+=(const HitUnits& other) {
   return *this;
 }
 
-Messages& Messages::operator+=(const Messages& other) {
+MessageCounts& MessageCounts::operator+=(const MessageCounts& other) {
   sent += other.sent;
   delivered += other.delivered;
   dropped += other.dropped;
@@ -219,7 +220,7 @@ Messages& Messages::operator+=(const Messages& other) {
 }
 
 bool is_late(const VersionRecord& version, const Outcome& outcome) {
-  return version.end == End::lost && version.required > 0 &&
+  return version.end == VersionEnd::lost && version.required > 0 &&
          (version.holding == version.required || (outcome.programs && share_holding(version) >= 1));
 }
 
@@ -262,14 +263,14 @@ void merge(Outcome& into, Outcome&& next) {
                 "merged runs are of one scenario");
   append(into.versions, std::move(next.versions), into.runs);
   append(into.foreign, std::move(next.foreign), into.runs);
-  into.meddled += next.meddled;
+  into.told_externally += next.told_externally;
   for (const auto& [node, versions] : next.restarted.named) into.restarted.add(node, versions);
   into.restarted.of_others += next.restarted.of_others;
   into.runs += 1;
   into.added += next.added;
   into.duration += next.duration;
   into.interrupted |= next.interrupted;
-  if (next.unit == Unit::run) into.unit = Unit::run;
+  if (next.unit == SamplingUnit::run) into.unit = SamplingUnit::run;
   into.messages += next.messages;
   for (std::size_t i = 0; i < into.faults.size(); ++i) {
     merge(into.faults[i], next.faults[i]);
@@ -288,7 +289,7 @@ void merge(Outcome& into, Outcome&& next) {
   merge(into.recovery, next.recovery);
   merge(into.served, std::move(next.served), into.runs - 1);
   merge(into.programs, std::move(next.programs), into.runs - 1);
-  into.facts.insert(into.facts.end(), next.facts.begin(), next.facts.end());
+  into.run_values.insert(into.run_values.end(), next.run_values.begin(), next.run_values.end());
 }
 
 }  // namespace hearsay::metrics

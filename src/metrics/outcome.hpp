@@ -12,29 +12,29 @@
 #include <string_view>
 #include <vector>
 
-#include "base/batch.hpp"
 #include "base/build.hpp"
 #include "base/digest.hpp"
 #include "base/ids.hpp"
+#include "base/message_batch.hpp"
 #include "base/time.hpp"
 #include "base/write.hpp"
 #include "metrics/effort.hpp"
 #include "metrics/finding.hpp"
-#include "metrics/tally.hpp"
+#include "metrics/metric_stats.hpp"
 
 namespace hearsay::metrics {
 
-struct Journal;
+struct RunLog;
 
 /// How a version ended.
-enum class End {
+enum class VersionEnd {
   committed,
   lost,
   open,  ///< only after an interruption: published less than `deadline` before it
 };
 
 /// The messages that one fault dropped on their way to nodes that still lacked the version when it settled.
-struct Taken {
+struct DroppedMessages {
   std::uint32_t fault;  ///< index into Outcome::faults
   std::uint64_t messages;
 };
@@ -43,18 +43,18 @@ struct Taken {
 struct VersionRecord {
   std::uint32_t run = 0;  ///< the index of the run in a merged result
   Version version = 0;
-  End end = End::open;
+  VersionEnd end = VersionEnd::open;
   Tick published = 0;          ///< the intended instant
   Tick committed = kNever;     ///< kNever unless it ended committed
   std::uint32_t required = 0;  ///< how many nodes had to hold it when it settled
   std::uint32_t holding = 0;   ///< how many of these nodes held it then
   std::uint64_t learnings = 0;
-  std::uint64_t sent = 0;         ///< messages that tell it
-  Tick last_learned = kNever;     ///< the last time a node learned it; kNever: it never entered the cluster
-  std::vector<Taken> taken = {};  ///< if lost: dropped messages to nodes that lack it, by fault
-  std::uint64_t refused = 0;      ///< if lost: failed or rejected messages to nodes that lack it
-  bool foreign = false;           ///< a foreign client published it: nobody judges it
-  std::uint32_t down = 0;         ///< if lost: how many of the nodes that lack it were down at its end
+  std::uint64_t sent = 0;      ///< messages that tell it
+  Tick last_learned = kNever;  ///< the last time a node learned it; kNever: it never entered the cluster
+  std::vector<DroppedMessages> dropped = {};  ///< if lost: dropped messages to nodes that lack it, by fault
+  std::uint64_t refused = 0;                  ///< if lost: failed or rejected messages to nodes that lack it
+  bool foreign = false;                       ///< a foreign client published it: nobody judges it
+  std::uint32_t down = 0;       ///< if lost: how many of the nodes that lack it were down at its end
   std::uint32_t overtaken = 0;  ///< nodes that lacked it at its commit, but held newer values of all its keys
   std::shared_ptr<const Write> write = {};  ///< what it carries; null: nothing
 
@@ -69,7 +69,7 @@ struct VersionRecord {
 
   /// The first few of the nodes that `down` and `returned` count.
   std::vector<NodeId> down_nodes = {};
-  static constexpr std::size_t kMostDownNodes = 6;
+  static constexpr std::size_t kMaxDownNodes = 6;
   std::uint32_t returned = 0;  ///< If lost: the nodes that lack it since they were down, and are back.
   std::vector<std::uint32_t> kills = {};  ///< The indices of the faults that took `down_nodes` down.
 
@@ -79,11 +79,11 @@ struct VersionRecord {
   bool never_entered() const { return learnings == 0; }
 
   /// The time from publish to commit; kNever unless the version committed.
-  Duration latency() const { return end == End::committed ? committed - published : kNever; }
+  Duration latency() const { return end == VersionEnd::committed ? committed - published : kNever; }
 };
 
 /// The balance of messages: sent = delivered + dropped + failed + in_flight, exactly.
-struct Messages {
+struct MessageCounts {
   std::uint64_t sent = 0;
   std::uint64_t delivered = 0;  ///< the receiver's handler took it in
   std::uint64_t dropped = 0;    ///< a fault dropped it
@@ -95,7 +95,7 @@ struct Messages {
   std::uint64_t foreign = 0;   ///< requests of foreign clients; `sent` does not count them
   std::uint64_t bytes = 0;     ///< the bodies of all messages that were sent, without headers
 
-  Messages& operator+=(const Messages& other);
+  MessageCounts& operator+=(const MessageCounts& other);
 };
 
 /// What a fault hit, if nodes are servers.
@@ -109,7 +109,7 @@ struct HitUnits {
 };
 
 /// The proof that a fault hit.
-struct Evidence {
+struct FaultHits {
   std::string name;
   std::string kind;
   std::uint64_t eligible = 0;  ///< messages that reached it, matched its selectors and came in its window
@@ -123,35 +123,36 @@ struct Evidence {
   std::optional<double> chance = {};  ///< the configured chance of an eligible message to be hit, if any
   bool independent = false;           ///< each eligible message was hit with `chance`, independently
 
-  std::vector<Tick> times = {};  ///< the first kMostTimes instants at which it acted on nodes
+  std::vector<Tick> times = {};  ///< the first kMaxTimes instants at which it acted on nodes
   std::uint64_t instants = 0;    ///< at how many instants it acted
-  static constexpr std::size_t kMostTimes = 1'000;
+  static constexpr std::size_t kMaxTimes = 1'000;
 
   HitUnits units = {};
-  std::vector<NodeId> victims = {};  ///< The first kMostTimes nodes that it hit, in order.
+  std::vector<NodeId> victims = {};  ///< The first kMaxTimes nodes that it hit, in order.
   Tick began = 0;                    ///< When it first opened, if it did. Merged runs have the latest time.
 
   void add_victims(const std::vector<NodeId>& more) {
     for (const NodeId node : more)
-      if (victims.size() < kMostTimes) victims.push_back(node);
+      if (victims.size() < kMaxTimes) victims.push_back(node);
   }
 
   /// The fault acted at this instant. Call this once for each instant.
   void add_time(Tick at) {
-    if (++instants <= kMostTimes) times.push_back(at);
+    if (++instants <= kMaxTimes) times.push_back(at);
   }
 };
 
 /// The distribution of many durations. Mostly, this is how late the machine was: with each event that was
 /// due, and with each message until its receiver took it in or the message failed.
-struct Lag {
+struct DurationQuantiles {
   Duration p50 = 0;
   Duration p99 = 0;
   Duration max = 0;
 };
 
-/// The greater value of each figure. If one side is missing, returns the other.
-std::optional<Lag> worst(const std::optional<Lag>& a, const std::optional<Lag>& b);
+/// The greater value of each metric. If one side is missing, returns the other.
+std::optional<DurationQuantiles> worst(const std::optional<DurationQuantiles>& a,
+                                       const std::optional<DurationQuantiles>& b);
 
 /// How the scenario clock of a live run dealt with the machine.
 struct ClockWait {
@@ -177,7 +178,7 @@ struct Recovery {
 };
 
 /// A key for which nodes that are up serve different values at the end of a run.
-struct Apart {
+struct DivergentKey {
   std::uint32_t run = 0;  ///< the index of the run in a merged result
   std::string key = {};
   Tick since = 0;                   ///< when the first value that some of them lack was written
@@ -186,16 +187,16 @@ struct Apart {
 };
 
 /// What nodes served, where versions carry entries.
-struct Served {
-  std::vector<Apart> apart = {};
-  Lag staleness = {};  ///< how long a node went on serving a value after a newer one was written; kNever: to
-                       ///< the end. Merged runs keep the worst.
-  Duration late = 0;   ///< how much of `staleness` may be an error of measurement
+struct ServedValues {
+  std::vector<DivergentKey> apart = {};
+  DurationQuantiles staleness = {};  ///< how long a node went on serving a value after a newer one was
+                                     ///< written; kNever: to the end. Merged runs keep the worst.
+  Duration late = 0;         ///< how much of `staleness` may be an error of measurement
   std::uint64_t beaten = 0;  ///< how many writes lost against older ones, because the clocks of nodes differ
 };
 
-/// The figures that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
-struct MaelstromFigures {
+/// The metrics that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
+struct MaelstromMetrics {
   std::uint64_t operations = 0;  ///< the writes and reads of clients, with their last reads
   std::uint64_t answered = 0;    ///< operations that succeeded
   std::uint64_t messages = 0;    ///< between nodes, and to and from services
@@ -209,7 +210,7 @@ struct MaelstromFigures {
 };
 
 /// A wait beyond the quiet time, for what time may mend.
-struct Overtime {
+struct ExtendedWait {
   Duration quiet = 0;           ///< how long the cluster had in all
   Duration too_short = 0;       ///< the longest time after which it still failed
   bool has_progress = false;    ///< more time mended something
@@ -217,12 +218,12 @@ struct Overtime {
 };
 
 /// How a run in haste waited for its cluster.
-struct Waits {
+struct RecoveryWaits {
   /// How long a failure lasted at most that time then mended, by the stem of its signature.
   std::map<std::string, Duration> mended_after = {};
 
-  std::optional<Overtime> needed = {};     ///< the longest that ended with a cluster that was right
-  std::optional<Overtime> outlasted = {};  ///< one that ended with a failure
+  std::optional<ExtendedWait> needed = {};     ///< the longest that ended with a cluster that was right
+  std::optional<ExtendedWait> outlasted = {};  ///< one that ended with a failure
   Duration of_controls = 0;      ///< The longest quiet time that a control run needed, if it waited longer.
   bool has_settled = false;      ///< in the end, for as long as a short ending needs
   bool is_short = false;         ///< the run had a short ending
@@ -234,9 +235,9 @@ inline constexpr const char* kCutShort =
     R"(a run spent its budget of steps; "budget" in [clients] sets a larger one)";
 
 /// What a run showed of the user's own program, if nodes run it.
-struct Programs {
-  std::vector<Finding> findings = {};  ///< by run
-  std::vector<Tallies> figures = {};   ///< by run; checks declare what their names mean
+struct ProgramResult {
+  std::vector<Finding> findings = {};     ///< by run
+  std::vector<StatsByMetric> stats = {};  ///< by run; checks declare what their names mean
 
   std::uint64_t unanswered = 0;  ///< versions that no node acknowledged: nobody judges them
   bool busy = false;             ///< nodes were still reading at the end: missing versions may be in flight
@@ -247,12 +248,12 @@ struct Programs {
   std::uint64_t work = 0;  ///< steps: a node woke, wrote a line, or wrote 1000 bytes
   std::uint64_t service_messages = 0;  ///< to and from services; `Outcome::messages` does not count them
   Duration precision = 0;              ///< the most by which a latency may be too long
-  MaelstromFigures maelstrom = {};
+  MaelstromMetrics maelstrom = {};
 
-  /// Why some run did not judge a figure, by its name.
+  /// Why some run did not judge a metric, by its name.
   std::map<std::string, std::string, std::less<>> unjudged = {};
 
-  /// Why nothing in any run could have raised a figure, by its name.
+  /// Why nothing in any run could have raised a metric, by its name.
   std::map<std::string, std::string, std::less<>> inapplicable = {};
 
   /// Tells in words what gave a metric its value in one run. It is no mistake. Stores do not keep it.
@@ -263,7 +264,7 @@ struct Programs {
   };
   std::vector<WorstCase> worst_cases = {};
 
-  /// Release 0.10 would have given these figures another value in some run. Stores do not keep this.
+  /// Release 0.10 would have given these metrics another value in some run. Stores do not keep this.
   std::set<std::string, std::less<>> redefined = {};
 
   /// What a container did until the end of a run.
@@ -288,7 +289,7 @@ struct Programs {
     std::vector<Service> services = {};  ///< It has one for each node if some run in images.
   } traffic = {};
 
-  std::set<Build> builds = {};  ///< of the programs that got ready. Stores do not keep them
+  std::set<SanitizerBuild> builds = {};  ///< of the programs that got ready. Stores do not keep them
 
   /// The longest run of plain words in each line that servers logged. Stores do not keep them.
   std::set<std::string> phrases = {};
@@ -308,46 +309,48 @@ struct Programs {
   bool has_fallen = false;
 
   /// It counts this run, and all further runs that its result has needed. Stores do not keep it.
-  Effort effort = {};
+  SearchEffort effort = {};
 
-  // What a search learns from a run: see Lesson. Stores do not keep it.
-  Waits waits = {};
+  // What a search learns from a run: see Hint. Stores do not keep it.
+  RecoveryWaits waits = {};
   std::set<std::string> upheld = {};     ///< the excuses that a second run has upheld
   std::set<std::string> refuted = {};    ///< A second run has shown that these excuses do not hold.
   std::set<std::string> concluded = {};  ///< the findings of a full ending
 
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
   std::map<std::string, bool> sometimes = {};
-  std::shared_ptr<const Journal> journal = {};  ///< only if the run was asked for it; of the first run
+  std::shared_ptr<const RunLog> run_log = {};  ///< only if the run was asked for it; of the first run
 
   /// It says why the run did not judge a bound, such as `the time of the action "sync"`. The reason is empty
   /// if it did.
   std::map<std::string, std::string> bounds = {};
 
-  /// The findings of a figure; with "", the plain warnings.
-  std::vector<Finding> findings_of(std::string_view figure) const;
-  std::uint64_t count_of(std::string_view figure) const;
+  /// The findings of a metric; with "", the plain warnings.
+  std::vector<Finding> findings_of(std::string_view metric) const;
+  std::uint64_t count_of(std::string_view metric_name) const;
 
   /// Returns the worst case of a metric in a run, or else its first finding there. It may be empty.
   std::string worst_case_of(std::string_view metric, std::size_t run) const;
 
-  /// A figure of all runs together. Nothing if some run lacks it.
-  std::optional<Tally> tally_of(std::string_view figure) const;
+  /// A metric of all runs together. Nothing if some run lacks it.
+  std::optional<MetricStats> stats_of(std::string_view metric_name) const;
 
-  /// For a single run: adds a finding to a figure, or gives the tally of a figure to fill.
-  void add(std::string_view figure, Finding finding);
-  Tally& measure(std::string_view figure);
+  /// For a single run: adds a finding to a metric, or gives the statistics of a metric to fill.
+  void add(std::string_view metric_name, Finding finding);
+  MetricStats& measure(std::string_view metric_name);
 
-  /// Says why the run cannot judge a figure. The first reason stays.
-  void cannot_judge(std::string_view figure, std::string why) { unjudged.emplace(figure, std::move(why)); }
+  /// Says why the run cannot judge a metric. The first reason stays.
+  void cannot_judge(std::string_view metric_name, std::string why) {
+    unjudged.emplace(metric_name, std::move(why));
+  }
 };
 
-/// The figure of an expectation in one run. Its least and its greatest possible value differ if a late
-/// machine or a foreign client may have changed it. NaN: the run does not show the figure.
-struct Fact {
-  double least = 0;
-  double greatest = 0;
-  double seen = greatest;
+/// The metric of an expectation in one run. Its least and its greatest possible value differ if a late
+/// machine or a foreign client may have changed it. NaN: the run does not show the metric.
+struct RunValue {
+  double min = 0;
+  double max = 0;
+  double seen = max;
 };
 
 /// Messages that were sent just after the window of a fault opened or closed, or a node went down or came up.
@@ -364,7 +367,7 @@ struct Shortfalls {
     std::uint64_t versions = 0;
   };
 
-  static constexpr std::size_t kMostNamed = 6;
+  static constexpr std::size_t kMaxNamed = 6;
   std::vector<OfNode> named = {};  ///< The nodes with the lowest numbers, ascending.
   std::uint64_t of_others = 0;
 
@@ -372,7 +375,7 @@ struct Shortfalls {
 };
 
 /// What statistics count as one independent observation.
-enum class Unit { version, run };
+enum class SamplingUnit { version, run };
 
 /// One run, or several merged ones.
 struct Outcome {
@@ -383,29 +386,29 @@ struct Outcome {
   std::uint32_t nodes = 0;
   Duration duration = 0;  ///< summed over the runs
   bool interrupted = false;
-  Unit unit = Unit::version;
+  SamplingUnit unit = SamplingUnit::version;
   bool sequential = false;  ///< runs were added until they were enough: statistics must allow for that
   std::vector<VersionRecord> versions;  ///< by run, then in order of publishing
   std::vector<VersionRecord> foreign;   ///< versions that foreign clients published
-  std::uint64_t meddled = 0;            ///< how many of `versions` a node learned from foreign clients
+  std::uint64_t told_externally = 0;    ///< how many of `versions` a node learned from foreign clients
   NearWindows near_windows = {};
-  Messages messages;
-  std::vector<PhaseMessages> phases;      ///< only phases that expectations name
-  std::vector<Evidence> faults;           ///< in file order
-  std::optional<Recovery> recovery;       ///< only where it was asked for
-  std::optional<Served> served = {};      ///< only where versions carry entries
-  std::optional<Programs> programs = {};  ///< only where nodes run the user's own program
-  std::vector<Fact> facts;                ///< for each run, one for each expectation
-  std::optional<Digest> trace_digest;     ///< only of deterministic worlds
-  Digest learned_digest = {};             ///< who learned what in which life, no times
-  std::optional<Lag> lag;                 ///< only of worlds in real time
+  MessageCounts messages;
+  std::vector<PhaseMessages> phases;           ///< only phases that expectations name
+  std::vector<FaultHits> faults;               ///< in file order
+  std::optional<Recovery> recovery;            ///< only where it was asked for
+  std::optional<ServedValues> served = {};     ///< only where versions carry entries
+  std::optional<ProgramResult> programs = {};  ///< only where nodes run the user's own program
+  std::vector<RunValue> run_values;            ///< for each run, one for each expectation
+  std::optional<Digest> trace_digest;          ///< only of deterministic worlds
+  Digest learned_digest = {};                  ///< who learned what in which life, no times
+  std::optional<DurationQuantiles> lag;        ///< only of worlds in real time
   Shortfalls restarted = {};
   std::optional<ClockWait> clock = {};  ///< Only if the clock waits for the machine.
 
   Duration waited() const { return clock ? clock->waited : 0; }
 };
 
-/// The figures that text, JSON and verdicts give of an outcome's versions. Open versions count only in
+/// The metrics that text, JSON and verdicts give of an outcome's versions. Open versions count only in
 /// `published` and `open`.
 struct Summary {
   std::uint64_t published = 0;

@@ -2,22 +2,22 @@
 
 namespace hearsay::metrics {
 
-void RecoveryMeter::settled(Slot slot, Tick at) {
+void RecoveryMeter::settled(VersionIndex index, Tick at) {
   if (!asked_ || at >= begin_) return;
-  if (slot >= over_before_.size()) over_before_.resize(slot + 1);
-  over_before_[slot] = true;
+  if (index >= over_before_.size()) over_before_.resize(index + 1);
+  over_before_[index] = true;
 }
 
-void RecoveryMeter::wiped(Slot slot) {
-  if (!healed() && over_before(slot)) over_before_[slot] = false;
+void RecoveryMeter::wiped(VersionIndex index) {
+  if (!healed() && over_before(index)) over_before_[index] = false;
 }
 
-void RecoveryMeter::dropped(Slot slot) {
-  if (over_before(slot)) over_before_[slot] = false;
-  if (counts(slot)) recovered_ = kNever;
+void RecoveryMeter::dropped(VersionIndex index) {
+  if (over_before(index)) over_before_[index] = false;
+  if (counts(index)) recovered_ = kNever;
 }
 
-void RecoveryMeter::heal(Tick at, Slot before) {
+void RecoveryMeter::heal(Tick at, VersionIndex before) {
   healed_ = at;
   before_ = before;
 }

@@ -26,19 +26,19 @@ class RecoveryMeter {
   }
 
   /// Whether the holders of a version must be known even after it has settled.
-  bool needs(Slot slot) const { return asked_ && (!healed() || slot < before_); }
+  bool needs(VersionIndex index) const { return asked_ && (!healed() || index < before_); }
 
   /// A version settled, was wiped from a node that is down, or was dropped by one that is up.
-  void settled(Slot slot, Tick at);
-  void wiped(Slot slot);
-  void dropped(Slot slot);
+  void settled(VersionIndex index, Tick at);
+  void wiped(VersionIndex index);
+  void dropped(VersionIndex index);
 
   /// Recovery never waits for this version.
-  void excuse(Slot slot) { excused_.insert(slot); }
+  void excuse(VersionIndex index) { excused_.insert(index); }
 
   /// The faults healed at `at`; `before` versions were opened by then. Next, call `lack` with how many of
   /// these versions the nodes lack.
-  void heal(Tick at, Slot before);
+  void heal(Tick at, VersionIndex before);
 
   /// `lack` raises the count of versions that nodes that are up lack. `hold` lowers it.
   void lack(std::uint64_t more) { lacking_ += more; }
@@ -48,7 +48,9 @@ class RecoveryMeter {
   void look(Tick at);
 
   /// Whether recovery waits for this version. If so, report its changes with `lack` and `hold`.
-  bool counts(Slot slot) const { return slot < before_ && !over_before(slot) && !excused_.contains(slot); }
+  bool counts(VersionIndex index) const {
+    return index < before_ && !over_before(index) && !excused_.contains(index);
+  }
 
   /// Whether recovery is measured, and has not come yet.
   bool awaited() const { return asked_ && recovered_ == kNever; }
@@ -58,13 +60,13 @@ class RecoveryMeter {
 
  private:
   bool healed() const { return healed_ != kNever; }
-  bool over_before(Slot slot) const { return slot < over_before_.size() && over_before_[slot]; }
+  bool over_before(VersionIndex index) const { return index < over_before_.size() && over_before_[index]; }
 
   bool asked_ = false;
   Tick begin_ = 0;
   std::vector<bool> over_before_;  // by slot: it was over before the faults began
-  std::set<Slot> excused_;
-  Slot before_ = 0;
+  std::set<VersionIndex> excused_;
+  VersionIndex before_ = 0;
   std::uint64_t lacking_ = 0;
   Tick healed_ = kNever;
   Tick recovered_ = kNever;

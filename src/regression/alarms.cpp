@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
@@ -17,7 +17,7 @@ using scenario::Expectation;
 
 /// Returns the versions that are on the good side of a bound on a rate.
 Counts counts_for(const Expectation& rate, const Samples& samples) {
-  const verdict::Goal goal = verdict::goal_of(rate.condition);
+  const verdict::RateGoal goal = verdict::goal_of(rate.condition);
   const Duration time = goal.within;
   if (!rate.during.empty() || !goal.at_least)
     return {row_of_expectation(samples.rates, text_of(rate.that, rate.during)), kWholeRate};
@@ -25,33 +25,34 @@ Counts counts_for(const Expectation& rate, const Samples& samples) {
   return {time == kNever - 1 ? &samples.committed : nullptr, samples.versions};
 }
 
-bool had_none_of(const checks::Figure& figure, const Samples& before) {
-  if (const auto counts = before.named.find(std::string(figure.name)); counts != before.named.end())
+bool had_none_of(const checks::MetricSpec& metric, const Samples& before) {
+  if (const auto counts = before.named.find(std::string(metric.name)); counts != before.named.end())
     return std::ranges::max(counts->second) == 0;
-  const auto held = before.facts.find(figure.expectation());
-  return held != before.facts.end() && std::ranges::min(held->second) == 1;
+  const auto held = before.held_bounds.find(metric.expectation());
+  return held != before.held_bounds.end() && std::ranges::min(held->second) == 1;
 }
 
 class Alarms {
  public:
-  Alarms(const Samples& before, const Samples& samples, const NewRuns& now, const Terms& terms,
-         std::vector<Metric>& all)
+  Alarms(const Samples& before, const Samples& samples, const NewRuns& now, const ComparisonTerms& terms,
+         std::vector<ComparedMetric>& all)
       : before_(before), samples_(samples), now_(now), terms_(terms), all_(all) {}
 
   void add_expectation(std::size_t index) {
     const Expectation& expectation = now_.scenario.expectations[index];
     const std::string text = text_of(expectation.that, expectation.during);
     const bool fails = now_.judgement.expectations.at(index).verdict == verdict::Verdict::fail;
-    Metric& metric = metric_of(expectation, text);
-    metric.figure = expectation.condition.figure;
+    ComparedMetric& metric = metric_of(expectation, text);
+    metric.of_check = expectation.condition.spec;
     metric.holds = expectation.condition.is_rate() && !fails && held(samples_, expectation);
-    if (metric.figure != nullptr && metric.figure->counts_findings() && is_never_measured(*metric.figure)) {
+    if (metric.of_check != nullptr && metric.of_check->counts_findings() &&
+        is_never_measured(*metric.of_check)) {
       // A run that skips a check has not broken it. The metric of the check tells that it is gone.
       all_.erase(all_.begin() + (&metric - all_.data()));
       return;
     }
     if (!fails || expectation.severity != scenario::Severity::fail) return;
-    if (!has_expectation(terms_.old_keys, text) && row_of_expectation(before_.facts, text) == nullptr)
+    if (!has_expectation(terms_.old_keys, text) && row_of_expectation(before_.held_bounds, text) == nullptr)
       metric.alarm = Reason::new_expectation;
     else if (held(before_, expectation))
       metric.alarm = Reason::no_longer_holds;
@@ -63,31 +64,31 @@ class Alarms {
         return each.condition.is_rate() && verdict::goal_of(each.condition).within == within.first &&
                !held(samples_, each);
       };
-      if (Metric* const metric = find(Kind::bound, subject_within(within.first)))
+      if (ComparedMetric* const metric = find(Kind::bound, program_within(within.first)))
         metric->holds = std::ranges::none_of(now_.scenario.expectations, breaks);
     }
   }
 
   /// Without signatures, the baseline tells only whether it had any failure of a check.
   void add_failures() {
-    scenario::Search earlier;  // It accepts a signature as an entry of [[known]] does.
+    scenario::SearchConfig earlier;  // It accepts a signature as an entry of [[known]] does.
     if (before_.signatures)
       for (const auto& [signature, runs] : *before_.signatures) earlier.known[signature] = "";
     if (before_.findings)
       for (const auto& [signature, row] : *before_.findings) earlier.known[signature] = "";
-    for (const checks::Ruling& ruling : checks::judge(now_.scenario, now_.outcome).all) {
-      const metrics::Finding& finding = ruling.finding;
-      Metric* const metric = find(Kind::signature, checks::signature_of(finding));
+    for (const checks::JudgedFinding& judged_finding : checks::judge(now_.scenario, now_.outcome).all) {
+      const metrics::Finding& finding = judged_finding.finding;
+      ComparedMetric* const metric = find(Kind::signature, checks::signature_of(finding));
       if (metric == nullptr) continue;
-      metric->figure = ruling.figure;
-      if (ruling.standing > checks::Standing::known) continue;
+      metric->of_check = judged_finding.spec;
+      if (judged_finding.status > checks::FindingStatus::known) continue;
       const bool is_new = before_.signatures ? checks::entry_for(finding, earlier).empty()
-                                             : had_none_of(*ruling.figure, before_);
+                                             : had_none_of(*judged_finding.spec, before_);
       if (is_new && needs_no_statistics(finding))
         metric->alarm = Reason::new_bug;
       else if (is_new && !metric->gap && !metric->alarm)
         metric->alarm = Reason::new_failure;
-      else if (!metric->alarm && ruling.standing == checks::Standing::fails &&
+      else if (!metric->alarm && judged_finding.status == checks::FindingStatus::fails &&
                terms_.unchanged_nodes.contains(finding.node))
         metric->alarm = Reason::same_program;
     }
@@ -97,14 +98,14 @@ class Alarms {
   /// may have had the same ones.
   void note_waivers() {
     if (!now_.outcome.programs) return;
-    for (Metric& metric : all_)
-      if (metric.figure != nullptr && !metric.gap &&
-          now_.outcome.programs->count_of(metric.figure->name) == 0 &&
-          checks::has_waivers(metric.figure->name, *now_.outcome.programs))
+    for (ComparedMetric& metric : all_)
+      if (metric.of_check != nullptr && !metric.gap &&
+          now_.outcome.programs->count_of(metric.of_check->name) == 0 &&
+          checks::has_waivers(metric.of_check->name, *now_.outcome.programs))
         metric.gap = Reason::waived;
     for (const metrics::Finding& finding : now_.outcome.programs->findings_of(checks::kWaived)) {
-      Metric& metric = *find(Kind::signature, checks::signature_of(finding));
-      metric.figure = checks::figure_named(checks::kWaived);
+      ComparedMetric& metric = *find(Kind::signature, checks::signature_of(finding));
+      metric.of_check = checks::metric_named(checks::kWaived);
       if (before_.named.contains(std::string(checks::kWaived))) continue;
       metric.before = NAN;
       metric.gap = Reason::no_baseline_value;
@@ -114,8 +115,8 @@ class Alarms {
   /// A run that was ended has measured nothing else. The messages of the busiest runs show the size of the
   /// storm.
   void add_storm() {
-    for (Metric& metric : all_) {
-      if (metric.kind == Kind::signature && metric.subject == checks::kTrafficStorm.kind) {
+    for (ComparedMetric& metric : all_) {
+      if (metric.kind == Kind::signature && metric.name == checks::kTrafficStorm.name) {
         metric.alarm = Reason::storm;
       } else if (metric.kind == Kind::messages) {
         metric.alarm = Reason::storm;
@@ -132,56 +133,56 @@ class Alarms {
   void add_vanished_metrics() {
     const auto crashes = before_.named.find(std::string(checks::kCrashes));
     const bool had_crashes = crashes != before_.named.end() && std::ranges::max(crashes->second) > 0;
-    if (const Metric* const now = find(Kind::count, std::string(checks::kCrashes));
+    if (const ComparedMetric* const now = find(Kind::count, std::string(checks::kCrashes));
         now != nullptr && now->before == 0 && now->now > 0 && std::ranges::count(now->new_runs, 0.0) == 0)
       return;  // The new crash explains them, and is no pass.
-    for (Metric& metric : all_)
-      if (metric.is_amount() && metric.figure != nullptr && is_never_measured(*metric.figure) &&
-          !only_warns(*metric.figure) &&
-          std::ranges::count(before_.named.at(metric.subject), kNotJudged) == 0 &&
-          (metric.figure->counts_findings() || !had_crashes))
+    for (ComparedMetric& metric : all_)
+      if (metric.is_amount() && metric.of_check != nullptr && is_never_measured(*metric.of_check) &&
+          !only_warns(*metric.of_check) &&
+          std::ranges::count(before_.named.at(metric.name), kNotJudged) == 0 &&
+          (metric.of_check->counts_findings() || !had_crashes))
         metric.alarm = Reason::no_longer_measured;
   }
 
  private:
-  Metric* find(Kind kind, const std::string& subject) {
-    const auto found = std::ranges::find_if(all_, [&](const Metric& each) {
+  ComparedMetric* find(Kind kind, const std::string& subject) {
+    const auto found = std::ranges::find_if(all_, [&](const ComparedMetric& each) {
       return each.kind == kind &&
-             (kind == Kind::bound ? same_expectation(each.subject, subject) : each.subject == subject);
+             (kind == Kind::bound ? same_expectation(each.name, subject) : each.name == subject);
     });
     return found == all_.end() ? nullptr : &*found;
   }
 
-  Metric& metric_of(const Expectation& expectation, const std::string& text) {
-    if (Metric* const listed = find(Kind::bound, text)) return *listed;
+  ComparedMetric& metric_of(const Expectation& expectation, const std::string& text) {
+    if (ComparedMetric* const listed = find(Kind::bound, text)) return *listed;
     const bool has_counts = expectation.condition.is_rate();
     return all_.emplace_back(fraction_metric(
         text, Kind::bound, has_counts && before_.has_commits ? counts_for(expectation, before_) : Counts(),
         has_counts ? counts_for(expectation, samples_) : Counts()));
   }
 
-  bool only_warns(const checks::Figure& figure) const {
+  bool only_warns(const checks::MetricSpec& spec) const {
     constexpr std::uint64_t kAnyCount = 1'000'000'000;
-    return figure.counts_findings()
-               ? checks::standing_of(kAnyCount, figure, now_.scenario) != checks::Standing::fails
-               : figure.is_optional;
+    return spec.counts_findings()
+               ? checks::relative_result_of(kAnyCount, spec, now_.scenario) != checks::FindingStatus::fails
+               : spec.is_optional;
   }
 
-  bool is_never_measured(const checks::Figure& figure) const {
-    return now_.outcome.programs && !samples_.named.contains(std::string(figure.name));
+  bool is_never_measured(const checks::MetricSpec& spec) const {
+    return now_.outcome.programs && !samples_.named.contains(std::string(spec.name));
   }
 
   const Samples& before_;
   const Samples& samples_;
   const NewRuns& now_;
-  const Terms& terms_;
-  std::vector<Metric>& all_;
+  const ComparisonTerms& terms_;
+  std::vector<ComparedMetric>& all_;
 };
 
 }  // namespace
 
-void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now, const Terms& terms,
-                std::vector<Metric>& all) {
+void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now,
+                const ComparisonTerms& terms, std::vector<ComparedMetric>& all) {
   Alarms alarms(before, samples, now, terms, all);
   for (std::size_t i = 0; i < now.scenario.expectations.size(); ++i) alarms.add_expectation(i);
   alarms.note_latency_bounds();
@@ -196,14 +197,14 @@ std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
   constexpr double kTimesOfStorm = 30;
   const auto busiest = std::ranges::max_element(before.sent);
   if (busiest == before.sent.end() || *busiest == 0 ||
-      !had_none_of(*checks::figure_named(checks::kCrashes), before))
+      !had_none_of(*checks::metric_named(checks::kCrashes), before))
     return {};
   // Without a measured length, that of the load gives a limit that is at least as wide.
   Duration length =
       std::max({scenario.run.length,
                 static_cast<Duration>(scenario.publish.versions) * scenario.publish.interval, kSecond});
   if (const auto times =
-          before.named.find(std::string(checks::figure_named(checks::kPacketsSinceFault)->per));
+          before.named.find(std::string(checks::metric_named(checks::kPacketsSinceFault)->per));
       times != before.named.end())
     if (const std::uint64_t time = times->second[static_cast<std::size_t>(busiest - before.sent.begin())];
         time != kNotJudged)
@@ -219,9 +220,9 @@ std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
 
 Duration short_wait(const Samples& before) {
   Duration longest = 20 * kSecond;
-  for (const checks::Figure* figure : checks::figures())
-    if (const auto times = before.named.find(std::string(figure->name));
-        figure->unit == checks::Figure::Unit::time && times != before.named.end())
+  for (const checks::MetricSpec* metric : checks::metric_specs())
+    if (const auto times = before.named.find(std::string(metric->name));
+        metric->unit == checks::MetricSpec::Unit::time && times != before.named.end())
       for (const std::uint64_t time : times->second)
         if (time < static_cast<std::uint64_t>(kNever))
           longest = std::max(longest, static_cast<Duration>(time));
@@ -231,13 +232,13 @@ Duration short_wait(const Samples& before) {
 bool held(const Samples& samples, const Expectation& expectation) {
   const scenario::Condition& condition = expectation.condition;
   if (!condition.is_rate()) {
-    const Samples::Row* const row =
-        row_of_expectation(samples.facts, text_of(expectation.that, expectation.during));
-    return row != nullptr && std::ranges::count(*row, 0U) == 0;
+    const Samples::PerRun* const per_run =
+        row_of_expectation(samples.held_bounds, text_of(expectation.that, expectation.during));
+    return per_run != nullptr && std::ranges::count(*per_run, 0U) == 0;
   }
   const double share = fraction_metric("", Kind::bound, {}, counts_for(expectation, samples)).now;
   if (std::isnan(share)) return false;
-  const verdict::Goal goal = verdict::goal_of(condition);
+  const verdict::RateGoal goal = verdict::goal_of(condition);
   return condition.quantile == 0 ? condition.holds(goal.at_least ? share : 1 - share)
                                  : share >= (goal.at_least ? goal.bound : 1 - goal.bound);
 }

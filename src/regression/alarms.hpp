@@ -11,8 +11,8 @@
 namespace hearsay::regression {
 
 /// `samples` belong to `now`. Each expectation on a rate gets a metric of its own.
-void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now, const Terms& terms,
-                std::vector<Metric>& all);
+void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now,
+                const ComparisonTerms& terms, std::vector<ComparedMetric>& all);
 
 /// Returns the traffic at which a new run under the same load is a storm. Old runs that crashed or were
 /// silent give none.

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checks/traffic_parts.hpp"
-#include "scenario/figure.hpp"
+#include "scenario/metric_spec.hpp"
 #include "verdict/intervals.hpp"
 
 namespace hearsay::regression {
@@ -84,7 +84,7 @@ enum class Strength : std::uint8_t {
 };
 
 /// What a statistical test has found.
-struct Evidence {
+struct TestStatistics {
   Strength loss = Strength::none;
   Strength gain = Strength::none;
   bool is_outsized = false;                        ///< The mean or the tail is several times worse.
@@ -107,19 +107,19 @@ struct Change {
   /// What `before` and `now` of a time are. They are the medians, unless only a few runs are worse.
   enum class Statistic : std::uint8_t { usual, p90, worst_run };
 
-  std::string subject;  ///< A signature, or as in expectations: "commit_latency.p99", "lost == 0".
+  std::string name;  ///< A signature, or as in expectations: "commit_latency.p99", "lost == 0".
   Kind kind = Kind::rate;
   double before = NAN;  ///< NaN: that side has no value.
   double now = NAN;
   Status status = Status::same;
   Reason reason = Reason::no_evidence;
   std::string excused_by = {};  ///< The subject that has gained.
-  Evidence evidence = {};
+  TestStatistics statistics = {};
   std::vector<std::uint64_t> seeds = {};  ///< Up to three runs that show it. The worst one comes first.
   Statistic statistic = Statistic::usual;
   std::size_t runs_before = 0;  ///< The runs that `before` comes from.
   std::size_t runs_now = 0;
-  const scenario::Figure* figure = nullptr;  ///< The figure that it is, that it bounds, or that counts it.
+  const scenario::MetricSpec* spec = nullptr;  ///< The metric that it is, that it bounds, or that counts it.
   bool is_of_program = false;
   bool is_lower_bound = false;           ///< The true value is greater than `now`.
   std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
@@ -129,17 +129,17 @@ struct Change {
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }
-  bool is_traffic() const { return kind == Kind::count && figure != nullptr && figure->is_traffic; }
+  bool is_traffic() const { return kind == Kind::count && spec != nullptr && spec->is_traffic; }
   bool is_any_traffic() const { return is_traffic() || kind == Kind::messages; }
   bool has_values() const { return !std::isnan(before) && !std::isnan(now); }
   /// No new run has this failure, and it was frequent enough that more runs can show its fix.
   bool may_be_fixed() const {
-    constexpr double kLeastFailingRuns = 7.5;
+    constexpr double kMinFailingRuns = 7.5;
     return kind == Kind::signature && status == Status::same && now == 0 && runs_now < runs_before &&
-           before * static_cast<double>(runs_before) > kLeastFailingRuns;
+           before * static_cast<double>(runs_before) > kMinFailingRuns;
   }
   bool wants_more_runs() const {
-    return evidence.loss > Strength::none || (is_undecided() && evidence.runs_to_decide > 0);
+    return statistics.loss > Strength::none || (is_undecided() && statistics.runs_to_decide > 0);
   }
 };
 

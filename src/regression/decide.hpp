@@ -17,7 +17,7 @@ namespace hearsay::regression {
 struct NewRuns {
   const scenario::Scenario& scenario;
   const metrics::Outcome& outcome;
-  const verdict::Judgement& judgement;
+  const verdict::ScenarioResult& judgement;
 };
 
 /// A gain in one scenario has come with this growth of a metric of traffic.
@@ -35,7 +35,7 @@ using PaidTraffic = std::map<std::string, PaidGrowth>;
 /// Adds the growth for which the significant gains of a scenario pay. The greatest one stays.
 void add_paid_traffic(const std::vector<Change>& changes, const std::string& scenario, PaidTraffic& paid);
 
-struct Terms {
+struct ComparisonTerms {
   double error;  ///< One part of the command's chance of a false alarm. See `parts_of_error`.
   Keys old_keys = {};
   bool asks_the_same = false;  ///< The new runs must yield each metric of the old ones.
@@ -46,7 +46,7 @@ struct Terms {
 };
 
 /// Returns one change for each metric of either side.
-std::vector<Change> compare(const Samples& before, const NewRuns& now, const Terms& terms);
+std::vector<Change> compare(const Samples& before, const NewRuns& now, const ComparisonTerms& terms);
 
 /// Applies only the statistics, to exact samples of servers. The study of their error rates uses this.
 std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error);
@@ -55,12 +55,12 @@ std::vector<Change> compare_samples(const Samples& before, const Samples& now, d
 std::size_t parts_of_error(const Samples& before, const metrics::Outcome& now);
 
 /// Returns the least number of runs that can show any change.
-std::uint64_t least_runs(double error);
+std::uint64_t min_runs(double error);
 
 /// Returns the least share of clearly worse runs that keeps 19 of 20 such comparisons from passing. The other
 /// side has `runs_before`. If something had looked worse, the sides would have grown to `most_before` and
-/// `most` runs.
-double visible_share(const metrics::Outcome& now, std::size_t runs_before, std::size_t most_before,
-                     std::size_t most, double error);
+/// `max` runs.
+double visible_share(const metrics::Outcome& now, std::size_t runs_before, std::size_t max_before,
+                     std::size_t max, double error);
 
 }  // namespace hearsay::regression

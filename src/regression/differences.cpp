@@ -28,12 +28,12 @@ void Differences::add(double difference) {
 /// product of cosh(x d), for any x > 0. It falls as x grows, up to the best x.
 double Differences::log_chernoff() const {
   constexpr double kStep = 1.2;
-  double least = 0;
+  double min = 0;
   for (double x = -sum_ / squares_;; x *= kStep) {
     double bound = x * sum_;
     for (const auto& [size, times] : sizes_) bound += static_cast<double>(times) * log_cosh(x * size);
-    if (bound > least - 1e-9) return least;
-    least = bound;
+    if (bound > min - 1e-9) return min;
+    min = bound;
   }
 }
 
@@ -57,7 +57,7 @@ std::optional<verdict::Interval> Differences::interval() const {
   return verdict::Interval{mean() - margin, mean() + margin};
 }
 
-std::uint64_t Differences::least_count(double error) {
+std::uint64_t Differences::min_count(double error) {
   return static_cast<std::uint64_t>(std::max(1.0, std::ceil(-std::log2(error))));
 }
 

@@ -33,7 +33,7 @@ class Differences {
   std::optional<verdict::Interval> interval() const;
 
   /// The least number of pairs that can show anything.
-  static std::uint64_t least_count(double error);
+  static std::uint64_t min_count(double error);
 
  private:
   double log_chernoff() const;

@@ -7,7 +7,7 @@
 
 #include "base/median.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/traffic_count.hpp"
 #include "regression/amounts.hpp"
@@ -16,25 +16,25 @@
 namespace hearsay::regression {
 namespace {
 
-using Row = Samples::Row;
+using PerRun = Samples::PerRun;
 
 template <typename Key>
-const Row* row_in(const std::map<Key, Row>& rows, const auto& key) {
+const PerRun* row_in(const std::map<Key, PerRun>& rows, const auto& key) {
   const auto found = rows.find(Key(key));
   return found == rows.end() ? nullptr : &found->second;
 }
 
 template <typename Key>
-std::set<Key> keys_of_both(const std::map<Key, Row>& one, const std::map<Key, Row>& other) {
+std::set<Key> keys_of_both(const std::map<Key, PerRun>& one, const std::map<Key, PerRun>& other) {
   std::set<Key> keys;
   for (const auto* rows : {&one, &other})
     for (const auto& [key, row] : *rows) keys.insert(key);
   return keys;
 }
 
-Values values_in(const Row* row) {
+RunValues values_in(const PerRun* row) {
   if (row == nullptr) return {};
-  Values values(row->size());
+  RunValues values(row->size());
   std::ranges::transform(*row, values.begin(), [](std::uint64_t each) {
     return each == kNotJudged ? NAN : static_cast<double>(each);
   });
@@ -42,21 +42,21 @@ Values values_in(const Row* row) {
 }
 
 /// Returns the fraction of a perfect count that each run lacks.
-Values shortfalls_in(Counts counts) {
-  Values values = values_in(counts.most == 0 ? nullptr : counts.row);
-  for (double& each : values) each = std::max(1 - each / static_cast<double>(counts.most), 0.0);
+RunValues shortfalls_in(Counts counts) {
+  RunValues values = values_in(counts.max == 0 ? nullptr : counts.per_run);
+  for (double& each : values) each = std::max(1 - each / static_cast<double>(counts.max), 0.0);
   return values;
 }
 
-void note_missing_side(Metric& metric) {
+void note_missing_side(ComparedMetric& metric) {
   if (std::isnan(metric.before)) metric.gap = Reason::no_baseline_value;
   if (std::isnan(metric.now)) metric.gap = Reason::no_value_now;
 }
 
 /// A time is shown by its median, and all else by its mean.
-void summarize_runs(Metric& metric) {
-  const auto usual = [&](const Values& runs) {
-    const Values all = measured(runs);
+void summarize_runs(ComparedMetric& metric) {
+  const auto usual = [&](const RunValues& runs) {
+    const RunValues all = measured(runs);
     if (all.empty()) return static_cast<double>(NAN);
     return metric.kind == Kind::time || metric.kind == Kind::latency ? upper_median(all) : mean_of_runs(all);
   };
@@ -67,29 +67,29 @@ void summarize_runs(Metric& metric) {
 
 class MetricList {
  public:
-  MetricList(const Samples& before, const Samples& now, Nodes nodes, bool has_same_node_faults)
+  MetricList(const Samples& before, const Samples& now, NodeKind nodes, bool has_same_node_faults)
       : before_(before),
         now_(now),
         nodes_(nodes),
         has_same_load_(has_same_node_faults && before.nodes == now.nodes && before.versions == now.versions) {
   }
 
-  std::vector<Metric> all() && {
+  std::vector<ComparedMetric> all() && {
     add_rates();
     if (before_.versions > 0 || now_.versions > 0) add_latencies();
-    for (const checks::Figure* figure : checks::figures())
-      if (!figure->is_traffic) add_figure(*figure);
+    for (const checks::MetricSpec* spec : checks::metric_specs())
+      if (!spec->is_traffic) add_metric(*spec);
     add_signatures();
     add_bounds();
-    for (const checks::Figure* figure : checks::figures())
-      if (figure->is_traffic) add_figure(*figure);
+    for (const checks::MetricSpec* spec : checks::metric_specs())
+      if (spec->is_traffic) add_metric(*spec);
     add_messages();
     return std::move(all_);
   }
 
  private:
   /// `gap` applies if both sides have values.
-  void add(Metric metric, std::optional<Reason> gap = {}) {
+  void add(ComparedMetric metric, std::optional<Reason> gap = {}) {
     if (std::isnan(metric.before) && std::isnan(metric.now)) return;
     if (!metric.gap) metric.gap = gap;
     if (metric.gap == Reason::no_baseline_value && before_.has_earlier_method)
@@ -98,15 +98,15 @@ class MetricList {
   }
 
   /// Built-in nodes are compared seed by seed, so the further runs of one side do not count.
-  Row compared_runs(const Row* row) const {
-    Row runs = row == nullptr ? Row() : *row;
-    if (nodes_ == Nodes::built_in) runs.resize(std::min({runs.size(), before_.runs(), now_.runs()}));
+  PerRun compared_runs(const PerRun* row) const {
+    PerRun runs = row == nullptr ? PerRun() : *row;
+    if (nodes_ == NodeKind::built_in) runs.resize(std::min({runs.size(), before_.runs(), now_.runs()}));
     return runs;
   }
 
   void add_fraction(std::string subject, Kind kind, Counts before, Counts now) {
-    const Row old_runs = compared_runs(before.row);
-    add(fraction_metric(std::move(subject), kind, {&old_runs, before.most}, now));
+    const PerRun old_runs = compared_runs(before.per_run);
+    add(fraction_metric(std::move(subject), kind, {&old_runs, before.max}, now));
   }
 
   void add_rates() {
@@ -121,21 +121,22 @@ class MetricList {
 
   void add_bounds() {
     for (const Duration time : keys_of_both(before_.within, now_.within))
-      add_fraction(subject_within(time), Kind::bound, {row_in(before_.within, time), before_.versions},
+      add_fraction(program_within(time), Kind::bound, {row_in(before_.within, time), before_.versions},
                    {row_in(now_.within, time), now_.versions});
-    for (const auto& [text, row] : before_.facts)
-      add_fraction(text, Kind::bound, {&row}, {row_of_expectation(now_.facts, text)});
-    for (const auto& [text, row] : now_.facts)
-      if (row_of_expectation(before_.facts, text) == nullptr) add_fraction(text, Kind::bound, {}, {&row});
+    for (const auto& [text, row] : before_.held_bounds)
+      add_fraction(text, Kind::bound, {&row}, {row_of_expectation(now_.held_bounds, text)});
+    for (const auto& [text, row] : now_.held_bounds)
+      if (row_of_expectation(before_.held_bounds, text) == nullptr)
+        add_fraction(text, Kind::bound, {}, {&row});
   }
 
-  Metric percentile_metric(const std::string& name, double share) const {
+  ComparedMetric percentile_metric(const std::string& name, double share) const {
     const auto latency_in = [&](const Samples& side) {
       if (side.versions == 0 || (side.has_earlier_method && side.pace.empty()))
         return static_cast<double>(NAN);
       return static_cast<double>(side.pace.contains(name) ? side.pace.at(name).latency : kNever);
     };
-    Metric metric = {"commit_latency." + name, Kind::latency, latency_in(before_), latency_in(now_)};
+    ComparedMetric metric = {"commit_latency." + name, Kind::latency, latency_in(before_), latency_in(now_)};
     note_missing_side(metric);
     if (metric.gap) return metric;
     if (!before_.pace.contains(name)) {
@@ -155,21 +156,21 @@ class MetricList {
   void add_latencies() {
     bool has_risen = false;
     for (const auto& [name, share] : kPace) {
-      Metric metric = percentile_metric(name, share);
+      ComparedMetric metric = percentile_metric(name, share);
       has_risen |= metric.now > kLatencyThatMatters * metric.before;
       add(std::move(metric));
     }
     const auto slowest_of = [](const Samples& side) {
-      Values values = values_in(side.versions == 0 ? nullptr : &side.slowest);
+      RunValues values = values_in(side.versions == 0 ? nullptr : &side.slowest);
       for (std::size_t run = 0; run < values.size(); ++run)
         if (side.committed[run] < side.versions) values[run] = static_cast<double>(kNever);
       return values;
     };
-    Metric metric = {.subject = "commit_latency.max",
-                     .kind = Kind::latency,
-                     .old_runs = slowest_of(before_),
-                     .new_runs = slowest_of(now_),
-                     .margin = has_risen ? kLatencyThatMatters : kSeveralTimes};
+    ComparedMetric metric = {.name = "commit_latency.max",
+                             .kind = Kind::latency,
+                             .old_runs = slowest_of(before_),
+                             .new_runs = slowest_of(now_),
+                             .margin = has_risen ? kLatencyThatMatters : kSeveralTimes};
     summarize_runs(metric);
     add(std::move(metric), unless(before_.versions == now_.versions));
   }
@@ -178,69 +179,69 @@ class MetricList {
     return has_same_load ? std::nullopt : std::optional(Reason::other_load);
   }
 
-  void add_figure(const checks::Figure& figure) {
-    Metric metric = {.subject = std::string(figure.name),
-                     .kind = figure.unit == checks::Figure::Unit::time ? Kind::time : Kind::count,
-                     .old_runs = values_in(row_in(before_.named, figure.name)),
-                     .new_runs = values_in(row_in(now_.named, figure.name)),
-                     .margin = kLatencyThatMatters,
-                     .figure = &figure};
+  void add_metric(const checks::MetricSpec& spec) {
+    ComparedMetric metric = {.name = std::string(spec.name),
+                             .kind = spec.unit == checks::MetricSpec::Unit::time ? Kind::time : Kind::count,
+                             .old_runs = values_in(row_in(before_.named, spec.name)),
+                             .new_runs = values_in(row_in(now_.named, spec.name)),
+                             .margin = kLatencyThatMatters,
+                             .of_check = &spec};
     // Before schema 7, a baseline had 0 for a time that a run did not show.
     if (!before_.findings && metric.kind == Kind::time)
-      for (Values* runs : {&metric.old_runs, &metric.new_runs}) std::ranges::replace(*runs, 0.0, NAN);
-    const bool has_same_load = !figure.is_traffic || (scale_to_usual_time(metric) && has_same_load_);
+      for (RunValues* runs : {&metric.old_runs, &metric.new_runs}) std::ranges::replace(*runs, 0.0, NAN);
+    const bool has_same_load = !spec.is_traffic || (scale_to_usual_time(metric) && has_same_load_);
     summarize_runs(metric);
-    if (!metric.gap && !figure.counts_findings()) leave_out_crashes(metric);
+    if (!metric.gap && !spec.counts_findings()) leave_out_crashes(metric);
     if (!metric.gap) add_net_values(metric);
-    if (const auto bounds = now_.lower_bounds.find(metric.subject); bounds != now_.lower_bounds.end())
+    if (const auto bounds = now_.lower_bounds.find(metric.name); bounds != now_.lower_bounds.end())
       metric.is_lower_bound = 2 * bounds->second >= measured(metric.new_runs).size();
-    if (figure.is_traffic)
-      metric.part = part_that_moved(before_, now_, figure.counted, metric.now > metric.before);
-    if (!metric.gap && figure.name == checks::kStartup) metric.margin = margin_of_start(metric.before);
+    if (spec.is_traffic)
+      metric.part = part_that_moved(before_, now_, spec.counted, metric.now > metric.before);
+    if (!metric.gap && spec.name == checks::kStartup) metric.margin = margin_of_start(metric.before);
     add(std::move(metric), unless(has_same_load));
   }
 
   /// A baseline without net values has its gross ones instead, which are at least as great.
-  void add_net_values(Metric& metric) const {
-    const checks::Figure& figure = *metric.figure;
-    const auto net_of = [&](Values gross, const Samples& side) {
-      const Values net = values_in(row_in(side.named, figure.net));
+  void add_net_values(ComparedMetric& metric) const {
+    const checks::MetricSpec& spec = *metric.of_check;
+    const auto net_of = [&](RunValues gross, const Samples& side) {
+      const RunValues net = values_in(row_in(side.named, spec.net));
       for (std::size_t run = 0; run < net.size(); ++run) gross[run] = std::min(gross[run], net[run]);
       return gross;
     };
-    const bool is_any_phase = figure.is_traffic && samples_phases(figure);
-    if (!figure.net.empty() && !is_any_phase)
+    const bool is_any_phase = spec.is_traffic && samples_phases(spec);
+    if (!spec.net.empty() && !is_any_phase)
       metric.net = {
-          figure.harmless == checks::Figure::Cause::timer_phase ? Reason::timer_phase : Reason::short_pause,
+          spec.harmless == checks::MetricSpec::Cause::timer_phase ? Reason::timer_phase : Reason::short_pause,
           net_of(metric.old_runs, before_), net_of(metric.new_runs, now_)};
     const auto subtract = [&metric](double amount, Reason cause) {
-      Metric::Net& net = metric.net.emplace(Metric::Net{cause, metric.old_runs, metric.new_runs});
+      ComparedMetric::Net& net =
+          metric.net.emplace(ComparedMetric::Net{cause, metric.old_runs, metric.new_runs});
       for (double& each : net.new_runs) each = std::max(each - amount, 0.0);
     };
     const double delay = usual_value(checks::kStartup, now_) - usual_value(checks::kStartup, before_);
-    if (figure.includes_start && delay > 0) subtract(delay, Reason::slower_start);
-    if (const double moved = figure.is_traffic && !is_any_phase ? traffic_of_moved_bursts(figure) : 0;
-        moved != 0)
+    if (spec.includes_start && delay > 0) subtract(delay, Reason::slower_start);
+    if (const double moved = spec.is_traffic && !is_any_phase ? traffic_of_moved_bursts(spec) : 0; moved != 0)
       subtract(moved, Reason::timer_phase);
   }
 
   /// Whether a slow timer fires at many different times in the runs of the baseline. Its mean traffic then
   /// depends on no phase. The idle window has no bursts of its own.
-  bool samples_phases(const checks::Figure& figure) const {
-    constexpr std::size_t kLeastPhases = 8;
-    const checks::BurstTallies names(figure.net.empty() ? figure.name : checks::kPacketsSinceFault);
-    Values phases = measured(values_in(row_in(before_.named, names.phase)));
-    if (std::set(phases.begin(), phases.end()).size() < kLeastPhases) return false;
+  bool samples_phases(const checks::MetricSpec& spec) const {
+    constexpr std::size_t kMinPhases = 8;
+    const checks::BurstMetricNames names(spec.net.empty() ? spec.name : checks::kPacketsSinceFault);
+    RunValues phases = measured(values_in(row_in(before_.named, names.phase)));
+    if (std::set(phases.begin(), phases.end()).size() < kMinPhases) return false;
     std::ranges::sort(phases);
     return 3 * (p90_of_runs(phases) - phases[phases.size() / 10]) >= usual_value(names.pause, before_);
   }
 
-  /// Returns what another phase of a slow timer has moved into the window of a figure, or out of it. A timer
+  /// Returns what another phase of a slow timer has moved into the window of a metric, or out of it. A timer
   /// that now fires more often has no such excuse.
-  double traffic_of_moved_bursts(const checks::Figure& figure) const {
-    const checks::BurstTallies names(figure.name);
-    const Values before = measured(values_in(row_in(before_.named, names.count)));
-    const Values now = measured(values_in(row_in(now_.named, names.count)));
+  double traffic_of_moved_bursts(const checks::MetricSpec& spec) const {
+    const checks::BurstMetricNames names(spec.name);
+    const RunValues before = measured(values_in(row_in(before_.named, names.count)));
+    const RunValues now = measured(values_in(row_in(now_.named, names.count)));
     const double nodes = usual_value(names.nodes, now_);
     const auto has_shrunk = [&](const std::string& is, const std::string& was) {
       return kLatencyThatMatters * usual_value(is, now_) + 1 < usual_value(was, before_);
@@ -253,8 +254,8 @@ class MetricList {
            std::min(usual_value(names.size, now_), usual_value(names.size, before_));
   }
 
-  static double usual_value(std::string_view figure, const Samples& side) {
-    const Values all = measured(values_in(row_in(side.named, figure)));
+  static double usual_value(std::string_view metric_name, const Samples& side) {
+    const RunValues all = measured(values_in(row_in(side.named, metric_name)));
     return all.empty() ? NAN : upper_median(all);
   }
 
@@ -262,35 +263,35 @@ class MetricList {
   /// and of a second.
   double margin_of_start(double start) const {
     double whole = std::max<double>(start, kSecond);
-    for (const checks::Figure* figure : checks::figures())
-      if (const double time = usual_value(figure->name, before_);
-          figure->includes_start && time < static_cast<double>(kNever))
+    for (const checks::MetricSpec* spec : checks::metric_specs())
+      if (const double time = usual_value(spec->name, before_);
+          spec->includes_start && time < static_cast<double>(kNever))
         whole = std::max(whole, time);
     return 1 + (kLatencyThatMatters - 1) * whole / std::max(start, 1.0);
   }
 
   /// A run that is longer than usual may send more, in proportion. Returns false if the scenario has changed
   /// that time.
-  bool scale_to_usual_time(Metric& metric) const {
-    const Row* const before = row_in(before_.named, metric.figure->per);
-    const Row* const now = row_in(now_.named, metric.figure->per);
+  bool scale_to_usual_time(ComparedMetric& metric) const {
+    const PerRun* const before = row_in(before_.named, metric.of_check->per);
+    const PerRun* const now = row_in(now_.named, metric.of_check->per);
     if (before == nullptr || now == nullptr) return true;
     const auto usual = static_cast<double>(upper_median(*before));
-    const auto scale = [usual](Values& values, const Row& times) {
+    const auto scale = [usual](RunValues& values, const PerRun& times) {
       for (std::size_t run = 0; run < values.size(); ++run)
         if (const auto time = static_cast<double>(times[run]); time > usual) values[run] *= usual / time;
     };
     scale(metric.old_runs, *before);
     scale(metric.new_runs, *now);
-    return metric.figure->grows_with_run || std::ranges::count(*before, std::ranges::max(*now)) > 0;
+    return metric.of_check->grows_with_run || std::ranges::count(*before, std::ranges::max(*now)) > 0;
   }
 
   /// A crash changes all times and all traffic. So its run counts for those only if all runs crash.
-  void leave_out_crashes(Metric& metric) const {
-    const Values before = values_in(row_in(before_.named, checks::kCrashes));
-    const Values now = values_in(row_in(now_.named, checks::kCrashes));
+  void leave_out_crashes(ComparedMetric& metric) const {
+    const RunValues before = values_in(row_in(before_.named, checks::kCrashes));
+    const RunValues now = values_in(row_in(now_.named, checks::kCrashes));
     if (std::ranges::count(before, 0.0) + std::ranges::count(now, 0.0) == 0) return;
-    const auto leave_out = [](Values& values, const Values& crashes) {
+    const auto leave_out = [](RunValues& values, const RunValues& crashes) {
       for (std::size_t run = 0; run < crashes.size(); ++run)
         if (crashes[run] != 0) values[run] = NAN;
     };
@@ -303,69 +304,69 @@ class MetricList {
   }
 
   void add_signatures() {
-    const std::map<std::string, Row> none;
+    const std::map<std::string, PerRun> none;
     for (const std::string& signature :
          keys_of_both(before_.findings ? *before_.findings : none, now_.findings ? *now_.findings : none)) {
       const auto runs_of = [&](const Samples& side) {
-        if (!side.findings) return Values();
-        const Row* const row = row_in(*side.findings, signature);
-        return row == nullptr ? Values(side.runs()) : values_in(row);
+        if (!side.findings) return RunValues();
+        const PerRun* const row = row_in(*side.findings, signature);
+        return row == nullptr ? RunValues(side.runs()) : values_in(row);
       };
-      Metric metric = {.subject = signature,
-                       .kind = Kind::signature,
-                       .old_runs = runs_of(before_),
-                       .new_runs = runs_of(now_)};
+      ComparedMetric metric = {.name = signature,
+                               .kind = Kind::signature,
+                               .old_runs = runs_of(before_),
+                               .new_runs = runs_of(now_)};
       summarize_runs(metric);
       add(std::move(metric));
     }
   }
 
   void add_messages() {
-    const Row before = compared_runs(&before_.sent);
-    const Row now = compared_runs(&now_.sent);
-    Metric metric = {.subject = "messages.sent",
-                     .kind = Kind::messages,
-                     .old_runs = values_in(&before),
-                     .new_runs = values_in(&now),
-                     .margin = kMessagesThatMatter};
+    const PerRun before = compared_runs(&before_.sent);
+    const PerRun now = compared_runs(&now_.sent);
+    ComparedMetric metric = {.name = "messages.sent",
+                             .kind = Kind::messages,
+                             .old_runs = values_in(&before),
+                             .new_runs = values_in(&now),
+                             .margin = kMessagesThatMatter};
     summarize_runs(metric);
     metric.part = part_that_moved(before_, now_, "packets", metric.now > metric.before);
-    add(std::move(metric), nodes_ == Nodes::servers ? Reason::counted_as_packets : unless(has_same_load_));
+    add(std::move(metric), nodes_ == NodeKind::servers ? Reason::counted_as_packets : unless(has_same_load_));
   }
 
   const Samples& before_;
   const Samples& now_;
-  Nodes nodes_;
+  NodeKind nodes_;
   bool has_same_load_;
-  std::vector<Metric> all_;
+  std::vector<ComparedMetric> all_;
 };
 
 }  // namespace
 
-std::vector<Metric> metrics_of(const Samples& before, const Samples& now, Nodes nodes,
-                               bool has_same_node_faults) {
+std::vector<ComparedMetric> metrics_of(const Samples& before, const Samples& now, NodeKind nodes,
+                                       bool has_same_node_faults) {
   return MetricList(before, now, nodes, has_same_node_faults).all();
 }
 
-Metric fraction_metric(std::string subject, Kind kind, Counts before, Counts now) {
+ComparedMetric fraction_metric(std::string subject, Kind kind, Counts before, Counts now) {
   const auto fraction = [](Counts side) {
-    const Values counts = measured(values_in(side.row));
-    return counts.empty() || side.most == 0
+    const RunValues counts = measured(values_in(side.per_run));
+    return counts.empty() || side.max == 0
                ? NAN
-               : sum_of_runs(counts) / static_cast<double>(side.most * counts.size());
+               : sum_of_runs(counts) / static_cast<double>(side.max * counts.size());
   };
-  Metric metric = {std::move(subject), kind, fraction(before), fraction(now), shortfalls_in(before),
-                   shortfalls_in(now)};
-  metric.is_per_run = before.most == 1 && now.most == 1;
+  ComparedMetric metric = {std::move(subject), kind, fraction(before), fraction(now), shortfalls_in(before),
+                           shortfalls_in(now)};
+  metric.is_per_run = before.max == 1 && now.max == 1;
   note_missing_side(metric);
   return metric;
 }
 
-std::string subject_within(Duration time) {
+std::string program_within(Duration time) {
   return fmt::format("commit_rate(within = \"{}\")", format_duration(time));
 }
 
-Values measured(Values values) {
+RunValues measured(RunValues values) {
   std::erase_if(values, [](double each) { return std::isnan(each); });
   return values;
 }

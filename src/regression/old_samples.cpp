@@ -6,7 +6,7 @@
 #include <set>
 #include <string_view>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/signature.hpp"
 
 namespace hearsay::regression {
@@ -20,68 +20,70 @@ bool is_about(std::string_view that, std::initializer_list<std::string_view> met
 
 }  // namespace
 
-void keep_comparable(Samples& figures, const Measuring& measuring) {
-  const bool is_third = measuring.method == metrics::Method::third;
-  figures.has_earlier_rules = measuring.of_programs && measuring.method < metrics::Method::present;
+void keep_comparable(Samples& samples, const MeasurementContext& measuring) {
+  const bool is_third = measuring.method == metrics::MeasurementMethod::third;
+  samples.has_earlier_rules = measuring.of_programs && measuring.method < metrics::MeasurementMethod::present;
   // Paused nodes resumed in another order, so that the others sent fewer messages.
-  if (measuring.pauses_live && !measuring.of_programs && measuring.method < metrics::Method::present) {
-    figures.sent.clear();
-    std::erase_if(figures.facts, [](const auto& fact) { return is_about(fact.first, {"messages"}); });
-    figures.has_earlier_method = true;
+  if (measuring.pauses_live && !measuring.of_programs &&
+      measuring.method < metrics::MeasurementMethod::present) {
+    samples.sent.clear();
+    std::erase_if(samples.held_bounds, [](const auto& fact) { return is_about(fact.first, {"messages"}); });
+    samples.has_earlier_method = true;
   }
-  if (measuring.method >= metrics::Method::fourth || (is_third && !measuring.of_programs)) return;
+  if (measuring.method >= metrics::MeasurementMethod::fourth || (is_third && !measuring.of_programs)) return;
   if (measuring.of_programs) {
-    figures = {.seed = figures.seed,
-               .nodes = figures.nodes,
-               .versions = figures.versions,
-               .committed = figures.committed,
-               .acknowledged = is_third ? figures.acknowledged : Samples::Row(),
-               .facts = figures.facts,
-               .named = is_third ? figures.named : decltype(figures.named)(),
+    samples = {.seed = samples.seed,
+               .nodes = samples.nodes,
+               .versions = samples.versions,
+               .committed = samples.committed,
+               .acknowledged = is_third ? samples.acknowledged : Samples::PerRun(),
+               .held_bounds = samples.held_bounds,
+               .named = is_third ? samples.named : decltype(samples.named)(),
                .paired = false,
                .has_commits = !is_third || !measuring.kills,
                .has_earlier_rules = true};
-    std::erase_if(figures.facts, [&](const auto& fact) {
+    std::erase_if(samples.held_bounds, [&](const auto& fact) {
       return is_third ? is_about(fact.first, {"commit", "coverage", "recovery", "messages"}) ||
                             (measuring.kills && is_about(fact.first, {"lost"}))
                       : !is_about(fact.first, {"gone", "missing", "crashes", "lost", "converged"});
     });
   } else if (measuring.kills || measuring.loses) {
-    figures.reached.clear();
-    std::erase_if(figures.facts, [](const auto& fact) { return is_about(fact.first, {"coverage"}); });
+    samples.reached.clear();
+    std::erase_if(samples.held_bounds, [](const auto& fact) { return is_about(fact.first, {"coverage"}); });
   }
-  figures.has_earlier_method = true;
+  samples.has_earlier_method = true;
 }
 
-void leave_out_redefined(const Samples& before, const metrics::Programs& now, std::vector<Metric>& metrics) {
+void leave_out_redefined(const Samples& before, const metrics::ProgramResult& now,
+                         std::vector<ComparedMetric>& metrics) {
   std::set<std::string, std::less<>> subjects = now.redefined;
   for (const metrics::Finding& finding : now.findings) {
     const std::optional<std::string>& former = finding.former_signature;
     // If the baseline could have shown the finding and did not, the program has changed.
     if (!former || (!former->empty() && before.findings && !before.findings->contains(*former))) continue;
-    subjects.insert({checks::signature_of(finding), *former, finding.figure});
+    subjects.insert({checks::signature_of(finding), *former, finding.metric});
   }
   const std::array of_data = {checks::kMissing,     checks::kGone,   checks::kDiverged, checks::kOrphans,
                               checks::kUndelivered, checks::kBehind, checks::kUnsynced};
-  const bool has_other_data =
-      std::ranges::any_of(of_data, [&](std::string_view figure) { return subjects.contains(figure); });
+  const bool has_other_data = std::ranges::any_of(
+      of_data, [&](std::string_view metric_name) { return subjects.contains(metric_name); });
   if (has_other_data) {
-    for (const std::string_view figure : of_data) subjects.emplace(figure);
+    for (const std::string_view metric_name : of_data) subjects.emplace(metric_name);
     subjects.emplace(checks::kDataRecovery);
   }
-  for (Metric& metric : metrics) {
-    const bool is_of_commits = metric.figure == nullptr && metric.kind != Kind::signature &&
-                               !metric.is_traffic() && metric.subject != "acknowledged";
-    const bool is_redefined =
-        subjects.contains(metric.subject) || (has_other_data && is_of_commits) ||
-        (metric.kind == Kind::bound && metric.figure != nullptr && subjects.contains(metric.figure->name));
+  for (ComparedMetric& metric : metrics) {
+    const bool is_of_commits = metric.of_check == nullptr && metric.kind != Kind::signature &&
+                               !metric.is_traffic() && metric.name != "acknowledged";
+    const bool is_redefined = subjects.contains(metric.name) || (has_other_data && is_of_commits) ||
+                              (metric.kind == Kind::bound && metric.of_check != nullptr &&
+                               subjects.contains(metric.of_check->name));
     if (!is_redefined || metric.alarm == Reason::storm) continue;
     metric.gap = Reason::other_method;
     metric.alarm.reset();
   }
   // Nothing can have got worse in a count of 0, so its lack in the baseline is not worth a word.
-  std::erase_if(metrics,
-                [](const Metric& each) { return each.subject == checks::kNotRefilled && each.now == 0; });
+  std::erase_if(
+      metrics, [](const ComparedMetric& each) { return each.name == checks::kNotRefilled && each.now == 0; });
 }
 
 }  // namespace hearsay::regression

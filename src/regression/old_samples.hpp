@@ -1,6 +1,6 @@
 #pragma once
 
-// Which figures of an earlier release can be compared with today's.
+// Which metrics of an earlier release can be compared with today's.
 
 #include "metrics/method.hpp"
 #include "regression/metrics.hpp"
@@ -8,9 +8,9 @@
 
 namespace hearsay::regression {
 
-/// How figures were measured.
-struct Measuring {
-  metrics::Method method;
+/// How metrics were measured.
+struct MeasurementContext {
+  metrics::MeasurementMethod method;
   bool of_programs;          ///< nodes ran the user's own program
   bool kills;                ///< a fault took nodes down
   bool loses;                ///< a version was lost, so nodes may have learned it after its deadline
@@ -18,10 +18,11 @@ struct Measuring {
 };
 
 /// Removes the rows that had another meaning than today.
-void keep_comparable(Samples& figures, const Measuring& measuring);
+void keep_comparable(Samples& samples, const MeasurementContext& measuring);
 
 /// `before` has the rules of release 0.10. This marks the metrics as not compared to which these rules would
 /// have given other values in the new runs.
-void leave_out_redefined(const Samples& before, const metrics::Programs& now, std::vector<Metric>& metrics);
+void leave_out_redefined(const Samples& before, const metrics::ProgramResult& now,
+                         std::vector<ComparedMetric>& metrics);
 
 }  // namespace hearsay::regression

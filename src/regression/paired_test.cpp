@@ -17,8 +17,8 @@ constexpr double kErrorOfSizes = 0.05;
 
 /// Whether a failure has become several times as frequent, and is too frequent for chance.
 bool is_far_more_frequent(double runs_now, double share_before, double share_now) {
-  constexpr double kLeastFailing = 8;
-  return runs_now >= kLeastFailing && share_now > kSeveralTimes * share_before + kShareThatMatters;
+  constexpr double kMinFailing = 8;
+  return runs_now >= kMinFailing && share_now > kSeveralTimes * share_before + kShareThatMatters;
 }
 
 /// Returns -1 if `now` is more than `factor` times `before`, 1 if it is the other way round, and else 0.
@@ -28,7 +28,7 @@ double by_factor(double before, double now, double factor) {
 
 /// Whether the mean, several runs or the worst run are more than `factor` times greater now. If the earlier
 /// runs differed by more than that, a single run must also stand out by more.
-bool is_outsized(const Values& before, const Values& now, double factor) {
+bool is_outsized(const RunValues& before, const RunValues& now, double factor) {
   constexpr int kSeveralRuns = 3;
   const double worst = at_least_small(std::ranges::max(before));
   const double spread = worst / at_least_small(upper_median(before));
@@ -39,22 +39,22 @@ bool is_outsized(const Values& before, const Values& now, double factor) {
 
 class PairedTest {
  public:
-  PairedTest(const Metric& metric, double error) : metric_(metric), error_(error) {
-    evidence_.pairs = std::min(metric.old_runs.size(), metric.new_runs.size());
+  PairedTest(const ComparedMetric& metric, double error) : metric_(metric), error_(error) {
+    statistics_.pairs = std::min(metric.old_runs.size(), metric.new_runs.size());
   }
 
-  Evidence of_fraction() {
+  TestStatistics of_fraction() {
     const Differences differences = weigh_loss([this](std::size_t run) { return gain_in(run); }, true);
     if (metric_.is_per_run &&
         is_far_more_frequent(sum_of_runs(metric_.new_runs), 1 - metric_.before, 1 - metric_.now))
       note_outsized(differences, error_);
-    if (evidence_.interval && evidence_.interval->low > 0 && differences.mean() >= kShareThatMatters)
+    if (statistics_.interval && statistics_.interval->low > 0 && differences.mean() >= kShareThatMatters)
       weigh_gain([this](std::size_t run) { return gain_in(run); });
-    return evidence_;
+    return statistics_;
   }
 
   /// A percentile is outsized if twice as many versions as it leaves out are several times later.
-  Evidence of_percentile(const Metric::Percentile& percentile) {
+  TestStatistics of_percentile(const ComparedMetric::Percentile& percentile) {
     const Differences differences = weigh_loss([this](std::size_t run) { return gain_in(run); },
                                                metric_.now > kLatencyThatMatters * metric_.before);
     if (metric_.now > kSeveralTimes * metric_.before &&
@@ -65,11 +65,11 @@ class PairedTest {
     const Differences gains = differences_by(sooner);
     if (const auto interval = gains.interval(); interval && 2 * interval->low > gains.mean())
       weigh_gain(sooner);
-    return evidence_;
+    return statistics_;
   }
 
   /// Counts the runs that send more than the margin, or than a gain excuses.
-  Evidence of_amount(double excused) {
+  TestStatistics of_amount(double excused) {
     const auto allowed = [&](double was) {
       return excused > 0 ? excused * at_least_small(was) / metric_.margin : was;
     };
@@ -77,10 +77,10 @@ class PairedTest {
       return by_factor(allowed(metric_.old_runs[run]), metric_.new_runs[run], metric_.margin);
     };
     weigh_loss(sign, metric_.now > metric_.margin * allowed(metric_.before));
-    evidence_.interval.reset();
+    statistics_.interval.reset();
     weigh_sizes(std::max<double>(excused, kSeveralTimes));
     if (metric_.before > metric_.margin * metric_.now) weigh_gain(sign);
-    return evidence_;
+    return statistics_;
   }
 
  private:
@@ -88,33 +88,33 @@ class PairedTest {
 
   Differences differences_by(const auto& gain) const {
     Differences differences;
-    for (std::size_t run = 0; run < evidence_.pairs; ++run)
+    for (std::size_t run = 0; run < statistics_.pairs; ++run)
       if (const double by = gain(run); !std::isnan(by)) differences.add(by);
     return differences;
   }
 
   Differences weigh_loss(const auto& gain, bool exceeds_margin) {
     Differences differences = differences_by(gain);
-    for (std::size_t run = 0; run < evidence_.pairs; ++run) {
-      evidence_.worse_pairs += gain(run) < 0 ? 1 : 0;
-      evidence_.better_pairs += gain(run) > 0 ? 1 : 0;
+    for (std::size_t run = 0; run < statistics_.pairs; ++run) {
+      statistics_.worse_pairs += gain(run) < 0 ? 1 : 0;
+      statistics_.better_pairs += gain(run) > 0 ? 1 : 0;
     }
-    evidence_.interval = differences.interval();
+    statistics_.interval = differences.interval();
     if (exceeds_margin && differences.mean() <= -kShareThatMatters)
-      evidence_.loss = differences.show_fall(error_)                    ? Strength::significant
-                       : differences.show_fall(kTimesAsLikely * error_) ? Strength::likely
-                       : differences.show_fall(kErrorOfHint)            ? Strength::hint
-                                                                        : Strength::none;
-    evidence_.runs_to_decide = evidence_.loss == Strength::likely
-                                   ? differences.count_to_show(error_)
-                                   : 2 * Differences::least_count(error_) * evidence_.pairs /
-                                         std::max<std::uint64_t>(evidence_.worse_pairs, 1);
+      statistics_.loss = differences.show_fall(error_)                    ? Strength::significant
+                         : differences.show_fall(kTimesAsLikely * error_) ? Strength::likely
+                         : differences.show_fall(kErrorOfHint)            ? Strength::hint
+                                                                          : Strength::none;
+    statistics_.runs_to_decide = statistics_.loss == Strength::likely
+                                     ? differences.count_to_show(error_)
+                                     : 2 * Differences::min_count(error_) * statistics_.pairs /
+                                           std::max<std::uint64_t>(statistics_.worse_pairs, 1);
     return differences;
   }
 
   void weigh_gain(const auto& gain) {
     const Differences reversed = differences_by([&](std::size_t run) { return -gain(run); });
-    evidence_.gain = reversed.show_fall(kTimesAsLikely * error_) ? Strength::likely : Strength::hint;
+    statistics_.gain = reversed.show_fall(kTimesAsLikely * error_) ? Strength::likely : Strength::hint;
   }
 
   /// If an amount is outsized, this tests the pairs that differ as much, by their sizes.
@@ -126,27 +126,27 @@ class PairedTest {
                  ? 0
                  : gain_in(run);
     });
-    if (differences.show_fall(kErrorOfSizes * error_)) evidence_.loss = Strength::significant;
+    if (differences.show_fall(kErrorOfSizes * error_)) statistics_.loss = Strength::significant;
     note_outsized(differences, kErrorOfSizes * error_);
   }
 
   /// Few runs cause an outsized loss. So their number is rough, and the estimate has a margin.
   void note_outsized(const Differences& differences, double error) {
-    evidence_.is_outsized = true;
-    if (evidence_.loss >= Strength::likely) return;
-    evidence_.loss = Strength::likely;
-    evidence_.runs_to_decide =
-        2 * (differences.mean() < 0 ? differences.count_to_show(error) : evidence_.pairs);
+    statistics_.is_outsized = true;
+    if (statistics_.loss >= Strength::likely) return;
+    statistics_.loss = Strength::likely;
+    statistics_.runs_to_decide =
+        2 * (differences.mean() < 0 ? differences.count_to_show(error) : statistics_.pairs);
   }
 
-  const Metric& metric_;
+  const ComparedMetric& metric_;
   double error_;
-  Evidence evidence_;
+  TestStatistics statistics_;
 };
 
 }  // namespace
 
-Evidence paired_test(const Metric& metric, double error, double excused) {
+TestStatistics paired_test(const ComparedMetric& metric, double error, double excused) {
   PairedTest test(metric, error);
   if (metric.percentile) return test.of_percentile(*metric.percentile);
   return metric.is_amount() ? test.of_amount(excused) : test.of_fraction();

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "base/check.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
 #include "checks/traffic_count.hpp"
@@ -22,7 +22,7 @@ namespace hearsay::regression {
 namespace {
 
 using verdict::Verdict;
-using Row = Samples::Row;
+using PerRun = Samples::PerRun;
 
 /// The times within which expectations demand commits, as in `commit_latency.pNN <= …`.
 std::vector<Duration> judged_bounds(const scenario::Scenario& scenario) {
@@ -30,44 +30,45 @@ std::vector<Duration> judged_bounds(const scenario::Scenario& scenario) {
   for (const scenario::Expectation& expectation : scenario.expectations) {
     const verdict::Condition& condition = expectation.condition;
     if (condition.quantile == 0 && !condition.within) continue;
-    if (const verdict::Goal goal = verdict::goal_of(condition); goal.at_least) bounds.push_back(goal.within);
+    if (const verdict::RateGoal goal = verdict::goal_of(condition); goal.at_least)
+      bounds.push_back(goal.within);
   }
   return bounds;
 }
 
-Row count_by_run(const metrics::Outcome& outcome,
-                 const std::function<std::uint64_t(const metrics::VersionRecord&)>& count) {
-  Row row(outcome.runs);
+PerRun count_by_run(const metrics::Outcome& outcome,
+                    const std::function<std::uint64_t(const metrics::VersionRecord&)>& count) {
+  PerRun row(outcome.runs);
   for (const metrics::VersionRecord& version : outcome.versions) row.at(version.run) += count(version);
   return row;
 }
 
 /// Counts a good result as 1 for each version. An outcome has no records of versions that no node
 /// acknowledged. They are not judged, so they count as good.
-Row count_good(const scenario::Scenario& scenario, const metrics::Outcome& outcome, std::uint64_t most,
-               const std::function<std::uint64_t(const metrics::VersionRecord&)>& good) {
-  Row row = count_by_run(outcome, good);
-  const Row records = count_by_run(outcome, [](const auto&) { return 1; });
+PerRun count_good(const scenario::Scenario& scenario, const metrics::Outcome& outcome, std::uint64_t max,
+                  const std::function<std::uint64_t(const metrics::VersionRecord&)>& good) {
+  PerRun row = count_by_run(outcome, good);
+  const PerRun records = count_by_run(outcome, [](const auto&) { return 1; });
   for (std::size_t run = 0; run < row.size(); ++run)
-    row[run] += most * (scenario.publish.versions - std::min(scenario.publish.versions, records[run]));
+    row[run] += max * (scenario.publish.versions - std::min(scenario.publish.versions, records[run]));
   return row;
 }
 
-Row committed_by(const scenario::Scenario& scenario, const metrics::Outcome& outcome, Duration time) {
+PerRun committed_by(const scenario::Scenario& scenario, const metrics::Outcome& outcome, Duration time) {
   return count_good(scenario, outcome, 1,
                     [=](const auto& version) { return version.latency() <= time ? 1U : 0U; });
 }
 
 /// Messages of each run. For built-in nodes, only the total is exact: a message may tell several versions, or
 /// none. So it is divided in proportion to the versions that were told.
-Row sent_by_run(const metrics::Outcome& outcome) {
-  if (outcome.programs && outcome.programs->tally_of(metrics::kSentMessages)) {
-    Row exact;
-    for (const metrics::Tallies& run : outcome.programs->figures)
+PerRun sent_by_run(const metrics::Outcome& outcome) {
+  if (outcome.programs && outcome.programs->stats_of(metrics::kSentMessages)) {
+    PerRun exact;
+    for (const metrics::StatsByMetric& run : outcome.programs->stats)
       exact.push_back(static_cast<std::uint64_t>(run.find(metrics::kSentMessages)->second.sum));
     return exact;
   }
-  Row row = count_by_run(outcome, [](const auto& version) { return version.sent; });
+  PerRun row = count_by_run(outcome, [](const auto& version) { return version.sent; });
   std::uint64_t told = std::accumulate(row.begin(), row.end(), std::uint64_t{0});
   if (told == 0) {
     row.assign(row.size(), 1);
@@ -82,55 +83,56 @@ Row sent_by_run(const metrics::Outcome& outcome) {
 }
 
 /// A time that was broken off counts with its lower bound. So does an endless one in a run that did not wait
-/// in full. A figure that no run has observed gets no row, unless it `is_needed`.
-void add_row_of(const checks::Figure& figure, const metrics::Programs& programs, Samples& samples,
+/// in full. A metric that no run has observed gets no row, unless it `is_needed`.
+void add_row_of(const checks::MetricSpec& metric, const metrics::ProgramResult& programs, Samples& samples,
                 bool is_needed = false) {
-  Row row(samples.runs(), kNotJudged);
+  PerRun row(samples.runs(), kNotJudged);
   bool is_observed = false;
   std::size_t lower_bounds = 0;
-  for (std::size_t run = 0; run < std::min(row.size(), programs.figures.size()); ++run) {
-    const metrics::Tallies& tallies = programs.figures[run];
-    const auto found = tallies.find(figure.name);
-    if (found == tallies.end() || found->second.count + found->second.censored == 0) continue;
-    const metrics::Tally& tally = found->second;
-    is_observed |= tally.count > 0;
-    std::int64_t value = tally.count > 0 ? checks::value_of(figure, tally) : tally.greatest_censored;
-    const auto shortened = value == kNever ? tallies.find(checks::kShortenedWait) : tallies.end();
-    if (shortened != tallies.end()) value = shortened->second.greatest;
-    lower_bounds += tally.count == 0 || shortened != tallies.end() ? 1U : 0U;
+  for (std::size_t run = 0; run < std::min(row.size(), programs.stats.size()); ++run) {
+    const metrics::StatsByMetric& stats_by_metric = programs.stats[run];
+    const auto found = stats_by_metric.find(metric.name);
+    if (found == stats_by_metric.end() || found->second.count + found->second.censored == 0) continue;
+    const metrics::MetricStats& stats = found->second;
+    is_observed |= stats.count > 0;
+    std::int64_t value = stats.count > 0 ? checks::value_of(metric, stats) : stats.max_censored;
+    const auto shortened =
+        value == kNever ? stats_by_metric.find(checks::kShortenedWait) : stats_by_metric.end();
+    if (shortened != stats_by_metric.end()) value = shortened->second.max;
+    lower_bounds += stats.count == 0 || shortened != stats_by_metric.end() ? 1U : 0U;
     row[run] = static_cast<std::uint64_t>(value);
   }
   if (!is_observed && !(is_needed && lower_bounds > 0)) return;
-  samples.named.emplace(figure.name, std::move(row));
-  if (lower_bounds > 0) samples.lower_bounds.emplace(figure.name, lower_bounds);
+  samples.named.emplace(metric.name, std::move(row));
+  if (lower_bounds > 0) samples.lower_bounds.emplace(metric.name, lower_bounds);
 }
 
 /// A run without a part of the traffic has 0 of it.
-void add_traffic_parts(const metrics::Programs& programs, Samples& samples) {
-  for (std::size_t run = 0; run < std::min(samples.runs(), programs.figures.size()); ++run)
-    for (const auto& [name, tally] : programs.figures[run])
+void add_traffic_parts(const metrics::ProgramResult& programs, Samples& samples) {
+  for (std::size_t run = 0; run < std::min(samples.runs(), programs.stats.size()); ++run)
+    for (const auto& [name, stats] : programs.stats[run])
       if (name.starts_with(checks::kTrafficPart) || name == checks::kIdlePackets)
         samples.named.try_emplace(name, samples.runs()).first->second[run] =
-            static_cast<std::uint64_t>(tally.sum);
+            static_cast<std::uint64_t>(stats.sum);
 }
 
 void add_results(const metrics::Outcome& outcome, Samples& samples) {
   if (!outcome.programs) return;
-  for (const checks::Figure* figure : checks::figures()) {
-    add_row_of(*figure, *outcome.programs, samples);
-    if (figure->is_traffic) add_row_of({.name = figure->per, .meaning = ""}, *outcome.programs, samples);
-    if (figure->is_traffic)
-      for (const std::string& name : checks::BurstTallies(figure->name).all())
+  for (const checks::MetricSpec* metric : checks::metric_specs()) {
+    add_row_of(*metric, *outcome.programs, samples);
+    if (metric->is_traffic) add_row_of({.name = metric->per, .meaning = ""}, *outcome.programs, samples);
+    if (metric->is_traffic)
+      for (const std::string& name : checks::BurstMetricNames(metric->name).all())
         add_row_of({.name = name, .meaning = ""}, *outcome.programs, samples);
-    add_row_of({.name = figure->net, .meaning = "", .total = figure->total}, *outcome.programs, samples);
+    add_row_of({.name = metric->net, .meaning = "", .total = metric->total}, *outcome.programs, samples);
   }
   add_traffic_parts(*outcome.programs, samples);
-  std::map<std::string, Row>& findings = samples.findings.emplace();
+  std::map<std::string, PerRun>& findings = samples.findings.emplace();
   // An endless exchange only restates the traffic, which has its own metrics.
   for (const metrics::Finding& finding : outcome.programs->findings)
-    if (const checks::Figure* const figure = checks::figure_named(finding.figure);
-        figure == nullptr ? finding.flaw.kind != checks::kEndlessExchange.kind
-                          : figure->counts_findings() || figure->name == checks::kWaived)
+    if (const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
+        metric == nullptr ? finding.kind.name != checks::kEndlessExchange.name
+                          : metric->counts_findings() || metric->name == checks::kWaived)
       findings.try_emplace(checks::signature_of(finding), samples.runs()).first->second.at(finding.run) = 1;
   samples.slowest.assign(samples.runs(), 0);
   for (const metrics::VersionRecord& version : outcome.versions)
@@ -138,7 +140,7 @@ void add_results(const metrics::Outcome& outcome, Samples& samples) {
       slowest = std::max(slowest, static_cast<std::uint64_t>(version.latency()));
 }
 
-std::map<std::string, std::uint64_t> count_signatures(const metrics::Programs& found) {
+std::map<std::string, std::uint64_t> count_signatures(const metrics::ProgramResult& found) {
   std::map<std::string, std::set<std::uint32_t>> runs;
   for (const metrics::Finding& finding : found.findings)
     if (needs_no_statistics(finding)) runs[checks::signature_of(finding)].insert(finding.run);
@@ -150,12 +152,12 @@ std::map<std::string, std::uint64_t> count_signatures(const metrics::Programs& f
 /// The fractions are rounded up, so that a rate at its bound still meets it.
 void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scenario,
               const metrics::Outcome& outcome, Samples& samples) {
-  const verdict::Goal goal = verdict::goal_of(rate.condition);
+  const verdict::RateGoal goal = verdict::goal_of(rate.condition);
   if (rate.during.empty() && goal.at_least) return;
   const metrics::Outcome part =
       rate.during.empty() ? outcome : verdict::part_during(rate.during, scenario, outcome).outcome;
-  const Row all = count_by_run(part, [](const auto&) { return 1; });
-  Row good = count_by_run(part, [&](const auto& version) {
+  const PerRun all = count_by_run(part, [](const auto&) { return 1; });
+  PerRun good = count_by_run(part, [&](const auto& version) {
     return (version.latency() <= goal.within) == goal.at_least ? kWholeRate : 0;
   });
   for (std::size_t run = 0; run < all.size(); ++run)
@@ -185,26 +187,26 @@ Samples all_but_pace(const scenario::Scenario& scenario, const metrics::Outcome&
     const bool may_be_skipped = each.severity == scenario::Severity::warn;
     if (const auto row =
             verdict::runs_that_hold(scenario, i, outcome, may_be_skipped ? Verdict::inconclusive : held))
-      samples.facts[text_of(each.that, each.during)] = *row;
+      samples.held_bounds[text_of(each.that, each.during)] = *row;
   }
   return samples;
 }
 
 /// Raises each count of `now` that is below `before`, as far as the slack allows: up to that of `best`.
 void forgive_slack(const Samples& before, const Samples& best, Samples& now) {
-  const auto raise = [](const Row& was, const Row& most, Row& is) {
+  const auto raise = [](const PerRun& was, const PerRun& max, PerRun& is) {
     for (std::size_t run = 0; run < std::min(was.size(), is.size()); ++run)
-      is[run] = std::max(is[run], std::min(was[run], most[run]));
+      is[run] = std::max(is[run], std::min(was[run], max[run]));
   };
   raise(before.committed, best.committed, now.committed);
   raise(before.reached, best.reached, now.reached);
   for (auto& [time, row] : now.within)
     if (before.within.contains(time)) raise(before.within.at(time), best.within.at(time), row);
-  for (auto& [today, row] : now.facts)
-    if (const Row* const was = row_of_expectation(before.facts, today))
-      raise(*was, best.facts.at(today), row);
+  for (auto& [today, row] : now.held_bounds)
+    if (const PerRun* const was = row_of_expectation(before.held_bounds, today))
+      raise(*was, best.held_bounds.at(today), row);
   for (auto& [today, row] : now.rates)
-    if (const Row* const was = row_of_expectation(before.rates, today))
+    if (const PerRun* const was = row_of_expectation(before.rates, today))
       raise(*was, best.rates.at(today), row);
 }
 
@@ -223,10 +225,10 @@ Samples samples_of(const scenario::Scenario& scenario, const metrics::Outcome& o
 Samples samples_after(const Samples& before, const scenario::Scenario& scenario,
                       const metrics::Outcome& outcome, Verdict held, Duration slack) {
   Samples samples = all_but_pace(scenario, outcome, held);
-  for (const checks::Figure* figure : checks::figures())
-    if (const std::string name(figure->name);
+  for (const checks::MetricSpec* metric : checks::metric_specs())
+    if (const std::string name(metric->name);
         outcome.programs && before.named.contains(name) && !samples.named.contains(name))
-      add_row_of(*figure, *outcome.programs, samples, true);
+      add_row_of(*metric, *outcome.programs, samples, true);
   if (slack > 0)
     forgive_slack(before, all_but_pace(scenario, verdict::at_best(outcome), Verdict::inconclusive), samples);
   const metrics::Summary summary = metrics::summarize(outcome);
@@ -255,13 +257,13 @@ bool has_only_slack(const metrics::Outcome& outcome) {
   return outcome.clock && verdict::interference(outcome).empty();
 }
 
-/// The figure `crashes` also counts nodes that are only late to answer.
+/// The metric `crashes` also counts nodes that are only late to answer.
 bool needs_no_statistics(const metrics::Finding& finding) {
-  if (finding.figure == checks::kCrashes)
-    return finding.ending || finding.flaw.kind == checks::kHang.kind ||
-           finding.flaw.kind == checks::kDeadlock.kind;
-  return finding.figure == checks::kReports || finding.figure == checks::kForbidden ||
-         finding.figure == checks::kViolations;
+  if (finding.metric == checks::kCrashes)
+    return finding.exit || finding.kind.name == checks::kHang.name ||
+           finding.kind.name == checks::kDeadlock.name;
+  return finding.metric == checks::kReports || finding.metric == checks::kForbidden ||
+         finding.metric == checks::kViolations;
 }
 
 std::string text_of(const std::string& that, const std::string& during) {
@@ -276,7 +278,7 @@ bool same_expectation(const std::string& one, const std::string& other) {
   return without_spaces(one) == without_spaces(other);
 }
 
-const Row* row_of_expectation(const std::map<std::string, Row>& rows, const std::string& text) {
+const PerRun* row_of_expectation(const std::map<std::string, PerRun>& rows, const std::string& text) {
   const auto found =
       std::ranges::find_if(rows, [&](const auto& each) { return same_expectation(each.first, text); });
   return found == rows.end() ? nullptr : &found->second;

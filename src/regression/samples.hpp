@@ -22,41 +22,42 @@ inline constexpr double kMessagesThatMatter = 1.01;
 
 inline constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}};
 
-/// The value of a figure in a run that has not judged it.
+/// The value of a metric in a run that has not judged it.
 inline constexpr std::uint64_t kNotJudged = std::numeric_limits<std::uint64_t>::max();
 
 inline constexpr std::uint64_t kWholeRate = 1'000'000;
 
-/// The figures of a scenario, run by run. An empty row is not known, and is not compared.
+/// The metrics of a scenario, run by run. An empty row is not known, and is not compared.
 struct Samples {
-  using Row = std::vector<std::uint64_t>;  ///< a number for each run
+  using PerRun = std::vector<std::uint64_t>;  ///< a number for each run
 
   /// A quantile of the latency, and how many versions of each run committed within the time that is compared.
   struct Pace {
     Duration latency = kNever;
-    Row committed = {};
-    Row sooner = {};  ///< now: how many committed so much sooner than this quantile that it matters
-    Row near = {};    ///< Only the newer side has it. It counts the commits that are not several times later.
+    PerRun committed = {};
+    PerRun sooner = {};  ///< now: how many committed so much sooner than this quantile that it matters
+    PerRun near =
+        {};  ///< Only the newer side has it. It counts the commits that are not several times later.
   };
 
   std::uint64_t seed = 0;  ///< of the first run
   std::uint32_t nodes = 0;
-  std::uint64_t versions = 0;             ///< of each run
-  Row committed = {};                     ///< versions
-  Row learned = {};                       ///< how often a node learned a version
-  Row reached = {};                       ///< nodes, summed over the versions
-  Row sent = {};                          ///< messages
-  Row acknowledged = {};                  ///< versions that a node acknowledged; empty without programs
-  std::map<std::string, Pace> pace = {};  ///< "p50", "p90" and "p99", unless they fall on a lost version
-  std::map<Duration, Row> within = {};    ///< versions committed by the times that expectations judge
-  std::map<std::string, Row> facts = {};  ///< by `text_of` the expectation: 1 if it held
+  std::uint64_t versions = 0;              ///< of each run
+  PerRun committed = {};                   ///< versions
+  PerRun learned = {};                     ///< how often a node learned a version
+  PerRun reached = {};                     ///< nodes, summed over the versions
+  PerRun sent = {};                        ///< messages
+  PerRun acknowledged = {};                ///< versions that a node acknowledged; empty without programs
+  std::map<std::string, Pace> pace = {};   ///< "p50", "p90" and "p99", unless they fall on a lost version
+  std::map<Duration, PerRun> within = {};  ///< versions committed by the times that expectations judge
+  std::map<std::string, PerRun> held_bounds = {};  ///< by `text_of` the expectation: 1 if it held
 
   /// For each bound on a rate that the rows above do not tell, by `text_of`: the versions on its good side,
   /// in parts of kWholeRate. A run without a version in the phase has kNotJudged.
-  std::map<std::string, Row> rates = {};
+  std::map<std::string, PerRun> rates = {};
 
-  /// The figures of checks, by name. A time is in microseconds, or kNever. A run may have kNotJudged.
-  std::map<std::string, Row> named = {};
+  /// The metrics of checks, by name. A time is in microseconds, or kNever. A run may have kNotJudged.
+  std::map<std::string, PerRun> named = {};
 
   /// In how many runs each crash, hang, detector's report, forbidden line and assertion came, by signature.
   /// Models have none, and earlier releases did not keep them.
@@ -64,8 +65,8 @@ struct Samples {
 
   /// For the signature of each failure and warning: 1 for each run that has it. Models and baselines before
   /// schema 7 lack this.
-  std::optional<std::map<std::string, Row>> findings = {};
-  Row slowest = {};         ///< The longest latency of a commit. It comes with `findings`.
+  std::optional<std::map<std::string, PerRun>> findings = {};
+  PerRun slowest = {};      ///< The longest latency of a commit. It comes with `findings`.
   bool paired = true;       ///< a seed gives the same faults and choices today as it did for these runs
   bool has_commits = true;  ///< `committed` means the same today
   bool has_earlier_method = false;  ///< Rows that had another meaning are left out.
@@ -98,7 +99,7 @@ std::string text_of(const std::string& that, const std::string& during);
 bool same_expectation(const std::string& one, const std::string& other);
 
 /// Returns null if no row belongs to that expectation.
-const Samples::Row* row_of_expectation(const std::map<std::string, Samples::Row>& rows,
-                                       const std::string& text);
+const Samples::PerRun* row_of_expectation(const std::map<std::string, Samples::PerRun>& rows,
+                                          const std::string& text);
 
 }  // namespace hearsay::regression

@@ -37,14 +37,14 @@ std::size_t count_above(const std::vector<double>& ascending, double threshold) 
 
 /// If many writes have exactly the latency of a quantile, fewer than its share are later. This adds them
 /// again.
-Values raised_to(double mean, Values values, std::uint64_t versions) {
+RunValues raised_to(double mean, RunValues values, std::uint64_t versions) {
   const auto writes = static_cast<double>(versions);
   const double lack = std::floor(writes * std::max(0.0, mean - mean_of_runs(values))) / writes;
   for (double& each : values) each += lack;
   return values;
 }
 
-double variance_of_mean(const Values& values) {
+double variance_of_mean(const RunValues& values) {
   const double mean = mean_of_runs(values);
   double squares = 0;
   for (const double each : values) squares += (each - mean) * (each - mean);
@@ -52,21 +52,22 @@ double variance_of_mean(const Values& values) {
 }
 
 /// Traffic counts if its mean has grown by the margin. For another amount, its median or its p90 will do.
-bool exceeds_margin(const Metric& metric, const Values& before, const Values& now, double excused) {
+bool exceeds_margin(const ComparedMetric& metric, const RunValues& before, const RunValues& now,
+                    double excused) {
   if (metric.is_fraction()) return metric.now - metric.before <= -kShareThatMatters;
   if (metric.percentile) return metric.now > kLatencyThatMatters * metric.before;
   const auto has_grown = [&](auto of) {
     return of(now) > (excused > 0 ? excused * at_least_small(of(before)) : metric.margin * of(before));
   };
   if (metric.is_traffic()) return has_grown(mean_of_runs<double>);
-  const auto median = [](const Values& runs) { return upper_median(runs); };
+  const auto median = [](const RunValues& runs) { return upper_median(runs); };
   return !metric.is_amount() || has_grown(median) || has_grown(p90_of_runs) ||
          has_grown(mean_of_runs<double>);
 }
 
 /// Another distribution of the same traffic has a low score, too. So the mean must also have grown beyond
 /// chance.
-Strength growth_of_mean(const Values& before, const Values& now) {
+Strength growth_of_mean(const RunValues& before, const RunValues& now) {
   const double growth = mean_of_runs(now) - mean_of_runs(before);
   const double error = std::sqrt(variance_of_mean(before) + variance_of_mean(now));
   return growth >= 3 * error   ? Strength::significant
@@ -75,8 +76,8 @@ Strength growth_of_mean(const Values& before, const Values& now) {
 }
 
 /// Returns the score with the sides swapped, or 1 if the metric has not improved by its margin.
-double score_of_gain(const Metric& metric, const Values& before, const Values& now) {
-  if (const std::optional<Metric::Percentile>& own = metric.percentile)
+double score_of_gain(const ComparedMetric& metric, const RunValues& before, const RunValues& now) {
+  if (const std::optional<ComparedMetric::Percentile>& own = metric.percentile)
     return metric.before > kLatencyThatMatters * metric.now
                ? score_of(own->not_sooner, raised_to(own->tail, before, own->versions))
                : 1;
@@ -88,27 +89,27 @@ double score_of_gain(const Metric& metric, const Values& before, const Values& n
 
 }  // namespace
 
-double score_of(Values before, Values now, double margin) {
+double score_of(RunValues before, RunValues now, double margin) {
   std::ranges::sort(before);
   std::ranges::sort(now);
-  double least = 1;
+  double min = 1;
   for (auto value = before.begin(); value != before.end();
        value = std::upper_bound(value, before.end(), *value))
-    least = std::min(least, p_value(count_above(before, *value), before.size(),
-                                    count_above(now, margin * *value), now.size()));
-  return least;
+    min = std::min(min, p_value(count_above(before, *value), before.size(), count_above(now, margin * *value),
+                                now.size()));
+  return min;
 }
 
 /// Fewer runs need looser limits, or they would pass what more runs find.
 UnpairedTest::UnpairedTest(double error, std::size_t runs) {
   const double share = error * kPartsOfProgram / kFalseAlarm;  // 1 for the only scenario of a command
   fails_ = 1e-6 * share;
-  doubts_ = (runs < kMostRuns ? 0.002 : 0.001) * share;
-  doubts_outliers_ = runs < kMostRuns ? 0.03 * share : 0;
+  doubts_ = (runs < kMaxRuns ? 0.002 : 0.001) * share;
+  doubts_outliers_ = runs < kMaxRuns ? 0.03 * share : 0;
   suspects_ = std::max(0.2 * share, 0.02);
 }
 
-Strength UnpairedTest::loss_in(const Values& before, const Values& now, double margin) const {
+Strength UnpairedTest::loss_in(const RunValues& before, const RunValues& now, double margin) const {
   constexpr std::size_t kRunsPerOutlier = 25;
   const double far = std::max<double>(kSeveralTimes, margin) * std::ranges::max(before);
   const auto outliers =
@@ -121,36 +122,36 @@ Strength UnpairedTest::loss_in(const Values& before, const Values& now, double m
 }
 
 /// Runs that are no worse than the old runs of the same seeds show no loss. So an unchanged build passes.
-Evidence UnpairedTest::weigh(const Metric& metric, double excused, bool repeats_seeds) const {
+TestStatistics UnpairedTest::weigh(const ComparedMetric& metric, double excused, bool repeats_seeds) const {
   constexpr double kScoreOfGain = 0.005;
   constexpr std::size_t kRunsToSeeGain = 16;
   const double margin = std::max(metric.margin, excused);
   const std::size_t runs = std::min(metric.old_runs.size(), metric.new_runs.size());
-  Evidence evidence = {.runs_to_decide = more_runs_than(runs), .pairs = repeats_seeds ? runs : 0};
-  bool is_no_worse = evidence.pairs == metric.new_runs.size();
-  for (std::size_t run = 0; run < evidence.pairs; ++run) {
+  TestStatistics statistics = {.runs_to_decide = more_runs_than(runs), .pairs = repeats_seeds ? runs : 0};
+  bool is_no_worse = statistics.pairs == metric.new_runs.size();
+  for (std::size_t run = 0; run < statistics.pairs; ++run) {
     const double was = metric.old_runs[run];
     const double is = metric.new_runs[run];
-    evidence.worse_pairs += is > margin * was ? 1 : 0;
-    evidence.better_pairs += was > margin * is ? 1 : 0;
+    statistics.worse_pairs += is > margin * was ? 1 : 0;
+    statistics.better_pairs += was > margin * is ? 1 : 0;
     is_no_worse &= std::isnan(is) || is <= was;
   }
-  const Values before = measured(metric.old_runs);
-  const Values now = measured(metric.new_runs);
+  const RunValues before = measured(metric.old_runs);
+  const RunValues now = measured(metric.new_runs);
   if (!is_no_worse && exceeds_margin(metric, before, now, excused))
-    evidence.loss = loss_in(before, now, margin);
-  if (metric.is_traffic() && evidence.loss > Strength::hint)
-    evidence.loss =
-        std::min({evidence.loss, growth_of_mean(before, now),
+    statistics.loss = loss_in(before, now, margin);
+  if (metric.is_traffic() && statistics.loss > Strength::hint)
+    statistics.loss =
+        std::min({statistics.loss, growth_of_mean(before, now),
                   metric.new_runs.size() < kRunsToSeeGain ? Strength::likely : Strength::significant});
   // A signature has only one threshold, so its score is a true p-value.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
-    evidence.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;
+    statistics.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;
   if (const double spread =
           metric.is_fraction() ? 1.96 * std::sqrt(variance_of_mean(before) + variance_of_mean(now)) : 0;
       spread > 0)
-    evidence.interval = {metric.now - metric.before - spread, metric.now - metric.before + spread};
-  return evidence;
+    statistics.interval = {metric.now - metric.before - spread, metric.now - metric.before + spread};
+  return statistics;
 }
 
 double UnpairedTest::visible_share(Runs first, Runs last) const {
@@ -165,7 +166,7 @@ double UnpairedTest::visible_share(Runs first, Runs last) const {
 std::uint32_t affordable_runs(std::uint64_t work) {
   constexpr std::uint64_t kBudget = 2'400'000;
   return static_cast<std::uint32_t>(
-      std::clamp<std::uint64_t>(kBudget / std::max<std::uint64_t>(work, 1), kFirstRuns, kMostRuns));
+      std::clamp<std::uint64_t>(kBudget / std::max<std::uint64_t>(work, 1), kFirstRuns, kMaxRuns));
 }
 
 }  // namespace hearsay::regression

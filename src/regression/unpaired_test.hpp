@@ -19,10 +19,10 @@ inline constexpr std::size_t kPartsOfProgram = 10;
 
 /// The runs of the first look, and of the last one.
 inline constexpr std::uint32_t kFirstRuns = 50;
-inline constexpr std::uint32_t kMostRuns = 200;
+inline constexpr std::uint32_t kMaxRuns = 200;
 
 /// Returns the least p-value over all thresholds. A new run must exceed a threshold by the factor `margin`.
-double score_of(Values before, Values now, double margin = 1);
+double score_of(RunValues before, RunValues now, double margin = 1);
 
 class UnpairedTest {
  public:
@@ -31,7 +31,7 @@ class UnpairedTest {
 
   /// Traffic may grow by the factor `excused`, unless that is 0. With `repeats_seeds`, an unchanged program
   /// repeats the old runs.
-  Evidence weigh(const Metric& metric, double excused, bool repeats_seeds) const;
+  TestStatistics weigh(const ComparedMetric& metric, double excused, bool repeats_seeds) const;
 
   /// A change that makes this share of the runs worse than all earlier ones is no pass in 19 of 20 commands.
   /// The pairs have the runs of both sides at the first look, and at the last one.
@@ -39,7 +39,7 @@ class UnpairedTest {
   double visible_share(Runs first, Runs last) const;
 
  private:
-  Strength loss_in(const Values& before, const Values& now, double margin) const;
+  Strength loss_in(const RunValues& before, const RunValues& now, double margin) const;
 
   double fails_;
   double doubts_;
@@ -49,10 +49,10 @@ class UnpairedTest {
 
 /// Returns the runs to advise if so many have not decided.
 inline std::uint64_t more_runs_than(std::uint64_t runs) {
-  return runs < kFirstRuns / 3 ? kFirstRuns : std::max<std::uint64_t>(kMostRuns, 4 * runs);
+  return runs < kFirstRuns / 3 ? kFirstRuns : std::max<std::uint64_t>(kMaxRuns, 4 * runs);
 }
 
-/// Returns how many runs the budget of a command pays for, from kFirstRuns to kMostRuns. `work` counts the
+/// Returns how many runs the budget of a command pays for, from kFirstRuns to kMaxRuns. `work` counts the
 /// steps of one run of each scenario or row.
 std::uint32_t affordable_runs(std::uint64_t work);
 

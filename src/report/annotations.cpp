@@ -68,7 +68,7 @@ std::string annotations(const std::vector<TestSuite>& suites, const Conclusion& 
 
 std::string annotations(const InputError& error) {
   std::string text;
-  for (const Problem& problem : error.problems()) {
+  for (const InputProblem& problem : error.problems()) {
     const bool of_an_option = problem.where.file.starts_with("--");
     text += of_an_option ? command("error", {}, "hearsay", to_string(problem.where) + ": " + problem.what)
                          : command("error", problem.where, "hearsay", problem.what);

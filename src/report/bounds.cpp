@@ -13,29 +13,29 @@ namespace hearsay::report {
 namespace {
 
 std::string metric_name_in(const scenario::Condition& condition) {
-  using scenario::Metric;
+  using scenario::MetricId;
   switch (condition.metric) {
-    case Metric::commit_rate:
+    case MetricId::commit_rate:
       return "commit_rate" + (condition.within ? " within " + format_duration(*condition.within) : "");
-    case Metric::commit_latency:
+    case MetricId::commit_latency:
       return "commit_latency." + condition.field;
-    case Metric::lost:
+    case MetricId::lost:
       return "lost";
-    case Metric::coverage:
+    case MetricId::coverage:
       return "coverage";
-    case Metric::messages:
+    case MetricId::messages:
       return "messages." + condition.field;
-    case Metric::fault:
+    case MetricId::fault:
       return fmt::format("fault.{}.{}", printable(condition.fault), condition.field);
-    case Metric::recovery:
+    case MetricId::recovery:
       return "recovery";
-    case Metric::converged:
+    case MetricId::converged:
       return "differing keys";
-    case Metric::staleness:
+    case MetricId::staleness:
       return "staleness." + condition.field;
-    case Metric::figure:
-      return std::string(condition.figure->name);
-    case Metric::signature:
+    case MetricId::of_check:
+      return std::string(condition.spec->name);
+    case MetricId::signature:
       break;
   }
   return "";
@@ -48,8 +48,8 @@ bool BoundedMetric::is_plain() const {
 }
 
 std::string BoundedMetric::heading() const {
-  std::string text = condition.metric == scenario::Metric::commit_latency ? condition.field : name;
-  if (condition.metric == scenario::Metric::commit_rate) std::ranges::replace(text, '_', ' ');
+  std::string text = condition.metric == scenario::MetricId::commit_latency ? condition.field : name;
+  if (condition.metric == scenario::MetricId::commit_rate) std::ranges::replace(text, '_', ' ');
   if (!during.empty()) text += " during " + printable(during);
   return condition.is_rate() || condition.is_time() ? text : text + " (worst run)";
 }
@@ -63,18 +63,18 @@ std::string BoundedMetric::format(double value) const {
 bool is_stated_bound(const scenario::Expectation& expectation) {
   return expectation.source == scenario::Expectation::Source::written &&
          expectation.severity == scenario::Severity::fail &&
-         expectation.condition.metric != scenario::Metric::signature;
+         expectation.condition.metric != scenario::MetricId::signature;
 }
 
 std::optional<double> judged_value(const Result& result, std::size_t expectation) {
   const scenario::Condition& condition = result.scenario.expectations[expectation].condition;
-  const verdict::Judged& judged = result.judgement.expectations[expectation];
+  const verdict::ExpectationResult& judged = result.judgement.expectations[expectation];
   if (judged.observed)
     return *judged.observed * (condition.is_time() ? static_cast<double>(kMillisecond) : 1);
   return judged.is_infinite ? std::optional<double>(INFINITY) : std::nullopt;
 }
 
-std::vector<BoundedMetric> bounded_metrics(const Comparison& comparison) {
+std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison) {
   std::vector<BoundedMetric> all;
   for (std::size_t row = 0; row < comparison.rows.size(); ++row) {
     const Result& result = comparison.rows[row].result;

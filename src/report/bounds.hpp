@@ -40,7 +40,7 @@ struct BoundedMetric {
 bool is_stated_bound(const scenario::Expectation& expectation);
 
 /// Returns each metric once, in the order of the expectations.
-std::vector<BoundedMetric> bounded_metrics(const Comparison& comparison);
+std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison);
 
 /// Returns the value that was judged, in the unit of the bound. Returns nothing if no run has shown it.
 std::optional<double> judged_value(const Result& result, std::size_t expectation);

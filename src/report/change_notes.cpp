@@ -27,28 +27,28 @@ bool has_sentence(const Change& change) {
 void add_sentence(const Change& change, const metrics::Outcome& outcome, Notes& notes) {
   if (!outcome.programs) return;
   for (const metrics::Finding& finding : outcome.programs->findings)
-    if (outcome.seed + finding.run == change.seeds.front() && checks::signature_of(finding) == change.subject)
+    if (outcome.seed + finding.run == change.seeds.front() && checks::signature_of(finding) == change.name)
       return notes.push_back(
           {.level = change.is_worse() ? Level::failure : Level::inconclusive,
            .text = fmt::format("{}: {} (seed {})", change.before > 0 ? "more frequent" : "new", finding.text,
                                change.seeds.front()),
-           .topic = change.subject,
-           .gravity = kBeforeOtherNotes + (change.figure != nullptr ? change.figure->gravity : 0)});
+           .topic = change.name,
+           .gravity = kBeforeOtherNotes + (change.spec != nullptr ? change.spec->gravity : 0)});
 }
 
 bool was_in_baseline(const Change& change) {
   if (change.status > Status::better) return false;
   if (change.kind == regression::Kind::signature) return change.before > 0;
   return change.before < 1 &&
-         (change.figure != nullptr || change.now >= change.before - regression::kShareThatMatters);
+         (change.spec != nullptr || change.now >= change.before - regression::kShareThatMatters);
 }
 
 /// Only a change fails a check, so an expectation that fails is a warning.
-void add_note_of_runs(Note note, const Check& check, bool is_update, Notes& notes) {
+void add_note_of_runs(Note note, const CheckResult& check, bool is_update, Notes& notes) {
   std::vector<Change> own;
   std::ranges::copy_if(check.changes, std::back_inserter(own), [&](const Change& each) {
     return (each.kind == regression::Kind::signature || each.kind == regression::Kind::bound) &&
-           std::ranges::count(note.metrics, each.subject) > 0;
+           std::ranges::count(note.metrics, each.name) > 0;
   });
   if (note.level == Level::inconclusive || std::ranges::any_of(own, has_sentence))
     return;  // Other notes have these.
@@ -83,16 +83,16 @@ void add_changes(const std::vector<regression::Change>& changes, std::string_vie
     notes.push_back({.level = Level::warning, .text = std::move(text), .is_in_table = true});
   for (std::string& text : sentences_on(regression::Status::not_compared, changes))
     notes.push_back({.level = Level::not_checked, .text = std::move(text), .gravity = kBeforeOtherNotes});
-  const regression::Change* const worst = most_telling(changes);
+  const regression::Change* const worst = most_informative(changes);
   if (worst == nullptr) return;
   std::vector<std::string> texts = {change_text(*worst)};
   for (const regression::Change& change : changes)
-    if (change.subject != worst->subject && (worst->is_worse() ? change.is_worse() : change.is_undecided()))
+    if (change.name != worst->name && (worst->is_worse() ? change.is_worse() : change.is_undecided()))
       texts.push_back(change_text(change));
-  constexpr std::size_t kMostNamed = 3;  // One cause often moves all metrics of traffic.
-  if (const std::size_t all = texts.size(); all > kMostNamed + 1) {
-    texts.resize(kMostNamed);
-    texts.push_back(fmt::format("and {} more metrics, which --details shows", all - kMostNamed));
+  constexpr std::size_t kMaxNamed = 3;  // One cause often moves all metrics of traffic.
+  if (const std::size_t all = texts.size(); all > kMaxNamed + 1) {
+    texts.resize(kMaxNamed);
+    texts.push_back(fmt::format("and {} more metrics, which --details shows", all - kMaxNamed));
   }
   notes.push_back({.level = worst->is_worse() ? Level::failure : Level::inconclusive,
                    .text = fmt::format("it {} worse than {}: {}. {}", worst->is_worse() ? "is" : "may be",
@@ -102,7 +102,7 @@ void add_changes(const std::vector<regression::Change>& changes, std::string_vie
                    .is_in_table = true});
 }
 
-Notes notes_of(const Check& check, bool is_update) {
+Notes notes_of(const CheckResult& check, bool is_update) {
   Notes notes;
   add_changes(check.changes, "before", check.show, notes);
   for (const Change& change : check.changes) {

@@ -6,7 +6,7 @@
 #include <array>
 #include <tuple>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "regression/samples.hpp"
@@ -22,7 +22,7 @@ using regression::Status;
 bool is_signature(const Change& change) { return change.kind == regression::Kind::signature; }
 
 /// A note names all that is not compared. The table adds the values of what has grown.
-bool is_worth_a_row(const Change& change, const Check& check) {
+bool is_worth_a_row(const Change& change, const CheckResult& check) {
   if (change.status == Status::not_compared)
     return (change.reason == Reason::crashes || change.reason == Reason::other_load) &&
            change.now > regression::kLatencyThatMatters * change.before;
@@ -39,9 +39,9 @@ auto place_of(const ChangeRow& row) {
   return std::tuple(
       !change.is_worse(), !is_new,
       -static_cast<int>(is_signature(change) ? std::max(change.status, Status::not_compared) : change.status),
-      change.is_undecided() && change.evidence.loss == regression::Strength::hint,
+      change.is_undecided() && change.statistics.loss == regression::Strength::hint,
       change.is_traffic() ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
-      is_new && change.figure != nullptr ? -change.figure->gravity : 0);
+      is_new && change.spec != nullptr ? -change.spec->gravity : 0);
 }
 
 double relative_size(const Change& change) {
@@ -51,12 +51,12 @@ double relative_size(const Change& change) {
 }
 
 std::string value_cell(const Change& change, double value, std::size_t runs) {
-  if (!is_signature(change) || std::isnan(value)) return shown_value(change, value);
+  if (!is_signature(change) || std::isnan(value)) return format_value(change, value);
   return fmt::format("{} of {}", std::llround(value * static_cast<double>(runs)), runs);
 }
 
 std::string new_value_cell(const Change& change) {
-  return is_signature(change) ? value_cell(change, change.now, change.runs_now) : shown_new_value(change);
+  return is_signature(change) ? value_cell(change, change.now, change.runs_now) : format_new_value(change);
 }
 
 /// Returns the text, or its beginning and "…" in so many columns.
@@ -74,7 +74,7 @@ std::string word_for_worse(const Change& change) {
   if (change.reason == Reason::no_longer_measured) return "no longer checked";
   if (!is_signature(change) || change.before > 0) return "worse";
   if (change.reason != Reason::significant) return "new failure";
-  return change.figure == nullptr ? "new warning" : "new";
+  return change.spec == nullptr ? "new warning" : "new";
 }
 
 std::string status_cell(const ChangeRow& row) {
@@ -85,7 +85,7 @@ std::string status_cell(const ChangeRow& row) {
     case Status::undecided:
       return change.reason == Reason::new_failure
                  ? "new, but undecided"
-                 : "undecided in " + shown_count(row.check->result.outcome.runs, "run");
+                 : "undecided in " + format_count(row.check->result.outcome.runs, "run");
     case Status::excused:
       return "excused: " + explanation_of(change);
     case Status::better:
@@ -112,14 +112,14 @@ std::string short_change_cell(const ChangeRow& row) {
 std::string scenario_cell(const ChangeRow& row, bool is_brief) {
   std::string text = row.check->result.scenario.name;
   if (is_brief && !row.others.empty()) return fmt::format("{} and {} more", text, row.others.size());
-  for (const Check* other : row.others) text += ", " + other->result.scenario.name;
+  for (const CheckResult* other : row.others) text += ", " + other->result.scenario.name;
   return text;
 }
 
 std::string metric_cell(const ChangeRow& row, bool has_key) {
-  if (is_signature(*row.change)) return row.change->subject;
+  if (is_signature(*row.change)) return row.change->name;
   return plain_name(*row.change, has_key) +
-         (row.more_traffic == 0 ? "" : " and " + shown_count(row.more_traffic, "similar metric"));
+         (row.more_traffic == 0 ? "" : " and " + format_count(row.more_traffic, "similar metric"));
 }
 
 /// One cause moves all metrics of traffic. So the one that has moved most stands for the others of its
@@ -131,7 +131,7 @@ void fold_traffic(Status status, std::vector<ChangeRow>& rows) {
   const auto largest = std::ranges::max_element(rows, {}, size);
   if (largest == rows.end()) return;
   const auto is_covered = [&, kept = *largest](const ChangeRow& row) {
-    const auto has = [&](const Check* check) {
+    const auto has = [&](const CheckResult* check) {
       return check == kept.check || std::ranges::count(kept.others, check) > 0;
     };
     return size(row) >= 0 && row.change != kept.change && row.change->reason == kept.change->reason &&
@@ -143,9 +143,9 @@ void fold_traffic(Status status, std::vector<ChangeRow>& rows) {
 
 }  // namespace
 
-std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details) {
+std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details) {
   std::vector<ChangeRow> single;
-  for (const Check& check : checks.all)
+  for (const CheckResult& check : checks.all)
     for (const Change& change : check.changes)
       if (has_details || is_worth_a_row(change, check)) single.push_back({&check, &change});
   std::ranges::stable_sort(single, {}, [has_details](const ChangeRow& row) {
@@ -156,7 +156,7 @@ std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details) {
   for (ChangeRow& each : single) {
     const auto same = std::ranges::find_if(rows, [&](const ChangeRow& row) {
       const Change& first = *row.change;
-      return first.subject == each.change->subject && first.kind == each.change->kind &&
+      return first.name == each.change->name && first.kind == each.change->kind &&
              first.status == each.change->status && first.reason == each.change->reason &&
              first.is_lower_bound == each.change->is_lower_bound;
     });
@@ -173,7 +173,9 @@ std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details) {
 std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows) {
   std::erase_if(rows, [](const ChangeRow& row) {
     const Change& change = *row.change;
-    const auto has_regressed = [](const Check* check) { return check->verdict == verdict::Verdict::fail; };
+    const auto has_regressed = [](const CheckResult* check) {
+      return check->verdict == verdict::Verdict::fail;
+    };
     const bool is_clue = change.is_any_traffic() &&
                          (has_regressed(row.check) || std::ranges::any_of(row.others, has_regressed));
     return !change.is_worse() && !(change.status == Status::better && (is_clue || is_signature(change)));
@@ -193,7 +195,7 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
                      : is_signature(change) ? "✓"
                                             : "!",
                      printable(row.check->result.scenario.name),
-                     printable(is_signature(change) ? change.subject : plain_name(change, false)),
+                     printable(is_signature(change) ? change.name : plain_name(change, false)),
                      value_cell(change, change.before, change.runs_before), new_value_cell(change),
                      short_change_cell(row)});
   }

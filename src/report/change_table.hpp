@@ -11,14 +11,14 @@ namespace hearsay::report {
 
 /// One metric. It has the values of the scenario in which it has changed most.
 struct ChangeRow {
-  const Check* check;
+  const CheckResult* check;
   const regression::Change* change;
-  std::vector<const Check*> others = {};  ///< It has the same status in these, for the same reason.
-  std::size_t more_traffic = 0;           ///< It also stands for so many other metrics of traffic.
+  std::vector<const CheckResult*> others = {};  ///< It has the same status in these, for the same reason.
+  std::size_t more_traffic = 0;                 ///< It also stands for so many other metrics of traffic.
 };
 
 /// New failures come first. With details, each metric of each scenario has a row of its own.
-std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details);
+std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details);
 
 /// Keeps the rows that explain a red result: what is worse, a fixed failure, and a fall of traffic in a
 /// scenario that has regressed.

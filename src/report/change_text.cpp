@@ -8,11 +8,11 @@
 #include <map>
 #include <tuple>
 
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::report {
@@ -25,7 +25,7 @@ using MetricKind = regression::Kind;
 
 /// The names of a metric that no check measures.
 struct MetricName {
-  std::string_view subject;
+  std::string_view key;
   std::string_view name;
   std::string_view plain = name;
 };
@@ -38,15 +38,15 @@ const MetricName* metric_name_of(const std::string& subject) {
                                         MetricName{"commit_latency.p90", "p90 latency"},
                                         MetricName{"commit_latency.p99", "p99 latency"},
                                         MetricName{"commit_latency.max", "max latency", "slowest commit"}};
-  const auto* const found = std::ranges::find(kNames, subject, &MetricName::subject);
+  const auto* const found = std::ranges::find(kNames, subject, &MetricName::key);
   return found == kNames.end() ? nullptr : found;
 }
 
 std::string plain_subject(const std::string& subject) {
   if (const MetricName* const names = metric_name_of(subject)) return std::string(names->plain);
-  const checks::Figure* const figure = checks::figure_named(subject);
-  if (figure == nullptr) return subject;
-  return figure->counts_findings() ? subject + " per run" : std::string(figure->plain);
+  const checks::MetricSpec* const metric = checks::metric_named(subject);
+  if (metric == nullptr) return subject;
+  return metric->counts_findings() ? subject + " per run" : std::string(metric->plain);
 }
 
 /// Returns the name in JSON, and the explanation.
@@ -110,51 +110,51 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
 
 /// Returns what the baseline met, and the worst run does not. It is empty if the scenario says that already.
 std::string expectation_of_baseline(const Change& change) {
-  const checks::Figure* const figure = change.figure;
+  const checks::MetricSpec* const metric = change.spec;
   if (change.reason == Reason::storm || change.kind == MetricKind::bound) return "";
   if (change.kind == MetricKind::signature)
-    return figure != nullptr && figure->counts_findings() &&
-                   (figure->zero == checks::Figure::Zero::wished || figure->is_loss)
-               ? figure->expectation()
+    return metric != nullptr && metric->counts_findings() &&
+                   (metric->zero == checks::MetricSpec::Zero::wished || metric->is_loss)
+               ? metric->expectation()
                : "";
   if (!change.has_values() || change.before >= static_cast<double>(kNever)) return "";
   const bool has_bound = change.bound < static_cast<double>(kNever);
   if (change.kind == MetricKind::time || change.kind == MetricKind::latency) {
     const auto time = static_cast<Duration>(has_bound ? change.bound : change.before);
-    return fmt::format("{} <= {}", change.subject,
+    return fmt::format("{} <= {}", change.name,
                        format_duration(has_bound ? (time + kMillisecond - 1) / kMillisecond * kMillisecond
                                                  : rounded_span(time)));
   }
-  if (change.subject == "acknowledged")
+  if (change.name == "acknowledged")
     return fmt::format("{} <= {:.1f}%", checks::kRefused, 100 * (1 - change.before));
   if (change.kind == MetricKind::rate)
-    return fmt::format("{} >= {:.1f}%", change.subject, std::min(100 * change.before, 99.9));
-  if (figure != nullptr && figure->unit == checks::Figure::Unit::share) return "";
-  return fmt::format("{} <= {}", change.subject,
+    return fmt::format("{} >= {:.1f}%", change.name, std::min(100 * change.before, 99.9));
+  if (metric != nullptr && metric->unit == checks::MetricSpec::Unit::share) return "";
+  return fmt::format("{} <= {}", change.name,
                      static_cast<std::uint64_t>(has_bound ? change.bound : change.before));
 }
 
 }  // namespace
 
 std::string name(const Change& change) {
-  if (change.kind == MetricKind::signature) return "runs with " + change.subject;
-  if (const MetricName* const names = metric_name_of(change.subject)) return std::string(names->name);
-  if (const checks::Figure* figure = checks::figure_named(change.subject); figure != nullptr)
-    return std::string(figure->label.empty() ? figure->name : figure->label) +
+  if (change.kind == MetricKind::signature) return "runs with " + change.name;
+  if (const MetricName* const names = metric_name_of(change.name)) return std::string(names->name);
+  if (const checks::MetricSpec* metric = checks::metric_named(change.name); metric != nullptr)
+    return std::string(metric->label.empty() ? metric->name : metric->label) +
            (change.kind == MetricKind::count ? " a run" : "");
-  return change.subject;
+  return change.name;
 }
 
 std::string plain_name(const Change& change, bool has_key) {
   if (change.kind == MetricKind::signature || change.kind == MetricKind::bound) return name(change);
   constexpr std::array kStatistics = {"", ", p90 of the runs", ", worst run"};
-  const checks::Figure* const figure = checks::figure_named(change.subject);
-  return plain_subject(change.subject) +
-         (!has_key || figure == nullptr || figure->counts_findings() ? "" : " (" + change.subject + ')') +
+  const checks::MetricSpec* const metric = checks::metric_named(change.name);
+  return plain_subject(change.name) +
+         (!has_key || metric == nullptr || metric->counts_findings() ? "" : " (" + change.name + ')') +
          kStatistics.at(static_cast<std::size_t>(change.statistic));
 }
 
-std::string shown_value(const Change& change, double value) {
+std::string format_value(const Change& change, double value) {
   if (std::isnan(value)) return "-";
   if (change.kind == MetricKind::count || change.kind == MetricKind::messages) return rounded_number(value);
   if (change.kind != MetricKind::latency && change.kind != MetricKind::time) return rounded_share(value);
@@ -163,16 +163,16 @@ std::string shown_value(const Change& change, double value) {
   return change.is_of_program ? "late or lost" : "lost";
 }
 
-std::string shown_new_value(const Change& change) {
+std::string format_new_value(const Change& change) {
   return (change.is_lower_bound && change.now < static_cast<double>(kNever) ? ">" : "") +
-         shown_value(change, change.now);
+         format_value(change, change.now);
 }
 
 std::string command_for(const Change& change, const std::string& show) {
   std::string command = show;
   const std::string that = expectation_of_baseline(change);
   if (!that.empty()) command += " --set " + shell_word("expect.that=" + that);
-  const bool is_rate = change.kind == MetricKind::latency || change.subject.starts_with("commit_");
+  const bool is_rate = change.kind == MetricKind::latency || change.name.starts_with("commit_");
   if (is_rate) command += " --set run.bounds=measured";
   return fmt::format("{} --seed {}", command, change.seeds.front());
 }
@@ -193,16 +193,16 @@ std::string size_of(const Change& change) {
 }
 
 std::string change_text(const Change& change) {
-  if (change.reason == Reason::new_expectation) return change.subject + " is new and does not hold";
-  if (change.reason == Reason::no_longer_measured) return change.subject + " is no longer checked";
+  if (change.reason == Reason::new_expectation) return change.name + " is new and does not hold";
+  if (change.reason == Reason::no_longer_measured) return change.name + " is no longer checked";
   if (change.reason == Reason::new_bug)
     return fmt::format("a new failure in {}: {}",
-                       shown_count(static_cast<std::uint64_t>(
-                                       std::llround(change.now * static_cast<double>(change.runs_now))),
-                                   "run"),
-                       change.subject);
-  return fmt::format("{}: {} before, {} now", plain_name(change), shown_value(change, change.before),
-                     shown_new_value(change));
+                       format_count(static_cast<std::uint64_t>(
+                                        std::llround(change.now * static_cast<double>(change.runs_now))),
+                                    "run"),
+                       change.name);
+  return fmt::format("{}: {} before, {} now", plain_name(change), format_value(change, change.before),
+                     format_new_value(change));
 }
 
 std::string_view to_string(Status status) {
@@ -222,30 +222,30 @@ std::string worst_runs(const Change& change) {
                      fmt::join(change.seeds, ", "));
 }
 
-const Change* most_telling(const std::vector<Change>& changes) {
+const Change* most_informative(const std::vector<Change>& changes) {
   // A run that crashes, or breaks an expectation, says more than a slow one.
   const auto weight = [](const Change& each) {
     return std::tuple(
         each.status, each.reason == Reason::new_bug,
         each.kind == MetricKind::rate || each.kind == MetricKind::bound || each.kind == MetricKind::signature,
-        each.evidence.is_outsized);
+        each.statistics.is_outsized);
   };
-  const auto most = std::ranges::max_element(changes, {}, weight);
-  return most != changes.end() && most->status >= Status::undecided ? &*most : nullptr;
+  const auto max = std::ranges::max_element(changes, {}, weight);
+  return max != changes.end() && max->status >= Status::undecided ? &*max : nullptr;
 }
 
 bool is_restated(const Change& change, const std::vector<Change>& all) {
-  const checks::Figure* const figure = change.figure;
-  if (figure == nullptr || change.kind == MetricKind::signature ||
-      (change.kind == MetricKind::bound && change.subject != figure->expectation()))
+  const checks::MetricSpec* const metric = change.spec;
+  if (metric == nullptr || change.kind == MetricKind::signature ||
+      (change.kind == MetricKind::bound && change.name != metric->expectation()))
     return false;
   return std::ranges::any_of(all, [&](const Change& other) {
     // A fixed signature has no finding that could name its check.
     const bool is_fix =
-        change.status == Status::better && other.kind == MetricKind::signature && figure->counts_findings();
+        change.status == Status::better && other.kind == MetricKind::signature && metric->counts_findings();
     const bool says_more = other.kind == MetricKind::signature ||
                            (change.kind == MetricKind::bound && other.kind != MetricKind::bound);
-    return (other.figure == figure || is_fix) && says_more &&
+    return (other.spec == metric || is_fix) && says_more &&
            (other.status == change.status || (change.is_undecided() && other.is_worse()));
   });
 }
@@ -257,7 +257,7 @@ std::vector<std::string> sentences_on(Status status, const std::vector<Change>& 
       by_reason[explanation_of(each)].push_back(status == Status::excused ? change_text(each)
                                                 : each.kind == MetricKind::signature
                                                     ? name(each)
-                                                    : plain_subject(each.subject));
+                                                    : plain_subject(each.name));
   if (const auto of_storm = by_reason.find(std::string(words_of_reason(Reason::ended_by_storm).second));
       of_storm != by_reason.end())
     of_storm->second = {"all other metrics"};

@@ -17,10 +17,10 @@ std::string name(const regression::Change& change);
 std::string plain_name(const regression::Change& change, bool has_key = true);
 
 /// Returns "99.8%", "200ms", "never" or "-" for `before` or `now` of a change.
-std::string shown_value(const regression::Change& change, double value);
+std::string format_value(const regression::Change& change, double value);
 
 /// Returns the new value. A lower bound has ">" before it.
-std::string shown_new_value(const regression::Change& change);
+std::string format_new_value(const regression::Change& change);
 
 /// Returns the command that shows the worst run of a change. `show` runs its scenario once. If it can, the
 /// command expects what the baseline met, so that the run fails and tells why.
@@ -45,7 +45,7 @@ std::string explanation_of(const regression::Change& change);
 std::string worst_runs(const regression::Change& change);
 
 /// Returns the change whose worst run says most. It is null if nothing is worse or undecided.
-const regression::Change* most_telling(const std::vector<regression::Change>& changes);
+const regression::Change* most_informative(const std::vector<regression::Change>& changes);
 
 /// Whether another change says the same, and more exactly. A signature does so for the count of its check,
 /// and each of them for the expectation that this count is 0.

@@ -23,7 +23,7 @@ constexpr Codes kWide[] = {{0x1100, 0x115F},   {0x2329, 0x232A},   {0x2E80, 0x30
                            {0x1F900, 0x1FAFF}, {0x20000, 0x2FFFD}, {0x30000, 0x3FFFD}};
 
 /// Accents, joiners, and signs that choose how the character before them looks.
-constexpr Codes kNoRoom[] = {{0x0300, 0x036F}, {0x200B, 0x200F}, {0x20D0, 0x20FF}, {0xFE00, 0xFE0F}};
+constexpr Codes kNoSpace[] = {{0x0300, 0x036F}, {0x200B, 0x200F}, {0x20D0, 0x20FF}, {0xFE00, 0xFE0F}};
 
 bool is_among(std::span<const Codes> all, std::uint32_t code) {
   return std::ranges::any_of(all,
@@ -40,7 +40,7 @@ std::size_t width(std::string_view text) {
       continue;
     }
     const Character next = first_character(text).value_or(Character{0, 1});
-    if (!is_among(kNoRoom, next.code)) columns += is_among(kWide, next.code) ? 2 : 1;
+    if (!is_among(kNoSpace, next.code)) columns += is_among(kWide, next.code) ? 2 : 1;
     text.remove_prefix(next.bytes);
   }
   return columns;

@@ -12,12 +12,12 @@
 
 namespace hearsay::report {
 
-struct Check {
+struct CheckResult {
   Result result;
   std::string against;  ///< the baseline
   verdict::Verdict verdict = verdict::Verdict::inconclusive;
   std::vector<regression::Change> changes = {};
-  std::vector<std::string> told = {};     ///< what else has changed
+  std::vector<std::string> notes = {};    ///< what else has changed
   std::vector<std::string> reasons = {};  ///< why the verdict is at best inconclusive
   std::string show = {};                  ///< the command that shows a run, without its seed
   std::vector<std::string> gaps = {};     ///< what was not compared
@@ -36,38 +36,38 @@ struct NextStep {
 };
 
 /// The results of all scenarios of a command.
-struct Checks {
-  std::vector<Check> all;
-  std::vector<Missing> missing = {};  ///< scenarios that could not be measured, or were not reached
-  bool is_update = false;             ///< The runs are a new baseline, which accepts all changes.
+struct CheckResults {
+  std::vector<CheckResult> all;
+  std::vector<MissingResult> missing = {};  ///< scenarios that could not be measured, or were not reached
+  bool is_update = false;                   ///< The runs are a new baseline, which accepts all changes.
   std::vector<NextStep> steps = {};
 };
 
-Conclusion conclude(const Checks& checks);
+Conclusion conclude(const CheckResults& checks);
 
 /// Returns a sentence for each expectation that fails, whether it held before or not.
-std::vector<std::string> failing_expectations(const verdict::Judgement& judgement);
+std::vector<std::string> failing_expectations(const verdict::ScenarioResult& judgement);
 
 /// Returns "1 of 3 scenarios regressed".
-std::string counts_in_words(const Checks& checks);
+std::string counts_in_words(const CheckResults& checks);
 
 /// Returns the notes on one scenario.
-Notes notes_of(const Check& check, bool is_update);
+Notes notes_of(const CheckResult& check, bool is_update);
 
 /// One table of all changes, then the notes and the next steps.
-std::string to_text(const Checks& checks, const WriteContext& context);
+std::string to_text(const CheckResults& checks, const WriteContext& context);
 
 /// The same in Markdown, with the verdict first, for the summary of a CI job.
-std::string to_markdown(const Checks& checks, const WriteContext& context);
+std::string to_markdown(const CheckResults& checks, const WriteContext& context);
 
 /// An array of result objects, each with its `check`: against, verdict, told, reasons and subjects, each with
 /// subject, baseline, now, difference, low, high (null: not known), regression, and of a regression the seed
 /// and the command that show it. `metrics` has the status of each metric, and `notes` those of the
 /// conclusion.
-std::string to_json(const Checks& checks, const Conclusion& conclusion);
+std::string to_json(const CheckResults& checks, const Conclusion& conclusion);
 
 /// A format that `hearsay check --NAME FILE` writes.
-using CheckFormat = FormatOf<Checks>;
+using CheckFormat = FormatOf<CheckResults>;
 
 /// json, markdown and junit, in this order.
 const std::vector<CheckFormat>& check_formats();

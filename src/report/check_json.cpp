@@ -2,7 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "report/check.hpp"
-#include "report/figures.hpp"
+#include "report/metric_cells.hpp"
 #include "report/result_object.hpp"
 #include "verdict/caveats.hpp"
 
@@ -28,23 +28,25 @@ Json value(const Change& change, double value) {
 /// does.
 std::optional<verdict::Interval> limits_of(const Change& change) {
   if (!is_fraction(change)) return {};
-  if (change.evidence.interval || change.evidence.pairs == 0) return change.evidence.interval;
-  const double most = verdict::upper_limit(change.evidence.worse_pairs + change.evidence.better_pairs,
-                                           change.evidence.pairs, kConfidence);
-  return verdict::Interval{-most, most};
+  if (change.statistics.interval || change.statistics.pairs == 0) return change.statistics.interval;
+  const double max = verdict::upper_limit(change.statistics.worse_pairs + change.statistics.better_pairs,
+                                          change.statistics.pairs, kConfidence);
+  return verdict::Interval{-max, max};
 }
 
-Json subject(const Check& check, const Change& change) {
+Json subject(const CheckResult& check, const Change& change) {
   const std::optional<verdict::Interval> limits = limits_of(change);
   const auto limit = [&](double verdict::Interval::*end) { return limits ? Json(*limits.*end) : Json(); };
-  const auto of_pairs = [&](std::uint64_t count) { return change.evidence.pairs > 0 ? Json(count) : Json(); };
-  return {{"subject", change.subject},
+  const auto of_pairs = [&](std::uint64_t count) {
+    return change.statistics.pairs > 0 ? Json(count) : Json();
+  };
+  return {{"subject", change.name},
           {"unit", "run"},
           {"baseline", value(change, change.before)},
           {"now", value(change, change.now)},
-          {"pairs", of_pairs(change.evidence.pairs)},
-          {"worse", of_pairs(change.evidence.worse_pairs)},
-          {"better", of_pairs(change.evidence.better_pairs)},
+          {"pairs", of_pairs(change.statistics.pairs)},
+          {"worse", of_pairs(change.statistics.worse_pairs)},
+          {"better", of_pairs(change.statistics.better_pairs)},
           {"p_value", nullptr},
           {"adjusted_p_value", nullptr},
           {"difference", is_fraction(change) ? Json(change.now - change.before) : Json()},
@@ -61,21 +63,21 @@ Json subject(const Check& check, const Change& change) {
           {"show", change.is_worse() ? Json(command_for(change, check.show)) : Json()}};
 }
 
-Json object(const Check& check) {
+Json object(const CheckResult& check) {
   Json subjects = Json::array();
   for (const Change& change : check.changes)
     if ((change.has_values() && change.runs_now > 0) || change.is_worse())
       subjects.push_back(subject(check, change));
-  std::vector<std::string> told = check.told;
+  std::vector<std::string> notes = check.notes;
   for (const auto& more : {check.gaps, sentences_on(regression::Status::not_compared, check.changes),
                            verdict::caveats_of(check.result.scenario, check.result.outcome),
                            failing_expectations(check.result.judgement)})
-    told.insert(told.end(), more.begin(), more.end());
+    notes.insert(notes.end(), more.begin(), more.end());
   Json shown = result_object(check.result);
   shown["check"] = {{"against", check.against},
                     {"alpha", regression::kFalseAlarm},
                     {"verdict", verdict::to_string(check.verdict)},
-                    {"told", told},
+                    {"told", notes},
                     {"reasons", check.reasons},
                     {"subjects", subjects},
                     {"metrics", metrics_array(check.changes)}};
@@ -87,7 +89,7 @@ Json object(const Check& check) {
 Json metrics_array(const std::vector<Change>& changes) {
   constexpr std::array kKinds = {"rate", "bound", "latency", "time", "count", "messages", "signature"};
   return array_of(changes, [&](const Change& change) -> Json {
-    return {{"metric", change.subject},
+    return {{"metric", change.name},
             {"kind", kKinds.at(static_cast<std::size_t>(change.kind))},
             {"baseline", value(change, change.before)},
             {"now", value(change, change.now)},
@@ -106,7 +108,7 @@ Json notes_array(const Conclusion& conclusion, std::size_t part) {
   });
 }
 
-std::string to_json(const Checks& checks, const Conclusion& conclusion) {
+std::string to_json(const CheckResults& checks, const Conclusion& conclusion) {
   Json all = array_of(checks.all, object);
   for (std::size_t i = 0; i < all.size(); ++i) all[i]["notes"] = notes_array(conclusion, i);
   return json_text(with_errors(std::move(all), checks.missing));

@@ -9,7 +9,7 @@ namespace {
 
 using End = TestCase::End;
 
-TestCase subject_case(const Check& check, const regression::Change& change, bool is_accepted) {
+TestCase subject_case(const CheckResult& check, const regression::Change& change, bool is_accepted) {
   TestCase shown = {.name = name(change) + " no worse", .where = {.file = check.result.scenario.file}};
   shown.details =
       fmt::format("{}\n{}: {}\n", change_text(change), to_string(change.status), explanation_of(change));
@@ -23,9 +23,9 @@ TestCase subject_case(const Check& check, const regression::Change& change, bool
 
 }  // namespace
 
-std::vector<TestSuite> test_suites(const Checks& checks) {
+std::vector<TestSuite> test_suites(const CheckResults& checks) {
   std::vector<TestSuite> suites;
-  for (const Check& check : checks.all) {
+  for (const CheckResult& check : checks.all) {
     Result result = check.result;  // it was compared with another one, so its expectations have no cases
     result.judgement.verdict = check.verdict;
     result.judgement.expectations.clear();
@@ -37,7 +37,7 @@ std::vector<TestSuite> test_suites(const Checks& checks) {
         suite.cases.push_back(subject_case(check, change, checks.is_update));
     suites.push_back(std::move(suite));
   }
-  for (const Missing& missing : checks.missing) suites.push_back(test_suite(missing));
+  for (const MissingResult& missing : checks.missing) suites.push_back(test_suite(missing));
   return suites;
 }
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "report/change_table.hpp"
@@ -24,20 +24,20 @@ constexpr std::string_view kLegend =
     "A change is a regression if it is statistically significant (one false alarm in 10,000 commands), and "
     "larger than allowed. A gain in commits or latency justifies up to three times the traffic.";
 
-std::string legend_of(const Checks& checks, const TextStyle& style) {
+std::string legend_of(const CheckResults& checks, const TextStyle& style) {
   if (!style.has_details) return "";
   const bool has_servers = std::ranges::any_of(
-      checks.all, [](const Check& check) { return scenario::never_rests(check.result.scenario); });
+      checks.all, [](const CheckResult& check) { return scenario::never_rests(check.result.scenario); });
   return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
 }
 
 /// Returns what a reader must know beside the table, such as the keys that have changed.
-Notes remarks_on(const Checks& checks) {
+Notes remarks_on(const CheckResults& checks) {
   std::vector<NotedPart> parts;
-  for (const Check& check : checks.all) {
+  for (const CheckResult& check : checks.all) {
     Notes& all = parts.emplace_back(NotedPart{check.result.scenario.name, {}}).notes;
-    for (const std::string& line : check.told) all.push_back({.text = line});
-    for (const metrics::Evidence& fault : check.result.outcome.faults)
+    for (const std::string& line : check.notes) all.push_back({.text = line});
+    for (const metrics::FaultHits& fault : check.result.outcome.faults)
       if (const std::string note = note_on_requests(fault, check.result.scenario); !note.empty())
         all.push_back({.text = note});
     if (const metrics::Summary summary = metrics::summarize(check.result.outcome); summary.never_entered > 0)
@@ -56,27 +56,27 @@ Notes remarks_on(const Checks& checks) {
 }
 
 /// Tells of the scenarios that pass without a row. It is empty if there is none.
-std::string sentence_on_unchanged(const Checks& checks) {
-  std::set<const Check*> shown;
+std::string sentence_on_unchanged(const CheckResults& checks) {
+  std::set<const CheckResult*> shown;
   for (const ChangeRow& row : change_rows(checks, false)) {
     shown.insert(row.check);
     shown.insert(row.others.begin(), row.others.end());
   }
-  std::vector<const Check*> rest;
+  std::vector<const CheckResult*> rest;
   std::uint64_t runs = 0;
-  for (const Check& check : checks.all)
+  for (const CheckResult& check : checks.all)
     if (check.verdict == Verdict::pass && !check.changes.empty() && !shown.contains(&check))
       runs += rest.emplace_back(&check)->result.outcome.runs;
   if (rest.empty()) return "";
   return fmt::format("{}: no regression in {}",
                      rest.size() == 1
                          ? printable(rest.front()->result.scenario.name)
-                         : shown_count(rest.size(), shown.empty() ? "scenario" : "other scenario"),
-                     shown_count(runs, "run"));
+                         : format_count(rest.size(), shown.empty() ? "scenario" : "other scenario"),
+                     format_count(runs, "run"));
 }
 
 /// The first row of the table gives the run to look at.
-std::vector<NextStep> steps_of(const Checks& checks, const std::vector<ChangeRow>& rows) {
+std::vector<NextStep> steps_of(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   std::vector<NextStep> steps = checks.steps;
   if (!rows.empty() && rows.front().change->status >= regression::Status::undecided)
     steps.insert(steps.begin(), {"Worst run", command_for(*rows.front().change, rows.front().check->show)});
@@ -102,18 +102,18 @@ std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::str
     std::string text = show(items);
     if (items.size() < all)
       text += fmt::format("     --details shows {}\n",
-                          shown_count(all - items.size(), fmt::format("more {}", noun)));
+                          format_count(all - items.size(), fmt::format("more {}", noun)));
     if (items.size() == 1 || lines_in(text) <= lines) return text;
   }
 }
 
-bool is_red(const Checks& checks, const std::vector<ChangeRow>& rows) {
+bool is_red(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   return !checks.is_update && !rows.empty() && rows.front().change->is_worse();
 }
 
 /// A fall of traffic beside a worse metric may show the mechanism that is gone.
 std::string first_sentence(const std::vector<ChangeRow>& rows) {
-  const Check& check = *rows.front().check;
+  const CheckResult& check = *rows.front().check;
   const std::string text = what_went_wrong(check, *rows.front().change);
   const Change* clue = nullptr;
   for (const Change& each : check.changes)
@@ -125,15 +125,16 @@ std::string first_sentence(const std::vector<ChangeRow>& rows) {
                        : text + ". " + capitalized(moved_traffic_in_words(*clue, check.result.scenario)));
 }
 
-std::string text_of_remarks(const Checks& checks, std::ptrdiff_t most_lines, const TextStyle& style) {
-  return within_lines(remarks_on(checks), most_lines, "remark", [&](const Notes& remarks) {
+std::string text_of_remarks(const CheckResults& checks, std::ptrdiff_t max_lines, const TextStyle& style) {
+  return within_lines(remarks_on(checks), max_lines, "remark", [&](const Notes& remarks) {
     std::string lines;
     for (const Note& each : remarks) lines += wrapped(each.sentence(), 2, style.width) + '\n';
     return lines;
   });
 }
 
-std::string text_of_steps(const Checks& checks, const std::vector<ChangeRow>& rows, const TextStyle& style) {
+std::string text_of_steps(const CheckResults& checks, const std::vector<ChangeRow>& rows,
+                          const TextStyle& style) {
   std::string steps;
   for (const NextStep& step : steps_of(checks, rows))
     steps += next_step(step.label, step.command, style) +
@@ -141,7 +142,7 @@ std::string text_of_steps(const Checks& checks, const std::vector<ChangeRow>& ro
   return steps;
 }
 
-std::string line_on_unchanged(const Checks& checks, const TextStyle& style) {
+std::string line_on_unchanged(const CheckResults& checks, const TextStyle& style) {
   const std::string rest = sentence_on_unchanged(checks);
   return rest.empty() ? "" : marked_line(Verdict::pass, "✓", rest, style);
 }
@@ -151,16 +152,17 @@ std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& no
   std::vector<std::string> parts;
   if (const auto undecided = std::ranges::count_if(rows, &Change::is_undecided, &ChangeRow::change);
       undecided > 0)
-    parts.push_back(shown_count(static_cast<std::uint64_t>(undecided), "undecided row"));
+    parts.push_back(format_count(static_cast<std::uint64_t>(undecided), "undecided row"));
   if (const auto old = std::ranges::count_if(notes, &Note::is_old); old > 0)
-    parts.push_back(shown_count(static_cast<std::uint64_t>(old), "failure") + " that the baseline had");
+    parts.push_back(format_count(static_cast<std::uint64_t>(old), "failure") + " that the baseline had");
   if (parts.empty()) return "";
   return marked_line(Verdict::inconclusive, "?",
                      fmt::format("--details shows {}", fmt::join(parts, ", and ")), style);
 }
 
 /// It fits on a screen, with the heading and the verdict of the command.
-std::string red_text(const Checks& checks, const std::vector<ChangeRow>& rows, const WriteContext& context) {
+std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& rows,
+                     const WriteContext& context) {
   constexpr std::ptrdiff_t kScreen = 34;
   const TextStyle& style = context.style;
   std::string text = '\n' + marked_line(Verdict::fail, "✗", first_sentence(rows), style) + '\n';
@@ -171,7 +173,7 @@ std::string red_text(const Checks& checks, const std::vector<ChangeRow>& rows, c
   // The counts at the end have the scenarios that are not finished.
   std::erase_if(notes, [&](const Note& note) {
     return note.is_old || (note.level == Note::Level::inconclusive && note.gravity == 0) ||
-           (note.level == Note::Level::failure && note.topic == rows.front().change->subject);
+           (note.level == Note::Level::failure && note.topic == rows.front().change->name);
   });
   if (const std::string remarks = text_of_remarks(checks, kScreen / 7, style); !remarks.empty())
     text += '\n' + remarks;
@@ -183,28 +185,28 @@ std::string red_text(const Checks& checks, const std::vector<ChangeRow>& rows, c
 
 }  // namespace
 
-std::vector<std::string> failing_expectations(const verdict::Judgement& judgement) {
+std::vector<std::string> failing_expectations(const verdict::ScenarioResult& judgement) {
   std::vector<std::string> all;
-  for (const verdict::Judged& judged : judgement.expectations)
+  for (const verdict::ExpectationResult& judged : judgement.expectations)
     if (judged.verdict == Verdict::fail)
       all.push_back(judged.that + " does not hold in every run: " + judged.why);
   return all;
 }
 
-std::string counts_in_words(const Checks& checks) {
+std::string counts_in_words(const CheckResults& checks) {
   if (checks.is_update) {
-    const bool is_written =
-        checks.missing.empty() && std::ranges::count(checks.all, Verdict::inconclusive, &Check::verdict) == 0;
+    const bool is_written = checks.missing.empty() &&
+                            std::ranges::count(checks.all, Verdict::inconclusive, &CheckResult::verdict) == 0;
     return is_written
-               ? "The new baseline accepts the results of " + shown_count(checks.all.size(), "scenario")
+               ? "The new baseline accepts the results of " + format_count(checks.all.size(), "scenario")
                : "The baseline was not written";
   }
   std::string text =
-      fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &Check::verdict),
-                  shown_count(checks.all.size() + checks.missing.size(), "scenario"));
-  const auto unfinished = std::ranges::count_if(checks.all, &Check::is_unfinished);
+      fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &CheckResult::verdict),
+                  format_count(checks.all.size() + checks.missing.size(), "scenario"));
+  const auto unfinished = std::ranges::count_if(checks.all, &CheckResult::is_unfinished);
   if (const auto undecided =
-          std::ranges::count(checks.all, Verdict::inconclusive, &Check::verdict) - unfinished;
+          std::ranges::count(checks.all, Verdict::inconclusive, &CheckResult::verdict) - unfinished;
       undecided > 0)
     text += fmt::format("; {} inconclusive", undecided);
   if (unfinished > 0) text += fmt::format("; {} not finished", unfinished);
@@ -212,7 +214,7 @@ std::string counts_in_words(const Checks& checks) {
   return text;
 }
 
-std::string to_text(const Checks& checks, const WriteContext& context) {
+std::string to_text(const CheckResults& checks, const WriteContext& context) {
   const TextStyle& style = context.style;
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
   if (is_red(checks, rows) && !style.has_details) return red_text(checks, rows, context);
@@ -228,7 +230,7 @@ std::string to_text(const Checks& checks, const WriteContext& context) {
   return text + (text.empty() ? "" : "\n") + text_of_steps(checks, rows, style);
 }
 
-std::string to_markdown(const Checks& checks, const WriteContext& context) {
+std::string to_markdown(const CheckResults& checks, const WriteContext& context) {
   const TextStyle style = {.has_details = context.style.has_details};
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
   std::string text = markdown_of(Conclusion{context.conclusion.verdict, context.conclusion.counts});

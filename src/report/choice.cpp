@@ -9,8 +9,8 @@
 #include <map>
 #include <utility>
 
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "regression/scenario_keys.hpp"
 #include "report/bounds.hpp"
@@ -23,10 +23,10 @@ namespace {
 constexpr double kEqualCost = 1.01;
 
 BoundsFit fit_of(const Result& result) {
-  const verdict::Judgement& judgement = result.judgement;
+  const verdict::ScenarioResult& judgement = result.judgement;
   BoundsFit fit = judgement.reasons.empty() && judgement.bugs.empty() ? BoundsFit::met : BoundsFit::unknown;
   for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
-    const verdict::Judged& judged = judgement.expectations[i];
+    const verdict::ExpectationResult& judged = judgement.expectations[i];
     if (judged.severity != scenario::Severity::fail || judged.verdict == verdict::Verdict::pass) continue;
     if (judged.verdict == verdict::Verdict::fail) return BoundsFit::missed;
     const scenario::Condition& condition = result.scenario.expectations[i].condition;
@@ -38,14 +38,14 @@ BoundsFit fit_of(const Result& result) {
   return fit;
 }
 
-std::vector<Setting> values_of_row(const Row& row, bool are_settings) {
+std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) {
   std::vector<Setting> values = row.settings;
   std::erase_if(values, [&](const Setting& each) { return is_setting_key(each.key) != are_settings; });
   return values;
 }
 
 /// Files compete with each other only if they have the same nodes, faults and expectations.
-bool have_same_conditions(const Row& one, const Row& other) {
+bool have_same_conditions(const VariantResult& one, const VariantResult& other) {
   const scenario::Scenario& first = one.result.scenario;
   const scenario::Scenario& second = other.result.scenario;
   return values_of_row(one, false) == values_of_row(other, false) &&
@@ -55,7 +55,7 @@ bool have_same_conditions(const Row& one, const Row& other) {
 
 class Chooser {
  public:
-  explicit Chooser(const Comparison& comparison) : comparison_(comparison), rows_(comparison.rows) {}
+  explicit Chooser(const ComparisonResult& comparison) : comparison_(comparison), rows_(comparison.rows) {}
 
   Choice choose() && {
     for (std::size_t row = 0; row < rows_.size(); ++row) {
@@ -110,7 +110,7 @@ class Chooser {
 
   std::string advice_on_runs(std::size_t row) const {
     std::uint64_t runs = 0;
-    for (const verdict::Judged& judged : rows_[row].result.judgement.expectations)
+    for (const verdict::ExpectationResult& judged : rows_[row].result.judgement.expectations)
       runs = std::max(runs, judged.runs_to_decide);
     return runs == 0 ? "These runs do not prove that."
                      : fmt::format("To prove that, give --repeat {} or more.", runs);
@@ -123,19 +123,20 @@ class Chooser {
         result.scenario.expectations,
         [](const scenario::Expectation& each) { return is_stated_bound(each) && !each.condition.is_rate(); });
     return has_one ? fmt::format(" Its bounds on single runs were tested in {}.",
-                                 shown_count(result.outcome.runs, "run"))
+                                 format_count(result.outcome.runs, "run"))
                    : "";
   }
 
   /// Returns the sentence for a group in which no row with a cost meets the bounds.
-  std::string why_none_is_chosen(const Rivals& group, const std::string& place) const {
+  std::string why_none_is_chosen(const Rivals& group, const std::string& location) const {
     const std::size_t best = std::ranges::max(group, {}, [this](std::size_t row) { return fit(row); });
-    if (fit(best) >= BoundsFit::likely_met) return fmt::format("The rows{} have no cost to compare.", place);
+    if (fit(best) >= BoundsFit::likely_met)
+      return fmt::format("The rows{} have no cost to compare.", location);
     std::string text = fmt::format("No setting {} all bounds{}.",
-                                   fit(best) == BoundsFit::missed ? "meets" : "was seen to meet", place);
+                                   fit(best) == BoundsFit::missed ? "meets" : "was seen to meet", location);
     if (fit(best) != BoundsFit::unknown) return text;
-    const verdict::Judgement& judgement = rows_[best].result.judgement;
-    for (const verdict::Judged& judged : judgement.expectations)
+    const verdict::ScenarioResult& judgement = rows_[best].result.judgement;
+    for (const verdict::ExpectationResult& judged : judgement.expectations)
       if (judged.verdict == verdict::Verdict::inconclusive && !judged.obstacle.empty())
         return fmt::format("{} {} was not checked: {}.", text, printable(judged.that), judged.obstacle);
     return judgement.reasons.empty() ? text
@@ -144,23 +145,23 @@ class Chooser {
 
   void choose_among(const Rivals& group) {
     const std::string conditions = printable(name_of_row("", values_of_row(rows_[group.front()], false)));
-    const std::string place = conditions.empty() ? "" : " at " + conditions;
+    const std::string location = conditions.empty() ? "" : " at " + conditions;
     const Rivals proven = cheapest_with(BoundsFit::met, group);
     Rivals likely = cheapest_with(BoundsFit::likely_met, group);
     if (!proven.empty() && !likely.empty() &&
         kEqualCost * costs_[likely.front()]->amount >= costs_[proven.front()]->amount)
       likely.clear();
     const Rivals& best = proven.empty() ? likely : proven;
-    if (best.empty()) return choice_.sentences.push_back(why_none_is_chosen(group, place));
+    if (best.empty()) return choice_.sentences.push_back(why_none_is_chosen(group, location));
     std::string text =
         fmt::format("The cheapest setting that {}meets all bounds{} is {}.{}",
-                    proven.empty() ? "likely " : "", place, with_cost(best), runs_behind(best.front()));
+                    proven.empty() ? "likely " : "", location, with_cost(best), runs_behind(best.front()));
     if (!proven.empty() && !likely.empty())
       text += fmt::format(" A cheaper one that likely meets them is {}.", with_cost(likely));
     if (!likely.empty()) text += ' ' + advice_on_runs(likely.front());
     for (const std::size_t row : best) choice_.rows[row].is_cheapest = true;
     choice_.headline = fmt::format("Cheapest that {}meets the bounds{}: {}", proven.empty() ? "likely " : "",
-                                   place, setting_of(best.front()));
+                                   location, setting_of(best.front()));
     choice_.of_headline = choice_.sentences.emplace_back(std::move(text));
   }
 
@@ -213,8 +214,8 @@ class Chooser {
             fmt::format("{} {}.", name.empty() ? "The scenario" : name, reach_of(series[name])));
   }
 
-  const Comparison& comparison_;
-  const std::vector<Row>& rows_;
+  const ComparisonResult& comparison_;
+  const std::vector<VariantResult>& rows_;
   std::vector<std::optional<RowCost>> costs_;
   std::vector<Rivals> groups_;
   Choice choice_;
@@ -232,10 +233,10 @@ bool is_setting_key(const std::string& key) {
          key == "publish.retry";
 }
 
-std::optional<RowCost> cost_of(const Row& row) {
+std::optional<RowCost> cost_of(const VariantResult& row) {
   const metrics::Outcome& outcome = row.result.outcome;
   if (outcome.programs)
-    if (const std::optional<metrics::Tally> bytes = outcome.programs->tally_of(kCostOfServers);
+    if (const std::optional<metrics::MetricStats> bytes = outcome.programs->stats_of(kCostOfServers);
         bytes && bytes->count > 0)
       return RowCost{std::round(static_cast<double>(bytes->sum) / static_cast<double>(bytes->count)),
                      "bytes per run"};
@@ -244,7 +245,7 @@ std::optional<RowCost> cost_of(const Row& row) {
                  outcome.programs ? "messages per write" : "messages per version"};
 }
 
-Choice choice_of(const Comparison& comparison) {
+Choice choice_of(const ComparisonResult& comparison) {
   return bounded_metrics(comparison).empty() ? Choice() : Chooser(comparison).choose();
 }
 

@@ -34,7 +34,7 @@ struct Choice {
       {};  ///< One for each setting: under which conditions it meets the bounds.
 };
 
-Choice choice_of(const Comparison& comparison);
+Choice choice_of(const ComparisonResult& comparison);
 
 /// Whether the key configures the nodes, and not what they must endure.
 bool is_setting_key(const std::string& key);
@@ -46,7 +46,7 @@ struct RowCost {
 };
 
 /// Returns nothing if the row has neither.
-std::optional<RowCost> cost_of(const Row& row);
+std::optional<RowCost> cost_of(const VariantResult& row);
 
 /// The metric that has the cost of servers.
 inline constexpr std::string_view kCostOfServers = "bytes";

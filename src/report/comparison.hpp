@@ -16,38 +16,44 @@
 namespace hearsay::report {
 
 /// How a row compares with the reference.
-struct Standing {
-  std::vector<regression::Change> changes;                ///< from the reference to the row
-  enum class Is { better, worse, alike } is = Is::alike;  ///< alike: no sure difference, or a trade-off
-  std::string in = {};                                    ///< the subject of the first change that decides it
+struct RelativeResult {
+  std::vector<regression::Change> changes;  ///< from the reference to the row
+  enum class Status {
+    better,
+    worse,
+    alike
+  } is = Status::alike;  ///< alike: no sure difference, or a trade-off
+  std::string in = {};   ///< the subject of the first change that decides it
 };
 
-std::string_view to_string(Standing::Is is);
+std::string_view to_string(RelativeResult::Status is);
 
-struct Row {
+struct VariantResult {
   std::vector<Setting> settings = {};  ///< the settings that vary; the same keys in every row
   Result result;
-  std::optional<double> theory = {};      ///< the exact chance that a version commits, where it is known
-  bool reference = false;                 ///< the row that the others are compared with
-  std::optional<Standing> standing = {};  ///< nothing if this is the reference, or that was not measured
-  bool winner = false;                    ///< it is better than every other row
-  metrics::Method method = metrics::Method::present;  ///< a row from a store may have an earlier one
+  std::optional<double> theory = {};  ///< the exact chance that a version commits, where it is known
+  bool reference = false;             ///< the row that the others are compared with
+  std::optional<RelativeResult> relative =
+      {};               ///< nothing if this is the reference, or that was not measured
+  bool winner = false;  ///< it is better than every other row
+  metrics::MeasurementMethod method =
+      metrics::MeasurementMethod::present;  ///< a row from a store may have an earlier one
   std::string show = {};  ///< This command runs it with the seed that is appended. It is empty if none does.
   bool has_signatures = true;  ///< A row from a store of release 0.8 or earlier lacks them.
   /// In a grid: how it compares with the settings of the reference at its own loss.
-  std::optional<Standing> at_equal_loss = {};
+  std::optional<RelativeResult> at_equal_loss = {};
 };
 
 /// Returns "loss=30%", or "wifi loss=30%" if `scenario` is not empty.
 std::string name_of_row(std::string scenario, const std::vector<Setting>& settings);
 
 /// Fail if the row is worse than the reference, or fails an expectation.
-verdict::Verdict verdict_on(const Row& row);
+verdict::Verdict verdict_on(const VariantResult& row);
 
-struct Comparison {
-  std::vector<Row> rows;
-  bool by_scenario = false;           ///< the rows come from several files
-  std::vector<Missing> missing = {};  ///< rows that could not be measured
+struct ComparisonResult {
+  std::vector<VariantResult> rows;
+  bool by_scenario = false;                 ///< the rows come from several files
+  std::vector<MissingResult> missing = {};  ///< rows that could not be measured
   /// How often the command might have judged the rows and stopped. For built-in nodes, these looks share the
   /// chance of a false alarm.
   std::size_t looks = 1;
@@ -57,38 +63,38 @@ struct Comparison {
   bool is_interrupted = false;
 };
 
-Conclusion conclude(const Comparison& comparison);
+Conclusion conclude(const ComparisonResult& comparison);
 
-LossLegend loss_legend(const Comparison& comparison);
+LossLegend loss_legend(const ComparisonResult& comparison);
 
 /// The limits of the difference between the commit rates of a row and the reference. The row must have a
 /// standing, and versions. If the pairs of runs give no limits, they come from the limits of the two rates.
-verdict::Interval difference_limits(const Comparison& comparison, const Row& row);
+verdict::Interval difference_limits(const ComparisonResult& comparison, const VariantResult& row);
 
 /// Returns "3 rows of 440 runs each. Compared with row 1: 2 worse, 0 better, 0 undecided".
-std::string counts_in_words(const Comparison& comparison);
+std::string counts_in_words(const ComparisonResult& comparison);
 
 /// A table with a small plot, an explanation, and the notes.
-std::string to_text(const Comparison& comparison, const WriteContext& context);
+std::string to_text(const ComparisonResult& comparison, const WriteContext& context);
 
 /// An array of result objects, each with its `settings`, `reference` (whether it is that), `versus_reference`
 /// (null for the reference itself, and where that has not been measured), `theory` (null where it is not
 /// known), `winner`, `bounds` (null if the scenario states none) and `cheapest`.
-std::string to_json(const Comparison& comparison, const Conclusion& conclusion);
+std::string to_json(const ComparisonResult& comparison, const Conclusion& conclusion);
 
 /// One row per setting, under a header line (RFC 4180): scenario, the keys that vary, world, runs, versions,
 /// commit_rate, low, high, p50_ms, p90_ms, p99_ms (empty: it falls on a lost version), coverage, per_version,
 /// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner. Then the
-/// figures of checks that some row has, such as detection_ms (inf: never). Then message_loss, packet_loss,
+/// metrics of checks that some row has, such as detection_ms (inf: never). Then message_loss, packet_loss,
 /// request_loss, dropping_faults and failing_runs.
-std::string to_csv(const Comparison& comparison);
+std::string to_csv(const ComparisonResult& comparison);
 
 /// The conclusion, the choice and a table that does not depend on the terminal. With details, it has all
 /// columns.
-std::string to_markdown(const Comparison& comparison, const WriteContext& context);
+std::string to_markdown(const ComparisonResult& comparison, const WriteContext& context);
 
 /// A format that `hearsay compare --NAME FILE` writes.
-using ComparisonFormat = FormatOf<Comparison>;
+using ComparisonFormat = FormatOf<ComparisonResult>;
 
 /// json, csv, markdown, junit, svg and html, in this order.
 const std::vector<ComparisonFormat>& comparison_formats();

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <set>
 
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "checks/kinds.hpp"
@@ -18,16 +18,16 @@
 
 namespace hearsay::report {
 
-std::optional<metrics::Tally> tally_of(const checks::Figure& figure, const Row& row) {
-  const std::optional<metrics::Programs>& programs = row.result.outcome.programs;
-  return programs ? programs->tally_of(figure.name) : std::nullopt;
+std::optional<metrics::MetricStats> stats_of(const checks::MetricSpec& metric, const VariantResult& row) {
+  const std::optional<metrics::ProgramResult>& programs = row.result.outcome.programs;
+  return programs ? programs->stats_of(metric.name) : std::nullopt;
 }
 
-std::vector<const checks::Figure*> figures_in(const Comparison& comparison) {
-  std::vector<const checks::Figure*> all = checks::figures();
-  std::erase_if(all, [&](const checks::Figure* figure) {
-    const auto has_it = [figure](const Row& row) { return tally_of(*figure, row).has_value(); };
-    return figure->label.empty() || std::ranges::none_of(comparison.rows, has_it);
+std::vector<const checks::MetricSpec*> metrics_in(const ComparisonResult& comparison) {
+  std::vector<const checks::MetricSpec*> all = checks::metric_specs();
+  std::erase_if(all, [&](const checks::MetricSpec* metric) {
+    const auto has_it = [metric](const VariantResult& row) { return stats_of(*metric, row).has_value(); };
+    return metric->label.empty() || std::ranges::none_of(comparison.rows, has_it);
   });
   return all;
 }
@@ -37,41 +37,41 @@ std::string legend_of_servers() {
          "traffic. Their messages are not compared, since runs differ in length.\n";
 }
 
-std::string note_on_lag(const Comparison& comparison) {
+std::string note_on_lag(const ComparisonResult& comparison) {
   std::vector<std::size_t> rows;
-  Duration most = 0;
+  Duration max = 0;
   for (std::size_t i = 0; i < comparison.rows.size(); ++i)
     if (const metrics::Outcome& outcome = comparison.rows[i].result.outcome; verdict::has_lagged(outcome)) {
       rows.push_back(i + 1);
-      most = std::max(most, outcome.lag.value().max);
+      max = std::max(max, outcome.lag.value().max);
     }
   if (rows.empty()) return "";
   return fmt::format(
       "The machine lagged by up to {} in {} {}. The latencies there may be those of the machine. Use an idle "
       "machine, or virtual time.",
-      rounded_duration(most), rows.size() == 1 ? "row" : "the rows", fmt::join(rows, ", "));
+      rounded_duration(max), rows.size() == 1 ? "row" : "the rows", fmt::join(rows, ", "));
 }
 
-bool has_versions(const Comparison& comparison) {
-  return figures_in(comparison).empty() || std::ranges::any_of(comparison.rows, [](const Row& row) {
+bool has_versions(const ComparisonResult& comparison) {
+  return metrics_in(comparison).empty() || std::ranges::any_of(comparison.rows, [](const VariantResult& row) {
            return row.result.scenario.publish.versions > 0;
          });
 }
 
-const regression::Change* commits_of(const Row& row) {
-  const bool is_compared = row.standing && !row.standing->changes.empty() &&
-                           row.standing->changes.front().subject == "commit_rate" &&
-                           row.standing->changes.front().has_values();
-  return is_compared ? &row.standing->changes.front() : nullptr;
+const regression::Change* commits_of(const VariantResult& row) {
+  const bool is_compared = row.relative && !row.relative->changes.empty() &&
+                           row.relative->changes.front().name == "commit_rate" &&
+                           row.relative->changes.front().has_values();
+  return is_compared ? &row.relative->changes.front() : nullptr;
 }
 
-std::string_view to_string(Standing::Is is) {
+std::string_view to_string(RelativeResult::Status is) {
   switch (is) {
-    case Standing::Is::better:
+    case RelativeResult::Status::better:
       return "better";
-    case Standing::Is::worse:
+    case RelativeResult::Status::worse:
       return "worse";
-    case Standing::Is::alike:
+    case RelativeResult::Status::alike:
       break;
   }
   return "undecided";
@@ -80,10 +80,10 @@ std::string_view to_string(Standing::Is is) {
 // Source: R. G. Newcombe, "Interval estimation for the difference between independent proportions",
 // Statistics in Medicine 17 (1998), 873-890. The distances from each rate to its limits are squared and
 // added.
-verdict::Interval difference_limits(const Comparison& comparison, const Row& row) {
-  const regression::Change& commits = row.standing->changes.front();
-  if (commits.evidence.interval) return *commits.evidence.interval;
-  const auto reference = std::ranges::find_if(comparison.rows, &Row::reference);
+verdict::Interval difference_limits(const ComparisonResult& comparison, const VariantResult& row) {
+  const regression::Change& commits = row.relative->changes.front();
+  if (commits.statistics.interval) return *commits.statistics.interval;
+  const auto reference = std::ranges::find_if(comparison.rows, &VariantResult::reference);
   if (reference == comparison.rows.end()) return {-1, 1};
   const verdict::Interval before = verdict::CommitRate(reference->result.outcome).interval();
   const verdict::Interval now = verdict::CommitRate(row.result.outcome).interval();
@@ -114,37 +114,37 @@ std::string short_key(const std::string& key) {
   return printable(name);
 }
 
-std::string scenario_of(const Comparison& comparison, const Row& row) {
-  const bool has_namesake = std::ranges::any_of(comparison.rows, [&](const Row& other) {
+std::string scenario_of(const ComparisonResult& comparison, const VariantResult& row) {
+  const bool has_namesake = std::ranges::any_of(comparison.rows, [&](const VariantResult& other) {
     return other.result.scenario.name == row.result.scenario.name &&
            other.result.scenario.file != row.result.scenario.file;
   });
   return has_namesake ? row.result.scenario.file : row.result.scenario.name;
 }
 
-LossLegend loss_legend(const Comparison& comparison) {
+LossLegend loss_legend(const ComparisonResult& comparison) {
   std::vector<const scenario::Scenario*> scenarios;
   std::vector<std::string> keys;
   metrics::Losses total;
-  for (const Row& row : comparison.rows) {
+  for (const VariantResult& row : comparison.rows) {
     scenarios.push_back(&row.result.scenario);
     metrics::add(total, losses_without_cuts(row.result));
   }
   if (!comparison.rows.empty())
     for (const Setting& setting : comparison.rows.front().settings) keys.push_back(setting.key);
   LossLegend legend = loss_legend(scenarios, keys, total);
-  const auto place = [&](const Row& row) {
+  const auto place = [&](const VariantResult& row) {
     const bool has_scenario = comparison.by_scenario || row.settings.empty();
     return printable(name_of_row(has_scenario ? scenario_of(comparison, row) : "", row.settings));
   };
-  for (const Row& row : comparison.rows)
+  for (const VariantResult& row : comparison.rows)
     if (const std::uint64_t lost = count_lost_to_down_nodes(row.result.outcome); lost > 0) {
       legend.notes.push_back(
           fmt::format("Nodes that are down count in the rate. With {}, {} missed only such nodes.",
-                      place(row), shown_count(lost, "version")));
+                      place(row), format_count(lost, "version")));
       break;
     }
-  for (const Row& row : comparison.rows)
+  for (const VariantResult& row : comparison.rows)
     if (const std::string lacks = lacks_of_restarted_nodes(row.result.outcome); !lacks.empty()) {
       legend.notes.push_back(fmt::format("With {}, {}.", place(row), lacks));
       break;
@@ -164,13 +164,14 @@ std::uint64_t count_failing_runs(const Result& result) {
   return failing.size();
 }
 
-bool has_failing_runs(const Comparison& comparison) {
+bool has_failing_runs(const ComparisonResult& comparison) {
   return std::ranges::any_of(comparison.rows,
-                             [](const Row& row) { return count_failing_runs(row.result) > 0; });
+                             [](const VariantResult& row) { return count_failing_runs(row.result) > 0; });
 }
 
-bool is_grid_of_losses(const Comparison& comparison) {
-  return std::ranges::any_of(comparison.rows, [](const Row& row) { return row.at_equal_loss.has_value(); });
+bool is_grid_of_losses(const ComparisonResult& comparison) {
+  return std::ranges::any_of(comparison.rows,
+                             [](const VariantResult& row) { return row.at_equal_loss.has_value(); });
 }
 
 std::string name_of_row(std::string scenario, const std::vector<Setting>& settings) {

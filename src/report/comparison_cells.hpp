@@ -23,11 +23,11 @@ std::string named(const std::string& key, const std::string& value);
 std::optional<double> number_of(const std::string& value);
 
 /// The name of the row's scenario; its file if another file has a scenario of the same name.
-std::string scenario_of(const Comparison& comparison, const Row& row);
+std::string scenario_of(const ComparisonResult& comparison, const VariantResult& row);
 
 /// The number of runs in which an expectation fails. Warnings and expectations on rates do not count.
 std::uint64_t count_failing_runs(const Result& result);
-bool has_failing_runs(const Comparison& comparison);
+bool has_failing_runs(const ComparisonResult& comparison);
 
 /// Explains the columns that need it, one sentence per line.
 std::string legend(bool intervals = true);
@@ -36,21 +36,21 @@ std::string legend(bool intervals = true);
 std::string legend_of_servers();
 
 /// Names the rows in which the machine lagged. It is empty if there is none.
-std::string note_on_lag(const Comparison& comparison);
+std::string note_on_lag(const ComparisonResult& comparison);
 
 /// Whether the loss and other settings vary.
-bool is_grid_of_losses(const Comparison& comparison);
+bool is_grid_of_losses(const ComparisonResult& comparison);
 
 /// Whether any row has versions.
-bool has_versions(const Comparison& comparison);
+bool has_versions(const ComparisonResult& comparison);
 
-/// The figures of checks that some row has, and that tables show.
-std::vector<const checks::Figure*> figures_in(const Comparison& comparison);
+/// The metrics of checks that some row has, and that tables show.
+std::vector<const checks::MetricSpec*> metrics_in(const ComparisonResult& comparison);
 
-/// Nothing if the row lacks the figure.
-std::optional<metrics::Tally> tally_of(const checks::Figure& figure, const Row& row);
+/// Nothing if the row lacks the metric.
+std::optional<metrics::MetricStats> stats_of(const checks::MetricSpec& metric, const VariantResult& row);
 
 /// How the commit rate of a row differs from that of the reference; null: that is not known.
-const regression::Change* commits_of(const Row& row);
+const regression::Change* commits_of(const VariantResult& row);
 
 }  // namespace hearsay::report

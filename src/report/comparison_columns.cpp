@@ -12,7 +12,7 @@
 #include "report/bounds.hpp"
 #include "report/change_text.hpp"
 #include "report/comparison_cells.hpp"
-#include "report/figures.hpp"
+#include "report/metric_cells.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -28,14 +28,14 @@ std::string points(double difference) {
   return fmt::format("{:+.1f}", std::round(1'000 * difference) / 10 + 0.0);
 }
 
-std::string difference_cell(const Row& row) {
+std::string difference_cell(const VariantResult& row) {
   if (row.reference) return "reference";
   if (commits_of(row) == nullptr) return "-";
   const regression::Change& commits = *commits_of(row);
   std::string text = points(commits.now - commits.before);
-  if (commits.evidence.interval)
-    text += fmt::format(" ({}..{})", points(commits.evidence.interval->low),
-                        points(commits.evidence.interval->high));
+  if (commits.statistics.interval)
+    text += fmt::format(" ({}..{})", points(commits.statistics.interval->low),
+                        points(commits.statistics.interval->high));
   return text;
 }
 
@@ -51,110 +51,115 @@ std::string short_name_of(const std::string& metric) {
 }
 
 /// "worse: p50"
-std::string remark(const std::optional<Standing>& standing) {
-  if (!standing || standing->is == Standing::Is::alike) return "";
-  if (std::ranges::count(standing->changes, regression::Reason::new_bug, &regression::Change::reason) > 0)
+std::string remark(const std::optional<RelativeResult>& relative) {
+  if (!relative || relative->is == RelativeResult::Status::alike) return "";
+  if (std::ranges::count(relative->changes, regression::Reason::new_bug, &regression::Change::reason) > 0)
     return "worse: a new failure";
-  return fmt::format("{}{}{}", to_string(standing->is), standing->in.empty() ? "" : ": ",
-                     short_name_of(standing->in));
+  return fmt::format("{}{}{}", to_string(relative->is), relative->in.empty() ? "" : ": ",
+                     short_name_of(relative->in));
 }
 
-bool any_never_entered(const Comparison& comparison) {
-  return std::ranges::any_of(comparison.rows, [](const Row& row) {
+bool any_never_entered(const ComparisonResult& comparison) {
+  return std::ranges::any_of(comparison.rows, [](const VariantResult& row) {
     return std::ranges::any_of(row.result.outcome.versions, &metrics::VersionRecord::never_entered);
   });
 }
 
-std::string per_run(std::uint64_t count, const Row& row) {
+std::string per_run(std::uint64_t count, const VariantResult& row) {
   return rounded_number(static_cast<double>(count) / row.result.outcome.runs);
 }
 
-std::string heading_of_figure(const checks::Figure& figure) {
+std::string heading_of_metric(const checks::MetricSpec& metric) {
   const bool is_greatest =
-      figure.unit == checks::Figure::Unit::count && figure.total == checks::Figure::Total::greatest;
-  return fmt::format("{}{}", figure.is_traffic || figure.in_row.empty() ? figure.label : figure.plain,
+      metric.unit == checks::MetricSpec::Unit::count && metric.total == checks::MetricSpec::Total::max;
+  return fmt::format("{}{}", metric.is_traffic || metric.in_test_row.empty() ? metric.label : metric.plain,
                      is_greatest ? " (max)" : "");
 }
 
-std::string figure_cell(const checks::Figure& figure, const Row& row) {
-  const std::optional<metrics::Tally> tally = tally_of(figure, row);
-  if (!tally) return "-";
-  const std::int64_t value = checks::value_of(figure, *tally);
-  if (figure.unit == checks::Figure::Unit::count)
-    return figure.total == checks::Figure::Total::sum ? per_run(static_cast<std::uint64_t>(value), row)
-                                                      : fmt::to_string(value);
-  if (tally->greatest_censored > value) return "> " + rounded_duration(tally->greatest_censored);
-  if (tally->count == 0) return "-";
+std::string metric_cell(const checks::MetricSpec& metric, const VariantResult& row) {
+  const std::optional<metrics::MetricStats> stats = stats_of(metric, row);
+  if (!stats) return "-";
+  const std::int64_t value = checks::value_of(metric, *stats);
+  if (metric.unit == checks::MetricSpec::Unit::count)
+    return metric.total == checks::MetricSpec::Total::sum ? per_run(static_cast<std::uint64_t>(value), row)
+                                                          : fmt::to_string(value);
+  if (stats->max_censored > value) return "> " + rounded_duration(stats->max_censored);
+  if (stats->count == 0) return "-";
   return value == kNever ? "never" : rounded_duration(value);
 }
 
 /// Returns the metrics that have made a row better or worse.
-std::set<std::string> deciding_metrics(const Comparison& comparison) {
+std::set<std::string> deciding_metrics(const ComparisonResult& comparison) {
   std::set<std::string> metrics;
-  for (const Row& row : comparison.rows)
-    for (const std::optional<Standing>* standing : {&row.standing, &row.at_equal_loss})
-      if (*standing && !(*standing)->in.empty()) metrics.insert((*standing)->in);
+  for (const VariantResult& row : comparison.rows)
+    for (const std::optional<RelativeResult>* relative : {&row.relative, &row.at_equal_loss})
+      if (*relative && !(*relative)->in.empty()) metrics.insert((*relative)->in);
   return metrics;
 }
 
-const regression::Change* change_in(const Row& row, const std::string& metric) {
-  if (!row.standing) return nullptr;
-  const auto found = std::ranges::find(row.standing->changes, metric, &regression::Change::subject);
-  return found == row.standing->changes.end() ? nullptr : &*found;
+const regression::Change* change_in(const VariantResult& row, const std::string& metric) {
+  if (!row.relative) return nullptr;
+  const auto found = std::ranges::find(row.relative->changes, metric, &regression::Change::name);
+  return found == row.relative->changes.end() ? nullptr : &*found;
 }
 
 class ColumnList {
  public:
-  explicit ColumnList(const Comparison& comparison) : comparison_(comparison) {}
+  explicit ColumnList(const ComparisonResult& comparison) : comparison_(comparison) {}
 
   template <typename CellOf>
   void add(Table::Column head, CellOf cell_of, std::string_view metric = "") {
     ComparisonColumn& column = all_.emplace_back(ComparisonColumn{std::move(head), {}, std::string(metric)});
-    for (const Row& row : comparison_.rows) column.cells.push_back(cell_of(row));
+    for (const VariantResult& row : comparison_.rows) column.cells.push_back(cell_of(row));
   }
 
-  std::size_t index_of(const Row& row) const {
+  std::size_t index_of(const VariantResult& row) const {
     return static_cast<std::size_t>(&row - comparison_.rows.data());
   }
 
   void add_versions(bool has_bounds) {
-    const bool has_figures = !figures_in(comparison_).empty();
+    const bool has_metrics = !metrics_in(comparison_).empty();
     std::vector<metrics::Summary> summaries;
     std::vector<verdict::CommitRate> rates;
-    for (const Row& row : comparison_.rows) {
+    for (const VariantResult& row : comparison_.rows) {
       summaries.push_back(metrics::summarize(row.result.outcome));
       rates.emplace_back(row.result.outcome);
     }
-    const auto summary = [&](const Row& row) -> const metrics::Summary& { return summaries[index_of(row)]; };
-    const auto rate = [&](const Row& row) -> const verdict::CommitRate& { return rates[index_of(row)]; };
+    const auto summary = [&](const VariantResult& row) -> const metrics::Summary& {
+      return summaries[index_of(row)];
+    };
+    const auto rate = [&](const VariantResult& row) -> const verdict::CommitRate& {
+      return rates[index_of(row)];
+    };
     const auto add_latency = [&](const std::string& field, double share, int rank) {
       add(
-          {field, Align::right, rank}, [&](const Row& row) { return latency_cell(summary(row), share); },
+          {field, Align::right, rank},
+          [&](const VariantResult& row) { return latency_cell(summary(row), share); },
           "commit_latency." + field);
     };
     add(
-        {"commit rate", Align::right}, [&](const Row& row) { return share_cell(rate(row).value()); },
-        "commit_rate");
+        {"commit rate", Align::right},
+        [&](const VariantResult& row) { return share_cell(rate(row).value()); }, "commit_rate");
     add({"interval", Align::right, 7},
-        [&](const Row& row) { return rate(row).value() ? outline(rate(row).interval()) : "-"; });
+        [&](const VariantResult& row) { return rate(row).value() ? outline(rate(row).interval()) : "-"; });
     add({"reached no node", Align::right, any_never_entered(comparison_) ? 0 : 9},
-        [&](const Row& row) { return per_run(summary(row).never_entered, row); });
-    add({"theory", Align::right, 6}, [](const Row& row) { return share_cell(row.theory); });
+        [&](const VariantResult& row) { return per_run(summary(row).never_entered, row); });
+    add({"theory", Align::right, 6}, [](const VariantResult& row) { return share_cell(row.theory); });
     add_latency("p50", 0.5, has_bounds ? 1 : 0);
     add_latency("p90", 0.9, 8);
     add_latency("p99", 0.99, 1);
     add(
         {"nodes reached", Align::right, 8},
-        [&](const Row& row) {
+        [&](const VariantResult& row) {
           return summary(row).latencies.empty() ? "-" : rounded_share(summary(row).coverage);
         },
         "coverage");
     const bool is_cost = std::ranges::any_of(
-        comparison_.rows, [](const Row& row) { return !row.result.scenario.programs.server; });
+        comparison_.rows, [](const VariantResult& row) { return !row.result.scenario.programs.server; });
     add(
         {"msgs/version", Align::right, is_cost ? 0 : 9},
-        [&](const Row& row) { return rounded_number(summary(row).per_version); }, "messages.sent");
-    add({"difference", Align::right, has_figures || has_bounds ? 7 : 5}, difference_cell);
+        [&](const VariantResult& row) { return rounded_number(summary(row).per_version); }, "messages.sent");
+    add({"difference", Align::right, has_metrics || has_bounds ? 7 : 5}, difference_cell);
   }
 
   void show_bounded(const BoundedMetric& metric) {
@@ -163,7 +168,7 @@ class ColumnList {
       mean->head.rank = kRankOfDetails;
     add(
         {metric.heading(), Align::right},
-        [&](const Row& row) {
+        [&](const VariantResult& row) {
           const std::optional<double> value = metric.values[index_of(row)];
           return value ? metric.format(*value) : "-";
         },
@@ -173,18 +178,18 @@ class ColumnList {
   /// A metric without a column of its own gets the values that were compared.
   void show_deciding(const std::string& metric) {
     const auto compared = std::ranges::find_if(
-        comparison_.rows, [&](const Row& row) { return change_in(row, metric) != nullptr; });
+        comparison_.rows, [&](const VariantResult& row) { return change_in(row, metric) != nullptr; });
     if (keep(metric) || compared == comparison_.rows.end()) return;
     const regression::Change& first = *change_in(*compared, metric);
     // The column "passing runs" and those of the bounds have these.
     if (first.kind == regression::Kind::signature ||
         (first.kind == regression::Kind::bound && !metric.starts_with(kRateWithin)))
       return;
-    add({short_name_of(metric), Align::right}, [&](const Row& row) {
+    add({short_name_of(metric), Align::right}, [&](const VariantResult& row) {
       const regression::Change* const change = change_in(row, metric);
-      return row.reference       ? shown_value(first, first.before)
+      return row.reference       ? format_value(first, first.before)
              : change == nullptr ? "-"
-                                 : shown_new_value(*change);
+                                 : format_new_value(*change);
     });
   }
 
@@ -198,46 +203,48 @@ class ColumnList {
     return found != all_.end();
   }
 
-  const Comparison& comparison_;
+  const ComparisonResult& comparison_;
   std::vector<ComparisonColumn> all_;
 };
 
 }  // namespace
 
-std::vector<ComparisonColumn> columns_of(const Comparison& comparison, const LossLegend& loss,
+std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, const LossLegend& loss,
                                          const Choice& choice) {
   ColumnList list(comparison);
   if (comparison.by_scenario)
     list.add({"scenario", Align::left},
-             [&](const Row& row) { return printable(scenario_of(comparison, row)); });
+             [&](const VariantResult& row) { return printable(scenario_of(comparison, row)); });
   const std::size_t keys = comparison.rows.empty() ? 0 : comparison.rows.front().settings.size();
   for (std::size_t key = 0; key < keys; ++key)
     list.add({short_key(comparison.rows.front().settings[key].key), Align::right},
-             [key](const Row& row) { return printable(row.settings[key].value); });
+             [key](const VariantResult& row) { return printable(row.settings[key].value); });
   for (const LossName& unit : loss.units)
     list.add({std::string(unit.header), Align::right},
-             [&](const Row& row) { return loss_cell(losses_without_cuts(row.result), unit); });
+             [&](const VariantResult& row) { return loss_cell(losses_without_cuts(row.result), unit); });
   if (has_versions(comparison)) list.add_versions(!choice.rows.empty());
-  for (const checks::Figure* figure : figures_in(comparison))
+  for (const checks::MetricSpec* spec : metrics_in(comparison))
     list.add(
-        {heading_of_figure(*figure), Align::right, figure->rank},
-        [figure](const Row& row) { return figure_cell(*figure, row); }, figure->name);
+        {heading_of_metric(*spec), Align::right, spec->rank},
+        [spec](const VariantResult& row) { return metric_cell(*spec, row); }, spec->name);
   for (const BoundedMetric& metric : bounded_metrics(comparison)) list.show_bounded(metric);
   for (const std::string& metric : deciding_metrics(comparison)) list.show_deciding(metric);
   if (has_failing_runs(comparison))
-    list.add({"passing runs", Align::right}, [](const Row& row) {
+    list.add({"passing runs", Align::right}, [](const VariantResult& row) {
       const std::uint32_t runs = row.result.outcome.runs;
       return fmt::format("{}/{}", runs - count_failing_runs(row.result), runs);
     });
   if (!choice.rows.empty())
-    list.add({"bounds", Align::left}, [&](const Row& row) {
+    list.add({"bounds", Align::left}, [&](const VariantResult& row) {
       const RowChoice& chosen = choice.rows[list.index_of(row)];
       return fmt::format("{}{}", to_string(chosen.fit), chosen.is_cheapest ? ", cheapest" : "");
     });
   const bool is_grid = is_grid_of_losses(comparison);
   if (is_grid)
-    list.add({"at equal loss", Align::left}, [](const Row& row) { return remark(row.at_equal_loss); });
-  list.add({is_grid ? "overall" : "", Align::left}, [](const Row& row) { return remark(row.standing); });
+    list.add({"at equal loss", Align::left},
+             [](const VariantResult& row) { return remark(row.at_equal_loss); });
+  list.add({is_grid ? "overall" : "", Align::left},
+           [](const VariantResult& row) { return remark(row.relative); });
   return std::move(list).take();
 }
 

@@ -22,7 +22,7 @@ inline constexpr int kRankOfDetails = 6;
 
 /// No width leaves out the cost, a bounded metric, or a metric that has decided a row. The last column
 /// compares the rows with the reference.
-std::vector<ComparisonColumn> columns_of(const Comparison& comparison, const LossLegend& loss,
+std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, const LossLegend& loss,
                                          const Choice& choice);
 
 }  // namespace hearsay::report

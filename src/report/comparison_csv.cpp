@@ -25,45 +25,48 @@ std::string line(const std::vector<std::string>& values) {
   return text + "\r\n";
 }
 
-std::vector<std::string> header(const Comparison& comparison) {
+std::vector<std::string> header(const ComparisonResult& comparison) {
   std::vector<std::string> names = {"scenario"};
   if (!comparison.rows.empty())
     for (const Setting& setting : comparison.rows.front().settings) names.push_back(setting.key);
   names.insert(names.end(), {"world", "runs", "versions", "commit_rate", "low", "high", "p50_ms", "p90_ms",
                              "p99_ms", "coverage", "per_version", "theory", "difference", "difference_low",
                              "difference_high", "p_value", "adjusted_p_value", "standing", "winner"});
-  for (const checks::Figure* figure : figures_in(comparison))
-    names.push_back(std::string(figure->name) + (figure->unit == checks::Figure::Unit::time ? "_ms" : ""));
+  for (const checks::MetricSpec* metric : metrics_in(comparison))
+    names.push_back(std::string(metric->name) +
+                    (metric->unit == checks::MetricSpec::Unit::time ? "_ms" : ""));
   for (const LossName& unit : kLossNames) names.emplace_back(unit.key);
   names.insert(names.end(), {"dropping_faults", "loss_without_partitions", "failing_runs", "clock_wait_ms"});
   return names;
 }
 
-void add_standing(const Comparison& comparison, const Row& row, std::vector<std::string>& values) {
+void add_standing(const ComparisonResult& comparison, const VariantResult& row,
+                  std::vector<std::string>& values) {
   if (commits_of(row) == nullptr) {
     values.insert(values.end(), {"", "", "", "", "",
                                  row.reference  ? "reference"
-                                 : row.standing ? std::string(to_string(row.standing->is))
+                                 : row.relative ? std::string(to_string(row.relative->is))
                                                 : ""});
     return;
   }
-  const regression::Change& commits = row.standing->changes.front();
+  const regression::Change& commits = row.relative->changes.front();
   values.push_back(fmt::format("{}", commits.now - commits.before));
   const verdict::Interval limits = difference_limits(comparison, row);
   values.insert(values.end(), {fmt::format("{}", limits.low), fmt::format("{}", limits.high)});
-  values.insert(values.end(), {"", "", std::string(to_string(row.standing->is))});
+  values.insert(values.end(), {"", "", std::string(to_string(row.relative->is))});
 }
 
-std::string figure_field(const checks::Figure& figure, const Row& row) {
-  const std::optional<metrics::Tally> tally = tally_of(figure, row);
-  if (!tally || tally->count == 0) return "";
-  const std::int64_t value = checks::value_of(figure, *tally);
-  if (figure.unit == checks::Figure::Unit::count) return fmt::to_string(value);
+std::string metric_field(const checks::MetricSpec& metric, const VariantResult& row) {
+  const std::optional<metrics::MetricStats> stats = stats_of(metric, row);
+  if (!stats || stats->count == 0) return "";
+  const std::int64_t value = checks::value_of(metric, *stats);
+  if (metric.unit == checks::MetricSpec::Unit::count) return fmt::to_string(value);
   return value == kNever ? "inf" : in_ms(value);
 }
 
-std::vector<std::string> values(const Comparison& comparison,
-                                const std::vector<const checks::Figure*>& figures, const Row& row) {
+std::vector<std::string> values(const ComparisonResult& comparison,
+                                const std::vector<const checks::MetricSpec*>& metrics,
+                                const VariantResult& row) {
   const metrics::Outcome& outcome = row.result.outcome;
   const metrics::Summary summary = metrics::summarize(outcome);
   const verdict::CommitRate rate(outcome);
@@ -79,7 +82,7 @@ std::vector<std::string> values(const Comparison& comparison,
   all.push_back(or_empty(row.theory));
   add_standing(comparison, row, all);
   all.emplace_back(row.winner ? "yes" : "no");
-  for (const checks::Figure* figure : figures) all.push_back(figure_field(*figure, row));
+  for (const checks::MetricSpec* metric : metrics) all.push_back(metric_field(*metric, row));
   for (const LossName& unit : kLossNames) all.push_back(or_empty(loss_rate(losses_of(row.result), unit)));
   all.push_back(fmt::format("{}", fmt::join(dropping_faults(row.result), "; ")));
   all.push_back(or_empty(losses_without_cuts(row.result).begin()->second.rate()));
@@ -90,10 +93,10 @@ std::vector<std::string> values(const Comparison& comparison,
 
 }  // namespace
 
-std::string to_csv(const Comparison& comparison) {
+std::string to_csv(const ComparisonResult& comparison) {
   std::string text = line(header(comparison));
-  const std::vector<const checks::Figure*> figures = figures_in(comparison);
-  for (const Row& row : comparison.rows) text += line(values(comparison, figures, row));
+  const std::vector<const checks::MetricSpec*> metrics = metrics_in(comparison);
+  for (const VariantResult& row : comparison.rows) text += line(values(comparison, metrics, row));
   return text;
 }
 

@@ -3,7 +3,7 @@
 #include "report/choice.hpp"
 #include "report/comparison.hpp"
 #include "report/comparison_cells.hpp"
-#include "report/figures.hpp"
+#include "report/metric_cells.hpp"
 #include "report/result_object.hpp"
 
 namespace hearsay::report {
@@ -11,13 +11,13 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json settings(const Row& row) {
+Json settings(const VariantResult& row) {
   Json all = Json::object();
   for (const Setting& setting : row.settings) all[setting.key] = setting.value;
   return all;
 }
 
-Json commit_difference(const Comparison& comparison, const Row& row) {
+Json commit_difference(const ComparisonResult& comparison, const VariantResult& row) {
   const regression::Change* commits = commits_of(row);
   if (commits == nullptr) return nullptr;
   const verdict::Interval limits = difference_limits(comparison, row);
@@ -27,17 +27,17 @@ Json commit_difference(const Comparison& comparison, const Row& row) {
           {"confidence", kConfidence}};
 }
 
-Json versus_reference(const Comparison& comparison, const Row& row) {
-  const std::optional<Standing>& standing = row.standing;
-  if (!standing) return nullptr;
+Json versus_reference(const ComparisonResult& comparison, const VariantResult& row) {
+  const std::optional<RelativeResult>& relative = row.relative;
+  if (!relative) return nullptr;
   return {{"commit_rate", commit_difference(comparison, row)},
           {"p_value", nullptr},
           {"adjusted_p_value", nullptr},
-          {"standing", to_string(standing->is)},
-          {"metrics", metrics_array(standing->changes)}};
+          {"standing", to_string(relative->is)},
+          {"metrics", metrics_array(relative->changes)}};
 }
 
-Json object(const Comparison& comparison, const Row& row) {
+Json object(const ComparisonResult& comparison, const VariantResult& row) {
   Json shown = result_object(row.result);
   shown["settings"] = settings(row);
   shown["reference"] = row.reference;
@@ -50,8 +50,8 @@ Json object(const Comparison& comparison, const Row& row) {
 
 }  // namespace
 
-std::string to_json(const Comparison& comparison, const Conclusion& conclusion) {
-  Json all = array_of(comparison.rows, [&](const Row& row) { return object(comparison, row); });
+std::string to_json(const ComparisonResult& comparison, const Conclusion& conclusion) {
+  Json all = array_of(comparison.rows, [&](const VariantResult& row) { return object(comparison, row); });
   const Choice choice = choice_of(comparison);
   for (std::size_t i = 0; i < all.size(); ++i) {
     all[i]["bounds"] = choice.rows.empty() ? Json() : Json(to_string(choice.rows[i].fit));

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <ranges>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "report/bounds.hpp"
 #include "report/comparison.hpp"
 #include "report/comparison_cells.hpp"
@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t kPlotSteps = 24;
 
 /// A row's rate on a scale from 0 to 100 %, with its interval and what theory predicts.
-std::string plot(const Row& row, std::size_t steps) {
+std::string plot(const VariantResult& row, std::size_t steps) {
   const auto step_of = [steps](double share) {
     return static_cast<std::size_t>(std::lround(share * static_cast<double>(steps)));
   };
@@ -35,10 +35,11 @@ std::string plot(const Row& row, std::size_t steps) {
   return fmt::format("{}", fmt::join(line, ""));
 }
 
-std::string in_colour(const Row& row, const std::string& text, const TextStyle& style) {
-  if (!row.standing || row.standing->is == Standing::Is::alike) return text;
-  return coloured(row.standing->is == Standing::Is::better ? verdict::Verdict::pass : verdict::Verdict::fail,
-                  text, style);
+std::string in_colour(const VariantResult& row, const std::string& text, const TextStyle& style) {
+  if (!row.relative || row.relative->is == RelativeResult::Status::alike) return text;
+  return coloured(
+      row.relative->is == RelativeResult::Status::better ? verdict::Verdict::pass : verdict::Verdict::fail,
+      text, style);
 }
 
 Table table_of(const std::vector<ComparisonColumn>& columns) {
@@ -56,7 +57,7 @@ Table table_of(const std::vector<ComparisonColumn>& columns) {
 }
 
 /// Returns the table with the widest plot that fits.
-Table table_with_plot(const Comparison& comparison, std::vector<ComparisonColumn> columns,
+Table table_with_plot(const ComparisonResult& comparison, std::vector<ComparisonColumn> columns,
                       const TextStyle& style) {
   for (std::size_t i = 0; i < comparison.rows.size(); ++i)
     columns.back().cells[i] = in_colour(comparison.rows[i], columns.back().cells[i], style);
@@ -66,8 +67,8 @@ Table table_with_plot(const Comparison& comparison, std::vector<ComparisonColumn
   for (std::size_t part = 1;; ++part) {
     const std::size_t steps = kPlotSteps / part;
     columns[index] = {
-        {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, figures_in(comparison).empty() ? 3 : 7}};
-    for (const Row& row : comparison.rows) columns[index].cells.push_back(plot(row, steps));
+        {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, metrics_in(comparison).empty() ? 3 : 7}};
+    for (const VariantResult& row : comparison.rows) columns[index].cells.push_back(plot(row, steps));
     Table table = table_of(columns);
     if (part == 3 || table.columns_within(style.width).contains(index)) return table;
   }
@@ -79,9 +80,9 @@ std::vector<std::string> sentences_of(const Choice& choice) {
   return all;
 }
 
-std::string legend_of_table(const Comparison& comparison, bool has_details, bool has_intervals) {
+std::string legend_of_table(const ComparisonResult& comparison, bool has_details, bool has_intervals) {
   const bool has_rules = has_details || !comparison.advice.empty();
-  const bool has_figures = !figures_in(comparison).empty();
+  const bool has_metrics = !metrics_in(comparison).empty();
   return (has_failing_runs(comparison) ? "A passing run fails no expectation; those on rates do not count.\n"
                                        : "") +
          (has_rules ? legend(has_intervals) : "") +
@@ -89,15 +90,15 @@ std::string legend_of_table(const Comparison& comparison, bool has_details, bool
               ? "\"Overall\" compares a row with the reference row. \"At equal loss\" compares it\nwith the "
                 "reference's other settings at the row's own loss.\n"
               : "") +
-         (has_rules && has_figures ? legend_of_servers() : "") +
-         (has_figures ? "Counts are the mean of a run. Packets, bytes and connections count the time\nunder "
+         (has_rules && has_metrics ? legend_of_servers() : "") +
+         (has_metrics ? "Counts are the mean of a run. Packets, bytes and connections count the time\nunder "
                         "load. Times other than latencies are the longest of all runs.\n"
                       : "");
 }
 
 }  // namespace
 
-std::string to_text(const Comparison& comparison, const WriteContext& context) {
+std::string to_text(const ComparisonResult& comparison, const WriteContext& context) {
   const TextStyle& style = context.style;
   const Notes& notes = context.conclusion.notes;
   const LossLegend loss = loss_legend(comparison);
@@ -112,27 +113,27 @@ std::string to_text(const Comparison& comparison, const WriteContext& context) {
          steps_for_notes(notes, style);
 }
 
-std::string counts_in_words(const Comparison& comparison) {
-  const auto count = [&](Standing::Is is) {
-    return std::ranges::count_if(comparison.rows,
-                                 [is](const Row& row) { return row.standing && row.standing->is == is; });
+std::string counts_in_words(const ComparisonResult& comparison) {
+  const auto count = [&](RelativeResult::Status is) {
+    return std::ranges::count_if(
+        comparison.rows, [is](const VariantResult& row) { return row.relative && row.relative->is == is; });
   };
-  std::string text = shown_count(comparison.rows.size(), "row");
-  const auto runs_of = [](const Row& row) { return row.result.outcome.runs; };
+  std::string text = format_count(comparison.rows.size(), "row");
+  const auto runs_of = [](const VariantResult& row) { return row.result.outcome.runs; };
   if (!comparison.rows.empty()) {
-    const auto [least, most] = std::ranges::minmax(comparison.rows | std::views::transform(runs_of));
-    text += fmt::format(" of {}{} each", least == most ? "" : fmt::format("{} to ", least),
-                        shown_count(most, "run"));
+    const auto [min, max] = std::ranges::minmax(comparison.rows | std::views::transform(runs_of));
+    text +=
+        fmt::format(" of {}{} each", min == max ? "" : fmt::format("{} to ", min), format_count(max, "run"));
   }
-  if (const auto reference = std::ranges::find_if(comparison.rows, &Row::reference);
+  if (const auto reference = std::ranges::find_if(comparison.rows, &VariantResult::reference);
       reference != comparison.rows.end())
     text += fmt::format(". Compared with row {}: {} worse, {} better, {} undecided",
-                        reference - comparison.rows.begin() + 1, count(Standing::Is::worse),
-                        count(Standing::Is::better), count(Standing::Is::alike));
+                        reference - comparison.rows.begin() + 1, count(RelativeResult::Status::worse),
+                        count(RelativeResult::Status::better), count(RelativeResult::Status::alike));
   return text;
 }
 
-std::string to_markdown(const Comparison& comparison, const WriteContext& context) {
+std::string to_markdown(const ComparisonResult& comparison, const WriteContext& context) {
   const bool has_details = context.style.has_details;
   const LossLegend loss = loss_legend(comparison);
   const Choice choice = choice_of(comparison);
@@ -142,7 +143,7 @@ std::string to_markdown(const Comparison& comparison, const WriteContext& contex
   std::string answer;
   for (const std::string& sentence : sentences_of(choice)) answer += "- " + markdown_text(sentence) + '\n';
   std::vector<std::string> bounds;
-  for (const Row& row : comparison.rows)
+  for (const VariantResult& row : comparison.rows)
     for (const scenario::Expectation& expectation : row.result.scenario.expectations)
       if (is_stated_bound(expectation) && std::ranges::count(bounds, expectation.that) == 0)
         bounds.push_back(expectation.that);

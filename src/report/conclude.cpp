@@ -30,8 +30,8 @@ class Concluding {
     parts_.push_back({std::move(name), std::move(notes)});
   }
 
-  Conclusion finish(const std::vector<Missing>& missing, std::string counts, Notes whole = {}) {
-    for (const Missing& each : missing) {
+  Conclusion finish(const std::vector<MissingResult>& missing, std::string counts, Notes whole = {}) {
+    for (const MissingResult& each : missing) {
       verdict_ = std::min(verdict_, Verdict::inconclusive);
       parts_.push_back({each.name.empty() ? each.scenario.file : each.name,
                         {{.level = Level::inconclusive,
@@ -62,16 +62,16 @@ bool lacks_traffic_after_load(const Result& result) {
   if (!result.outcome.programs || !result.scenario.programs.server ||
       result.scenario.clients.quiet.value_or(kNever) / 2 >= checks::kTimeAfterLoad)
     return false;
-  const std::optional<metrics::Tally> time =
-      result.outcome.programs->tally_of(checks::figure_named("bytes_after")->per);
-  return time && time->greatest < checks::kTimeAfterLoad;
+  const std::optional<metrics::MetricStats> time =
+      result.outcome.programs->stats_of(checks::metric_named("bytes_after")->per);
+  return time && time->max < checks::kTimeAfterLoad;
 }
 
 /// Rows are meant to differ. So without a gate, only a new failure makes a worse row worth a note.
-Notes notes_of_row(const Row& row, bool has_gate) {
+Notes notes_of_row(const VariantResult& row, bool has_gate) {
   Notes notes;
   std::vector<regression::Change> changes =
-      row.standing ? row.standing->changes : std::vector<regression::Change>();
+      row.relative ? row.relative->changes : std::vector<regression::Change>();
   if (!has_gate)
     std::erase_if(changes,
                   [](const regression::Change& each) { return each.reason != regression::Reason::new_bug; });
@@ -104,21 +104,21 @@ Conclusion conclude(const Results& results) {
                     is_single ? counts_in_words(results.results.front()) : counts_in_words(results));
 }
 
-Conclusion conclude(const Checks& checks) {
+Conclusion conclude(const CheckResults& checks) {
   Concluding all;
-  for (const Check& check : checks.all)
+  for (const CheckResult& check : checks.all)
     all.add(check.result.scenario.name, check.result, check.verdict, notes_of(check, checks.is_update));
   Conclusion conclusion = all.finish(checks.missing, counts_in_words(checks));
   if (!checks.all.empty())
-    add_reach_of_pass(std::ranges::max_element(checks.all, {}, &Check::visible_share)->visible_share,
+    add_reach_of_pass(std::ranges::max_element(checks.all, {}, &CheckResult::visible_share)->visible_share,
                       conclusion);
   return conclusion;
 }
 
-Conclusion conclude(const Comparison& comparison) {
+Conclusion conclude(const ComparisonResult& comparison) {
   Concluding all;
-  verdict::Unchecked unchecked;
-  for (const Row& row : comparison.rows) {
+  verdict::SimulationCaveats unchecked;
+  for (const VariantResult& row : comparison.rows) {
     all.add(name_of_row(comparison.by_scenario ? scenario_of(comparison, row) : "", row.settings), row.result,
             verdict_on(row), notes_of_row(row, comparison.has_gate));
     unchecked.add(row.result.scenario);
@@ -136,7 +136,7 @@ Conclusion conclude(const Comparison& comparison) {
   return conclusion;
 }
 
-Conclusion conclude(const Limit& limit) {
+Conclusion conclude(const LimitResult& limit) {
   std::vector<NotedPart> parts;
   parts.reserve(limit.rows.size());
   for (const LimitRow& row : limit.rows)

@@ -5,34 +5,34 @@
 
 #include <algorithm>
 
-#include "base/shown.hpp"
-#include "report/tried.hpp"
+#include "base/formatting.hpp"
+#include "report/search_result.hpp"
 
 namespace hearsay::report {
 namespace {
 
 using Level = Note::Level;
-using LineEnd = record::Line::End;
+using LineEnd = record::TestSummary::End;
 
 std::string sentence_of_verdict(const record::Summary& summary) {
   const auto count =
       static_cast<std::uint64_t>(std::ranges::count_if(summary.bugs, &record::Bug::is_distinct));
-  const bool has_known =
-      std::ranges::count(summary.bugs, record::Item::Of::known_failure, &record::Bug::standing) > 0;
+  const bool has_known = std::ranges::count(summary.bugs, record::CoverageItem::Category::known_failure,
+                                            &record::Bug::standing) > 0;
   const std::string_view noun = has_known ? "new failure" : "failure";
   const std::string found = count == 0 ? fmt::format("No {} was", noun)
-                                       : shown_count(count, noun) + (count == 1 ? " was" : " were");
+                                       : format_count(count, noun) + (count == 1 ? " was" : " were");
   std::vector<std::string> open = summary.has_stopped ? std::vector<std::string>() : summary.undecided;
   if (!summary.unfinished.empty()) open.push_back(summary.unfinished);
-  return fmt::format("{} found in {}{}{}", found, shown_count(summary.runs, "run"),
+  return fmt::format("{} found in {}{}{}", found, format_count(summary.runs, "run"),
                      open.empty() ? "" : ", but not everything was tested: ", fmt::join(open, ", "));
 }
 
 /// Gaps that need the same thing share a note.
 void add_gaps(const record::Summary& summary, Notes& notes) {
-  std::map<std::string, std::size_t> places;
+  std::map<std::string, std::size_t> indices;
   for (const record::Gap& gap : summary.gaps)
-    if (const auto [place, is_new] = places.try_emplace(gap.needs, notes.size()); is_new)
+    if (const auto [place, is_new] = indices.try_emplace(gap.needs, notes.size()); is_new)
       notes.push_back({Level::not_checked, "needs " + gap.needs, gap.what});
     else
       notes[place->second].subject += "; " + gap.what;
@@ -40,15 +40,15 @@ void add_gaps(const record::Summary& summary, Notes& notes) {
 
 /// Tests that were skipped for the same reason share a note.
 void add_tests(const record::Summary& summary, Notes& notes) {
-  std::map<std::string, std::size_t> places;
-  for (const record::Line& line : summary.lines) {
+  std::map<std::string, std::size_t> indices;
+  for (const record::TestSummary& line : summary.lines) {
     if (line.end == LineEnd::passed) continue;
     const Level level = line.end == LineEnd::failed                            ? Level::failure
                         : line.end == LineEnd::warning                         ? Level::warning
                         : std::ranges::count(summary.undecided, line.test) > 0 ? Level::inconclusive
                                                                                : Level::not_checked;
-    if (level == Level::not_checked && !places.try_emplace(line.text, notes.size()).second)
-      notes[places.at(line.text)].subject += ", " + line.test;
+    if (level == Level::not_checked && !indices.try_emplace(line.text, notes.size()).second)
+      notes[indices.at(line.text)].subject += ", " + line.test;
     else
       notes.push_back({.level = level, .text = line.text, .subject = line.test, .has_case = true});
   }

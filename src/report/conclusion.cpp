@@ -12,10 +12,10 @@ namespace hearsay::report {
 namespace {
 
 std::string names_of_parts(const std::set<std::size_t>& indices, const std::vector<NotedPart>& parts) {
-  constexpr std::size_t kMostNames = 4;
+  constexpr std::size_t kMaxNames = 4;
   std::vector<std::string> names;
   for (const std::size_t index : indices)
-    if (names.size() < kMostNames) names.push_back(parts[index].name);
+    if (names.size() < kMaxNames) names.push_back(parts[index].name);
   const std::size_t more = indices.size() - names.size();
   return fmt::format("{}{}", fmt::join(names, ", "), more == 0 ? "" : fmt::format(" and {} more", more));
 }
@@ -34,12 +34,12 @@ Notes Conclusion::notes_on(std::size_t part) const {
 
 Notes merge_notes(const std::vector<NotedPart>& parts, Notes whole) {
   Notes all;
-  std::map<std::pair<Note::Level, std::string>, std::size_t> places;
+  std::map<std::pair<Note::Level, std::string>, std::size_t> indices;
   std::map<std::size_t, std::set<std::size_t>> similar;  // by note: the parts that have another text
   for (std::size_t part = 0; part < parts.size(); ++part)
     for (const Note& note : parts[part].notes) {
       const auto [place, is_new] =
-          places.try_emplace({note.level, note.topic.empty() ? note.text : note.topic}, all.size());
+          indices.try_emplace({note.level, note.topic.empty() ? note.text : note.topic}, all.size());
       Note& first = is_new ? all.emplace_back(note) : all[place->second];
       if (!first.parts.contains(part))
         (first.text == note.text ? first.parts : similar[place->second]).insert(part);

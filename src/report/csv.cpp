@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "report/csv_field.hpp"
-#include "report/figures.hpp"
+#include "report/metric_cells.hpp"
 #include "report/report.hpp"
 
 namespace hearsay::report {
@@ -14,13 +14,13 @@ constexpr std::string_view kHeader =
     "refused,clock_wait_ms\r\n";
 
 std::string latency_field(const VersionRecord& version) {
-  if (version.end != metrics::End::committed) return "";
+  if (version.end != metrics::VersionEnd::committed) return "";
   return fmt::format("{}", milliseconds(version.latency()));
 }
 
 std::uint64_t taken(const VersionRecord& version) {
   std::uint64_t messages = 0;
-  for (const metrics::Taken& by_fault : version.taken) messages += by_fault.messages;
+  for (const metrics::DroppedMessages& by_fault : version.dropped) messages += by_fault.messages;
   return messages;
 }
 

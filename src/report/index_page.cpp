@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "report/notes_text.hpp"
 #include "report/plain_page.hpp"
 #include "report/report.hpp"
@@ -26,7 +26,7 @@ std::string index_page(const Results& results, const std::multimap<std::size_t, 
                        const WriteContext& context) {
   std::multimap<verdict::Verdict, std::string> rows;
   for (std::size_t i = 0; i < results.results.size(); ++i) {
-    const verdict::Judgement& judgement = results.results[i].judgement;
+    const verdict::ScenarioResult& judgement = results.results[i].judgement;
 
     std::string links;
     for (auto [each, end] = files.equal_range(i); each != end; ++each) {
@@ -37,14 +37,14 @@ std::string index_page(const Results& results, const std::multimap<std::size_t, 
                  row_of_index(judgement.verdict, verdict::to_string(judgement.verdict),
                               results.results[i].scenario.file, context.conclusion.notes_on(i), links));
   }
-  for (std::size_t part = results.results.size(); const Missing& missing : results.missing)
+  for (std::size_t part = results.results.size(); const MissingResult& missing : results.missing)
     rows.emplace(verdict::Verdict::inconclusive,
                  row_of_index(verdict::Verdict::inconclusive, missing.why.empty() ? "not run" : "no result",
                               missing.scenario.file, context.conclusion.notes_on(part++), ""));
   std::string html = fmt::format(
       "{0}<title>{1} of {2} passed</title>\n<main>\n<h1>{1} of {2} "
       "passed</h1>\n<table>\n<tr><th>verdict<th>scenario<th>one run in depth\n",
-      head_of_plain_page(), rows.count(verdict::Verdict::pass), shown_count(rows.size(), "scenario"));
+      head_of_plain_page(), rows.count(verdict::Verdict::pass), format_count(rows.size(), "scenario"));
   for (const auto& [verdict, row] : rows) html += row;
   return html + "</table>\n</main>\n</html>\n";
 }

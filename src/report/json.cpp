@@ -1,7 +1,7 @@
 #include <nlohmann/json.hpp>
 
-#include "report/figures.hpp"
 #include "report/loss_words.hpp"
+#include "report/metric_cells.hpp"
 #include "report/report.hpp"
 #include "report/result_object.hpp"
 #include "report/result_tables.hpp"
@@ -44,13 +44,13 @@ Json commit_rate_object(const Result& result) {
 
 Json commit_latency_object(const Summary& summary) {
   Json latencies;
-  for (const auto& [name, share] : kLatencyFigures) {
+  for (const auto& [name, share] : kLatencyQuantiles) {
     latencies[std::string(name)] = milliseconds_or_null(latency(summary, share));
   }
   return latencies;
 }
 
-Json messages_object(const metrics::Messages& messages, const Summary& summary) {
+Json messages_object(const metrics::MessageCounts& messages, const Summary& summary) {
   return {{"sent", messages.sent},
           {"delivered", messages.delivered},
           {"dropped", messages.dropped},
@@ -65,7 +65,7 @@ Json messages_object(const metrics::Messages& messages, const Summary& summary) 
           {"bytes", messages.bytes}};
 }
 
-Json fault_object(const metrics::Evidence& fault) {
+Json fault_object(const metrics::FaultHits& fault) {
   const auto interval = hit_interval(fault);
   Json object = {{"name", fault.name},
                  {"kind", fault.kind},
@@ -97,7 +97,7 @@ Json fault_objects(const Result& result) {
   return all;
 }
 
-Json expectation_object(const verdict::Judged& judged) {
+Json expectation_object(const verdict::ExpectationResult& judged) {
   Json shown = {{"that", judged.that},
                 {"observed", or_null(judged.observed)},
                 {"verdict", verdict::to_string(judged.verdict)}};
@@ -114,16 +114,16 @@ Json expectation_object(const verdict::Judged& judged) {
   return shown;
 }
 
-Json lag_object(const std::optional<metrics::Lag>& lag) {
+Json lag_object(const std::optional<metrics::DurationQuantiles>& lag) {
   if (!lag) return nullptr;
   const auto time = [](Duration span) { return span == kNever ? Json() : Json(milliseconds(span)); };
   return {{"p50", time(lag->p50)}, {"p99", time(lag->p99)}, {"max", time(lag->max)}};
 }
 
-Json served_object(const std::optional<metrics::Served>& served) {
+Json served_object(const std::optional<metrics::ServedValues>& served) {
   if (!served) return nullptr;
   Json keys = Json::array();
-  for (const metrics::Apart& apart : served->apart)
+  for (const metrics::DivergentKey& apart : served->apart)
     keys.push_back({{"run", apart.run},
                     {"key", apart.key},
                     {"since_ms", milliseconds(apart.since)},
@@ -136,7 +136,7 @@ Json served_object(const std::optional<metrics::Served>& served) {
 
 Json taken(const Outcome& outcome, const metrics::VersionRecord& version) {
   Json by_fault = Json::object();
-  for (const metrics::Taken& taken : version.taken) {
+  for (const metrics::DroppedMessages& taken : version.dropped) {
     by_fault[outcome.faults.at(taken.fault).name] = taken.messages;
   }
   return by_fault;
@@ -145,7 +145,7 @@ Json taken(const Outcome& outcome, const metrics::VersionRecord& version) {
 Json lost_version_objects(const Outcome& outcome) {
   Json all = Json::array();
   for (const metrics::VersionRecord& version : outcome.versions) {
-    if (version.end != metrics::End::lost) continue;
+    if (version.end != metrics::VersionEnd::lost) continue;
     all.push_back({{"run", version.run},
                    {"version", version.version},
                    {"required", version.required},
@@ -212,8 +212,8 @@ std::string json_text(const Json& json) {
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
 }
 
-Json with_errors(Json array, const std::vector<Missing>& missing) {
-  for (const Missing& each : missing)
+Json with_errors(Json array, const std::vector<MissingResult>& missing) {
+  for (const MissingResult& each : missing)
     if (!each.why.empty())
       array.push_back({{"schema", "hearsay/error/1"},
                        {"scenario", each.scenario.name},
@@ -223,9 +223,12 @@ Json with_errors(Json array, const std::vector<Missing>& missing) {
   return array;
 }
 
-std::string to_json(const Missing& missing) { return json_text(with_errors(Json::array(), {missing}).at(0)); }
+std::string to_json(const MissingResult& missing) {
+  return json_text(with_errors(Json::array(), {missing}).at(0));
+}
 
-std::string to_json(const std::vector<Result>& results, bool several, const std::vector<Missing>& missing) {
+std::string to_json(const std::vector<Result>& results, bool several,
+                    const std::vector<MissingResult>& missing) {
   Json all = with_errors(array_of(results, result_object), missing);
   if (several || results.size() != 1) return json_text(all);
   if (all.size() > 1) all[0]["error"] = all[1]["error"];  // A later run could not start.

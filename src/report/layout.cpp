@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "report/table.hpp"
 
@@ -49,8 +49,8 @@ std::string heading_of(const scenario::Scenario& scenario) {
                                  : scenario.world == "sim"            ? "built-in, simulated"
                                                                       : "built-in, live";
   return fmt::format("{}: seed {}, {} ({}), {}", scenario.file, scenario.seed,
-                     shown_count(scenario.cluster.nodes, "node"), nodes,
-                     shown_count(scenario.publish.versions, noun_for_versions(scenario)));
+                     format_count(scenario.cluster.nodes, "node"), nodes,
+                     format_count(scenario.publish.versions, noun_for_versions(scenario)));
 }
 
 std::string_view noun_for_versions(const scenario::Scenario& scenario) {

@@ -44,7 +44,7 @@ struct NextFanout {
   double messages = 0;  ///< messages a version, as a multiple of those with the present fanout
 };
 
-struct Limit {
+struct LimitResult {
   std::string scenario;
   std::string file;
   std::string world;
@@ -61,34 +61,34 @@ struct Limit {
   bool of_runs = false;        ///< the condition is about single runs: it holds at a value if it held in each
   bool varies_loss = false;    ///< `key` is the probability of a fault that drops.
   LossLegend loss = {};
-  std::optional<verdict::Goal> goal = {};  ///< What a condition on a rate demands.
+  std::optional<verdict::RateGoal> goal = {};  ///< What a condition on a rate demands.
   bool of_programs = false;
 };
 
 /// Returns "within 150ms", if only the commits within a time count. Otherwise it is empty.
-std::string time_limit_of(const Limit& limit);
+std::string time_limit_of(const LimitResult& limit);
 
-Conclusion conclude(const Limit& limit);
+Conclusion conclude(const LimitResult& limit);
 
 verdict::Stretches stretches(const std::vector<LimitRow>& rows);
 
 /// The two values between which a condition breaks. The true breaking point lies there in 19 of 20 searches.
-struct Breaking {
+struct BreakingPoint {
   std::string holds;
   std::string fails;
 };
 
 /// Nothing if the condition holds everywhere, fails everywhere, or changes more than once.
-std::optional<Breaking> breaking(const std::vector<LimitRow>& rows);
+std::optional<BreakingPoint> breaking(const std::vector<LimitRow>& rows);
 
 /// The answer in a sentence or two.
-std::string answer(const Limit& limit);
+std::string answer(const LimitResult& limit);
 
 /// What a greater fanout would gain and cost, in a sentence. Empty if none was tried.
-std::string next_answer(const Limit& limit);
+std::string next_answer(const LimitResult& limit);
 
 /// One line for each row, then the answer in a sentence, and the notes.
-std::string to_text(const Limit& limit, const WriteContext& context);
+std::string to_text(const LimitResult& limit, const WriteContext& context);
 
 /// One object: schema "hearsay/limit/1", scenario, file, world, seed, key, until, confidence, at, holds,
 /// fails (null: there is no single breaking point; at is the same as holds), steady, interrupted,
@@ -96,10 +96,10 @@ std::string to_text(const Limit& limit, const WriteContext& context);
 /// (false: the verdict is only likely). For a condition on single runs, confidence is null, and rows have
 /// held and watched_ms. Each row has its measured_loss, and other_dropping_faults names the faults that do
 /// not vary.
-std::string to_json(const Limit& limit);
+std::string to_json(const LimitResult& limit);
 
 /// A format that `hearsay limit --NAME FILE` writes.
-using LimitFormat = FormatOf<Limit>;
+using LimitFormat = FormatOf<LimitResult>;
 
 /// json, svg and html, in this order.
 const std::vector<LimitFormat>& limit_formats();

@@ -1,7 +1,7 @@
 #include <nlohmann/json.hpp>
 
-#include "report/figures.hpp"
 #include "report/limit.hpp"
+#include "report/metric_cells.hpp"
 #include "report/result_object.hpp"
 
 namespace hearsay::report {
@@ -9,7 +9,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json limit_rows(const Limit& limit) {
+Json limit_rows(const LimitResult& limit) {
   Json all = Json::array();
   for (const LimitRow& row : limit.rows)
     all.push_back({{"value", row.value},
@@ -26,7 +26,7 @@ Json limit_rows(const Limit& limit) {
   return all;
 }
 
-Json next(const Limit& limit) {
+Json next(const LimitResult& limit) {
   if (!limit.next) return nullptr;
   const auto found = breaking(limit.next->rows);
   return {{"fanout", limit.next->fanout},
@@ -36,7 +36,7 @@ Json next(const Limit& limit) {
 
 }  // namespace
 
-std::string to_json(const Limit& limit) {
+std::string to_json(const LimitResult& limit) {
   const auto found = breaking(limit.rows);
   const Json holds = found ? Json(found->holds) : Json();
   return json_text({{"schema", "hearsay/limit/1"},

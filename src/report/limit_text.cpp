@@ -6,13 +6,13 @@
 #include <tuple>
 #include <utility>
 
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "report/comparison_cells.hpp"
-#include "report/figures.hpp"
 #include "report/limit.hpp"
+#include "report/metric_cells.hpp"
 #include "report/notes_text.hpp"
 #include "report/table.hpp"
 
@@ -35,7 +35,7 @@ std::string rate(const LimitRow& row) {
 }
 
 /// " (measured: 57.5% of messages)". Empty if the value of the row already tells its loss.
-std::string measured_beside(const Limit& limit, const LimitRow& row) {
+std::string measured_beside(const LimitResult& limit, const LimitRow& row) {
   const double set = number_of(row.value).value_or(0);
   const auto is_as_set = [&](const LossName& name) {
     return name.unit != metrics::LossUnit::requests &&
@@ -47,14 +47,14 @@ std::string measured_beside(const Limit& limit, const LimitRow& row) {
 }
 
 /// Returns the columns of the value and of the measured loss, followed by `others`.
-std::vector<Table::Column> limit_columns(const Limit& limit, const std::vector<Table::Column>& others) {
+std::vector<Table::Column> limit_columns(const LimitResult& limit, const std::vector<Table::Column>& others) {
   std::vector<Table::Column> all = {{short_key(limit.key), Align::right}};
   for (const LossName& unit : limit.loss.units) all.push_back({std::string(unit.header), Align::right});
   all.insert(all.end(), others.begin(), others.end());
   return all;
 }
 
-std::vector<std::string> limit_cells(const Limit& limit, const LimitRow& row,
+std::vector<std::string> limit_cells(const LimitResult& limit, const LimitRow& row,
                                      const std::vector<std::string>& others) {
   std::vector<std::string> all = {row.value};
   for (const LossName& unit : limit.loss.units) all.push_back(loss_cell(row.losses, unit));
@@ -63,8 +63,8 @@ std::vector<std::string> limit_cells(const Limit& limit, const LimitRow& row,
 }
 
 /// "up to a loss of 41%", "from 3s to 5s", "from 7s on". The key is named only the first time.
-std::string where(const Limit& limit, const std::vector<LimitRow>& rows, const verdict::Stretch& stretch,
-                  bool first_time) {
+std::string where(const LimitResult& limit, const std::vector<LimitRow>& rows,
+                  const verdict::Stretch& stretch, bool first_time) {
   const auto value = [&](std::size_t i, bool with_key) {
     return (with_key ? named(limit.key, rows[i].value) : rows[i].value) + measured_beside(limit, rows[i]);
   };
@@ -76,7 +76,7 @@ std::string where(const Limit& limit, const std::vector<LimitRow>& rows, const v
 }
 
 /// "holds up to a loss of 41%, and fails from 44% on".
-std::string course(const Limit& limit, const std::vector<LimitRow>& rows) {
+std::string course(const LimitResult& limit, const std::vector<LimitRow>& rows) {
   const std::vector<verdict::Stretch> all = stretches(rows).all;
   if (all.empty())
     return "is inconclusive at every value that was tried: it needs more runs than the search makes";
@@ -94,9 +94,9 @@ std::string course(const Limit& limit, const std::vector<LimitRow>& rows) {
 }
 
 /// "Among 50 nodes, with the fault "wifi", ".
-std::string circumstances(const Limit& limit) {
+std::string circumstances(const LimitResult& limit) {
   std::string text =
-      limit.key == "cluster.nodes" ? "" : fmt::format("Among {}, ", shown_count(limit.nodes, "node"));
+      limit.key == "cluster.nodes" ? "" : fmt::format("Among {}, ", format_count(limit.nodes, "node"));
   if (!limit.beside.empty())
     text += fmt::format("{} the fault{} {}, ", text.empty() ? "With" : "with",
                         limit.beside.size() == 1 ? "" : "s", fmt::join(limit.beside, " and "));
@@ -104,19 +104,19 @@ std::string circumstances(const Limit& limit) {
 }
 
 /// No number of runs shows that something never happens. So this says how long nothing did.
-std::string remarks_on_runs(const Limit& limit) {
+std::string remarks_on_runs(const LimitResult& limit) {
   std::string text = stretches(limit.rows).all.size() > 2 ? " There is no single breaking point." : "";
   const LimitRow* best = nullptr;
   for (const LimitRow& row : limit.rows)
     if (row.verdict == verdict::Verdict::pass && (best == nullptr || row.runs > best->runs)) best = &row;
-  if (const std::optional<Breaking> found = breaking(limit.rows))
+  if (const std::optional<BreakingPoint> found = breaking(limit.rows))
     best = &*std::ranges::find(limit.rows, found->holds, &LimitRow::value);
   if (best == nullptr) return text;
   return text + fmt::format(" At {} it held in {}, over {} in all; a longer time may show more.", best->value,
-                            shown_count(best->held, "run"), rounded_duration(best->watched));
+                            format_count(best->held, "run"), rounded_duration(best->watched));
 }
 
-std::string table_of_runs(const Limit& limit, const TextStyle& style) {
+std::string table_of_runs(const LimitResult& limit, const TextStyle& style) {
   Table table(limit_columns(
       limit, {{"runs", Align::right}, {"held in", Align::right}, {"time", Align::right}, {"", Align::left}}));
   for (const LimitRow& row : limit.rows)
@@ -127,7 +127,7 @@ std::string table_of_runs(const Limit& limit, const TextStyle& style) {
 }
 
 /// What else a reader must know about the table.
-std::string remarks(const Limit& limit) {
+std::string remarks(const LimitResult& limit) {
   if (limit.of_runs) return remarks_on_runs(limit);
   const auto [all, unknown] = stretches(limit.rows);
   std::string text;
@@ -154,7 +154,7 @@ std::string remarks(const Limit& limit) {
 }
 
 /// Whether the condition holds no further with the next fanout.
-bool helps_not(const Limit& limit) {
+bool helps_not(const LimitResult& limit) {
   const auto now = breaking(limit.rows);
   const auto next = breaking(limit.next->rows);
   if (!now || !next) return false;
@@ -166,13 +166,13 @@ bool helps_not(const Limit& limit) {
 
 }  // namespace
 
-std::string time_limit_of(const Limit& limit) {
+std::string time_limit_of(const LimitResult& limit) {
   if (!limit.goal || limit.goal->within == kNever - 1) return "";
   return limit.goal->less_than ? "in less than " + format_duration(limit.goal->within + 1)
                                : "within " + format_duration(limit.goal->within);
 }
 
-std::string next_answer(const Limit& limit) {
+std::string next_answer(const LimitResult& limit) {
   if (!limit.next) return "";
   if (helps_not(limit))
     return fmt::format("Fanout {} does not help. `hearsay explain` looks for what does.", limit.next->fanout);
@@ -181,7 +181,7 @@ std::string next_answer(const Limit& limit) {
                      course(limit, limit.next->rows), std::abs(more), more < 0 ? "fewer" : "more");
 }
 
-std::string answer(const Limit& limit) {
+std::string answer(const LimitResult& limit) {
   if (limit.interrupted) return "The search was interrupted.";
   return fmt::format("{}{} {}.{}", circumstances(limit), printable(limit.until), course(limit, limit.rows),
                      remarks(limit));
@@ -194,15 +194,16 @@ verdict::Stretches stretches(const std::vector<LimitRow>& rows) {
   return verdict::stretches(verdicts);
 }
 
-std::optional<Breaking> breaking(const std::vector<LimitRow>& rows) {
+std::optional<BreakingPoint> breaking(const std::vector<LimitRow>& rows) {
   const std::vector<verdict::Stretch> all = stretches(rows).all;
   if (all.size() != 2) return {};
   const std::string& before = rows[all.front().last].value;
   const std::string& after = rows[all.back().first].value;
-  return all.front().verdict == verdict::Verdict::pass ? Breaking{before, after} : Breaking{after, before};
+  return all.front().verdict == verdict::Verdict::pass ? BreakingPoint{before, after}
+                                                       : BreakingPoint{after, before};
 }
 
-std::string to_text(const Limit& limit, const WriteContext& context) {
+std::string to_text(const LimitResult& limit, const WriteContext& context) {
   const TextStyle& style = context.style;
   const std::string notes = text_of_notes(context.conclusion.notes, style);
   const auto paragraph = [&](std::string_view text) {

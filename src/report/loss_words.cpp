@@ -30,7 +30,8 @@ std::string option_for_packets(const Fault& fault) {
 }
 
 bool loses_requests(const Fault& fault) {
-  return faults::kind_of(fault).target == faults::Target::losses && faults::Aim(fault).takes_requests() &&
+  return faults::kind_of(fault).target == faults::TargetTraffic::losses &&
+         faults::TrafficFilter(fault).takes_requests() &&
          !(fault.has("what") && fault.is("what", "response"));
 }
 
@@ -135,7 +136,7 @@ metrics::Losses losses_without_cuts(const scenario::Scenario& scenario, const me
   double other_hits = 0;
   for (std::size_t i = 0; i < std::min(scenario.faults.size(), outcome.faults.size()); ++i) {
     if (!scenario.faults[i].may_drop()) continue;
-    const metrics::Evidence& fault = outcome.faults[i];
+    const metrics::FaultHits& fault = outcome.faults[i];
     const auto [is_cut, hits] =
         steps.emplace_back(scenario.faults[i].effect == scenario::Effect::separates,
                            static_cast<double>(fault.hit - fault.units.requests - fault.units.responses));
@@ -177,7 +178,7 @@ std::vector<std::string> dropping_faults(const Result& result) {
   return loss_legend({&result.scenario}, {}, {}).other_faults;
 }
 
-std::string note_on_requests(const metrics::Evidence& fault, const scenario::Scenario& scenario) {
+std::string note_on_requests(const metrics::FaultHits& fault, const scenario::Scenario& scenario) {
   const auto rule = std::ranges::find(scenario.faults, fault.name, &Fault::name);
   if (fault.units.requests == 0 || rule == scenario.faults.end() || !rule->protocol.empty() ||
       !loses_requests(*rule) || (rule->has("what") && rule->is("what", "both")))
@@ -210,7 +211,7 @@ std::string LossLegend::markdown() const {
 
 LossLegend loss_legend(const std::vector<const scenario::Scenario*>& scenarios,
                        const std::vector<std::string>& keys, const metrics::Losses& total) {
-  constexpr std::size_t kMostNotes = 6;
+  constexpr std::size_t kMaxNotes = 6;
   const auto drops = [&](metrics::LossUnit unit) {
     return total.contains(unit) && total.at(unit).dropped > 0;
   };
@@ -228,8 +229,8 @@ LossLegend loss_legend(const std::vector<const scenario::Scenario*>& scenarios,
     add_dropping_faults(*scenario, has_one_file ? "" : " of " + printable(scenario->name), keys,
                         drops(metrics::LossUnit::requests), legend);
   if (legend.units.empty()) return {.other_faults = legend.other_faults};
-  if (legend.notes.size() > kMostNotes) {
-    legend.notes.resize(kMostNotes - 1);
+  if (legend.notes.size() > kMaxNotes) {
+    legend.notes.resize(kMaxNotes - 1);
     legend.notes.push_back(
         fmt::format("All these faults drop: {}.",
                     listed({legend.other_faults.begin(), legend.other_faults.end()}, "and")));

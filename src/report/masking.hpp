@@ -7,16 +7,16 @@
 
 #include "report/check.hpp"
 #include "report/limit.hpp"
-#include "report/tried.hpp"
+#include "report/search_result.hpp"
 
 namespace hearsay::report {
 
 /// Puts "***" in the place of each secret in sentences and in quoted output. Programs read names, signatures
 /// and commands back, so those are masked only for people. For programs, a command has references to the
 /// secrets from --set.
-class Masking {
+class SecretMasker {
  public:
-  Masking(const std::vector<std::string>& secrets, Reader reader);
+  SecretMasker(const std::vector<std::string>& secrets, Audience reader);
 
   bool has_secrets() const { return !spellings_.empty(); }
 
@@ -32,21 +32,21 @@ class Masking {
   void mask(Note& note) const;
   void mask(WriteContext& context) const;
   void mask(metrics::Finding& finding) const;
-  void mask(metrics::Programs& programs) const;
-  void mask(verdict::Judged& judged) const;
+  void mask(metrics::ProgramResult& programs) const;
+  void mask(verdict::ExpectationResult& judged) const;
   void mask(regression::Change& change) const;
   void mask(Result& result) const;
-  void mask(Missing& missing) const;
+  void mask(MissingResult& missing) const;
   void mask(Results& results) const;
-  void mask(Check& check) const;
-  void mask(Checks& checks) const;
-  void mask(Row& row) const;
-  void mask(Comparison& comparison) const;
-  void mask(Limit& limit) const;
-  void mask(record::Example& example) const;
-  void mask(record::Facts& facts) const;
-  void mask(record::Record& record) const;
-  void mask(Tried& tried) const;
+  void mask(CheckResult& check) const;
+  void mask(CheckResults& checks) const;
+  void mask(VariantResult& row) const;
+  void mask(ComparisonResult& comparison) const;
+  void mask(LimitResult& limit) const;
+  void mask(record::Reproducer& reproducer) const;
+  void mask(record::RunCounts& counts) const;
+  void mask(record::SearchRecord& record) const;
+  void mask(SearchResult& search_result) const;
 
   template <typename Value>
   void mask(std::vector<Value>& all) const {
@@ -65,23 +65,23 @@ class Masking {
 
   template <typename... Values>
   void mask_names(Values&... values) const {
-    if (reader_ == Reader::people) mask_all(values...);
+    if (reader_ == Audience::people) mask_all(values...);
   }
 
   template <typename Value>
-  void mask_items(std::map<record::Item, Value>& all) const;
+  void mask_items(std::map<record::CoverageItem, Value>& all) const;
 
   std::vector<std::string> spellings_;
-  Reader reader_;
+  Audience reader_;
 };
 
 /// Returns the text of a format without the secrets.
 template <typename Subject>
-std::string write_masked(const FormatOf<Subject>& format, const Subject& subject, const WriteContext& context,
+std::string write_masked(const FormatOf<Subject>& format, const Subject& program, const WriteContext& context,
                          const std::vector<std::string>& secrets) {
-  const Masking masking(secrets, format.reader);
-  return masking.has_secrets() ? format.write(masking.masked(subject), masking.masked(context))
-                               : format.write(subject, context);
+  const SecretMasker masking(secrets, format.reader);
+  return masking.has_secrets() ? format.write(masking.masked(program), masking.masked(context))
+                               : format.write(program, context);
 }
 
 }  // namespace hearsay::report

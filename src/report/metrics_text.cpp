@@ -1,4 +1,4 @@
-// The measured figures of a result, as lines for the terminal.
+// The measured metrics of a result, as lines for the terminal.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -6,15 +6,15 @@
 #include <algorithm>
 #include <array>
 
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
-#include "report/figures.hpp"
 #include "report/layout.hpp"
 #include "report/loss_words.hpp"
+#include "report/metric_cells.hpp"
 #include "report/result_tables.hpp"
 #include "verdict/doubt.hpp"
 #include "verdict/rates.hpp"
@@ -27,7 +27,7 @@ using metrics::Summary;
 
 /// How many acknowledged writes no check has judged, for example since a fault excuses their loss.
 std::uint64_t unchecked_writes(const Outcome& outcome, const Summary& summary) {
-  const auto refused = outcome.programs ? outcome.programs->tally_of(checks::kRefused) : std::nullopt;
+  const auto refused = outcome.programs ? outcome.programs->stats_of(checks::kRefused) : std::nullopt;
   const std::uint64_t acknowledged = refused ? refused->count - static_cast<std::uint64_t>(refused->sum) : 0;
   return acknowledged - std::min(acknowledged, summary.published);
 }
@@ -73,7 +73,7 @@ std::string commit_rate(const Result& result) {
   const std::optional<double> rate = verdict::CommitRate(outcome).value();
   if (!rate) return std::string(kNothingSettled);
   if (result.scenario.run.judges_measured) return rounded_share(*rate) + ", as measured";
-  if (outcome.unit == metrics::Unit::run && outcome.runs == 1)
+  if (outcome.unit == metrics::SamplingUnit::run && outcome.runs == 1)
     return rounded_share(*rate) + " in this run; only more runs (--repeat) show the true rate";
   const auto [limits, confidence, is_one_sided] =
       verdict::interval_of_commit_rate(result.scenario, outcome, result.judgement);
@@ -85,7 +85,7 @@ std::string commit_rate(const Result& result) {
 std::string latencies(const Summary& summary) {
   if (summary.latencies.empty()) return std::string(kNothingSettled);
   std::string text;
-  for (const auto& [name, share] : kLatencyFigures)
+  for (const auto& [name, share] : kLatencyQuantiles)
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, latency_cell(summary, share));
   return text;
 }
@@ -110,14 +110,14 @@ std::string coverage(const Summary& summary) {
   return summary.latencies.empty() ? std::string(kNothingSettled) : rounded_share(summary.coverage);
 }
 
-std::string balance(const metrics::Messages& messages) {
+std::string balance(const metrics::MessageCounts& messages) {
   return fmt::format("{} sent = {} delivered + {} dropped + {} failed + {} in flight", messages.sent,
                      messages.delivered, messages.dropped, messages.failed, messages.in_flight);
 }
 
 std::string further_messages(const Result& result, const Summary& summary, bool has_details) {
   const Outcome& outcome = result.outcome;
-  const metrics::Messages& messages = outcome.messages;
+  const metrics::MessageCounts& messages = outcome.messages;
   if (result.scenario.publish.versions == 0 && outcome.duration > 0) {
     const double seconds = static_cast<double>(outcome.duration) / kSecond;
     return rounded_number(static_cast<double>(messages.sent) / seconds / outcome.nodes) +
@@ -141,37 +141,37 @@ std::string further_messages(const Result& result, const Summary& summary, bool 
 }
 
 /// Only staleness can last to the end.
-std::string lag(const metrics::Lag& lag) {
+std::string lag(const metrics::DurationQuantiles& lag) {
   const auto shown = [](Duration span) {
     return span == kNever ? std::string("to the end") : rounded_duration(span);
   };
   return fmt::format("p50 {}, p99 {}, max {}", shown(lag.p50), shown(lag.p99), shown(lag.max));
 }
 
-std::string staleness(const metrics::Served& served) {
+std::string staleness(const metrics::ServedValues& served) {
   std::string text = lag(served.staleness);
   if (served.beaten > 0)
-    text +=
-        fmt::format("; {} lost against older ones, since clocks differ", shown_count(served.beaten, "write"));
+    text += fmt::format("; {} lost against older ones, since clocks differ",
+                        format_count(served.beaten, "write"));
   return text;
 }
 
-std::string as_maelstrom(const metrics::Programs& programs, std::uint32_t runs) {
-  const metrics::MaelstromFigures& figures = programs.maelstrom;
+std::string as_maelstrom(const metrics::ProgramResult& programs, std::uint32_t runs) {
+  const metrics::MaelstromMetrics& metrics = programs.maelstrom;
   std::string text =
       fmt::format("msgs-per-op {:.4g} in {}",
-                  static_cast<double>(figures.messages) / static_cast<double>(figures.operations),
-                  shown_count(figures.operations, "operation"));
-  if (figures.stable + figures.lost > 0) text += fmt::format("; lost-count {}", figures.lost);
-  if (figures.stable > 0)
+                  static_cast<double>(metrics.messages) / static_cast<double>(metrics.operations),
+                  format_count(metrics.operations, "operation"));
+  if (metrics.stable + metrics.lost > 0) text += fmt::format("; lost-count {}", metrics.lost);
+  if (metrics.stable > 0)
     text +=
         fmt::format("; stable-latencies{}: median {} ms, maximum {} ms", runs > 1 ? " of the worst run" : "",
-                    figures.median / kMillisecond, figures.max / kMillisecond);
+                    metrics.median / kMillisecond, metrics.max / kMillisecond);
   return text;
 }
 
-std::string error_of_polling(Duration most) {
-  return fmt::format("these may be up to {} too long, since Hearsay polls the nodes", format_duration(most));
+std::string error_of_polling(Duration max) {
+  return fmt::format("these may be up to {} too long, since Hearsay polls the nodes", format_duration(max));
 }
 
 std::string precision(const Outcome& outcome) {
@@ -181,55 +181,56 @@ std::string precision(const Outcome& outcome) {
 }
 
 /// "5.1s..7.5s after 20 kills".
-std::string times(const checks::Figure& figure, const metrics::Tally& all,
+std::string times(const checks::MetricSpec& metric, const metrics::MetricStats& all,
                   const scenario::Scenario& scenario) {
   const auto shown = [](Duration time) {
     return time == kNever ? std::string("never") : rounded_duration(time);
   };
   std::vector<std::string> parts;
   if (all.count > 0)
-    parts.push_back(fmt::format("{}{} (measured after {})", shown(all.least),
-                                all.least == all.greatest ? "" : ".." + shown(all.greatest),
-                                shown_count(all.count, figure.each)));
-  if (const Duration late = figure.precision == nullptr ? 0 : figure.precision(scenario);
-      all.count > 0 && all.least != kNever && late > 0)
+    parts.push_back(fmt::format("{}{} (measured after {})", shown(all.min),
+                                all.min == all.max ? "" : ".." + shown(all.max),
+                                format_count(all.count, metric.each)));
+  if (const Duration late = metric.precision == nullptr ? 0 : metric.precision(scenario);
+      all.count > 0 && all.min != kNever && late > 0)
     parts.push_back(error_of_polling(late));
   if (all.censored > 0)
     parts.push_back(fmt::format("not measured after {}, since {} (Hearsay could watch for {}{})",
-                                shown_count(all.censored, figure.each), figure.censored,
-                                all.censored > 1 ? "up to " : "", shown(all.greatest_censored)));
+                                format_count(all.censored, metric.each), metric.censored,
+                                all.censored > 1 ? "up to " : "", shown(all.max_censored)));
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-std::string_view over_runs(checks::Figure::Total total) {
-  using Total = checks::Figure::Total;
+std::string_view over_runs(checks::MetricSpec::Total total) {
+  using Total = checks::MetricSpec::Total;
   return total == Total::sum    ? " (sum of all runs)"
          : total == Total::mean ? " (mean of all runs)"
                                 : " (worst run)";
 }
 
-/// Traffic, and a count of 0, are details. An expectation on such a figure shows its value anyway.
-void add_checks(const metrics::Programs& programs, const scenario::Scenario& scenario, bool has_details,
+/// Traffic, and a count of 0, are details. An expectation on such a metric shows its value anyway.
+void add_checks(const metrics::ProgramResult& programs, const scenario::Scenario& scenario, bool has_details,
                 Table& table) {
   if (scenario::form_of_read(scenario) == "wire")
     table.add({"Reads",
                "by \"wire\": a node counts as having each version that the network delivered to it; nobody "
                "asked the node"});
-  for (const checks::Figure* figure : checks::figures()) {
-    const std::optional<metrics::Tally> tally = programs.tally_of(figure->name);
-    if (figure->label.empty() || !tally) continue;
-    const bool is_rare = figure->unit != checks::Figure::Unit::time &&
-                         (figure->zero == checks::Figure::Zero::never || tally->sum == 0);
+  for (const checks::MetricSpec* metric : checks::metric_specs()) {
+    const std::optional<metrics::MetricStats> stats = programs.stats_of(metric->name);
+    if (metric->label.empty() || !stats) continue;
+    const bool is_rare = metric->unit != checks::MetricSpec::Unit::time &&
+                         (metric->zero == checks::MetricSpec::Zero::never || stats->sum == 0);
     if (is_rare && !has_details) continue;
-    std::string text = figure->unit == checks::Figure::Unit::time
-                           ? times(*figure, *tally, scenario)
-                           : fmt::to_string(checks::value_of(*figure, *tally));
-    if (const std::optional<metrics::Tally> per = programs.tally_of(figure->per); per && figure->is_traffic)
+    std::string text = metric->unit == checks::MetricSpec::Unit::time
+                           ? times(*metric, *stats, scenario)
+                           : fmt::to_string(checks::value_of(*metric, *stats));
+    if (const std::optional<metrics::MetricStats> per = programs.stats_of(metric->per);
+        per && metric->is_traffic)
       text +=
-          " in " + rounded_duration(figure->total == checks::Figure::Total::mean ? per->greatest : per->sum);
-    if (figure->unit == checks::Figure::Unit::count && programs.figures.size() > 1)
-      text += over_runs(figure->total);
-    if (!text.empty()) table.add({capitalized(std::string(figure->plain)), text});
+          " in " + rounded_duration(metric->total == checks::MetricSpec::Total::mean ? per->max : per->sum);
+    if (metric->unit == checks::MetricSpec::Unit::count && programs.stats.size() > 1)
+      text += over_runs(metric->total);
+    if (!text.empty()) table.add({capitalized(std::string(metric->plain)), text});
   }
 }
 

@@ -2,14 +2,15 @@
 
 #include <string>
 
+#include "report/chart_labels.hpp"
 #include "report/comparison.hpp"
-#include "report/slide_labels.hpp"
 
 namespace hearsay::report {
 
 /// Says what the next greater value of a protocol parameter would gain and cost, compared with the reference.
 /// The text is one sentence and a space. `along` is the key on the axis; the sentence is about the value of
 /// `along` with the greatest gain. Empty if no such parameter was compared.
-std::string next_setting(const Comparison& comparison, const std::string& along, const Labels& labels);
+std::string next_setting(const ComparisonResult& comparison, const std::string& along,
+                         const AxisLabels& labels);
 
 }  // namespace hearsay::report

@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "report/layout.hpp"
 #include "report/markdown.hpp"
 #include "report/xml_text.hpp"
@@ -88,7 +88,7 @@ std::string brief_of(const Conclusion& conclusion) {
     if (const auto count =
             std::ranges::count(notes.begin() + 1, notes.end(), static_cast<Note::Level>(level), &Note::level);
         count > 0)
-      others.push_back(shown_count(static_cast<std::uint64_t>(count), kNouns.at(level)));
+      others.push_back(format_count(static_cast<std::uint64_t>(count), kNouns.at(level)));
   return others.empty() ? text
                         : fmt::format("{} The full result has more: {}.", text, fmt::join(others, ", "));
 }

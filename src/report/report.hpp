@@ -21,7 +21,7 @@ namespace hearsay::report {
 struct Result {
   scenario::Scenario scenario;
   metrics::Outcome outcome;
-  verdict::Judgement judgement;
+  verdict::ScenarioResult judgement;
   std::string command = {};  ///< the command that repeats it; empty: not known
   std::vector<Duration> spread =
       {};  ///< how long until each eighth of the nodes held a typical version; empty: not shown
@@ -30,7 +30,7 @@ struct Result {
 };
 
 /// A scenario that was to be run and has no result.
-struct Missing {
+struct MissingResult {
   scenario::Scenario scenario = {};
   std::string command = {};  ///< the command that runs it
   std::string why = {};      ///< why there is no result; empty: an earlier failure or interruption came first
@@ -40,7 +40,7 @@ struct Missing {
 /// The results of all scenarios of a command.
 struct Results {
   std::vector<Result> results;
-  std::vector<Missing> missing = {};
+  std::vector<MissingResult> missing = {};
   bool several = false;  ///< more than one scenario was asked for
 };
 
@@ -71,15 +71,15 @@ struct WriteContext {
 };
 
 /// A format for people shows the notes of the conclusion. One for programs has fixed keys or columns.
-enum class Reader : std::uint8_t { people, programs };
+enum class Audience : std::uint8_t { people, programs };
 
 /// A format in which `--NAME FILE` writes a `Subject`.
 template <typename Subject>
 struct FormatOf {
   std::string_view name;     ///< "json"
   std::string_view summary;  ///< one line for `hearsay list formats` and the help
-  Reader reader;
-  std::string (*write)(const Subject& subject, const WriteContext& context);
+  Audience reader;
+  std::string (*write)(const Subject& program_under_test, const WriteContext& context);
 };
 
 using Format = FormatOf<Results>;
@@ -90,10 +90,10 @@ const std::vector<Format>& formats();
 /// One result object. An array if several results were asked for, or if there is no result. Scenarios that
 /// could not run come last.
 std::string to_json(const std::vector<Result>& results, bool several = false,
-                    const std::vector<Missing>& missing = {});
+                    const std::vector<MissingResult>& missing = {});
 
 /// The object of a scenario that could not run.
-std::string to_json(const Missing& missing);
+std::string to_json(const MissingResult& missing);
 
 /// A page that lists the scenarios of a suite. `files` has the files to link, by the index of a result.
 std::string index_page(const Results& results, const std::multimap<std::size_t, std::string>& files,
@@ -123,6 +123,6 @@ std::string end_of_log(const metrics::Finding& crash);
 
 /// The table that ends a command: one line for each scenario, also for those without a result.
 std::string summary_table(const std::vector<Result>& results, const TextStyle& style,
-                          const std::vector<Missing>& missing = {});
+                          const std::vector<MissingResult>& missing = {});
 
 }  // namespace hearsay::report

@@ -4,11 +4,11 @@
 #include <fmt/ranges.h>
 
 #include "base/check.hpp"
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "checks/beliefs.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
 #include "regression/samples.hpp"
@@ -24,10 +24,10 @@ namespace {
 using Level = Note::Level;
 
 /// Different bugs may break the same expectation, and their notes must not merge.
-std::vector<std::string> signatures_of(const scenario::Figure* figure, const metrics::Outcome& outcome) {
+std::vector<std::string> signatures_of(const scenario::MetricSpec* metric, const metrics::Outcome& outcome) {
   std::set<std::string> all;
-  if (figure != nullptr && outcome.programs)
-    for (const metrics::Finding& each : outcome.programs->findings_of(figure->name))
+  if (metric != nullptr && outcome.programs)
+    for (const metrics::Finding& each : outcome.programs->findings_of(metric->name))
       all.insert(checks::signature_of(each));
   return {all.begin(), all.end()};
 }
@@ -36,13 +36,13 @@ Notes notes_of_expectations(const Result& result) {
   Notes all;
   std::vector<std::string> skipped;
   for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
-    const verdict::Judged& judged = result.judgement.expectations[i];
-    const scenario::Figure* const figure = figure_of(result, i);
-    if (judged.is_waived) skipped.push_back(figure != nullptr ? quote(figure->plain) : judged.that);
+    const verdict::ExpectationResult& judged = result.judgement.expectations[i];
+    const scenario::MetricSpec* const metric = metric_of(result, i);
+    if (judged.is_waived) skipped.push_back(metric != nullptr ? quote(metric->plain) : judged.that);
     if (judged.verdict == verdict::Verdict::pass) continue;
     const bool fails = judged.verdict == verdict::Verdict::fail;
     std::vector<std::string> metrics =
-        fails ? signatures_of(figure, result.outcome) : std::vector<std::string>();
+        fails ? signatures_of(metric, result.outcome) : std::vector<std::string>();
     if (fails) metrics.push_back(regression::text_of(judged.that, judged.during));
     all.push_back({.level = judged.severity == scenario::Severity::warn ? Level::warning
                             : fails                                     ? Level::failure
@@ -50,7 +50,7 @@ Notes notes_of_expectations(const Result& result) {
                    .text = fmt::format("{} {}: {}", in_full(judged), fails ? "does not hold" : "is undecided",
                                        judged.why),
                    .topic = in_full(judged) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
-                   .gravity = figure != nullptr ? figure->gravity : 0,
+                   .gravity = metric != nullptr ? metric->gravity : 0,
                    .has_case = true,
                    .metrics = metrics,
                    .is_stated_bound = i < result.scenario.expectations.size() &&
@@ -58,10 +58,10 @@ Notes notes_of_expectations(const Result& result) {
   }
   if (!skipped.empty())
     all.push_back({.level = Level::not_checked,
-                   .text = fmt::format(
-                       "{} apply to these runs: {}",
-                       shown_count(skipped.size(), "check") + (skipped.size() == 1 ? " does not" : " do not"),
-                       fmt::join(skipped, ", ")),
+                   .text = fmt::format("{} apply to these runs: {}",
+                                       format_count(skipped.size(), "check") +
+                                           (skipped.size() == 1 ? " does not" : " do not"),
+                                       fmt::join(skipped, ", ")),
                    .gravity = -1,
                    .has_case = true});
   return all;
@@ -72,12 +72,12 @@ void add_notes_of_programs(const metrics::Outcome& outcome, Notes& all) {
   if (!outcome.programs) return;
   std::set<std::string> kinds;
   for (const metrics::Finding& warning : outcome.programs->findings_of(checks::kWarning)) {
-    if (!kinds.insert(warning.flaw.kind).second) continue;
+    if (!kinds.insert(warning.kind.name).second) continue;
     const std::string seed =
         outcome.runs > 1 ? fmt::format("with seed {}: ", outcome.seed + warning.run) : "";
     all.push_back({.level = Level::warning,
                    .text = seed + warning.text,
-                   .topic = warning.flaw.kind,
+                   .topic = warning.kind.name,
                    .metrics = {checks::signature_of(warning)}});
   }
   for (const auto& [bound, why] : outcome.programs->bounds)
@@ -95,9 +95,10 @@ void add_false_deaths_without_faults(const Result& result, Notes& all) {
           {Level::warning, fmt::format("false positives without any fault: {} (seed {}). The expectation "
                                        "\"false_deaths == 0\" makes that fail",
                                        death.text, result.scenario.seed + death.run)});
-  if (const std::optional<metrics::Tally> late = result.outcome.programs->tally_of(checks::kLateFalseDeaths))
+  if (const std::optional<metrics::MetricStats> late =
+          result.outcome.programs->stats_of(checks::kLateFalseDeaths))
     all.push_back({.level = Level::warning,
-                   .text = shown_count(late->count, "false positive") +
+                   .text = format_count(late->count, "false positive") +
                            " came more than a minute after the last fault had ended",
                    .topic = std::string(checks::kLateFalseDeaths)});
 }
@@ -126,7 +127,7 @@ void add_measured_bounds(const scenario::Scenario& scenario, Notes& all) {
 
 Notes notes_of(const Result& result) {
   Notes all = notes_of_expectations(result);
-  const verdict::Judgement& judgement = result.judgement;
+  const verdict::ScenarioResult& judgement = result.judgement;
   for (std::size_t i = 0; i < judgement.reasons.size(); ++i)
     all.push_back(
         {.level = Level::inconclusive,

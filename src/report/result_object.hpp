@@ -11,7 +11,7 @@ namespace hearsay::report {
 /// The JSON object of one result, as documented for users.
 nlohmann::ordered_json result_object(const Result& result);
 
-nlohmann::ordered_json maelstrom_object(const metrics::MaelstromFigures& figures);
+nlohmann::ordered_json maelstrom_object(const metrics::MaelstromMetrics& metrics);
 
 /// An array of what `make` returns for each of `all`.
 template <typename All, typename Make>
@@ -26,7 +26,8 @@ nlohmann::ordered_json array_of(const All& all, Make make) {
 std::string json_text(const nlohmann::ordered_json& json);
 
 /// The key "programs" of a result.
-nlohmann::ordered_json programs_object(const metrics::Programs& programs, const scenario::Scenario& scenario);
+nlohmann::ordered_json programs_object(const metrics::ProgramResult& programs,
+                                       const scenario::Scenario& scenario);
 
 /// Has a key for each unit of loss. It is null if the nodes have no such traffic.
 nlohmann::ordered_json losses_object(const metrics::Losses& losses);
@@ -38,6 +39,6 @@ nlohmann::ordered_json metrics_array(const std::vector<regression::Change>& chan
 nlohmann::ordered_json notes_array(const Conclusion& conclusion, std::size_t part);
 
 /// Appends an object to the array for each scenario that could not run.
-nlohmann::ordered_json with_errors(nlohmann::ordered_json array, const std::vector<Missing>& missing);
+nlohmann::ordered_json with_errors(nlohmann::ordered_json array, const std::vector<MissingResult>& missing);
 
 }  // namespace hearsay::report

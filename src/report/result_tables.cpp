@@ -6,8 +6,8 @@
 #include <map>
 #include <tuple>
 
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 
@@ -17,7 +17,7 @@ namespace {
 using metrics::Outcome;
 using metrics::VersionRecord;
 
-constexpr std::size_t kMostLostShown = 10;
+constexpr std::size_t kMaxLostShown = 10;
 
 /// Whether no node has the version any more, up or down.
 bool wiped_out(const Outcome& outcome, const VersionRecord& version) {
@@ -37,15 +37,15 @@ std::uint32_t absent(const VersionRecord& version) { return version.down + versi
 /// If a node is back and has refused no message, the faults that dropped messages explain more than its
 /// outage.
 bool missed_only_down_nodes(const Outcome& outcome, const VersionRecord& version) {
-  if (version.returned > 0 && version.refused == 0 && !version.taken.empty()) return false;
-  return version.end == metrics::End::lost && absent(version) > 0 &&
+  if (version.returned > 0 && version.refused == 0 && !version.dropped.empty()) return false;
+  return version.end == metrics::VersionEnd::lost && absent(version) > 0 &&
          absent(version) == version.required - version.holding && !wiped_out(outcome, version);
 }
 
 /// "node 2", "nodes 1 and 2", or "9 nodes (1, 2, 3, 4, 5, 6, …)".
 std::string down_nodes_of(const VersionRecord& version) {
   if (version.down_nodes.size() == absent(version)) return nodes_in_words(version.down_nodes);
-  return shown_count(absent(version), "node") +
+  return format_count(absent(version), "node") +
          (version.down_nodes.empty() ? "" : fmt::format(" ({}, …)", fmt::join(version.down_nodes, ", ")));
 }
 
@@ -63,7 +63,7 @@ std::string absence_in_words(const Outcome& outcome, const VersionRecord& versio
 std::string versions_in_words(const Outcome& outcome, const std::vector<const VersionRecord*>& all) {
   const Version first = all.front()->version;
   const Version last = all.back()->version;
-  if (outcome.runs > 1 || last - first + 1 != std::ssize(all)) return shown_count(all.size(), "version");
+  if (outcome.runs > 1 || last - first + 1 != std::ssize(all)) return format_count(all.size(), "version");
   return first == last ? fmt::format("version {}", first)
                        : fmt::format("{} versions ({} to {})", all.size(), first, last);
 }
@@ -73,12 +73,12 @@ std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
   std::string text;
   if (absent(version) > 0)
     text += fmt::format("; {} {}", down_nodes_of(version), absence_in_words(outcome, version));
-  for (const metrics::Taken& taken : version.taken) {
+  for (const metrics::DroppedMessages& taken : version.dropped) {
     text += fmt::format("; {} dropped {} to nodes that lack it", quote(outcome.faults.at(taken.fault).name),
-                        shown_count(taken.messages, "message"));
+                        format_count(taken.messages, "message"));
   }
   if (version.refused > 0)
-    text += fmt::format("; {} to nodes that lack it failed", shown_count(version.refused, "message"));
+    text += fmt::format("; {} to nodes that lack it failed", format_count(version.refused, "message"));
   return text;
 }
 
@@ -91,37 +91,37 @@ std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
 }  // namespace
 
 /// A warning does not fail, whatever it finds.
-std::string mark_of(const verdict::Judged& judged, const TextStyle& style) {
+std::string mark_of(const verdict::ExpectationResult& judged, const TextStyle& style) {
   if (judged.is_waived) return "–";
   const bool warns = judged.severity == scenario::Severity::warn && judged.verdict == verdict::Verdict::fail;
   return warns ? coloured(verdict::Verdict::inconclusive, "!", style)
                : coloured(judged.verdict, word_for(judged.verdict, "✓", "✗", "?"), style);
 }
 
-std::string in_full(const verdict::Judged& judged) {
+std::string in_full(const verdict::ExpectationResult& judged) {
   std::string text = printable(judged.that);
   if (!judged.during.empty()) text += " during " + quote(judged.during);
   if (judged.severity == scenario::Severity::warn) text += " (warn)";
   return text;
 }
 
-const scenario::Figure* figure_of(const Result& result, std::size_t expectation) {
+const scenario::MetricSpec* metric_of(const Result& result, std::size_t expectation) {
   const std::vector<scenario::Expectation>& all = result.scenario.expectations;
-  return expectation < all.size() && result.outcome.programs ? all[expectation].condition.figure : nullptr;
+  return expectation < all.size() && result.outcome.programs ? all[expectation].condition.spec : nullptr;
 }
 
-/// The name of a figure that counts findings says what holds if there are none.
+/// The name of a metric that counts findings says what holds if there are none.
 std::string_view plain_name_of(const Result& result, std::size_t expectation) {
-  const scenario::Figure* const figure = figure_of(result, expectation);
-  if (figure == nullptr) return "";
+  const scenario::MetricSpec* const metric = metric_of(result, expectation);
+  if (metric == nullptr) return "";
   const scenario::Condition& condition = result.scenario.expectations[expectation].condition;
-  return figure->counts_findings() && (!condition.holds(0) || condition.holds(1)) ? "" : figure->plain;
+  return metric->counts_findings() && (!condition.holds(0) || condition.holds(1)) ? "" : metric->plain;
 }
 
 Table expectations_of(const Result& result) {
   Table table({{"", Align::left}, {"", Align::left}, {"", Align::left}});
   for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
-    const verdict::Judged& judged = result.judgement.expectations[i];
+    const verdict::ExpectationResult& judged = result.judgement.expectations[i];
     const std::string_view name = plain_name_of(result, i);
     table.add({mark_of(judged, {}),
                name.empty() ? in_full(judged) : fmt::format("{}: {}", name, in_full(judged)), judged.why});
@@ -130,7 +130,7 @@ Table expectations_of(const Result& result) {
 }
 
 std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
-  constexpr std::size_t kMostGroups = 5;
+  constexpr std::size_t kMaxGroups = 5;
   std::map<std::tuple<std::uint32_t, std::vector<NodeId>, std::vector<std::uint32_t>>,
            std::vector<const VersionRecord*>>
       groups;
@@ -140,7 +140,7 @@ std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
   std::vector<std::string> sentences;
   std::size_t untold = 0;
   for (const auto& [nodes, all] : groups) {
-    if (sentences.size() == kMostGroups)
+    if (sentences.size() == kMaxGroups)
       untold += all.size();
     else
       sentences.push_back(fmt::format(
@@ -148,7 +148,7 @@ std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
           absence_in_words(outcome, *std::ranges::max(all, {}, &VersionRecord::returned))));
   }
   if (untold > 0)
-    sentences.push_back(shown_count(untold, "more version") + " missed only nodes that were down");
+    sentences.push_back(format_count(untold, "more version") + " missed only nodes that were down");
   if (!groups.empty() && outcome.messages.dropped > 0)
     sentences.emplace_back(
         "faults also dropped messages, so these nodes might lack versions even if they were up");
@@ -168,7 +168,7 @@ std::string lacks_of_restarted_nodes(const Outcome& outcome) {
   std::vector<std::string> parts;
   parts.reserve(outcome.restarted.named.size() + 1);
   for (const auto& [node, versions] : outcome.restarted.named)
-    parts.push_back(fmt::format("node {} lacks {}", node, shown_count(versions, "version")));
+    parts.push_back(fmt::format("node {} lacks {}", node, format_count(versions, "version")));
   if (outcome.restarted.of_others > 0)
     parts.push_back(fmt::format("the others lack {} in all", outcome.restarted.of_others));
   return fmt::format("restarted nodes still lack versions from before their restart{}: {}",
@@ -184,14 +184,14 @@ std::vector<std::string> lost_versions(const Outcome& outcome) {
   std::size_t lost = 0;
   std::size_t perhaps_late = 0;
   for (const VersionRecord& version : outcome.versions) {
-    if (version.end != metrics::End::lost) continue;
+    if (version.end != metrics::VersionEnd::lost) continue;
     if (version.unsure || version.earliest != kNever) ++perhaps_late;
     ++all_lost;
     if (missed_only_down_nodes(outcome, version)) continue;
-    if (++lost <= kMostLostShown) sentences.push_back(lost_version(outcome, version));
+    if (++lost <= kMaxLostShown) sentences.push_back(lost_version(outcome, version));
   }
-  if (lost > kMostLostShown)
-    sentences.push_back(fmt::format("and {} more; --json and --csv list all", lost - kMostLostShown));
+  if (lost > kMaxLostShown)
+    sentences.push_back(fmt::format("and {} more; --json and --csv list all", lost - kMaxLostShown));
   if (outcome.lag && !outcome.programs && perhaps_late > 0)
     sentences.push_back(fmt::format(
         "{} of the lost versions may have committed on a faster machine; --world sim is never late",

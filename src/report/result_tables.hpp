@@ -13,14 +13,14 @@
 namespace hearsay::report {
 
 /// Has one line for each scenario. It shows the file of a scenario whose name another one has, too.
-Table summary_of(const std::vector<Result>& results, const std::vector<Missing>& missing,
+Table summary_of(const std::vector<Result>& results, const std::vector<MissingResult>& missing,
                  const TextStyle& style);
 
 /// One line per fault: its evidence.
 Table faults_of(const metrics::Outcome& outcome);
 
 /// Says how a fault was understood. Empty if the scenario lacks it: a client has added it to a live cluster.
-std::string description_of(const metrics::Evidence& fault, const Result& result);
+std::string description_of(const metrics::FaultHits& fault, const Result& result);
 
 /// For each fault: how it was understood, and what it hit.
 Table faults_with_hits(const Result& result);
@@ -31,16 +31,16 @@ Table metrics_of(const Result& result, bool has_details);
 /// One line per expectation: a mark, its plain name, the expectation, why.
 Table expectations_of(const Result& result);
 
-/// Returns the figure of a check that the expectation with this index is about, or null.
-const scenario::Figure* figure_of(const Result& result, std::size_t expectation);
+/// Returns the metric of a check that the expectation with this index is about, or null.
+const scenario::MetricSpec* metric_of(const Result& result, std::size_t expectation);
 
 /// Returns what such an expectation means, in plain words. It is empty if the expectation says that itself.
 std::string_view plain_name_of(const Result& result, std::size_t expectation);
 
-std::string mark_of(const verdict::Judged& judged, const TextStyle& style);
+std::string mark_of(const verdict::ExpectationResult& judged, const TextStyle& style);
 
 /// An expectation with its phase, and with a mark if it is only a warning.
-std::string in_full(const verdict::Judged& judged);
+std::string in_full(const verdict::ExpectationResult& judged);
 
 /// Sentences on the versions that missed only nodes that were down. They name these nodes.
 std::vector<std::string> lost_to_down_nodes(const metrics::Outcome& outcome);

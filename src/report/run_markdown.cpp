@@ -25,24 +25,24 @@ std::string how_to_repeat(const std::string& command) {
 
 Table descriptions_of(const Result& result) {
   Table table({{"fault", Align::left}, {"what it does", Align::left}});
-  for (const metrics::Evidence& fault : result.outcome.faults)
+  for (const metrics::FaultHits& fault : result.outcome.faults)
     table.add({printable(fault.name), printable(description_of(fault, result))});
   return table;
 }
 
 std::string section(const Result& result) {
-  const verdict::Judgement& judgement = result.judgement;
+  const verdict::ScenarioResult& judgement = result.judgement;
   std::string text = heading(result.scenario, verdict::to_string(judgement.verdict));
   if (!judgement.expectations.empty()) text += '\n' + expectations_of(result).markdown();
   if (!result.scenario.faults.empty()) text += '\n' + descriptions_of(result).markdown();
   if (!result.outcome.faults.empty()) text += '\n' + faults_of(result.outcome).markdown();
-  for (const metrics::Evidence& fault : result.outcome.faults)
+  for (const metrics::FaultHits& fault : result.outcome.faults)
     if (const std::string note = note_on_requests(fault, result.scenario); !note.empty())
       text += list({note});
   return text + list(lost_versions(result.outcome)) + how_to_repeat(result.command);
 }
 
-std::string section(const Missing& missing) {
+std::string section(const MissingResult& missing) {
   if (missing.why.empty()) return heading(missing.scenario, "not run");
   return heading(missing.scenario, "no result") + how_to_repeat(missing.command);
 }
@@ -53,7 +53,7 @@ std::string to_markdown(const Results& results, const WriteContext& context) {
   std::string text = markdown_of(context.conclusion);
   if (!results.results.empty()) text += '\n' + summary_of(results.results, results.missing, {}).markdown();
   for (const Result& result : results.results) text += section(result);
-  for (const Missing& missing : results.missing) text += section(missing);
+  for (const MissingResult& missing : results.missing) text += section(missing);
   return text;
 }
 

@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "report/notes_text.hpp"
 #include "report/plain_page.hpp"
-#include "report/tried.hpp"
+#include "report/search_result.hpp"
 #include "report/xml_text.hpp"
 
 namespace hearsay::report {
@@ -20,23 +20,23 @@ namespace {
 /// Writes the part of the page for one history.
 class PageOfHistory {
  public:
-  PageOfHistory(const record::Nights& nights, const record::History& history, const std::string& path)
+  PageOfHistory(const record::Nights& nights, const record::NightHistory& history, const std::string& path)
       : nights_(nights), history_(history), path_(path) {}
 
   std::string title() const {
     const auto failures =
         static_cast<std::uint64_t>(std::ranges::count_if(last_.bugs, &record::Bug::is_distinct));
     return markup(fmt::format("{}: {} in {}{}", last_.identity.program,
-                              failures == 0 ? "no failure" : shown_count(failures, "failure"),
-                              shown_count(last_.runs, "run"), has_nights_ ? " last night" : ""));
+                              failures == 0 ? "no failure" : format_count(failures, "failure"),
+                              format_count(last_.runs, "run"), has_nights_ ? " last night" : ""));
   }
 
   std::string html() const {
     std::string html =
         fmt::format("<h1>{}</h1>\n<p class=\"quiet\">Verdict: {}. {}{}{}</p>\n", title(),
-                    verdict::to_string(last_.verdict), shown_count(trends_.size(), "signature"),
-                    has_nights_ ? fmt::format(" in {} of {}", shown_count(history_.runs, "run"),
-                                              shown_count(history_.nights.size(), "night"))
+                    verdict::to_string(last_.verdict), format_count(trends_.size(), "signature"),
+                    has_nights_ ? fmt::format(" in {} of {}", format_count(history_.runs, "run"),
+                                              format_count(history_.nights.size(), "night"))
                                 : "",
                     last_.unfinished.empty() ? "" : ". The search is not finished");
     Notes notes = conclusion_.notes;  // The table of signatures and the gaps follow.
@@ -102,12 +102,12 @@ class PageOfHistory {
       marks += fmt::format(
           R"(<circle class="{}" cx="{:.1f}" cy="{:.1f}" r="5"><title>run {}: {}</title></circle>)",
           word_of(trends[i].standing), x_of(trends[i].first_run), y, trends[i].first_run,
-          markup(trends[i].example.signature));
+          markup(trends[i].reproducer.signature));
     }
     return fmt::format(
         R"(<svg viewBox="0 0 1000 200" role="img" aria-label="How many signatures had come after each run"><path d="M40 20H980M40 170H980"/><path class="curve" d="{}H980"/>{})"
         R"(<text x="30" y="25" text-anchor="end">{}</text><text x="30" y="175" text-anchor="end">0</text><text x="40" y="195">signatures so far, run by run</text><text x="980" y="195" text-anchor="end">{}</text></svg>)",
-        steps, marks, trends.size(), shown_count(history_.runs, "run"));
+        steps, marks, trends.size(), format_count(history_.runs, "run"));
   }
 
   std::string signatures() const {
@@ -116,10 +116,10 @@ class PageOfHistory {
         id("signatures"), has_nights_ ? "<th>last night" : "");
     std::vector<record::Trend> trends = trends_;
     std::ranges::stable_sort(trends, {}, [](const record::Trend& each) {
-      return std::pair(each.is == record::Trend::Is::not_seen, each.standing);
+      return std::pair(each.is == record::Trend::Status::not_seen, each.standing);
     });
     for (const record::Trend& trend : trends) {
-      const record::Example& about = trend.example;
+      const record::Reproducer& about = trend.reproducer;
       std::string more = about.text.empty() ? "" : fmt::format("<small>{}</small>", markup(about.text));
       if (has_nights_) more += fmt::format("<small>{}.</small>", markup(capitalized(trend.text)));
       std::string files;
@@ -130,7 +130,7 @@ class PageOfHistory {
       html += fmt::format(
           "<tr><td class=\"word {}\">{}{}<td><code>{}</code>{}<td class=\"number\">{}<td "
           "class=\"number\">{}\n",
-          trend.is == record::Trend::Is::not_seen ? "quiet" : word_of(trend.standing),
+          trend.is == record::Trend::Status::not_seen ? "quiet" : word_of(trend.standing),
           word_of(trend.standing), has_nights_ ? fmt::format("<td class=\"word\">{}", trend.word()) : "",
           markup(about.signature), more, trend.count, trend.first_run);
     }
@@ -141,7 +141,7 @@ class PageOfHistory {
   std::pair<const char*, const char*> class_and_result_of(const std::string& check) const {
     const auto has = [&](bool is_new, const std::string& of) {
       return std::ranges::any_of(last_.bugs, [&](const record::Bug& bug) {
-        return bug.is_new() == is_new && bug.example.check == of;
+        return bug.is_new() == is_new && bug.reproducer.check == of;
       });
     };
     if (has(true, check)) return {"fails", "✗ failed"};
@@ -151,7 +151,7 @@ class PageOfHistory {
 
   std::string properties() const {
     std::string rows;
-    for (const auto& [check, runs] : record::counts_of(last_.counts, record::Item::Of::check)) {
+    for (const auto& [check, runs] : record::counts_of(last_.counts, record::CoverageItem::Category::check)) {
       const auto [style, result] = class_and_result_of(check);
       rows += fmt::format("<tr><td class=\"word {}\">{}<td>{}<td class=\"number\">{}\n", style, result,
                           markup(property_of(check)), runs);
@@ -163,7 +163,7 @@ class PageOfHistory {
         has_nights_ ? " last night" : "", id("properties"), rows);
   }
 
-  std::string counts(std::string_view title, record::Item::Of of) const {
+  std::string counts(std::string_view title, record::CoverageItem::Category of) const {
     std::string html;
     for (const auto& [name, runs] : record::counts_of(history_.counts, of))
       html += fmt::format("<tr><td>{}<td class=\"number\">{}\n", markup(name), runs);
@@ -173,12 +173,13 @@ class PageOfHistory {
   }
 
   std::string tested() const {
-    using Of = record::Item::Of;
-    std::string html = fmt::format("<h2>Tested</h2>\n<div class=\"tested\">\n{}{}</div>\n",
-                                   counts("injected faults", Of::fault), counts("actions", Of::action));
+    using Category = record::CoverageItem::Category;
+    std::string html =
+        fmt::format("<h2>Tested</h2>\n<div class=\"tested\">\n{}{}</div>\n",
+                    counts("injected faults", Category::fault), counts("actions", Category::action));
     if (last_.has_stopped)
       return html + fmt::format("<p class=\"quiet\">The failure ended the search, so it skipped {}.</p>\n",
-                                shown_count(last_.tests.skipped, "test"));
+                                format_count(last_.tests.skipped, "test"));
     std::string open;
     for (const Note& note : conclusion_.notes)
       if (note.level == Note::Level::not_checked)
@@ -189,15 +190,15 @@ class PageOfHistory {
   }
 
   std::string last_nights() const {
-    constexpr std::size_t kMostNights = 30;
+    constexpr std::size_t kMaxNights = 30;
     std::string html = fmt::format(
         R"(<h2>The last nights</h2><table{}><tr><th>night<th>date, in UTC<th>search<th class="number">runs<th class="number">signatures<th class="number">new)",
         id("nights"));
-    for (std::size_t i = history_.nights.size(); i > 0 && i + kMostNights > history_.nights.size(); --i) {
+    for (std::size_t i = history_.nights.size(); i > 0 && i + kMaxNights > history_.nights.size(); --i) {
       const std::size_t number = history_.nights[i - 1] + 1;
       const record::Night& night = nights_.all[number - 1];
-      const record::Identity& identity = night.record.identity;
-      const record::Facts total = night.record.total();
+      const record::SearchIdentity& identity = night.record.identity;
+      const record::RunCounts total = night.record.total();
       html += fmt::format(
           "\n<tr><td>{}<small>{}</small><td class=\"word\">{:%Y-%m-%d "
           "%H:%M}<td><code>{}</code><small>{}{}</small><td "
@@ -211,10 +212,10 @@ class PageOfHistory {
   }
 
   const record::Nights& nights_;
-  const record::History& history_;
+  const record::NightHistory& history_;
   const std::string& path_;
   const std::vector<record::Trend>& trends_ = history_.trends;
-  const record::Record& record_ = nights_.all[history_.nights.back()].record;
+  const record::SearchRecord& record_ = nights_.all[history_.nights.back()].record;
   record::Summary last_ = record::summarize(record_);
   Conclusion conclusion_ = conclude(last_);
   bool has_nights_ = history_.nights.size() > 1;
@@ -222,11 +223,11 @@ class PageOfHistory {
 
 }  // namespace
 
-std::string to_html(const record::Nights& nights, const std::vector<record::History>& histories,
+std::string to_html(const record::Nights& nights, const std::vector<record::NightHistory>& histories,
                     const std::string& path) {
   std::string html = fmt::format("{}<title>{}</title>\n<main>\n", head_of_plain_page(),
                                  PageOfHistory(nights, histories.at(0), path).title());
-  for (const record::History& history : histories) html += PageOfHistory(nights, history, path).html();
+  for (const record::NightHistory& history : histories) html += PageOfHistory(nights, history, path).html();
   return html + "</main>\n</html>\n";
 }
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/unicode.hpp"
-#include "report/figures.hpp"
+#include "report/metric_cells.hpp"
 #include "report/report.hpp"
 #include "report/result_tables.hpp"
 #include "verdict/rates.hpp"
@@ -31,7 +31,7 @@ std::vector<std::string> row(const Result& result, const std::string& name, cons
 
 }  // namespace
 
-Table summary_of(const std::vector<Result>& results, const std::vector<Missing>& missing,
+Table summary_of(const std::vector<Result>& results, const std::vector<MissingResult>& missing,
                  const TextStyle& style) {
   Table table({{"verdict", Align::left},
                {"scenario", Align::left},
@@ -44,19 +44,19 @@ Table summary_of(const std::vector<Result>& results, const std::vector<Missing>&
                {"messages", Align::right, 6}});
   std::map<std::string, std::set<std::string>> files;
   for (const Result& result : results) files[result.scenario.name].insert(result.scenario.file);
-  for (const Missing& each : missing) files[each.scenario.name].insert(each.scenario.file);
+  for (const MissingResult& each : missing) files[each.scenario.name].insert(each.scenario.file);
   const auto name_of = [&](const scenario::Scenario& scenario) {
     return printable(files[scenario.name].size() > 1 ? scenario.file : scenario.name);
   };
   for (const Result& result : results) table.add(row(result, name_of(result.scenario), style));
-  for (const Missing& each : missing)
+  for (const MissingResult& each : missing)
     table.add({coloured(verdict::Verdict::inconclusive, each.why.empty() ? "not run" : "no result", style),
                name_of(each.scenario), each.scenario.world, "0", "-", "-", "-", "-", "-"});
   return table;
 }
 
 std::string summary_table(const std::vector<Result>& results, const TextStyle& style,
-                          const std::vector<Missing>& missing) {
+                          const std::vector<MissingResult>& missing) {
   return summary_of(results, missing, style).text("", style.width);
 }
 
@@ -67,7 +67,7 @@ std::string counts_in_words(const Results& results) {
   };
   const auto failed = count(verdict::Verdict::fail);
   std::string text = fmt::format("{} of {} {}", failed > 0 ? failed : count(verdict::Verdict::pass),
-                                 shown_count(results.results.size() + results.missing.size(), "scenario"),
+                                 format_count(results.results.size() + results.missing.size(), "scenario"),
                                  failed > 0 ? "failed" : "passed");
   if (const auto undecided = count(verdict::Verdict::inconclusive); undecided > 0)
     text += fmt::format("; {} inconclusive", undecided);

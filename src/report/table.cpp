@@ -14,7 +14,7 @@
 namespace hearsay::report {
 namespace {
 
-constexpr std::size_t kWideEnough = 25;  // for any figure, and for a name in several lines
+constexpr std::size_t kWideEnough = 25;  // for any metric, and for a name in several lines
 
 std::string padded(const std::string& cell, std::size_t to, Align align) {
   const std::string space(to - width(cell), ' ');
@@ -39,9 +39,9 @@ bool begins_part(std::string_view text, std::size_t at) {
   return at > 0 && letter && kBetween.find(text[at - 1]) != std::string_view::npos;
 }
 
-/// The longest beginning of `text` that fits into `room` columns. It ends after a whole word, unless the
+/// The longest beginning of `text` that fits into `space` columns. It ends after a whole word, unless the
 /// first word is too long.
-std::string_view first_line(std::string_view text, std::size_t room) {
+std::string_view first_line(std::string_view text, std::size_t space) {
   std::size_t words = 0;
   std::size_t parts = 0;
   std::size_t columns = 0;
@@ -51,21 +51,21 @@ std::string_view first_line(std::string_view text, std::size_t room) {
     if (begins_part(text, at)) parts = at;
     bytes = bytes_of_character(text.substr(at));
     columns += width(text.substr(at, bytes));
-    if (columns > room) return text.substr(0, words > 0 ? words : parts > 0 ? parts : std::max(at, bytes));
+    if (columns > space) return text.substr(0, words > 0 ? words : parts > 0 ? parts : std::max(at, bytes));
   }
   return text;
 }
 
-/// `cell` in lines of at most `room` columns, each in the colour of the cell.
-std::vector<std::string> broken(std::string_view cell, std::size_t room) {
-  if (width(cell) <= room) return {std::string(cell)};
+/// `cell` in lines of at most `space` columns, each in the colour of the cell.
+std::vector<std::string> broken(std::string_view cell, std::size_t space) {
+  if (width(cell) <= space) return {std::string(cell)};
   constexpr std::string_view kPlain = "\x1b[0m";
   const std::size_t colour = cell.ends_with(kPlain) ? cell.find('m') + 1 : 0;
   const std::string begin(cell.substr(0, colour));
   std::string_view text = cell.substr(colour, cell.size() - colour - (colour > 0 ? kPlain.size() : 0));
   std::vector<std::string> lines;
   while (!text.empty()) {
-    const std::string_view line = first_line(text, room);
+    const std::string_view line = first_line(text, space);
     lines.push_back(begin + std::string(line) + std::string(colour > 0 ? kPlain : ""));
     text.remove_prefix(std::min(text.find_first_not_of(' ', line.size()), text.size()));
   }
@@ -83,11 +83,11 @@ std::size_t widest_word(std::string_view text, bool has_parts = false) {
   return widest;
 }
 
-/// The width of a line whose cells have these widths, each cut to its `most`.
-std::size_t taken(const std::vector<std::size_t>& widths, const std::vector<std::size_t>& most) {
+/// The width of a line whose cells have these widths, each cut to its `max`.
+std::size_t taken(const std::vector<std::size_t>& widths, const std::vector<std::size_t>& max) {
   std::size_t sum = 0;
   for (std::size_t i = 0; i < widths.size(); ++i)
-    if (widths[i] > 0) sum += std::min(widths[i], most[i]) + (sum > 0 ? 2 : 0);
+    if (widths[i] > 0) sum += std::min(widths[i], max[i]) + (sum > 0 ? 2 : 0);
   return sum;
 }
 
@@ -95,19 +95,19 @@ std::size_t taken(const std::vector<std::size_t>& widths, const std::vector<std:
 
 /// Values are aligned to the right. Only a long one wraps, between its words. Elsewhere a long word may
 /// break.
-std::size_t Table::least_width(std::size_t column) const {
-  std::size_t least = std::min(widest_word(columns_[column].header, true), kWideEnough);
+std::size_t Table::min_width(std::size_t column) const {
+  std::size_t min = std::min(widest_word(columns_[column].header, true), kWideEnough);
   for (const auto& row : rows_) {
     const std::size_t word = widest_word(row[column]);
-    least = std::max(least, columns_[column].align == Align::left
-                                ? std::min(word, kWideEnough)
-                                : std::max(word, std::min(width(row[column]), kWideEnough)));
+    min = std::max(min, columns_[column].align == Align::left
+                            ? std::min(word, kWideEnough)
+                            : std::max(word, std::min(width(row[column]), kWideEnough)));
   }
-  return least;
+  return min;
 }
 
 /// How wide each column is; 0: it is left out.
-std::vector<std::size_t> Table::widths_within(std::size_t room) const {
+std::vector<std::size_t> Table::widths_within(std::size_t space) const {
   std::vector<std::size_t> widths = this->widths();
   const auto rank = [&](std::size_t column) { return widths[column] > 0 ? columns_[column].rank : 0; };
   for (std::size_t column = 0; column < columns_.size(); ++column)
@@ -115,17 +115,17 @@ std::vector<std::size_t> Table::widths_within(std::size_t room) const {
   std::vector<std::size_t> floors;
   std::vector<std::size_t> enough;
   for (std::size_t column = 0; column < columns_.size(); ++column) {
-    floors.push_back(std::max<std::size_t>(least_width(column), 1));
+    floors.push_back(std::max<std::size_t>(min_width(column), 1));
     enough.push_back(std::max(floors.back(), kWideEnough));
   }
-  while (taken(widths, enough) > room) {
-    std::size_t least = 0;
+  while (taken(widths, enough) > space) {
+    std::size_t min = 0;
     for (std::size_t column = 1; column < columns_.size(); ++column)
-      if (rank(column) > rank(least)) least = column;
-    if (rank(least) == 0) break;
-    widths[least] = 0;
+      if (rank(column) > rank(min)) min = column;
+    if (rank(min) == 0) break;
+    widths[min] = 0;
   }
-  while (taken(widths, widths) > room) {
+  while (taken(widths, widths) > space) {
     std::size_t* widest = nullptr;
     for (std::size_t column = 0; column < columns_.size(); ++column)
       if (widths[column] > floors[column] && (widest == nullptr || widths[column] > *widest))
@@ -209,8 +209,8 @@ std::vector<std::size_t> Table::widths() const {
 }
 
 std::string wrapped(std::string_view text, std::size_t indent, std::size_t width) {
-  constexpr std::size_t kLeast = 20;
-  const std::size_t room = std::max(kLeast, width > indent ? width - indent : 0);
+  constexpr std::size_t kMin = 20;
+  const std::size_t space = std::max(kMin, width > indent ? width - indent : 0);
   std::string lines;
   std::size_t taken = 0;
   while (!text.empty()) {
@@ -218,7 +218,7 @@ std::string wrapped(std::string_view text, std::size_t indent, std::size_t width
     while (end < text.size() && !begins_word(text, end)) ++end;
     std::string_view word = text.substr(0, end);
     text.remove_prefix(end);
-    if (taken > 0 && taken + report::width(word) > room) {
+    if (taken > 0 && taken + report::width(word) > space) {
       lines += '\n' + std::string(indent, ' ');
       taken = 0;
       if (word[0] == ' ') word.remove_prefix(1);

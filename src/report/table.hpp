@@ -44,8 +44,8 @@ class Table {
  private:
   bool says_nothing(std::size_t column) const;
   std::vector<std::size_t> widths() const;
-  std::size_t least_width(std::size_t column) const;
-  std::vector<std::size_t> widths_within(std::size_t room) const;
+  std::size_t min_width(std::size_t column) const;
+  std::vector<std::size_t> widths_within(std::size_t space) const;
   std::string lines(const std::vector<std::string>& cells, std::string_view indent,
                     const std::vector<std::size_t>& widths) const;
 

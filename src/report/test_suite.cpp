@@ -19,7 +19,7 @@ std::string to_repeat(const std::string& command) {
   return command.empty() ? "" : "to reproduce: " + command + "\n";
 }
 
-End end_of(const verdict::Judged& judged) {
+End end_of(const verdict::ExpectationResult& judged) {
   if (judged.is_waived) return End::skipped;
   if (judged.verdict == Verdict::pass) return End::pass;
   if (judged.severity == scenario::Severity::warn) return End::warned;
@@ -59,7 +59,8 @@ Location place(const scenario::Scenario& scenario, std::size_t i) {
 /// The test case of an expectation. It fails if the expectation fails, and is an error if that is
 /// inconclusive. If the expectation is only a warning, the case is never worse than `warned`. A check that
 /// does not apply is skipped.
-TestCase test_case(const verdict::Judged& judged, const Location& where, const std::string& command) {
+TestCase test_case(const verdict::ExpectationResult& judged, const Location& where,
+                   const std::string& command) {
   TestCase shown = {.name = in_full(judged), .end = end_of(judged), .where = where};
   const std::string verdict(judged.is_waived ? "skipped" : verdict::to_string(judged.verdict));
   shown.details = fmt::format("{}: {}\n{}\n", verdict, shown.name, judged.why);
@@ -72,7 +73,7 @@ TestCase test_case(const verdict::Judged& judged, const Location& where, const s
 
 /// The test case for everything else that decides a verdict: faults that never hit, a late machine, an
 /// interruption, a bug. Every suite has one, so no suite is empty.
-TestCase evidence_case(const verdict::Judgement& judgement, const Location& where,
+TestCase evidence_case(const verdict::ScenarioResult& judgement, const Location& where,
                        const std::string& command) {
   TestCase shown = {.name = "evidence", .where = where};
   const bool bug = !judgement.bugs.empty();
@@ -97,14 +98,14 @@ TestSuite test_suite(const Result& result) {
         kSecond;
   suite.properties = properties(result);
   suite.cases.push_back(evidence_case(result.judgement, {.file = suite.file}, result.command));
-  const std::vector<verdict::Judged>& judged = result.judgement.expectations;
+  const std::vector<verdict::ExpectationResult>& judged = result.judgement.expectations;
   for (std::size_t i = 0; i < judged.size(); ++i)
     suite.cases.push_back(test_case(judged[i], place(result.scenario, i), result.command));
   suite.out = to_text(result, {.has_details = true}, false);
   return suite;
 }
 
-TestSuite test_suite(const Missing& missing) {
+TestSuite test_suite(const MissingResult& missing) {
   TestSuite suite = {.name = missing.scenario.name, .file = missing.scenario.file};
   suite.properties = {{"seed", fmt::to_string(missing.scenario.seed)}, {"command", missing.command}};
   const bool skipped = missing.why.empty();
@@ -121,7 +122,7 @@ std::vector<TestSuite> test_suites(const Results& results) {
   std::vector<TestSuite> suites;
   suites.reserve(results.results.size());
   for (const Result& result : results.results) suites.push_back(test_suite(result));
-  for (const Missing& missing : results.missing) suites.push_back(test_suite(missing));
+  for (const MissingResult& missing : results.missing) suites.push_back(test_suite(missing));
   return suites;
 }
 

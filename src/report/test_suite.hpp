@@ -47,11 +47,11 @@ struct TestSuite {
 TestSuite test_suite(const Result& result);
 
 /// The suite of a scenario without a result. Its case is an error, or `skipped` if the scenario was not run.
-TestSuite test_suite(const Missing& missing);
+TestSuite test_suite(const MissingResult& missing);
 
 std::vector<TestSuite> test_suites(const Results& results);
-std::vector<TestSuite> test_suites(const Comparison& comparison);
-std::vector<TestSuite> test_suites(const Checks& checks);
+std::vector<TestSuite> test_suites(const ComparisonResult& comparison);
+std::vector<TestSuite> test_suites(const CheckResults& checks);
 
 /// JUnit XML by the schema of Jenkins (junit-10.xsd); GitLab reads a part of it. CI systems identify a case
 /// by the names of suite and case. So the second case of the same name gets " (2)". The output of each suite
@@ -65,7 +65,7 @@ std::string annotations(const std::vector<TestSuite>& suites, const Conclusion& 
 /// Annotations as a format. They go to the terminal, so no table of formats has them.
 template <typename Subject>
 inline constexpr FormatOf<Subject> kAnnotations = {
-    "annotations", "", Reader::people, [](const Subject& subject, const WriteContext& context) {
+    "annotations", "", Audience::people, [](const Subject& subject, const WriteContext& context) {
       return annotations(test_suites(subject), context.conclusion);
     }};
 

@@ -7,10 +7,10 @@
 #include <functional>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "faults/wording.hpp"
@@ -34,8 +34,9 @@ bool spares_initiator(const scenario::Fault& fault, const scenario::Scenario& sc
   const auto has_it = [](const scenario::Selector& side) {
     return side.kind == scenario::Selector::Kind::all || side.kind == scenario::Selector::Kind::initiator;
   };
-  return std::ranges::none_of(fault.get<std::vector<scenario::Sides>>("between"),
-                              [&](const scenario::Sides& pair) { return has_it(pair.a) || has_it(pair.b); });
+  return std::ranges::none_of(
+      fault.get<std::vector<scenario::PartitionSides>>("between"),
+      [&](const scenario::PartitionSides& pair) { return has_it(pair.a) || has_it(pair.b); });
 }
 
 std::string faults_in(const Result& result, const TextStyle& style) {
@@ -77,21 +78,21 @@ std::string first_crash(const Outcome& outcome) {
 
 /// An expectation that only counts findings needs no value while it holds.
 bool is_plain_pass(const Result& result, std::size_t index) {
-  const verdict::Judged& judged = result.judgement.expectations[index];
-  const checks::Figure* const figure = figure_of(result, index);
-  return figure != nullptr && figure->counts_findings() && judged.verdict == Verdict::pass &&
+  const verdict::ExpectationResult& judged = result.judgement.expectations[index];
+  const checks::MetricSpec* const metric = metric_of(result, index);
+  return metric != nullptr && metric->counts_findings() && judged.verdict == Verdict::pass &&
          judged.observed == 0;
 }
 
 /// Each line has a mark, a plain name, the expectation, and what was measured. A long text gets lines of its
 /// own.
 std::string expectations(const Result& result, const TextStyle& style) {
-  const std::vector<verdict::Judged>& all = result.judgement.expectations;
+  const std::vector<verdict::ExpectationResult>& all = result.judgement.expectations;
   std::vector<std::size_t> listed;
   std::size_t skipped = 0;
   std::size_t width_of_names = 0;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (all[i].is_waived && figure_of(result, i) != nullptr && !style.has_details) {
+    if (all[i].is_waived && metric_of(result, i) != nullptr && !style.has_details) {
       ++skipped;
     } else {
       listed.push_back(i);
@@ -118,7 +119,7 @@ std::string expectations(const Result& result, const TextStyle& style) {
   if (skipped == 0) return text;
   return text +
          marked_line(Verdict::pass, "–",
-                     fmt::format("{} {} not apply; --details lists {}", shown_count(skipped, "more check"),
+                     fmt::format("{} {} not apply; --details lists {}", format_count(skipped, "more check"),
                                  skipped == 1 ? "does" : "do", skipped == 1 ? "it" : "them"),
                      style);
 }
@@ -135,7 +136,7 @@ std::string checks_in(const Result& result, const TextStyle& style, bool has_not
 std::string end_of_log(const metrics::Finding& crash) {
   std::string text = crash.log.empty() ? ""
                                        : fmt::format("\nThe log of node {} {}:\n", crash.node,
-                                                     crash.figure == checks::kReports ? "has" : "ends");
+                                                     crash.metric == checks::kReports ? "has" : "ends");
   for (const std::string& line : crash.log)
     text += "  | " + printable(history::readable_line(line), "\t") + '\n';
   return text;
@@ -154,7 +155,7 @@ std::string counts_in_words(const Result& result) {
   std::uint64_t failed = 0;
   std::uint64_t warned = 0;
   std::uint64_t undecided = 0;
-  for (const verdict::Judged& judged : result.judgement.expectations) {
+  for (const verdict::ExpectationResult& judged : result.judgement.expectations) {
     if (judged.is_waived) continue;
     ++all;
     if (judged.verdict == Verdict::pass) continue;
@@ -162,10 +163,10 @@ std::string counts_in_words(const Result& result) {
        : judged.verdict == Verdict::fail           ? failed
                                                    : undecided);
   }
-  const std::string runs = shown_count(result.outcome.runs, "run");
+  const std::string runs = format_count(result.outcome.runs, "run");
   if (all == 0) return "No expectations were checked in " + runs;
   std::string text = fmt::format("{} of {} {} in {}", failed > 0 ? failed : all - warned - undecided,
-                                 shown_count(all, "expectation"), failed > 0 ? "failed" : "passed", runs);
+                                 format_count(all, "expectation"), failed > 0 ? "failed" : "passed", runs);
   if (warned > 0) text += fmt::format("; {} warned", warned);
   if (undecided > 0) text += fmt::format("; {} inconclusive", undecided);
   return text;

@@ -55,7 +55,7 @@ std::string_view name_of(Kind kind) {
   return "publish";
 }
 
-std::int64_t shown_sender(NodeId from) { return from == kInitiator ? -1 : std::int64_t{from}; }
+std::int64_t format_sender(NodeId from) { return from == kInitiator ? -1 : std::int64_t{from}; }
 
 template <typename Format, typename... Values>
 void add(fmt::memory_buffer& text, const Format& format, const Values&... values) {
@@ -116,11 +116,11 @@ void TraceWriter::append(const Event& event) {
   switch (event.kind) {
     case Kind::open:
     case Kind::close:
-      add(text_, FMT_COMPILE(R"(,"fault":{})"), faults_.at(event.fate - 1U));
+      add(text_, FMT_COMPILE(R"(,"fault":{})"), faults_.at(event.fault - 1U));
       break;
     case Kind::up:
     case Kind::down:
-      add(text_, FMT_COMPILE(R"(,"node":{},"life":{})"), event.to, event.life);
+      add(text_, FMT_COMPILE(R"(,"node":{},"life":{})"), event.to, event.incarnation);
       break;
     case Kind::change:
       add(text_, FMT_COMPILE(R"(,"node":{},"what":{})"), event.to,
@@ -133,13 +133,13 @@ void TraceWriter::append(const Event& event) {
     case Kind::deliver:
     case Kind::fail:
       append_versions(event);
-      add(text_, FMT_COMPILE(R"(,"from":{},"to":{})"), shown_sender(event.from), event.to);
+      add(text_, FMT_COMPILE(R"(,"from":{},"to":{})"), format_sender(event.from), event.to);
       if (event.marks != 0) text_.append(std::string_view(R"(,"rejected":true)"));
       break;
     case Kind::learn:
       append_versions(event);
-      add(text_, FMT_COMPILE(R"(,"node":{},"life":{},"from":{},"sent_us":{})"), event.to, event.life,
-          shown_sender(event.from), event.left);
+      add(text_, FMT_COMPILE(R"(,"node":{},"life":{},"from":{},"sent_us":{})"), event.to, event.incarnation,
+          format_sender(event.from), event.left);
       break;
     case Kind::commit:
     case Kind::publish:
@@ -148,7 +148,7 @@ void TraceWriter::append(const Event& event) {
     case Kind::send:
       append_versions(event);
       add(text_, FMT_COMPILE(R"(,"from":{},"life":{},"round":{},"index":{},"to":{})"),
-          shown_sender(event.from), event.life, event.round, event.index, event.to);
+          format_sender(event.from), event.incarnation, event.round, event.index, event.to);
       if (event.copy != 0) add(text_, FMT_COMPILE(R"(,"copy":{})"), event.copy);
       append_fate(event);
       append_marks(event.marks);
@@ -169,15 +169,15 @@ void TraceWriter::append_versions(const Event& event) {
 }
 
 void TraceWriter::append_fate(const Event& event) {
-  if (event.fate == kGoesOn)
+  if (event.fault == kNoFault)
     add(text_, FMT_COMPILE(R"(,"duration_us":{})"), event.duration);
   else
-    add(text_, FMT_COMPILE(R"(,"fault":{})"), faults_.at(event.fate - 1U));
+    add(text_, FMT_COMPILE(R"(,"fault":{})"), faults_.at(event.fault - 1U));
 }
 
-void TraceWriter::append_marks(Marks marks) {
-  static constexpr std::pair<Marks, std::string_view> kNames[] = {
-      {kGarbled, "garbled"}, {kUnanswered, "unanswered"}, {kCut, "cut"}, {kHeldBack, "held"}};
+void TraceWriter::append_marks(MessageMarks marks) {
+  static constexpr std::pair<MessageMarks, std::string_view> kNames[] = {
+      {kCorrupted, "garbled"}, {kUnanswered, "unanswered"}, {kCut, "cut"}, {kHeldBack, "held"}};
   for (const auto& [mark, name] : kNames)
     if ((marks & mark) != 0) add(text_, FMT_COMPILE(R"(,"{}":true)"), name);
 }

@@ -59,7 +59,7 @@ class TraceWriter final : public metrics::EventSink {
   void append(const metrics::Event& event);
   void append_versions(const metrics::Event& event);
   void append_fate(const metrics::Event& event);
-  void append_marks(Marks marks);
+  void append_marks(MessageMarks marks);
   void put_out();
 
   std::FILE* file_;

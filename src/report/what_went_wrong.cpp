@@ -7,10 +7,10 @@
 #include <cmath>
 #include <set>
 
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/signature.hpp"
 #include "regression/samples.hpp"
 
@@ -25,22 +25,22 @@ std::uint64_t runs_with(double share, std::size_t runs) {
 }
 
 /// A run that was cut short may have recovered later.
-std::string shortened_runs_in_words(const Check& check, const Change& change) {
-  const std::optional<metrics::Programs>& found = check.result.outcome.programs;
+std::string shortened_runs_in_words(const CheckResult& check, const Change& change) {
+  const std::optional<metrics::ProgramResult>& found = check.result.outcome.programs;
   if (!found) return "";
   std::set<std::size_t> runs;
   for (const metrics::Finding& each : found->findings)
-    if (each.run < found->figures.size() && found->figures[each.run].contains(checks::kShortenedWait) &&
-        checks::signature_of(each) == change.subject)
+    if (each.run < found->stats.size() && found->stats[each.run].contains(checks::kShortenedWait) &&
+        checks::signature_of(each) == change.name)
       runs.insert(each.run);
   return runs.empty() ? "" : fmt::format(" ({} of them after a shortened wait)", runs.size());
 }
 
-std::string frequency_in_words(const Check& check, const Change& change) {
-  const bool is_warning = change.figure == nullptr || change.figure->zero != checks::Figure::Zero::always;
+std::string frequency_in_words(const CheckResult& check, const Change& change) {
+  const bool is_warning = change.spec == nullptr || change.spec->zero != checks::MetricSpec::Zero::always;
   const std::uint64_t now = runs_with(change.now, change.runs_now);
   return fmt::format(
-      "{} of {} {} {}{}, and {}", now, shown_count(change.runs_now, "run"), now == 1 ? "has" : "have",
+      "{} of {} {} {}{}, and {}", now, format_count(change.runs_now, "run"), now == 1 ? "has" : "have",
       is_warning ? "this warning" : "this failure", shortened_runs_in_words(check, change),
       change.before > 0 ? fmt::format("{} of {} in the baseline",
                                       runs_with(change.before, change.runs_before), change.runs_before)
@@ -51,11 +51,11 @@ std::string growth_in_words(const Change& change) {
   if (change.reason == Reason::new_expectation || change.reason == Reason::no_longer_measured)
     return change_text(change);
   if (change.kind == regression::Kind::bound)
-    return fmt::format("{} held for {} in the baseline, and now for {}", quote(change.subject),
-                       shown_value(change, change.before), shown_value(change, change.now));
+    return fmt::format("{} held for {} in the baseline, and now for {}", quote(change.name),
+                       format_value(change, change.before), format_value(change, change.now));
   return fmt::format("{} {} from {} in the baseline to {}{}", plain_name(change, false),
-                     change.now < change.before ? "fell" : "grew", shown_value(change, change.before),
-                     change.is_lower_bound ? "more than " : "", shown_value(change, change.now));
+                     change.now < change.before ? "fell" : "grew", format_value(change, change.before),
+                     change.is_lower_bound ? "more than " : "", format_value(change, change.now));
 }
 
 /// A lost version comes before a slow one.
@@ -65,41 +65,40 @@ std::string slowest_version_in(const metrics::Outcome& outcome, std::size_t run)
     if (each.run == run && (slowest == nullptr || each.latency() > slowest->latency())) slowest = &each;
   if (slowest == nullptr) return "";
   std::string text =
-      fmt::format("version {} was published at {}, and ", slowest->version, shown_time(slowest->published));
+      fmt::format("version {} was published at {}, and ", slowest->version, format_time(slowest->published));
   if (slowest->latency() != kNever)
     return text + "needed " + rounded_duration(slowest->latency()) + " to commit";
   text += fmt::format("reached {} of {} nodes in time", slowest->holding, slowest->required);
-  const auto most = std::ranges::max_element(slowest->taken, {}, &metrics::Taken::messages);
-  if (most == slowest->taken.end()) return text;
-  return fmt::format("{}. {} dropped {} of its messages", text, quote(outcome.faults.at(most->fault).name),
-                     most->messages);
+  const auto max = std::ranges::max_element(slowest->dropped, {}, &metrics::DroppedMessages::messages);
+  if (max == slowest->dropped.end()) return text;
+  return fmt::format("{}. {} dropped {} of its messages", text, quote(outcome.faults.at(max->fault).name),
+                     max->messages);
 }
 
 /// Returns "" if the run has nothing to add.
-std::string worst_case_in_words(const Check& check, const Change& change) {
+std::string worst_case_in_words(const CheckResult& check, const Change& change) {
   const metrics::Outcome& outcome = check.result.outcome;
   const std::size_t run = change.seeds.front() - outcome.seed;
   if (change.is_any_traffic()) return moved_traffic_in_words(change, check.result.scenario);
-  if (change.kind == regression::Kind::bound && change.figure == nullptr)
-    for (const verdict::Judged& judged : check.result.judgement.expectations)
-      if (regression::same_expectation(regression::text_of(judged.that, judged.during), change.subject))
+  if (change.kind == regression::Kind::bound && change.spec == nullptr)
+    for (const verdict::ExpectationResult& judged : check.result.judgement.expectations)
+      if (regression::same_expectation(regression::text_of(judged.that, judged.during), change.name))
         return judged.why;
   if (!outcome.programs) return slowest_version_in(outcome, run);
-  const metrics::Programs& found = *outcome.programs;
+  const metrics::ProgramResult& found = *outcome.programs;
   if (change.kind == regression::Kind::signature) {
     const auto own = std::ranges::find_if(found.findings, [&](const metrics::Finding& each) {
-      return each.run == run && checks::signature_of(each) == change.subject;
+      return each.run == run && checks::signature_of(each) == change.name;
     });
-    return own == found.findings.end() ? change.subject : own->text;
+    return own == found.findings.end() ? change.name : own->text;
   }
-  if (change.reason == Reason::no_longer_measured && found.unjudged.contains(change.subject))
-    return found.unjudged.at(change.subject);
-  if (change.figure != nullptr) return found.worst_case_of(change.figure->name, run);
-  return found.worst_case_of(change.subject == "acknowledged" ? checks::kRefused : checks::kSlowestWrite,
-                             run);
+  if (change.reason == Reason::no_longer_measured && found.unjudged.contains(change.name))
+    return found.unjudged.at(change.name);
+  if (change.spec != nullptr) return found.worst_case_of(change.spec->name, run);
+  return found.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite, run);
 }
 
-std::string storm_in_words(const Check& check, const Change& storm) {
+std::string storm_in_words(const CheckResult& check, const Change& storm) {
   std::string text = "a traffic storm: " + worst_case_in_words(check, storm);
   const auto sent = std::ranges::find(check.changes, regression::Kind::messages, &Change::kind);
   if (sent == check.changes.end()) return text;
@@ -115,9 +114,9 @@ std::string moved_traffic_in_words(const Change& change, const scenario::Scenari
   constexpr std::array kTimes = {" before the faults", " during the faults", " after the faults"};
   if (!change.part) return "";
   const regression::TrafficPart& part = *change.part;
-  const std::string_view unit = !scenario.programs.server  ? "messages"
-                                : change.figure != nullptr ? change.figure->counted
-                                                           : "packets";
+  const std::string_view unit = !scenario.programs.server ? "messages"
+                                : change.spec != nullptr  ? change.spec->counted
+                                                          : "packets";
   const char* const when = scenario.faults.empty() ? "" : kTimes.at(static_cast<std::size_t>(part.time));
   if (std::isnan(part.before))
     return fmt::format("most of it is {}{}, with {} {} a second", part.kind, when, rounded_number(part.now),
@@ -127,7 +126,7 @@ std::string moved_traffic_in_words(const Change& change, const scenario::Scenari
                      rounded_number(part.now), unit);
 }
 
-std::string what_went_wrong(const Check& check, const Change& change) {
+std::string what_went_wrong(const CheckResult& check, const Change& change) {
   const std::string where = fmt::format("In {}, ", quote(check.result.scenario.name));
   const std::string seed = fmt::format(" (seed {})", change.seeds.front());
   if (change.reason == Reason::storm && change.kind == regression::Kind::signature)
@@ -137,7 +136,7 @@ std::string what_went_wrong(const Check& check, const Change& change) {
   const std::string worst = worst_case_in_words(check, change);
   if (worst.empty()) return where + head;
   const bool is_of_one_run =
-      !change.is_any_traffic() && (change.kind != regression::Kind::bound || change.figure != nullptr);
+      !change.is_any_traffic() && (change.kind != regression::Kind::bound || change.spec != nullptr);
   return where + head + ": " + worst + (is_of_one_run ? seed : "");
 }
 

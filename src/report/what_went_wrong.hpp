@@ -9,7 +9,7 @@
 namespace hearsay::report {
 
 /// Says what has got worse, what the baseline did, and what happened in the worst run.
-std::string what_went_wrong(const Check& check, const regression::Change& change);
+std::string what_went_wrong(const CheckResult& check, const regression::Change& change);
 
 /// Returns "TCP port 7946 after the faults went from 3 to 0 packets a second", or "" if no part is known.
 std::string moved_traffic_in_words(const regression::Change& change, const scenario::Scenario& scenario);

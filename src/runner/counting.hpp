@@ -9,7 +9,7 @@ namespace hearsay::runner {
 class CountingRunner final : public Runner {
  public:
   /// Both must outlive this object.
-  CountingRunner(Runner& next, metrics::Effort& effort) : next_(next), effort_(effort) {}
+  CountingRunner(Runner& next, metrics::SearchEffort& effort) : next_(next), effort_(effort) {}
 
   /// For a caller that may discard a result. It calls `count` for the others.
   Runner& uncounted() { return next_; }
@@ -18,13 +18,14 @@ class CountingRunner final : public Runner {
     if (runs.outcome && runs.outcome->programs) effort_ += runs.outcome->programs->effort;
   }
 
-  Runs run(const Job& job, Watch& watch) override {
+  Runs run(const Job& job, RunWatcher& watch) override {
     Runs runs = next_.run(job, watch);
     count(runs);
     return runs;
   }
 
-  void run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) override {
+  void run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,
+                RunWatcher& watch) override {
     const auto count_and_take = [&](std::size_t index, Runs runs) {
       count(runs);
       return take(index, std::move(runs));
@@ -33,8 +34,8 @@ class CountingRunner final : public Runner {
   }
 
   /// The rows of a grid do not count.
-  void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs, const Keep& keep,
-                RowWatch& watch) override {
+  void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
+                const OutcomeCallback& keep, RowWatch& watch) override {
     next_.run_grid(rows, runs, keep, watch);
   }
 
@@ -42,7 +43,7 @@ class CountingRunner final : public Runner {
 
  private:
   Runner& next_;
-  metrics::Effort& effort_;
+  metrics::SearchEffort& effort_;
 };
 
 }  // namespace hearsay::runner

@@ -11,9 +11,9 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "metrics/event_digest.hpp"
-#include "metrics/journal.hpp"
+#include "metrics/run_log.hpp"
 #include "report/trace.hpp"
 #include "runner/listening.hpp"
 
@@ -48,10 +48,10 @@ std::string shown(const std::string& line) { return line.empty() ? "(the trace h
 std::string explanation(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
   bool interrupted = false;
   const auto once = [&](metrics::EventSink& sink) {
-    Listening listening(observer, sink);
+    EventObserver listening(observer, sink);
     interrupted |= run(scenario, listening).interrupted;
   };
-  const std::optional<Difference> difference = first_difference(scenario, once, once);
+  const std::optional<TraceDifference> difference = first_difference(scenario, once, once);
   if (interrupted) return "interrupted before the first event that differs was found";
   if (!difference) return "two more runs, with their events recorded, gave the same events";
   return fmt::format(
@@ -62,16 +62,16 @@ std::string explanation(const Run& run, const scenario::Scenario& scenario, engi
 /// The outcome of a run, with the digest of its events.
 metrics::Outcome digested(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
   metrics::EventDigest digest;
-  Listening listening(observer, digest);
+  EventObserver listening(observer, digest);
   metrics::Outcome outcome = run(scenario, listening);
   outcome.trace_digest = digest.digest();
   return outcome;
 }
 
-using Messages = std::vector<metrics::Journal::Message>;
+using Messages = std::vector<metrics::RunLog::Message>;
 
 /// Shows the part of a message in which it differs from the `other` one.
-std::string shown(const metrics::Journal::Message& message, const metrics::Journal::Message& other) {
+std::string shown(const metrics::RunLog::Message& message, const metrics::RunLog::Message& other) {
   constexpr std::size_t kContext = 16;
   const auto seconds = [](Tick time) { return fmt::format("{:.6f}s", static_cast<double>(time) / kSecond); };
   const std::string head =
@@ -99,11 +99,11 @@ std::string difference_between(const Messages& first, const Messages& second) {
                                                      first.size(), second.size());
 }
 
-/// Events do not have the bytes of messages, and a journal does. A program is no part of Hearsay, so a
+/// Events do not have the bytes of messages, and a run log does. A program is no part of Hearsay, so a
 /// difference is no bug of Hearsay's.
 metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Scenario scenario,
                                   engine::Observer& observer) {
-  scenario.programs.keeps_journal = true;
+  scenario.programs.keeps_run_log = true;
   metrics::Outcome outcome = run(scenario, observer);
   if (outcome.lag)
     throw CannotRun("--check-determinism needs virtual time, and this program runs in real time");
@@ -112,8 +112,8 @@ metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Sc
   metrics::Outcome second = again(scenario, observer);
   outcome.interrupted = second.interrupted;
   if (outcome.interrupted) return outcome;  // the second run may not have reached a crash
-  const auto& first = outcome.programs.value().journal->messages;
-  const auto& other = second.programs.value().journal->messages;
+  const auto& first = outcome.programs.value().run_log->messages;
+  const auto& other = second.programs.value().run_log->messages;
   if (first == other && outcome.trace_digest == second.trace_digest) return outcome;
   throw CannotRun(
       fmt::format("seed {} gave two different runs, so the program depends on something that virtual time "
@@ -123,15 +123,15 @@ metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Sc
 
 }  // namespace
 
-std::optional<Difference> first_difference(const scenario::Scenario& scenario,
-                                           const std::function<void(metrics::EventSink&)>& first,
-                                           const std::function<void(metrics::EventSink&)>& second) {
+std::optional<TraceDifference> first_difference(const scenario::Scenario& scenario,
+                                                const std::function<void(metrics::EventSink&)>& first,
+                                                const std::function<void(metrics::EventSink&)>& second) {
   const File firsts = trace_of(scenario, first);
   const File seconds = trace_of(scenario, second);
   for (std::uint64_t line = 1;; ++line) {
     const std::string one = next_line(firsts);
     const std::string other = next_line(seconds);
-    if (one != other) return Difference{line, one, other};
+    if (one != other) return TraceDifference{line, one, other};
     if (one.empty()) return std::nullopt;
   }
 }

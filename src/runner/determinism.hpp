@@ -19,7 +19,7 @@ namespace hearsay::runner {
 Run checked(Run run, Run again);
 
 /// The first place at which two traces differ.
-struct Difference {
+struct TraceDifference {
   std::uint64_t line;  ///< from 1
   std::string first;   ///< the line of the first trace; empty if that has ended
   std::string second;
@@ -27,8 +27,8 @@ struct Difference {
 
 /// Compares the events that two runs of a scenario tell their sinks. Writes both traces to temporary files.
 /// Throws CannotRun if there is no room for them.
-std::optional<Difference> first_difference(const scenario::Scenario& scenario,
-                                           const std::function<void(metrics::EventSink&)>& first,
-                                           const std::function<void(metrics::EventSink&)>& second);
+std::optional<TraceDifference> first_difference(const scenario::Scenario& scenario,
+                                                const std::function<void(metrics::EventSink&)>& first,
+                                                const std::function<void(metrics::EventSink&)>& second);
 
 }  // namespace hearsay::runner

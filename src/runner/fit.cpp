@@ -31,7 +31,7 @@
 namespace hearsay::runner {
 namespace {
 
-constexpr double kNoRoom = std::numeric_limits<double>::infinity();
+constexpr double kNoSpace = std::numeric_limits<double>::infinity();
 
 /// The size of a simulation. Its memory grows about as the product of the two.
 struct Size {
@@ -47,7 +47,7 @@ Size size_of(const scenario::Scenario& scenario) {
 }
 
 /// About the most messages that a run can send: each node sends each version in each of its rounds.
-double most_messages(const scenario::Scenario& scenario) {
+double max_messages(const scenario::Scenario& scenario) {
   const auto number = [](const scenario::Parameters& of, std::string_view name, double otherwise) {
     return of.has(name) ? static_cast<double>(of.get<std::uint64_t>(name)) : otherwise;
   };
@@ -119,7 +119,7 @@ scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
     scale(fault.to);
     for (auto& [name, value] : fault.parameters) {
       if (auto* selector = std::get_if<scenario::Selector>(&value)) scale(*selector);
-      if (auto* sides = std::get_if<std::vector<scenario::Sides>>(&value)) scale_sides(*sides);
+      if (auto* sides = std::get_if<std::vector<scenario::PartitionSides>>(&value)) scale_sides(*sides);
     }
   }
   scale_sides(scenario.network.groups);
@@ -142,7 +142,7 @@ scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
 }
 
 /// Simulates the scenario in a child process, and returns its peak memory in bytes. Returns 0 if the child
-/// fails, and kNoRoom if it uses up the available memory.
+/// fails, and kNoSpace if it uses up the available memory.
 double peak_bytes(const scenario::Scenario& scenario, bool with_events) {
   malloc_trim(0);  // else the child reuses free memory, and seems to need less
   const double limit = memory_available();
@@ -159,7 +159,7 @@ double peak_bytes(const scenario::Scenario& scenario, bool with_events) {
     std::this_thread::sleep_for(std::chrono::microseconds(200));
   }
   if (interrupted()) throw Interrupted();
-  if (at_limit) return kNoRoom;
+  if (at_limit) return kNoSpace;
   if (status != 0) return 0;
   return 1024 * static_cast<double>(usage.ru_maxrss);
 }
@@ -171,7 +171,7 @@ bool remembers_links(const scenario::Fault& fault) {
 }
 
 /// Estimates the memory of one run from larger and larger trials. Stops as soon as it is clear that the run
-/// needs less than `enough`, or far more than `limit`. Returns 0 if a trial fails, and kNoRoom if even a
+/// needs less than `enough`, or far more than `limit`. Returns 0 if a trial fails, and kNoSpace if even a
 /// trial does not fit.
 double bytes_needed(const scenario::Scenario& scenario, bool with_events, double enough, double limit) {
   constexpr double kClearGrowth = 64 * kMebibyte;  // less may be noise, or a cost that does not grow
@@ -185,8 +185,8 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
   for (const Size size : trial_sizes(all)) {
     const double share = size.product() / all.product();
     const double bytes = peak_bytes(shrunk_to(size, scenario), with_events);
-    if (bytes == kNoRoom && trials >= 2 && need > limit) break;  // keeps the better figure
-    if (bytes == 0 || bytes == kNoRoom) return bytes;
+    if (bytes == kNoSpace && trials >= 2 && need > limit) break;  // keeps the better metric
+    if (bytes == 0 || bytes == kNoSpace) return bytes;
     const double growth = std::max(bytes - last_bytes, kMebibyte);
     need = bytes + growth / (share - last_share) * (1 - share);
     if (bytes + growth / share * (has_links ? 1 / share : 4) <= enough) break;
@@ -205,7 +205,7 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
 
 /// `what`: the things that need the memory. `lower`: the settings that help.
 /// Calls `bytes_needed` once for all copies of a scenario that differ only in their seeds.
-double measured_once(const scenario::Scenario& scenario, const Fit& how, double enough, double limit) {
+double measured_once(const scenario::Scenario& scenario, const MemoryFit& how, double enough, double limit) {
   using Identity = std::tuple<std::shared_ptr<const scenario::Table>, double, std::size_t, bool, double>;
   static std::mutex mutex;
   static std::map<Identity, double> known;
@@ -219,17 +219,18 @@ double measured_once(const scenario::Scenario& scenario, const Fit& how, double 
 }
 
 [[noreturn]] void refuse(const std::string& what, double need, std::string_view lower) {
-  const std::string figures = need == kNoRoom ? fmt::format("more than the {} of memory that Hearsay may use",
-                                                            format_bytes(memory_available()))
-                                              : fmt::format("about {} of memory, and Hearsay may use {}",
-                                                            format_bytes(need), format_bytes(memory_limit()));
+  const std::string metrics =
+      need == kNoSpace
+          ? fmt::format("more than the {} of memory that Hearsay may use", format_bytes(memory_available()))
+          : fmt::format("about {} of memory, and Hearsay may use {}", format_bytes(need),
+                        format_bytes(memory_limit()));
   throw CannotRun(
-      fmt::format("{} need {}; lower {}, or set another limit with `ulimit -m`", what, figures, lower));
+      fmt::format("{} need {}; lower {}, or set another limit with `ulimit -m`", what, metrics, lower));
 }
 
 }  // namespace
 
-std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t most, Fit how) {
+std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t max, MemoryFit how) {
   constexpr double kPerResult = 2 * sizeof(metrics::VersionRecord);  // a list needs room to grow
   constexpr double kPerMessage = 256;                                // at most
   end_when_memory_runs_out();
@@ -239,12 +240,12 @@ std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t mo
   if (results > limit)
     refuse(fmt::format("the results of {} runs of {} versions", how.runs, scenario.publish.versions), results,
            "--repeat or publish.versions");
-  if (most_messages(scenario) * kPerMessage * most <= for_all) return most;
-  const double need = measured_once(scenario, how, for_all / most, limit);
+  if (max_messages(scenario) * kPerMessage * max <= for_all) return max;
+  const double need = measured_once(scenario, how, for_all / max, limit);
   if (need > limit)
     refuse(fmt::format("{} nodes", scenario.cluster.nodes), need,
            "cluster.nodes, gossip.fanout or publish.versions");
-  return need * most <= for_all ? most : std::max(1U, static_cast<std::uint32_t>(for_all / need));
+  return need * max <= for_all ? max : std::max(1U, static_cast<std::uint32_t>(for_all / need));
 }
 
 }  // namespace hearsay::runner

@@ -10,15 +10,15 @@
 
 namespace hearsay::runner {
 
-struct Fit {
+struct MemoryFit {
   std::uint32_t runs = 1;          ///< how many runs there are; Hearsay keeps the results of all
   bool with_events = false;        ///< an observer will ask for events, which needs more memory
   Listener* listener = &nobody();  ///< hears that Hearsay measures
 };
 
-/// Returns how many simulations of `scenario` fit in memory at the same time: 1 to `most`. Throws CannotRun
+/// Returns how many simulations of `scenario` fit in memory at the same time: 1 to `max`. Throws CannotRun
 /// if not even one fits, and Interrupted if the user interrupts. Do not call this while other threads work.
 /// Also calls `end_when_memory_runs_out`, since an estimate can be too low.
-std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t most, Fit how = {});
+std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t max, MemoryFit how = {});
 
 }  // namespace hearsay::runner

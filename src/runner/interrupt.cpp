@@ -46,7 +46,7 @@ void catch_interrupts() {
 
 bool interrupted() { return was_interrupted && undisturbed == 0; }
 
-Undisturbed::Undisturbed() { ++undisturbed; }
-Undisturbed::~Undisturbed() { --undisturbed; }
+InterruptShield::InterruptShield() { ++undisturbed; }
+InterruptShield::~InterruptShield() { --undisturbed; }
 
 }  // namespace hearsay::runner

@@ -14,11 +14,11 @@ bool interrupted();
 
 /// While this exists, `interrupted` is false, so that some last work can end. A second signal still ends the
 /// program at once.
-struct Undisturbed {
-  Undisturbed();
-  ~Undisturbed();
-  Undisturbed(const Undisturbed&) = delete;
-  Undisturbed& operator=(const Undisturbed&) = delete;
+struct InterruptShield {
+  InterruptShield();
+  ~InterruptShield();
+  InterruptShield(const InterruptShield&) = delete;
+  InterruptShield& operator=(const InterruptShield&) = delete;
 };
 
 /// Thrown if the user interrupts before a run has begun.

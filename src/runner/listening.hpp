@@ -13,9 +13,9 @@ namespace hearsay::runner {
 /// Passes all calls on to another observer, which must outlive it. A subclass overrides those that it adds
 /// to.
 template <typename Base = engine::Observer>
-class Forwarding : public Base {
+class ForwardingObserver : public Base {
  public:
-  explicit Forwarding(Base& next) : next_(next) {}
+  explicit ForwardingObserver(Base& next) : next_(next) {}
 
   void ready(const std::vector<std::uint16_t>& ports) override { next_.ready(ports); }
   void published(Version version) override { next_.published(version); }
@@ -28,17 +28,18 @@ class Forwarding : public Base {
   void progress(const engine::Progress& progress) override { next_.progress(progress); }
   metrics::EventSink* events() override { return next_.events(); }
   bool interrupted() override { return next_.interrupted(); }
-  std::optional<Duration> recall(const metrics::Lesson& lesson) override { return next_.recall(lesson); }
+  std::optional<Duration> recall(const metrics::SearchHint& hint) override { return next_.recall(hint); }
 
  protected:
   Base& next_;
 };
 
 /// An observer that passes the events of a run to a sink, and everything to another observer.
-class Listening : public Forwarding<>, private metrics::EventSink {
+class EventObserver : public ForwardingObserver<>, private metrics::EventSink {
  public:
   /// `observer` and `sink` must outlive this object.
-  Listening(engine::Observer& observer, metrics::EventSink& sink) : Forwarding(observer), sink_(sink) {}
+  EventObserver(engine::Observer& observer, metrics::EventSink& sink)
+      : ForwardingObserver(observer), sink_(sink) {}
 
   metrics::EventSink* events() override {
     its_sink_ = next_.events();

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
@@ -19,23 +19,24 @@
 namespace hearsay::runner {
 namespace {
 
-scenario::Known make_known() {
-  scenario::Known known;
+scenario::Registry make_known() {
+  scenario::Registry known;
   for (const faults::Kind& kind : faults::kinds()) known.faults.push_back(kind.known);
   for (const protocol::Kind& kind : protocol::protocols()) known.protocols.push_back(kind.declaration);
   known.presets = protocol::presets();
   known.workloads = workload::known_workloads();
   for (const checks::Kind& kind : checks::kinds())
     known.keys_of_checks.insert(known.keys_of_checks.end(), kind.keys.begin(), kind.keys.end());
-  known.zero_figures = [](const scenario::Scenario& scenario) {
-    std::vector<const checks::Figure*> all = checks::figures_that_are(checks::Figure::Zero::always, scenario);
+  known.zero_metrics = [](const scenario::Scenario& scenario) {
+    std::vector<const checks::MetricSpec*> all =
+        checks::metrics_that_are(checks::MetricSpec::Zero::always, scenario);
     // A regression test fails wherever `try` would.
     if (scenario::is_regression_test(scenario) && scenario.programs.server &&
         scenario::has_last_writes(scenario) && !scenario.faults.empty())
-      all.push_back(checks::figure_named(checks::kUndelivered));
+      all.push_back(checks::metric_named(checks::kUndelivered));
     return all;
   };
-  known.figures = checks::figures();
+  known.metrics = checks::metric_specs();
 
   for (const WorldKind& world : worlds()) known.worlds.push_back(world.name);
   return known;
@@ -55,12 +56,12 @@ std::optional<std::string> unseen_recovery(const scenario::Scenario& scenario) {
 }
 
 void check(const scenario::Scenario& scenario, const scenario::Expectation& expectation,
-           std::vector<Problem>& problems) {
+           std::vector<InputProblem>& problems) {
   const verdict::Condition& condition = expectation.condition;
   if (const auto why = verdict::not_of_a_phase(condition); why && expectation.during_at)
     problems.push_back({*expectation.during_at, *why});
   const bool is_of_values =
-      condition.metric == verdict::Metric::converged || condition.metric == verdict::Metric::staleness;
+      condition.metric == verdict::MetricId::converged || condition.metric == verdict::MetricId::staleness;
   if (is_of_values && scenario.publish.entries == 0 && !scenario::is_map(scenario))
     problems.push_back(
         {expectation.where,
@@ -68,20 +69,20 @@ void check(const scenario::Scenario& scenario, const scenario::Expectation& expe
              ? "no version has a value to serve; set \"entries\" in [publish], such as entries = 1"
              : "only a built-in protocol has keys and values, or a server whose \"write\" has {key}; "
                "\"missing == 0\" says that all nodes eventually have all writes"});
-  if (condition.figure != nullptr && !is_of_values)
-    if (const std::string_view why = checks::why_not(*condition.figure, scenario); !why.empty())
+  if (condition.spec != nullptr && !is_of_values)
+    if (const std::string_view why = checks::why_not(*condition.spec, scenario); !why.empty())
       problems.push_back({expectation.where, std::string(why)});
-  if (condition.metric == verdict::Metric::signature && scenario.programs.command.empty())
+  if (condition.metric == verdict::MetricId::signature && scenario.programs.command.empty())
     problems.push_back(
         {expectation.where, "\"absent\" needs [nodes]: only the failures of programs have signatures"});
-  if (condition.metric != verdict::Metric::recovery) return;
+  if (condition.metric != verdict::MetricId::recovery) return;
   if (const auto why = unseen_recovery(scenario)) problems.push_back({expectation.where, *why});
 }
 
 }  // namespace
 
-const scenario::Known& known() {
-  static const scenario::Known known = make_known();
+const scenario::Registry& known() {
+  static const scenario::Registry known = make_known();
   return known;
 }
 
@@ -93,7 +94,7 @@ scenario::Scenario load_text(const std::string& text, const std::string& file,
 }
 
 void validate(const scenario::Scenario& scenario) {
-  std::vector<Problem> problems = faults::problems(scenario);
+  std::vector<InputProblem> problems = faults::problems(scenario);
   for (const scenario::Expectation& expectation : scenario.expectations)
     check(scenario, expectation, problems);
 

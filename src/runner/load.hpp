@@ -9,7 +9,7 @@
 namespace hearsay::runner {
 
 /// All worlds, protocols and faults that a scenario may name.
-const scenario::Known& known();
+const scenario::Registry& known();
 
 /// Reads a scenario from a text, which errors call `file`. Applies `settings` on top, and checks everything.
 /// Throws InputError.

@@ -16,14 +16,14 @@ namespace hearsay::runner {
 namespace {
 
 /// Passes everything on to a watch, and also ends the runs after a signal.
-class SignalWatch final : public Forwarding<Watch> {
+class SignalWatch final : public ForwardingObserver<RunWatcher> {
  public:
-  using Forwarding::Forwarding;
+  using ForwardingObserver::ForwardingObserver;
 
   void done(std::uint32_t runs) override { next_.done(runs); }
   bool skips(std::size_t index) override { return next_.skips(index); }
   bool may_skip(std::size_t index) override { return next_.may_skip(index); }
-  metrics::Memory& memory_of(std::size_t index) override { return next_.memory_of(index); }
+  metrics::HintSource& memory_of(std::size_t index) override { return next_.memory_of(index); }
 
   bool interrupted() override { return runner::interrupted() || next_.interrupted(); }
 };
@@ -40,10 +40,10 @@ class SignalRowWatch final : public RowWatch {
 };
 
 /// Calls `on_overload` while a run is far too much for the machine.
-class OverloadWatch final : public Forwarding<> {
+class OverloadWatch final : public ForwardingObserver<> {
  public:
   OverloadWatch(engine::Observer& next, std::function<void()> on_overload)
-      : Forwarding(next), on_overload_(std::move(on_overload)) {}
+      : ForwardingObserver(next), on_overload_(std::move(on_overload)) {}
 
   void progress(const engine::Progress& progress) override {
     if (progress.is_overloaded) on_overload_();
@@ -56,14 +56,15 @@ class OverloadWatch final : public Forwarding<> {
 
 metrics::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer) {
   metrics::Outcome outcome = world_named(scenario.world).run(scenario, observer);
-  outcome.facts = verdict::facts_of(scenario, outcome);
+  outcome.run_values = verdict::run_values_of(scenario, outcome);
   return outcome;
 }
 
 /// The runs of `run_each`.
 class Batch {
  public:
-  Batch(const std::vector<scenario::Scenario>& scenarios, Run run, const Take& take, Watch& watch)
+  Batch(const std::vector<scenario::Scenario>& scenarios, Run run, const RunsCallback& take,
+        RunWatcher& watch)
       : scenarios_(scenarios),
         run_(std::move(run)),
         take_(take),
@@ -117,11 +118,11 @@ class Batch {
     if (refused_[index]) return {std::nullopt, refused_[index]};
 
     if (watch_.skips(index)) return {};
-    Share share([&] { return is_over() || watch_.skips(index); }, &watch_.memory_of(index),
-                [&](const engine::Progress& progress) {
-                  const std::lock_guard lock(mutex_);
-                  if (index == ended_.taken() && !is_taking_) watch_.progress(progress);
-                });
+    ParallelRunObserver share([&] { return is_over() || watch_.skips(index); }, &watch_.memory_of(index),
+                              [&](const engine::Progress& progress) {
+                                const std::lock_guard lock(mutex_);
+                                if (index == ended_.taken() && !is_taking_) watch_.progress(progress);
+                              });
     try {
       const Stopwatch stopwatch;
       return {run_(scenarios_[index], share), nullptr, stopwatch.passed()};
@@ -150,8 +151,8 @@ class Batch {
 
   const std::vector<scenario::Scenario>& scenarios_;
   Run run_;
-  const Take& take_;
-  Watch& watch_;
+  const RunsCallback& take_;
+  RunWatcher& watch_;
   std::vector<std::exception_ptr> refused_;  // why a scenario cannot start
   std::atomic<bool> is_needed_ = true;
   std::mutex mutex_;  // of all that follows
@@ -178,7 +179,7 @@ Run LocalRunner::advising(Run run) {
   };
 }
 
-Runs LocalRunner::run(const Job& job, Watch& watch) {
+Runs LocalRunner::run(const Job& job, RunWatcher& watch) {
   std::uint32_t threads = 1;
   try {
     threads = jobs_for(job.scenario, job.runs > 1 || job.enough ? threads_ : 1,
@@ -186,19 +187,20 @@ Runs LocalRunner::run(const Job& job, Watch& watch) {
   } catch (...) {
     return {std::nullopt, std::current_exception()};
   }
-  const Run world = noting_facts(world_named(job.scenario.world).run, job.scenario, job.runs);
+  const Run world = noting_run_values(world_named(job.scenario.world).run, job.scenario, job.runs);
   SignalWatch with_signals(watch);
-  return run_all(job.scenario, job.enough ? job.most_runs : job.runs, threads,
+  return run_all(job.scenario, job.enough ? job.max_runs : job.runs, threads,
                  advising(job.wrap ? job.wrap(world) : world), with_signals, job.enough, job.step);
 }
 
-void LocalRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) {
+void LocalRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,
+                           RunWatcher& watch) {
   SignalWatch with_signals(watch);
   Batch(scenarios, advising(run_in_its_world), take, with_signals).run(threads_, listener_);
 }
 
 void LocalRunner::run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
-                           const Keep& keep, RowWatch& watch) {
+                           const OutcomeCallback& keep, RowWatch& watch) {
   std::uint32_t threads = threads_;
   for (const scenario::Scenario* row : rows)
     threads = jobs_for(*row, threads, {.runs = runs, .listener = &listener_});

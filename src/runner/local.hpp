@@ -16,10 +16,11 @@ class LocalRunner final : public Runner {
   explicit LocalRunner(std::uint32_t threads = processors(), Listener& listener = nobody())
       : threads_(threads), listener_(listener) {}
 
-  Runs run(const Job& job, Watch& watch) override;
-  void run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) override;
-  void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs, const Keep& keep,
-                RowWatch& watch) override;
+  Runs run(const Job& job, RunWatcher& watch) override;
+  void run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,
+                RunWatcher& watch) override;
+  void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
+                const OutcomeCallback& keep, RowWatch& watch) override;
   bool interrupted() override;
   Listener& listener() override { return listener_; }
 

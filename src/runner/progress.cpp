@@ -8,7 +8,7 @@
 #include <array>
 #include <cmath>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -25,13 +25,14 @@ std::string state_of_built_in_nodes(const engine::Progress& progress) {
 
 std::string state_of(const engine::Progress& progress) {
   using Stage = engine::Progress::Stage;
-  if (progress.stage == Stage::none) return state_of_built_in_nodes(progress);
-  if (progress.stage == Stage::start) return "starting the nodes";
+  if (progress.context == Stage::none) return state_of_built_in_nodes(progress);
+  if (progress.context == Stage::start) return "starting the nodes";
   constexpr std::array kStages = {"running", "waiting for recovery", "last checks", "control run"};
   return fmt::format(
       "{} at {:.0f} s, {}, {}",
-      kStages.at(static_cast<std::size_t>(progress.stage) - static_cast<std::size_t>(Stage::load)),
-      seconds(progress.now), shown_count(progress.published, "write"), shown_count(progress.sent, "message"));
+      kStages.at(static_cast<std::size_t>(progress.context) - static_cast<std::size_t>(Stage::load)),
+      seconds(progress.now), format_count(progress.published, "write"),
+      format_count(progress.sent, "message"));
 }
 
 }  // namespace
@@ -75,7 +76,7 @@ void ProgressLine::say(const std::string& text, double done) {
 }
 
 Completion WorkPlan::completion() const {
-  constexpr double kLeastToTime = 0.25;  // The beginning of a run says little about its cost.
+  constexpr double kMinToTime = 0.25;  // The beginning of a run says little about its cost.
   double done = 0;
   double spent = 0;
   double left = 0;  // for the parts whose cost is known
@@ -86,7 +87,7 @@ Completion WorkPlan::completion() const {
     const double runs = std::max(static_cast<double>(part.expected) - part.done, 0.0);
     done += part.done;
     spent += static_cast<double>(part.spent);
-    if (part.done < kLeastToTime) {
+    if (part.done < kMinToTime) {
       untimed_runs += runs;
       continue;
     }
@@ -115,10 +116,10 @@ Progress::Progress(WorkPlan& plan, std::size_t part, std::uint64_t runs, std::st
 
 /// Once a run has ended, the count of runs says enough.
 void Progress::progress(const engine::Progress& progress) {
-  constexpr double kMostOfRun = 0.99;
+  constexpr double kMaxOfRun = 0.99;
   if (part_.done >= 1) return;
-  if (part_.expected == 1 && progress.end > 0 && progress.stage != engine::Progress::Stage::control_run) {
-    part_.done = std::clamp(seconds(progress.now) / seconds(progress.end), part_.done, kMostOfRun);
+  if (part_.expected == 1 && progress.end > 0 && progress.context != engine::Progress::Stage::control_run) {
+    part_.done = std::clamp(seconds(progress.now) / seconds(progress.end), part_.done, kMaxOfRun);
     part_.spent = before_.spent + stopwatch_.passed();
   }
   tell(state_of(progress));
@@ -138,7 +139,7 @@ void Progress::tell(const std::string& state) {
   std::vector<std::string> facts;
   if (part_.expected > 1 || done > 1)
     facts.push_back(fmt::format("{} of {}{} runs done", done,
-                                plan_.estimate_ == Estimate::at_most ? "at most " : "",
+                                plan_.estimate_ == EstimateKind::at_most ? "at most " : "",
                                 std::max(part_.expected, done)));
   if (!state.empty()) facts.push_back(state);
   const std::string text =

@@ -46,13 +46,13 @@ class ProcessorClock {
 };
 
 /// How the true time relates to an estimate.
-enum class Estimate : std::uint8_t { about, at_least, at_most };
+enum class EstimateKind : std::uint8_t { about, at_least, at_most };
 
 /// How far a whole command has come.
 struct Completion {
   double share = 0;
   std::optional<Duration> left = {};  ///< It is empty while nothing shows how long the rest takes.
-  Estimate estimate = Estimate::about;
+  EstimateKind estimate = EstimateKind::about;
 };
 
 /// Hears how far the work has come. Calls never overlap.
@@ -101,7 +101,7 @@ class ProgressLine {
 };
 
 /// Ends runs when some time has passed since its construction.
-class TimeLimit : public Watch {
+class TimeLimit : public RunWatcher {
  public:
   /// `limit`: nothing means no limit.
   explicit TimeLimit(std::optional<Duration> limit) : limit_(limit) {}
@@ -118,7 +118,7 @@ class TimeLimit : public Watch {
 class WorkPlan {
  public:
   /// Each part begins with a plan of one run.
-  explicit WorkPlan(Listener& listener, std::size_t parts = 1, Estimate estimate = Estimate::about)
+  explicit WorkPlan(Listener& listener, std::size_t parts = 1, EstimateKind estimate = EstimateKind::about)
       : listener_(listener), parts_(parts), estimate_(estimate) {}
   ~WorkPlan() { listener_.completed({}); }
   WorkPlan(const WorkPlan&) = delete;
@@ -130,7 +130,7 @@ class WorkPlan {
   /// The part makes no further run.
   void finish(std::size_t part) { expect(part, 0); }
 
-  void set_estimate(Estimate estimate) { estimate_ = estimate; }
+  void set_estimate(EstimateKind estimate) { estimate_ = estimate; }
 
   Completion completion() const;
 
@@ -145,7 +145,7 @@ class WorkPlan {
 
   Listener& listener_;
   std::vector<Part> parts_;
-  Estimate estimate_;
+  EstimateKind estimate_;
 };
 
 /// Watches some runs of one part of a plan: tells their progress, and ends them at a time limit.
@@ -177,9 +177,9 @@ class Progress final : public TimeLimit {
 };
 
 /// Tells the progress of a batch that follows so many `earlier` runs.
-class LaterBatch final : public Forwarding<Watch> {
+class LaterBatch final : public ForwardingObserver<RunWatcher> {
  public:
-  LaterBatch(Progress& all, std::uint64_t earlier) : Forwarding(all), all_(all), earlier_(earlier) {}
+  LaterBatch(Progress& all, std::uint64_t earlier) : ForwardingObserver(all), all_(all), earlier_(earlier) {}
 
   void done(std::uint32_t runs) override { all_.count(earlier_ + runs); }
 

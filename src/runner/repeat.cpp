@@ -17,7 +17,7 @@ namespace {
 class Repeater {
  public:
   Repeater(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
-           Watch& watch, const Enough& enough, std::uint32_t step)
+           RunWatcher& watch, const HasEnoughRuns& enough, std::uint32_t step)
       : scenario_(scenario),
         jobs_(std::min(jobs, repeat)),
         run_(run),
@@ -48,9 +48,9 @@ class Repeater {
 
   std::optional<std::uint32_t> take() {
     std::unique_lock lock(mutex_);
-    const std::uint32_t most_ahead = kMostAheadAThread * jobs_;
+    const std::uint32_t max_ahead = kMaxAheadAThread * jobs_;
     progressed_.wait(lock, [&] {
-      return next_ >= limit_ || (next_ < ended_.taken() + most_ahead && (step_ == 0 || next_ < next_look_));
+      return next_ >= limit_ || (next_ < ended_.taken() + max_ahead && (step_ == 0 || next_ < next_look_));
     });
     if (next_ > 0 && watch_.interrupted()) lower_limit(next_);
     if (next_ >= limit_) return std::nullopt;
@@ -61,11 +61,11 @@ class Repeater {
     scenario::Scenario scenario = scenario_;
     scenario::set_seed(scenario, scenario.seed + index);
     // A run that no longer counts is cut short.
-    Share share([this, index] { return index >= limit_ || watch_.interrupted(); }, nullptr,
-                [this, index](const engine::Progress& progress) {
-                  const std::lock_guard lock(mutex_);
-                  if (index == ended_.taken()) watch_.progress(progress);
-                });
+    ParallelRunObserver share([this, index] { return index >= limit_ || watch_.interrupted(); }, nullptr,
+                              [this, index](const engine::Progress& progress) {
+                                const std::lock_guard lock(mutex_);
+                                if (index == ended_.taken()) watch_.progress(progress);
+                              });
     engine::Observer& observer = jobs_ == 1 ? static_cast<engine::Observer&>(watch_) : share;
     try {
       return {run_(scenario, observer), nullptr};
@@ -110,8 +110,8 @@ class Repeater {
   const scenario::Scenario& scenario_;
   const std::uint32_t jobs_;
   const Run& run_;
-  Watch& watch_;
-  const Enough& enough_;
+  RunWatcher& watch_;
+  const HasEnoughRuns& enough_;
   const std::uint32_t step_;
 
   std::mutex mutex_;  // of all that follows
@@ -128,7 +128,7 @@ class Repeater {
 }  // namespace
 
 Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
-             Watch& watch, const Enough& enough, std::uint32_t step) {
+             RunWatcher& watch, const HasEnoughRuns& enough, std::uint32_t step) {
   return Repeater(scenario, repeat, jobs, run, watch, enough, enough ? step : 0).all();
 }
 

@@ -18,7 +18,7 @@ using Run = std::function<metrics::Outcome(const scenario::Scenario& scenario, e
 
 /// Watches over all runs of a scenario. With one job, each run reports to it as to any observer. With several
 /// jobs, runs only call `interrupted`, from their threads, and the oldest run also reports its progress.
-class Watch : public engine::Observer {
+class RunWatcher : public engine::Observer {
  public:
   /// Reports how many runs are done. Calls never overlap.
   virtual void done(std::uint32_t /*runs*/) {}
@@ -31,7 +31,7 @@ class Watch : public engine::Observer {
   virtual bool may_skip(std::size_t /*index*/) { return false; }
 
   /// For `Runner::run_each`: returns what the run with this index may recall.
-  virtual metrics::Memory& memory_of(std::size_t /*index*/) { return *this; }
+  virtual metrics::HintSource& memory_of(std::size_t /*index*/) { return *this; }
 };
 
 /// What came of all runs of a scenario.
@@ -42,7 +42,7 @@ struct Runs {
 };
 
 /// Returns whether the runs so far are enough. From call to call, their number grows by about a twentieth.
-using Enough = std::function<bool(const metrics::Outcome& merged)>;
+using HasEnoughRuns = std::function<bool(const metrics::Outcome& merged)>;
 
 /// Runs `scenario` under `repeat` seeds: seed, seed + 1, …, at most `jobs` at once. Merges the runs in the
 /// order of their seeds. `run` must be safe to call from several threads at once. `repeat` and `jobs` must be
@@ -58,8 +58,8 @@ using Enough = std::function<bool(const metrics::Outcome& merged)>;
 /// and the outcome is marked as sequential. With a `step`, no run starts in vain: the first run goes alone,
 /// and `enough` is asked before each further batch of at least so many runs.
 ///
-/// Memory holds the merged outcome, and the outcomes of at most kMostAheadAThread runs for each thread.
+/// Memory holds the merged outcome, and the outcomes of at most kMaxAheadAThread runs for each thread.
 Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
-             Watch& watch, const Enough& enough = {}, std::uint32_t step = 0);
+             RunWatcher& watch, const HasEnoughRuns& enough = {}, std::uint32_t step = 0);
 
 }  // namespace hearsay::runner

@@ -30,7 +30,7 @@ struct OpenRow {
 class RowRunner {
  public:
   RowRunner(const std::vector<const scenario::Scenario*>& rows, std::uint32_t repeat, std::uint32_t jobs,
-            const Run& run, const Keep& keep, RowWatch& watch)
+            const Run& run, const OutcomeCallback& keep, RowWatch& watch)
       : rows_(rows),
         repeat_(repeat),
         runs_(rows.size() * std::uint64_t{repeat}),
@@ -72,9 +72,9 @@ class RowRunner {
 
   /// The first run that may start now.
   std::optional<Task> next() {
-    const std::uint32_t most_ahead = kMostAheadAThread * jobs_;
+    const std::uint32_t max_ahead = kMaxAheadAThread * jobs_;
     for (auto& [row, open] : open_)
-      if (open.next < repeat_ && open.next < open.ended.taken() + most_ahead) return Task{row, open.next++};
+      if (open.next < repeat_ && open.next < open.ended.taken() + max_ahead) return Task{row, open.next++};
     if (begun_ == rows_.size()) return {};
     open_[begun_].next = 1;
     return Task{begun_++, 0};
@@ -83,7 +83,7 @@ class RowRunner {
   void attempt(const Task& task) {
     scenario::Scenario scenario = *rows_[task.row];
     scenario::set_seed(scenario, scenario.seed + task.run);
-    Share share([this] { return stopped_ || watch_.interrupted(); });
+    ParallelRunObserver share([this] { return stopped_ || watch_.interrupted(); });
     metrics::Outcome outcome = run_(scenario, share);
     if (outcome.interrupted) return stop(task.row, nullptr);
     auto whole = ended(task, std::move(outcome));
@@ -122,7 +122,7 @@ class RowRunner {
   const std::uint64_t runs_;  // of all rows
   const std::uint32_t jobs_;
   const Run& run_;
-  const Keep& keep_;
+  const OutcomeCallback& keep_;
   RowWatch& watch_;
 
   std::atomic<bool> stopped_ = false;
@@ -140,7 +140,8 @@ class RowRunner {
 }  // namespace
 
 std::exception_ptr run_rows(const std::vector<const scenario::Scenario*>& rows, std::uint32_t repeat,
-                            std::uint32_t jobs, const Run& run, const Keep& keep, RowWatch& watch) {
+                            std::uint32_t jobs, const Run& run, const OutcomeCallback& keep,
+                            RowWatch& watch) {
   return RowRunner(rows, repeat, jobs, run, keep, watch).all();
 }
 

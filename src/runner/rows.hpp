@@ -27,7 +27,7 @@ class RowWatch {
 };
 
 /// Receives the merged outcome of all runs of a row, on any thread, at any time.
-using Keep = std::function<void(std::size_t row, metrics::Outcome outcome)>;
+using OutcomeCallback = std::function<void(std::size_t row, metrics::Outcome outcome)>;
 
 /// Runs every row under `repeat` seeds: seed, seed + 1, …. At most `jobs` runs go on at once. They may
 /// belong to different rows, so that no processor waits for the last run of a row. The runs of a row are
@@ -37,9 +37,9 @@ using Keep = std::function<void(std::size_t row, metrics::Outcome outcome)>;
 /// Rows start in their order. If `watch` interrupts, or if a run or `keep` throws, everything stops early,
 /// and rows that are not finished are dropped. Returns the exception of the first row that threw, or null.
 ///
-/// For each row at work, memory holds its merged outcome, and the outcomes of at most kMostAheadAThread runs
+/// For each row at work, memory holds its merged outcome, and the outcomes of at most kMaxAheadAThread runs
 /// for each thread.
 std::exception_ptr run_rows(const std::vector<const scenario::Scenario*>& rows, std::uint32_t repeat,
-                            std::uint32_t jobs, const Run& run, const Keep& keep, RowWatch& watch);
+                            std::uint32_t jobs, const Run& run, const OutcomeCallback& keep, RowWatch& watch);
 
 }  // namespace hearsay::runner

@@ -20,18 +20,18 @@ const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* ref
   return run.outcome && !run.outcome->interrupted ? &*run.outcome : nullptr;
 }
 
-Run noting_facts(Run run, const scenario::Scenario& scenario, std::uint32_t asked) {
+Run noting_run_values(Run run, const scenario::Scenario& scenario, std::uint32_t asked) {
   return [run = std::move(run), first = scenario.seed, asked](const scenario::Scenario& one,
                                                               engine::Observer& observer) {
     metrics::Outcome outcome = run(one, observer);
-    outcome.facts = verdict::facts_of(one, outcome);
+    outcome.run_values = verdict::run_values_of(one, outcome);
     outcome.added = one.seed - first < asked ? 0 : 1;
     return outcome;
   };
 }
 
 std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
-                                           std::uint32_t runs, Watch& watch) {
+                                           std::uint32_t runs, RunWatcher& watch) {
   Runs all = runner.run({.scenario = scenario, .runs = runs}, watch);
   if (runner.interrupted()) return {};
   if (all.thrown) std::rethrow_exception(all.thrown);

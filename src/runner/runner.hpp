@@ -23,17 +23,17 @@ namespace hearsay::runner {
 struct Job {
   scenario::Scenario scenario;
   std::uint32_t runs = 1;
-  Enough enough = {};           ///< if given, runs are added until they are enough
-  std::uint32_t most_runs = 0;  ///< with `enough`: the greatest number of runs
-  std::uint32_t step = 0;       ///< with `enough`: see run_all
-  bool with_events = false;     ///< an observer will ask for events, which needs more memory
+  HasEnoughRuns enough = {};   ///< if given, runs are added until they are enough
+  std::uint32_t max_runs = 0;  ///< with `enough`: the greatest number of runs
+  std::uint32_t step = 0;      ///< with `enough`: see run_all
+  bool with_events = false;    ///< an observer will ask for events, which needs more memory
 
   /// Adds something to each run, such as a trace. It gets the function that runs the scenario in its world.
   std::function<Run(const Run& world)> wrap = {};
 };
 
 /// Tells a sink all that happens in a run, unless the sink is null.
-class WithSink final : public Watch {
+class WithSink final : public RunWatcher {
  public:
   explicit WithSink(metrics::EventSink* sink) : sink_(sink) {}
   metrics::EventSink* events() override { return sink_; }
@@ -43,26 +43,27 @@ class WithSink final : public Watch {
 };
 
 /// Receives what came of a scenario. Returns whether the scenarios after it are still needed.
-using Take = std::function<bool(std::size_t index, Runs run)>;
+using RunsCallback = std::function<bool(std::size_t index, Runs run)>;
 
-/// Each outcome has its facts (verdict::facts_of). No result depends on how many runs go on at once.
+/// Each outcome has its facts (verdict::run_values_of). No result depends on how many runs go on at once.
 class Runner {
  public:
   virtual ~Runner() = default;
 
   /// Runs a job, and merges its runs as `run_all` does. If the job cannot start, the result has the
   /// exception.
-  virtual Runs run(const Job& job, Watch& watch) = 0;
+  virtual Runs run(const Job& job, RunWatcher& watch) = 0;
 
   /// Runs each scenario once, several at the same time. Calls `take` in the order of the scenarios; these
   /// calls never overlap, and may start single runs. A run that throws does not stop the others. After an
   /// interruption, no further run starts, and `take` still gets those that have started. A run that the watch
   /// skips has no outcome, or an interrupted one.
-  virtual void run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) = 0;
+  virtual void run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,
+                        RunWatcher& watch) = 0;
 
   /// Runs each row `runs` times, as `run_rows` does. Throws what the first failed row threw.
   virtual void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
-                        const Keep& keep, RowWatch& watch) = 0;
+                        const OutcomeCallback& keep, RowWatch& watch) = 0;
 
   /// Whether the user wants everything to end. The runner then ends its runs, whatever their watch says.
   virtual bool interrupted() = 0;
@@ -77,12 +78,12 @@ const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* ref
 
 /// Wraps `run` to note the facts of each run for the expectations. The user asked for the first `asked` runs
 /// of `scenario`; the others were added.
-Run noting_facts(Run run, const scenario::Scenario& scenario, std::uint32_t asked);
+Run noting_run_values(Run run, const scenario::Scenario& scenario, std::uint32_t asked);
 
 /// Runs a scenario `runs` times, and merges the runs. Throws what a run threw. Returns nothing if
 /// interrupted.
 std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
-                                           std::uint32_t runs, Watch& watch);
+                                           std::uint32_t runs, RunWatcher& watch);
 
 /// The same for runs that are the whole work, as far as the listener knows.
 std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,

@@ -15,7 +15,7 @@ namespace hearsay::runner {
 
 /// How far runs may get ahead of the first run that has not ended, for each thread. The outcomes of runs that
 /// are ahead wait in memory.
-inline constexpr std::uint32_t kMostAheadAThread = 4;
+inline constexpr std::uint32_t kMaxAheadAThread = 4;
 
 /// Takes in results in any order, and gives them out in the order of their numbers: 0, 1, …
 template <typename T>
@@ -48,22 +48,22 @@ inline void merge_next(std::optional<metrics::Outcome>& merged, metrics::Outcome
 
 /// The observer of one of several runs at once. It only says whether the run is to end, and what `memory`
 /// recalls.
-class Share final : public engine::Observer {
+class ParallelRunObserver final : public engine::Observer {
  public:
-  explicit Share(std::function<bool()> interrupted, metrics::Memory* memory = nullptr,
-                 std::function<void(const engine::Progress&)> progress = {})
+  explicit ParallelRunObserver(std::function<bool()> interrupted, metrics::HintSource* memory = nullptr,
+                               std::function<void(const engine::Progress&)> progress = {})
       : interrupted_(std::move(interrupted)), memory_(memory), progress_(std::move(progress)) {}
   void progress(const engine::Progress& progress) override {
     if (progress_) progress_(progress);
   }
   bool interrupted() override { return interrupted_(); }
-  std::optional<Duration> recall(const metrics::Lesson& lesson) override {
-    return memory_ == nullptr ? std::nullopt : memory_->recall(lesson);
+  std::optional<Duration> recall(const metrics::SearchHint& hint) override {
+    return memory_ == nullptr ? std::nullopt : memory_->recall(hint);
   }
 
  private:
   std::function<bool()> interrupted_;
-  metrics::Memory* memory_;
+  metrics::HintSource* memory_;
   std::function<void(const engine::Progress&)> progress_;
 };
 

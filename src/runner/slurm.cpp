@@ -26,8 +26,8 @@
 namespace hearsay::runner {
 namespace {
 
-constexpr int kMostFailuresOfTask = 3;  // in a row, without a new result
-constexpr int kMostFailuresOfQueue = 5;
+constexpr int kMaxFailuresOfTask = 3;  // in a row, without a new result
+constexpr int kMaxFailuresOfQueue = 5;
 
 // The shell outlives SIGTERM, so that Hearsay has the time to save its part.
 constexpr std::string_view kJobScript = R"(#!/bin/sh
@@ -52,7 +52,7 @@ struct TaskLog {
 TaskLog read_task_log(const std::string& path) {
   constexpr std::string_view kMachine = "machine ";
   constexpr std::string_view kExit = "exit code ";
-  constexpr std::size_t kMostSaid = 1'000;
+  constexpr std::size_t kMaxSaid = 1'000;
   const std::set<std::string> unfit = {"64", "126", "127"};
   TaskLog log;
   bool blames_machine = false;
@@ -65,7 +65,7 @@ TaskLog read_task_log(const std::string& path) {
     if (log.machine.empty() && line.starts_with(kMachine))
       log.machine = line.substr(kMachine.size());
     else if (!trimmed(line).empty() && (!is_exit || log.said.empty()))
-      log.said = line.substr(0, kMostSaid);
+      log.said = line.substr(0, kMaxSaid);
   }
   return log;
 }
@@ -106,9 +106,8 @@ class JobArray {
     }
     if (interrupted()) return cancel();
     if (!given_up_.empty())
-      throw CannotRun(fmt::format("these tasks failed {} times: {}; their logs are in {}",
-                                  kMostFailuresOfTask, as_ranges({given_up_.begin(), given_up_.end()}),
-                                  plan_.name));
+      throw CannotRun(fmt::format("these tasks failed {} times: {}; their logs are in {}", kMaxFailuresOfTask,
+                                  as_ranges({given_up_.begin(), given_up_.end()}), plan_.name));
     std::error_code error;
     std::filesystem::remove_all(plan_.name, error);
   }
@@ -131,7 +130,7 @@ class JobArray {
 
   void open_folder() {
     std::ifstream(file("tasks")) >> shards_;
-    if (shards_ < 1 || shards_ > kMostShards) {
+    if (shards_ < 1 || shards_ > kMaxShards) {
       shards_ = work_.count_shards();
       if (interrupted()) throw Interrupted();
       write("tasks", fmt::format("{}\n", shards_));
@@ -174,7 +173,7 @@ class JobArray {
       work_.notice(fmt::format("task {} ended early on {}{}{}", task, log.machine,
                                log.said.empty() ? "" : ": ", log.said));
     failures_[task] = has_news ? 0 : failures_[task] + 1;
-    if (failures_[task] < kMostFailuresOfTask) return true;
+    if (failures_[task] < kMaxFailuresOfTask) return true;
     given_up_.insert(task);
     return false;
   }
@@ -278,7 +277,7 @@ class JobArray {
       queue_ = slurm_.queue();
       failures_of_queue_ = 0;
     } catch (const CannotRun& error) {
-      if (++failures_of_queue_ < kMostFailuresOfQueue) return;
+      if (++failures_of_queue_ < kMaxFailuresOfQueue) return;
       throw CannotRun(fmt::format("{}\nThe tasks go on; the same command finds them again.", error.what()));
     }
   }

@@ -9,12 +9,12 @@ namespace hearsay::runner {
 namespace {
 
 /// Ends a run whose trace cannot be written.
-class Tracing final : public Listening {
+class Tracing final : public EventObserver {
  public:
   Tracing(engine::Observer& observer, report::TraceWriter& writer)
-      : Listening(observer, writer), writer_(writer) {}
+      : EventObserver(observer, writer), writer_(writer) {}
 
-  bool interrupted() override { return writer_.failed() || Listening::interrupted(); }
+  bool interrupted() override { return writer_.failed() || EventObserver::interrupted(); }
 
  private:
   report::TraceWriter& writer_;

@@ -27,7 +27,7 @@ const WorldKind& world_named(std::string_view name);
 
 /// Returns how many runs of a scenario may go in parallel: at most `jobs`. They must fit in memory, and must
 /// not change each other's results. For a simulation, this calls `runs_that_fit`, which may throw CannotRun.
-std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, Fit how = {});
+std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, MemoryFit how = {});
 
 /// For dry runs: throws CannotRun, with the name of the file, if `runs` runs do not fit in memory.
 void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs);

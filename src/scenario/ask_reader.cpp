@@ -15,33 +15,33 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::string_view kAnAsk = R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })";
+constexpr std::string_view kARequest = R"(a table, such as { run = "COMMAND" } or { http = "GET /path" })";
 
 /// Reads one request, such as `write` or an action.
-class AskReader {
+class RequestReader {
  public:
-  AskReader(std::string_view key, Node& node, Fields& nodes, std::vector<Problem>& problems,
-            bool is_effect = false)
+  RequestReader(std::string_view key, Node& node, Fields& nodes, std::vector<InputProblem>& problems,
+                bool is_effect = false)
       : key_(key),
         nodes_(nodes),
         is_effect_(is_effect),
         table_(std::get<Table>(node.value)),
         problems_(problems),
         fields_(table_, node.where, fmt::format(" in {} of [nodes]", quote(key)), problems) {
-    ask_.where = node.where;
+    request_.where = node.where;
   }
 
-  Ask read() {
+  RequestSpec read() {
     const std::size_t before = problems_.size();
     const int forms = read_form();
     read_details();
     fields_.finish();
-    if (problems_.size() > before) return ask_;
+    if (problems_.size() > before) return request_;
     if (forms == 1)
       check();
     else
       report(fmt::format("must have {}one of {}", forms > 1 ? "only " : "", listed(forms_, "and")));
-    return ask_;
+    return request_;
   }
 
  private:
@@ -55,45 +55,50 @@ class AskReader {
 
   bool watches() const { return key_ == "read" || key_ == "members"; }
   bool is_invariant() const { return key_.starts_with("invariants."); }
-  bool is_asked() const { return ask_.form != Ask::Form::log && ask_.form != Ask::Form::wire; }
+  bool is_asked() const {
+    return request_.form != RequestSpec::Form::log && request_.form != RequestSpec::Form::wire;
+  }
 
   /// Returns how many forms are written.
   int read_form() {
     int written = 0;
-    const auto form = [&](const TypedKey<std::string>& key, Ask::Form as) {
+    const auto form = [&](const TypedKey<std::string>& key, RequestSpec::Form as) {
       if (key.is_in(kind())) forms_.push_back(key.name);
-      if (!read_own(key, as == Ask::Form::log || as == Ask::Form::wire ? ask_.match : ask_.text)) return;
-      ask_.form = as;
+      if (!read_own(key, as == RequestSpec::Form::log || as == RequestSpec::Form::wire ? request_.match
+                                                                                       : request_.text))
+        return;
+      request_.form = as;
       ++written;
     };
-    form(keys_.run, Ask::Form::run);
-    form(keys_.http, Ask::Form::http);
-    form(keys_.send, Ask::Form::send);
-    form(keys_.input, Ask::Form::input);
-    form(keys_.log, Ask::Form::log);
-    form(keys_.wire, Ask::Form::wire);
+    form(keys_.run, RequestSpec::Form::run);
+    form(keys_.http, RequestSpec::Form::http);
+    form(keys_.send, RequestSpec::Form::send);
+    form(keys_.input, RequestSpec::Form::input);
+    form(keys_.log, RequestSpec::Form::log);
+    form(keys_.wire, RequestSpec::Form::wire);
     return written;
   }
 
   void read_details() {
-    const std::string of_form = ask_.match;
-    if (read_own(keys_.match, ask_.match) && ask_.form == Ask::Form::log && watches()) ask_.list = of_form;
-    ask_.headers = read_headers(fields_, keys_.headers);
-    read_own(keys_.jq, ask_.jq);
-    if (std::string pointer; read_own(keys_.json, pointer)) ask_.json = pointer;
-    read_own(keys_.until, ask_.until);
-    read_own(keys_.body, ask_.body);
-    read_own(keys_.port, ask_.port);
-    read_own(keys_.gone, ask_.gone);
-    read_own(keys_.names, ask_.names);
-    if (std::string view; read_own(keys_.view, view)) ask_.is_partial = view == "partial";
-    read_own(keys_.own, ask_.shows_own);
-    read_own(keys_.every, ask_.every);
-    read_own(keys_.always, ask_.is_always);
-    read_own(keys_.role, ask_.role);
+    const std::string of_form = request_.match;
+    if (read_own(keys_.match, request_.match) && request_.form == RequestSpec::Form::log && watches())
+      request_.list = of_form;
+    request_.headers = read_headers(fields_, keys_.headers);
+    read_own(keys_.jq, request_.jq);
+    if (std::string pointer; read_own(keys_.json, pointer)) request_.json = pointer;
+    read_own(keys_.until, request_.until);
+    read_own(keys_.body, request_.body);
+    read_own(keys_.port, request_.port);
+    read_own(keys_.gone, request_.gone);
+    read_own(keys_.names, request_.names);
+    if (std::string view; read_own(keys_.view, view)) request_.is_partial = view == "partial";
+    read_own(keys_.own, request_.shows_own);
+    read_own(keys_.every, request_.every);
+    read_own(keys_.always, request_.is_always);
+    read_own(keys_.role, request_.role);
     read_bound();
-    read_own(keys_.repeat, ask_.repeats);
-    if (std::string on; read_own(keys_.on, on)) ask_.on_first = on == "first";
+    read_own(keys_.repeat, request_.repeats);
+    if (std::string on; read_own(keys_.on, on)) request_.on_first = on == "first";
   }
 
   void read_within() {
@@ -103,74 +108,78 @@ class AskReader {
     fields_.read_as(keys_.within,
                     bound_with(valid_values(nodes_), knobs == nullptr ? nullptr : knobs->node.as<Table>()),
                     bound);
-    ask_.within = bound.time;
-    ask_.text_of_within = std::move(bound.text);
+    request_.within = bound.time;
+    request_.text_of_within = std::move(bound.text);
   }
 
   void read_bound() {
     read_within();
-    read_own(keys_.calm, ask_.calm);
-    read_own(keys_.except, ask_.except);
-    read_own(keys_.needs_all, ask_.needs_all);
-    read_own(keys_.needs_any, ask_.needs_any);
-    read_own(keys_.needs_quorum, ask_.needs_quorum);
-    if (std::string severity; read_own(keys_.severity, severity)) ask_.only_warns = severity == "warn";
+    read_own(keys_.fault_free, request_.fault_free);
+    read_own(keys_.except, request_.except);
+    read_own(keys_.needs_all, request_.needs_all);
+    read_own(keys_.needs_any, request_.needs_any);
+    read_own(keys_.needs_quorum, request_.needs_quorum);
+    if (std::string severity; read_own(keys_.severity, severity)) request_.only_warns = severity == "warn";
     Member* const effect = keys_.effect.is_in(kind()) ? fields_.take(keys_.effect) : nullptr;
     if (effect != nullptr && effect->node.as<Table>() == nullptr)
-      fields_.refuse(*effect, mismatch(std::string(kAnAsk), effect->node));
+      fields_.refuse(*effect, mismatch(std::string(kARequest), effect->node));
     else if (effect != nullptr)
-      ask_.effect = std::make_shared<Ask>(
-          AskReader(fmt::format("{}.effect", key_), effect->node, nodes_, problems_, true).read());
+      request_.effect = std::make_shared<RequestSpec>(
+          RequestReader(fmt::format("{}.effect", key_), effect->node, nodes_, problems_, true).read());
   }
 
   void check() {
-    refuse_unless("headers", ask_.form == Ask::Form::http, "is only for \"http\"");
-    refuse_unless("json", is_asked() && ask_.form != Ask::Form::input,
+    refuse_unless("headers", request_.form == RequestSpec::Form::http, "is only for \"http\"");
+    refuse_unless("json", is_asked() && request_.form != RequestSpec::Form::input,
                   R"(is only for "http", "run" and "send")");
-    refuse_unless("jq", !ask_.json, R"(cannot be combined with "json": a filter can pick that part, too)");
+    refuse_unless("jq", !request_.json,
+                  R"(cannot be combined with "json": a filter can pick that part, too)");
     refuse_unless("until", is_asked(), "is not for \"log\" and \"wire\": they have no end");
-    refuse_unless("until", !watches() || ask_.every != 0,
+    refuse_unless("until", !watches() || request_.every != 0,
                   "needs \"every\": without it, Hearsay follows one endless answer");
-    refuse_unless("gone", ask_.list.empty(),
+    refuse_unless("gone", request_.list.empty(),
                   "cannot be combined with \"log\" and \"match\": a node that a list lacks is gone");
-    refuse_unless("names", !words_in_braces(ask_.names, false).empty(),
+    refuse_unless("names", !words_in_braces(request_.names, false).empty(),
                   "needs a placeholder, such as {id+1}");
-    refuse_unless("body", ask_.form == Ask::Form::http, "is only for \"http\"");
-    refuse_unless("port", ask_.form == Ask::Form::http || ask_.form == Ask::Form::send,
+    refuse_unless("body", request_.form == RequestSpec::Form::http, "is only for \"http\"");
+    refuse_unless("port",
+                  request_.form == RequestSpec::Form::http || request_.form == RequestSpec::Form::send,
                   "is only for \"http\" and \"send\"");
-    refuse_unless("match", is_asked() || !ask_.list.empty(),
+    refuse_unless("match", is_asked() || !request_.list.empty(),
                   "is not needed: \"log\" and \"wire\" are patterns themselves");
     refuse_unless("every", is_asked(), "is not for \"log\" and \"wire\": they are followed all the time");
-    refuse_unless("every", ask_.every >= kMillisecond, "must be at least 1ms");
-    refuse_unless("gone", ask_.every == 0,
+    refuse_unless("every", request_.every >= kMillisecond, "must be at least 1ms");
+    refuse_unless("gone", request_.every == 0,
                   "cannot be combined with \"every\": a node that an answer lacks is gone");
-    refuse_unless("own", ask_.every == 0,
+    refuse_unless("own", request_.every == 0,
                   "cannot be combined with \"every\": each answer is all that a node has");
     check_bound();
-    if (is_effect_ && ask_.every == 0) ask_.every = (ask_.form == Ask::Form::run ? 500 : 100) * kMillisecond;
-    if (ask_.form == Ask::Form::wire)
-      ask_.shows_own = false;  // the write of a client never passes the network
-    ask_.has_default_match = ask_.match.empty();
-    if (ask_.match.empty() && (!ask_.jq.empty() || key_ == "identity")) {
-      ask_.match = R"(^\s*(\S(?:.*\S)?))";
-      ask_.needs_truth = !watches() && key_ != "agree";
-      ask_.needs_only_truths = is_invariant();
+    if (is_effect_ && request_.every == 0)
+      request_.every = (request_.form == RequestSpec::Form::run ? 500 : 100) * kMillisecond;
+    if (request_.form == RequestSpec::Form::wire)
+      request_.shows_own = false;  // the write of a client never passes the network
+    request_.has_default_match = request_.match.empty();
+    if (request_.match.empty() && (!request_.jq.empty() || key_ == "identity")) {
+      request_.match = R"(^\s*(\S(?:.*\S)?))";
+      request_.needs_truth = !watches() && key_ != "agree";
+      request_.needs_only_truths = is_invariant();
     }
-    if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
-    ask_.takes_any_number = ask_.match == R"(\d+)" || ask_.match == R"((\d+))";
-    if (key_ == "agree" && ask_.match.empty()) ask_.match = ".+";
-    if (key_ == "agree" && ask_.every == 0) ask_.every = 5 * kSecond;
-    if (is_invariant() && ask_.every == 0) ask_.every = ask_.is_always ? kSecond : 5 * kSecond;
-    if ((is_invariant() || is_effect_ || key_.starts_with("roles.")) && ask_.match.empty() &&
-        (ask_.form == Ask::Form::send || ask_.form == Ask::Form::input))
+    if (key_ == "read" && request_.match.empty()) request_.match = R"(\d+)";
+    request_.takes_any_number = request_.match == R"(\d+)" || request_.match == R"((\d+))";
+    if (key_ == "agree" && request_.match.empty()) request_.match = ".+";
+    if (key_ == "agree" && request_.every == 0) request_.every = 5 * kSecond;
+    if (is_invariant() && request_.every == 0) request_.every = request_.is_always ? kSecond : 5 * kSecond;
+    if ((is_invariant() || is_effect_ || key_.starts_with("roles.")) && request_.match.empty() &&
+        (request_.form == RequestSpec::Form::send || request_.form == RequestSpec::Form::input))
       report(R"(needs "match": only a pattern can tell a good answer to "send" or "stdin" from a bad one)");
-    if (key_ == "login" && (ask_.form != Ask::Form::send || ask_.match.empty() || table_.members.size() != 2))
+    if (key_ == "login" &&
+        (request_.form != RequestSpec::Form::send || request_.match.empty() || table_.members.size() != 2))
       report(R"(must have only "send" and "match"; requests of HTTP log in with "headers")");
     if (key_ != "members") return;
-    if (ask_.match.empty())
+    if (request_.match.empty())
       report(
           R"(needs "match": a pattern that finds the name or the address of each live node, such as '^(\S+) alive')");
-    else if (ask_.every == 0 && ask_.gone.empty() && ask_.list.empty())
+    else if (request_.every == 0 && request_.gone.empty() && request_.list.empty())
       report(
           is_asked()
               ? R"(needs "every", such as "500ms"; or "gone", if one endless answer tells each change)"
@@ -180,16 +189,16 @@ class AskReader {
   void check_bound() {
     if (!is_invariant()) {
       for (const std::string_view key : {"effect", "severity", "calm"})
-        refuse_unless(key, ask_.within != 0,
+        refuse_unless(key, request_.within != 0,
                       "needs \"within\": the time in which the action must succeed, such as \"5s\"");
       return;
     }
-    refuse_unless("severity", ask_.within != 0 || ask_.is_always,
+    refuse_unless("severity", request_.within != 0 || request_.is_always,
                   R"(needs "within", such as "20s", or always = true)");
-    refuse_unless("except", ask_.is_always,
+    refuse_unless("except", request_.is_always,
                   "needs always = true: other invariants need not hold during any fault");
     refuse_unless(
-        "within", !ask_.is_always || !ask_.except.empty(),
+        "within", !request_.is_always || !request_.except.empty(),
         R"(cannot be combined with always = true, unless "except" names steps that may break the invariant)");
   }
 
@@ -198,7 +207,7 @@ class AskReader {
   }
 
   void report(const std::string& why) {
-    problems_.push_back({ask_.where, fmt::format("{} in [nodes] {}", quote(key_), why)});
+    problems_.push_back({request_.where, fmt::format("{} in [nodes] {}", quote(key_), why)});
   }
 
   const RequestKeys& keys_ = declared<RequestKeys>();
@@ -206,10 +215,10 @@ class AskReader {
   Fields& nodes_;
   bool is_effect_;
   Table& table_;
-  std::vector<Problem>& problems_;
+  std::vector<InputProblem>& problems_;
   Fields fields_;
   std::vector<std::string_view> forms_;
-  Ask ask_;
+  RequestSpec request_;
 };
 
 }  // namespace
@@ -232,16 +241,17 @@ std::map<std::string, std::string> read_headers(Fields& fields, const DeclaredKe
   return headers;
 }
 
-std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems) {
+std::optional<RequestSpec> read_request(std::string_view key, Fields& nodes,
+                                        std::vector<InputProblem>& problems) {
   Member* member = nodes.take(*declared<NodesKeys>().find(key));
   if (member == nullptr) return {};
-  if (member->node.as<Table>() != nullptr) return AskReader(key, member->node, nodes, problems).read();
-  nodes.refuse(*member, mismatch(std::string(kAnAsk), member->node));
+  if (member->node.as<Table>() != nullptr) return RequestReader(key, member->node, nodes, problems).read();
+  nodes.refuse(*member, mismatch(std::string(kARequest), member->node));
   return {};
 }
 
-Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, std::string_view key,
-               std::vector<Problem>& problems) {
+RequestSpecs read_requests(std::string_view noun, std::string_view example, Fields& nodes,
+                           std::string_view key, std::vector<InputProblem>& problems) {
   Member* all = nodes.take(*declared<NodesKeys>().find(key));
   if (all == nullptr) return {};
   Table* table = std::get_if<Table>(&all->node.value);
@@ -251,7 +261,7 @@ Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, s
     return {};
   }
   static const Pattern word(R"(^[A-Za-z][\w-]{0,63}$)");
-  Asks asks;
+  RequestSpecs requests;
   for (Member& each : table->members) {
     const auto refuse = [&](std::string_view why) {
       problems.push_back(
@@ -265,11 +275,12 @@ Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, s
     else if (key == "actions" && each.key == kRemove)
       refuse("has a key of its own: write it in [nodes]");
     else if (each.node.as<Table>() == nullptr)
-      refuse(mismatch(std::string(kAnAsk), each.node));
+      refuse(mismatch(std::string(kARequest), each.node));
     else
-      asks[each.key] = AskReader(fmt::format("{}.{}", key, each.key), each.node, nodes, problems).read();
+      requests[each.key] =
+          RequestReader(fmt::format("{}.{}", key, each.key), each.node, nodes, problems).read();
   }
-  return asks;
+  return requests;
 }
 
 }  // namespace hearsay::scenario

@@ -12,11 +12,12 @@
 namespace hearsay::scenario {
 
 /// Reads the request at a key of [nodes]. Nothing if there is none.
-std::optional<Ask> read_ask(std::string_view key, Fields& nodes, std::vector<Problem>& problems);
+std::optional<RequestSpec> read_request(std::string_view key, Fields& nodes,
+                                        std::vector<InputProblem>& problems);
 
 /// Reads a table of requests, such as [nodes.actions]. `noun` is what one of them is called.
-Asks read_asks(std::string_view noun, std::string_view example, Fields& nodes, std::string_view key,
-               std::vector<Problem>& problems);
+RequestSpecs read_requests(std::string_view noun, std::string_view example, Fields& nodes,
+                           std::string_view key, std::vector<InputProblem>& problems);
 
 /// Reads the headers of a request, or those of [nodes].
 std::map<std::string, std::string> read_headers(Fields& fields, const DeclaredKey& key);

@@ -58,7 +58,7 @@ ValueType<Bound> bound_with(const Values& values, const Table* knobs) {
   const ValueType<Duration> plain = duration(kMillisecond, "5s");
   const std::string allowed = plain.allowed + R"(; or a sum with values, such as "2 * {timeout}ms + 5s")";
   return {
-      allowed, [=](const Node& node) -> Reading<Bound> {
+      allowed, [=](const Node& node) -> ParsedValue<Bound> {
         const Text* const written = node.as<Text>();
         if (written == nullptr || written->text.find_first_of("{*+") == std::string::npos)
           return converted<Bound>(plain, [](Duration time) { return Bound{time}; }).read(node);

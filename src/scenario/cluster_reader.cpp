@@ -12,7 +12,7 @@ namespace hearsay::scenario {
 namespace {
 
 constexpr NodeId kUsualServers = 5;
-constexpr std::size_t kMostGroups = 100;
+constexpr std::size_t kMaxGroups = 100;
 
 /// Why a group may not have this name; empty: it may.
 std::string_view refusal_of(std::string_view name) {
@@ -24,34 +24,35 @@ std::string_view refusal_of(std::string_view name) {
 }
 
 /// Adds a group without nodes if its nodes are wrong, so that no error is reported where it is named.
-void read_group(Member& member, Members& members, std::vector<Problem>& problems) {
+void read_group(Member& member, ClusterNames& members, std::vector<InputProblem>& problems) {
   const auto refuse = [&](const Location& where, std::string_view why) {
     problems.push_back({where, fmt::format("group {} in [cluster.groups] {}", quote(member.key), why)});
   };
   if (const std::string_view why = refusal_of(member.key); !why.empty()) return refuse(member.where, why);
-  Reading<Selector> reading = read_as_meant(selector(Selects::group, members), member.node);
+  ParsedValue<Selector> reading = read_as_meant(selector(SelectorContext::group, members), member.node);
   if (!reading.value) refuse(member.node.where, reading.why);
   members.groups.emplace(member.key, reading.value.value_or(Selector{Selector::Kind::ids}));
 }
 
-void read_groups(Fields& fields, Members& members, std::vector<Problem>& problems) {
+void read_groups(Fields& fields, ClusterNames& members, std::vector<InputProblem>& problems) {
   Member* groups = fields.take(declared<ClusterKeys>().groups);
   if (groups == nullptr) return;
   Table* table = std::get_if<Table>(&groups->node.value);
   if (table == nullptr)
     return fields.refuse(
         *groups, fmt::format("must be a table, written [cluster.groups], not {}", describe(groups->node)));
-  if (table->members.size() > kMostGroups)
+  if (table->members.size() > kMaxGroups)
     return fields.refuse(
-        *groups, fmt::format("has {} groups; at most {} are possible", table->members.size(), kMostGroups));
+        *groups, fmt::format("has {} groups; at most {} are possible", table->members.size(), kMaxGroups));
   for (Member& member : table->members) read_group(member, members, problems);
 }
 
 }  // namespace
 
-Cluster read_cluster(Fields fields, Members& members, std::vector<Problem>& problems, bool of_servers) {
+ClusterConfig read_cluster(Fields fields, ClusterNames& members, std::vector<InputProblem>& problems,
+                           bool of_servers) {
   const auto& keys = declared<ClusterKeys>();
-  Cluster cluster;
+  ClusterConfig cluster;
   if (of_servers && fields.take(keys.nodes) == nullptr)
     members.nodes = cluster.nodes = kUsualServers;
   else if (fields.require(keys.nodes, cluster.nodes))

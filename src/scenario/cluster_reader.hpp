@@ -12,6 +12,7 @@ namespace hearsay::scenario {
 
 /// Reads the table [cluster]. Adds what is wrong to `problems`, and what is known of the cluster to
 /// `members`.
-Cluster read_cluster(Fields fields, Members& members, std::vector<Problem>& problems, bool of_servers);
+ClusterConfig read_cluster(Fields fields, ClusterNames& members, std::vector<InputProblem>& problems,
+                           bool of_servers);
 
 }  // namespace hearsay::scenario

@@ -62,43 +62,43 @@ class Cursor {
 
 struct MetricName {
   std::string_view name;
-  Metric metric;
+  MetricId metric;
   std::string_view example = {};  // the name with a field; empty: the metric has no fields
   std::string_view meaning = {};
-  const Figure* figure = nullptr;
+  const MetricSpec* spec = nullptr;
 };
 
 constexpr auto kMetrics = std::to_array<MetricName>({
-    {"commit_rate", Metric::commit_rate, "",
+    {"commit_rate", MetricId::commit_rate, "",
      "the fraction of versions that reach all nodes before their deadline; commit_rate(within = \"5s\") sets "
      "a shorter time"},
-    {"commit_latency", Metric::commit_latency, "commit_latency.p99",
+    {"commit_latency", MetricId::commit_latency, "commit_latency.p99",
      "the time from publishing a version until all nodes have it; that of a lost version is infinite"},
-    {"lost", Metric::lost, "", "the number of versions that were not committed before their deadline"},
-    {"coverage", Metric::coverage, "",
+    {"lost", MetricId::lost, "", "the number of versions that were not committed before their deadline"},
+    {"coverage", MetricId::coverage, "",
      "nodes reached: the fraction of nodes that hold a version when the run ends, averaged over all "
      "versions"},
-    {"messages", Metric::messages, "messages.per_version",
+    {"messages", MetricId::messages, "messages.per_version",
      "the messages of the whole run; redundancy counts the useless ones for each that brought a node a new "
      "version"},
-    {"fault", Metric::fault, "fault.NAME.hit",
+    {"fault", MetricId::fault, "fault.NAME.hit",
      "how many messages or nodes the fault with this name has hit, or could have hit"},
-    {"recovery", Metric::recovery, "",
+    {"recovery", MetricId::recovery, "",
      "the time from the end of the last fault until every node that is up has the versions that the faults "
      "kept from it"},
-    {"converged", Metric::converged, "",
+    {"converged", MetricId::converged, "",
      "for a map, all nodes that are up eventually serve the same values; it takes no bound"},
-    {"staleness", Metric::staleness, "staleness.p99",
+    {"staleness", MetricId::staleness, "staleness.p99",
      "for a map of built-in nodes, how long a node served an old value after a newer one was written"},
 });
 
-/// Those, and the figures of checks.
-std::vector<MetricName> metrics_with(std::span<const Figure* const> figures) {
+/// Those, and the metrics of checks.
+std::vector<MetricName> metrics_with(std::span<const MetricSpec* const> metrics) {
   std::vector<MetricName> all(kMetrics.begin(), kMetrics.end());
-  for (const Figure* figure : figures) {
-    all.push_back({figure->name, Metric::figure, {}, {}, figure});
-    if (const auto word = std::ranges::find(all, figure->word, &MetricName::name); word != all.end())
-      word->figure = figure;
+  for (const MetricSpec* metric_spec : metrics) {
+    all.push_back({metric_spec->name, MetricId::of_check, {}, {}, metric_spec});
+    if (const auto word = std::ranges::find(all, metric_spec->word, &MetricName::name); word != all.end())
+      word->spec = metric_spec;
   }
   return all;
 }
@@ -179,33 +179,34 @@ void read_metric(Cursor& cursor, Condition& condition, const std::vector<std::st
   const std::string_view name = take_name(cursor, names_of(metrics, &MetricName::name), "metric");
   const MetricName& metric = *std::ranges::find(metrics, name, &MetricName::name);
   condition.metric = metric.metric;
-  condition.figure = metric.figure;
+  condition.spec = metric.spec;
   if (!metric.example.empty() && !cursor.take("."))
     cursor.expected(fmt::format("a field, as in {},", quote(metric.example)));
-  if (condition.metric == Metric::commit_latency) read_latency_field(cursor, condition);
-  if (condition.metric == Metric::messages) {
+  if (condition.metric == MetricId::commit_latency) read_latency_field(cursor, condition);
+  if (condition.metric == MetricId::messages) {
     condition.field = take_name(cursor, kFieldsOfMessages, "field");
   }
-  if (condition.metric == Metric::staleness) condition.field = take_name(cursor, kFieldsOfStaleness, "field");
-  if (condition.metric == Metric::fault) read_fault(cursor, condition, faults);
-  if (condition.metric == Metric::commit_rate && cursor.take("(")) read_within(cursor, condition);
+  if (condition.metric == MetricId::staleness)
+    condition.field = take_name(cursor, kFieldsOfStaleness, "field");
+  if (condition.metric == MetricId::fault) read_fault(cursor, condition, faults);
+  if (condition.metric == MetricId::commit_rate && cursor.take("(")) read_within(cursor, condition);
 }
 
 struct Sign {
   std::string_view text;
-  Comparison comparison;
+  CompareOp comparison;
 };
 
 // The longer ones first, since ">=" starts with ">".
-constexpr std::array<Sign, 5> kSigns = {{{">=", Comparison::at_least},
-                                         {"<=", Comparison::at_most},
-                                         {"==", Comparison::equal},
-                                         {">", Comparison::above},
-                                         {"<", Comparison::below}}};
+constexpr std::array<Sign, 5> kSigns = {{{">=", CompareOp::at_least},
+                                         {"<=", CompareOp::at_most},
+                                         {"==", CompareOp::equal},
+                                         {">", CompareOp::above},
+                                         {"<", CompareOp::below}}};
 
-Comparison read_comparison(Cursor& cursor, bool of_rate) {
+CompareOp read_comparison(Cursor& cursor, bool of_rate) {
   for (const Sign& sign : kSigns) {
-    if ((sign.comparison != Comparison::equal || !of_rate) && cursor.take(sign.text)) return sign.comparison;
+    if ((sign.comparison != CompareOp::equal || !of_rate) && cursor.take(sign.text)) return sign.comparison;
   }
   cursor.expected(of_rate ? "a comparison (>=, <=, >, <)" : "a comparison (>=, <=, >, <, ==)");
 }
@@ -257,8 +258,8 @@ double read_bound(Cursor& cursor, const Condition& condition) {
   const BoundKind kind = bound_kind(condition);
   const std::optional<double> bound = kind.parse(cursor.until(""));
   if (!bound) cursor.expected(kind.allowed);
-  if (condition.metric == Metric::commit_rate) refuse_certainty(cursor, condition, *bound);
-  if (condition.quantile > 0 && condition.comparison == Comparison::below && *bound == 0)
+  if (condition.metric == MetricId::commit_rate) refuse_certainty(cursor, condition, *bound);
+  if (condition.quantile > 0 && condition.comparison == CompareOp::below && *bound == 0)
     cursor.expected("a duration above 0s");
   return *bound;
 }
@@ -267,27 +268,28 @@ double read_bound(Cursor& cursor, const Condition& condition) {
 
 bool Condition::holds(double observed) const {
   switch (comparison) {
-    case Comparison::at_least:
+    case CompareOp::at_least:
       return observed >= bound;
-    case Comparison::at_most:
+    case CompareOp::at_most:
       return observed <= bound;
-    case Comparison::above:
+    case CompareOp::above:
       return observed > bound;
-    case Comparison::below:
+    case CompareOp::below:
       return observed < bound;
-    case Comparison::equal:
+    case CompareOp::equal:
       break;
   }
   return observed == bound;
 }
 
 Condition parse_condition(std::string_view text, const Location& where,
-                          const std::vector<std::string>& faults, std::span<const Figure* const> figures) {
+                          const std::vector<std::string>& faults,
+                          std::span<const MetricSpec* const> metrics) {
   Cursor cursor(text, where);
   Condition condition;
-  read_metric(cursor, condition, faults, metrics_with(figures));
-  if (condition.metric == Metric::converged) {
-    condition.comparison = Comparison::equal;  // it holds if nodes differ in no key
+  read_metric(cursor, condition, faults, metrics_with(metrics));
+  if (condition.metric == MetricId::converged) {
+    condition.comparison = CompareOp::equal;  // it holds if nodes differ in no key
     if (!cursor.until("").empty()) cursor.expected("nothing more");
     return condition;
   }
@@ -297,11 +299,11 @@ Condition parse_condition(std::string_view text, const Location& where,
 }
 
 std::vector<ListedMetric> listed_metrics() {
-  const std::map<Metric, Names> fields = {
-      {Metric::commit_latency, {"min", "max", "any quantile"}},
-      {Metric::messages, {kFieldsOfMessages.begin(), kFieldsOfMessages.end()}},
-      {Metric::fault, {kFieldsOfFaults.begin(), kFieldsOfFaults.end()}},
-      {Metric::staleness, {kFieldsOfStaleness.begin(), kFieldsOfStaleness.end()}}};
+  const std::map<MetricId, Names> fields = {
+      {MetricId::commit_latency, {"min", "max", "any quantile"}},
+      {MetricId::messages, {kFieldsOfMessages.begin(), kFieldsOfMessages.end()}},
+      {MetricId::fault, {kFieldsOfFaults.begin(), kFieldsOfFaults.end()}},
+      {MetricId::staleness, {kFieldsOfStaleness.begin(), kFieldsOfStaleness.end()}}};
   std::vector<ListedMetric> all;
   for (const MetricName& each : kMetrics) {
     all.push_back({std::string(each.name), std::string(each.meaning)});

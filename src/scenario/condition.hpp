@@ -11,11 +11,11 @@
 
 #include "base/errors.hpp"
 #include "base/time.hpp"
-#include "scenario/figure.hpp"
+#include "scenario/metric_spec.hpp"
 
 namespace hearsay::scenario {
 
-enum class Metric {
+enum class MetricId {
   commit_rate,     ///< share of versions that commit (`within` a time, if given): a rate
   commit_latency,  ///< its pNN <= T is judged as the rate "at least NN % commit within T", its pNN >= T as
                    ///< "at most NN % commit in less than T"; min and max are facts
@@ -24,48 +24,46 @@ enum class Metric {
   messages,  ///< messages.sent, .delivered, … .per_version, .redundancy
   fault,     ///< fault.NAME.hit, fault.NAME.eligible
   recovery,  ///< from when the faults healed until every node that is up holds every version published before
-  converged,  ///< all nodes that are up serve the same values at the end; the figure counts the keys in which
+  converged,  ///< all nodes that are up serve the same values at the end; the metric counts the keys in which
               ///< they differ
   staleness,  ///< how long nodes went on serving values after newer ones were written: p50, p99 or max
-  figure,     ///< of a check of programs
+  of_check,   ///< of a check of programs
   signature,  ///< It is 1 if some finding has the signature in `field`.
 };
 
-enum class Comparison { at_least, at_most, above, below, equal };
+enum class CompareOp { at_least, at_most, above, below, equal };
 
 /// A condition on the outcome, read from a text such as `commit_rate(within = "5s") >= 99%`.
 struct Condition {
-  Metric metric = Metric::lost;
-  std::string field;               ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
-  std::string fault;               ///< the name, for Metric::fault
-  const Figure* figure = nullptr;  ///< for Metric::figure
-  double quantile = 0;             ///< 0.99 for p99; 0: no quantile
+  MetricId metric = MetricId::lost;
+  std::string field;  ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
+  std::string fault;  ///< the name, for Metric::fault
+  const MetricSpec* spec = nullptr;  ///< for Metric::metric
+  double quantile = 0;               ///< 0.99 for p99; 0: no quantile
   std::optional<Duration> within;
-  Comparison comparison = Comparison::at_least;
+  CompareOp comparison = CompareOp::at_least;
   double bound = 0;  ///< shares as 0..1, durations in microseconds, counts as they are
 
-  /// Whether the figure is a duration.
+  /// Whether the metric is a duration.
   bool is_time() const {
-    return metric == Metric::commit_latency || metric == Metric::recovery || metric == Metric::staleness ||
-           (figure != nullptr && figure->unit == Figure::Unit::time);
+    return metric == MetricId::commit_latency || metric == MetricId::recovery ||
+           metric == MetricId::staleness || (spec != nullptr && spec->unit == MetricSpec::Unit::time);
   }
   bool is_share() const {
-    return metric == Metric::commit_rate || metric == Metric::coverage ||
-           (figure != nullptr && figure->unit == Figure::Unit::share);
+    return metric == MetricId::commit_rate || metric == MetricId::coverage ||
+           (spec != nullptr && spec->unit == MetricSpec::Unit::share);
   }
-  /// Whether the figure is a ratio of messages, and not a count.
+  /// Whether the metric is a ratio of messages, and not a count.
   bool is_ratio() const { return field == "per_version" || field == "redundancy"; }
 
   /// Whether it is judged statistically, as a rate. All other conditions are judged as observed.
-  bool is_rate() const { return metric == Metric::commit_rate || quantile > 0; }
+  bool is_rate() const { return metric == MetricId::commit_rate || quantile > 0; }
 
   /// Whether the comparison is > or >=, and whether it is < or <=.
-  bool is_lower_bound() const {
-    return comparison == Comparison::at_least || comparison == Comparison::above;
-  }
-  bool is_upper_bound() const { return comparison == Comparison::at_most || comparison == Comparison::below; }
+  bool is_lower_bound() const { return comparison == CompareOp::at_least || comparison == CompareOp::above; }
+  bool is_upper_bound() const { return comparison == CompareOp::at_most || comparison == CompareOp::below; }
 
-  /// Whether this value of the figure meets the bound.
+  /// Whether this value of the metric meets the bound.
   bool holds(double observed) const;
 };
 
@@ -74,7 +72,7 @@ struct Condition {
 /// are the names allowed in fault.NAME, and `figures` those of the checks.
 Condition parse_condition(std::string_view text, const Location& where,
                           const std::vector<std::string>& faults,
-                          std::span<const Figure* const> figures = {});
+                          std::span<const MetricSpec* const> metrics = {});
 
 struct ListedMetric {
   std::string name;

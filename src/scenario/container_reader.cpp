@@ -36,7 +36,7 @@ void read_entries(Fields& fields, const DeclaredKey& key, const ValueType<std::s
   for (const Member& each : table->members) take(each.key, type.read(each.node).value.value());
 }
 
-Mount read_mount(Node& node, std::vector<Problem>& problems) {
+Mount read_mount(Node& node, std::vector<InputProblem>& problems) {
   const auto& keys = declared<MountKeys>();
   Fields fields(std::get<Table>(node.value), node.where, " in a mount", problems);
   Mount mount;
@@ -51,7 +51,7 @@ Mount read_mount(Node& node, std::vector<Problem>& problems) {
   return mount;
 }
 
-ImageBuild build_in(Node& table, bool is_base, std::vector<Problem>& problems) {
+ImageBuild build_in(Node& table, bool is_base, std::vector<InputProblem>& problems) {
   const auto& keys = declared<BuildKeys>();
   Fields fields(std::get<Table>(table.value), table.where, " in \"build\"", problems);
   ImageBuild build;
@@ -71,7 +71,7 @@ ImageBuild build_in(Node& table, bool is_base, std::vector<Problem>& problems) {
   return build;
 }
 
-std::optional<ImageBuild> read_build(Fields& container, std::vector<Problem>& problems) {
+std::optional<ImageBuild> read_build(Fields& container, std::vector<InputProblem>& problems) {
   Member* const member = container.take(declared<ContainerKeys>().build);
   Table* const table = member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
   if (member != nullptr && table == nullptr)
@@ -81,8 +81,8 @@ std::optional<ImageBuild> read_build(Fields& container, std::vector<Problem>& pr
 }
 
 /// Returns whether a group waits for itself, by way of others. `chain` has the groups that wait for this one.
-bool waits_in_a_circle(const Programs& programs, const std::string& name, std::vector<std::string>& chain,
-                       std::set<std::string>& sound) {
+bool waits_in_a_circle(const ProgramConfig& programs, const std::string& name,
+                       std::vector<std::string>& chain, std::set<std::string>& sound) {
   const auto group = std::ranges::find(programs.groups, name, &Group::name);
   if (group == programs.groups.end() || !group->server || !group->server->container || sound.contains(name))
     return false;
@@ -117,7 +117,7 @@ int signal_named(std::string_view name) {
 }
 
 ValueType<std::string> literal_text() {
-  return {"a string", [](const Node& node) -> Reading<std::string> {
+  return {"a string", [](const Node& node) -> ParsedValue<std::string> {
             const Text* const text = node.as<Text>();
             if (text == nullptr || text->text.find('\0') != std::string::npos)
               return {{}, mismatch("a string", node)};
@@ -127,11 +127,11 @@ ValueType<std::string> literal_text() {
 
 ValueType<std::vector<std::string>> literal_words() {
   const std::string allowed = R"(a list of strings, such as ["serve", "--port=80"])";
-  return {allowed, [allowed](const Node& node) -> Reading<std::vector<std::string>> {
+  return {allowed, [allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
             if (node.as<Array>() == nullptr) return {{}, mismatch(allowed, node)};
             std::vector<std::string> words;
             for (const Node& each : *node.as<Array>()) {
-              const Reading<std::string> word = literal_text().read(each);
+              const ParsedValue<std::string> word = literal_text().read(each);
               if (!word.value) return {{}, mismatch(allowed, node)};
               words.push_back(*word.value);
             }
@@ -151,7 +151,7 @@ ValueType<std::string> path_in_image() {
 ValueType<std::uint32_t> fixed_address() {
   const std::string allowed = R"(an address of IPv4 in "subnet", such as "10.0.0.5")";
   return {
-      allowed, [allowed](const Node& node) -> Reading<std::uint32_t> {
+      allowed, [allowed](const Node& node) -> ParsedValue<std::uint32_t> {
         in_addr address = {};
         if (node.as<Text>() == nullptr || inet_pton(AF_INET, node.as<Text>()->text.c_str(), &address) != 1)
           return {{}, mismatch(allowed, node)};
@@ -167,7 +167,7 @@ bool has_images(const Table& nodes) {
                               [](const Node& each) { return each.as<Table>()->find("image") != nullptr; }));
 }
 
-std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& problems) {
+std::optional<Container> read_container(Fields& nodes, std::vector<InputProblem>& problems) {
   const auto& keys = declared<ContainerKeys>();
   Container container;
   const bool has_image = nodes.read(declared<NodesKeys>().image, container.image);
@@ -208,8 +208,8 @@ std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& pro
   return container;
 }
 
-void check_containers(const Programs& programs, NodeId nodes, const Location& where,
-                      std::vector<Problem>& problems) {
+void check_containers(const ProgramConfig& programs, NodeId nodes, const Location& where,
+                      std::vector<InputProblem>& problems) {
   const auto refuse = [&](NodeId node, const std::string& why) {
     const Group* const group = group_of(programs, node);
     if (problems.empty())
@@ -219,7 +219,7 @@ void check_containers(const Programs& programs, NodeId nodes, const Location& wh
   };
   std::set<std::uint32_t> addresses;
   std::set<std::string> sound;
-  for (NodeId node = 0; node < std::min(nodes, kMostProcesses); ++node) {
+  for (NodeId node = 0; node < std::min(nodes, kMaxProcesses); ++node) {
     const Group* const group = group_of(programs, node);
     const Server& server = server_of(programs, node);
     if (!server.container && (group != nullptr ? group->command : programs.command) == kOwnArguments)

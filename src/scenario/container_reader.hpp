@@ -20,10 +20,10 @@ ValueType<std::uint32_t> fixed_address();
 bool has_images(const Table& nodes);
 
 /// Returns nothing if there is no image.
-std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& problems);
+std::optional<Container> read_container(Fields& nodes, std::vector<InputProblem>& problems);
 
 /// Reports what does not fit the other nodes. `where` is the place of [nodes].
-void check_containers(const Programs& programs, NodeId nodes, const Location& where,
-                      std::vector<Problem>& problems);
+void check_containers(const ProgramConfig& programs, NodeId nodes, const Location& where,
+                      std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

@@ -31,11 +31,11 @@ std::optional<std::string> to_utf8(std::string bytes, const char* encoding) {
   char* from = bytes.data();
   char* to = text.data();
   std::size_t unread = bytes.size();
-  std::size_t room = text.size();
-  iconv(converter, &from, &unread, &to, &room);
+  std::size_t space = text.size();
+  iconv(converter, &from, &unread, &to, &space);
   iconv_close(converter);
   if (unread > 0) return {};
-  text.resize(text.size() - room);
+  text.resize(text.size() - space);
   return text;
 }
 

@@ -30,13 +30,13 @@ constexpr std::string_view kADomainName =
 
 /// Resolvers take digits for an address, and answer for localhost themselves.
 bool is_domain_name(std::string_view name) {
-  constexpr std::size_t kMostBytes = 253;
+  constexpr std::size_t kMaxBytes = 253;
   static const Pattern labels(R"(^(?:\w(?:[\w-]{0,61}\w)?\.)*\w(?:[\w-]{0,61}\w)?$)");
-  return name.size() <= kMostBytes && labels.is_in(name) && lower_case(name) != "localhost" &&
+  return name.size() <= kMaxBytes && labels.is_in(name) && lower_case(name) != "localhost" &&
          name.find_first_not_of("0123456789.") != std::string_view::npos;
 }
 
-void read_subnet(Fields& fields, NodeId nodes, Programs& programs) {
+void read_subnet(Fields& fields, NodeId nodes, ProgramConfig& programs) {
   Subnet subnet = {};
   if (!fields.read(declared<NodesKeys>().subnet, subnet)) return;
   const Server& server = programs.server.value();
@@ -50,21 +50,22 @@ void read_subnet(Fields& fields, NodeId nodes, Programs& programs) {
   programs.subnet = subnet;
 }
 
-void read_names(Fields& fields, const Members& members, Programs& programs, std::vector<Problem>& problems) {
-  constexpr std::size_t kMostNames = 1'000;
+void read_names(Fields& fields, const ClusterNames& members, ProgramConfig& programs,
+                std::vector<InputProblem>& problems) {
+  constexpr std::size_t kMaxNames = 1'000;
   Member* const names = fields.find("names");
   if (names == nullptr) return;
   Table* const table = std::get_if<Table>(&names->node.value);
-  if (table == nullptr || table->members.size() > kMostNames)
+  if (table == nullptr || table->members.size() > kMaxNames)
     return fields.refuse(*names,
                          R"(must be a table of at most 1000 names, such as { "gossip.local" = "*" })");
   for (Member& each : table->members) {
     const auto refuse = [&](const std::string& why) {
       problems.push_back({each.where, fmt::format("name {} in [nodes.names] {}", quote(each.key), why)});
     };
-    const Reading<std::string> name = domain_name().read({{}, Text{each.key, {}}});
+    const ParsedValue<std::string> name = domain_name().read({{}, Text{each.key, {}}});
     const Table* const inner = each.node.as<Table>();
-    const Reading<Selector> nodes = read_as_meant(selector(Selects::nodes, members), each.node);
+    const ParsedValue<Selector> nodes = read_as_meant(selector(SelectorContext::nodes, members), each.node);
     if (!name.value)
       refuse(fmt::format("must be {}", kADomainName));
     else if (inner != nullptr || (nodes.value && nodes.value->random()))
@@ -78,8 +79,9 @@ void read_names(Fields& fields, const Members& members, Programs& programs, std:
 }
 
 /// A name may be that of a host and of its group, but it must not stand for two things.
-void check_hostnames(Fields& fields, NodeId nodes, const Programs& programs, std::vector<Problem>& problems) {
-  constexpr std::size_t kMostBytes = 64;  // in Linux
+void check_hostnames(Fields& fields, NodeId nodes, const ProgramConfig& programs,
+                     std::vector<InputProblem>& problems) {
+  constexpr std::size_t kMaxBytes = 64;  // in Linux
   std::map<std::string, NodeId> hosts;
   for (NodeId node = 0; node < nodes && !has_containers(programs); ++node) hosts[name_of_node(node)] = node;
   for (NodeId node = 0; node < nodes; ++node) {
@@ -88,7 +90,7 @@ void check_hostnames(Fields& fields, NodeId nodes, const Programs& programs, std
       problems.push_back({server_of(programs, node).where_hostname,
                           fmt::format("\"hostname\" gives node {} the name {}, {}", node, quote(name), why)});
     };
-    if (!is_domain_name(name) || name.size() > kMostBytes)
+    if (!is_domain_name(name) || name.size() > kMaxBytes)
       return refuse(fmt::format("but it must be {}, and 64 in all", kADomainName));
     if (const NodeId other = hosts.try_emplace(lower_case(name), node).first->second; other != node)
       return refuse(
@@ -107,8 +109,8 @@ void check_hostnames(Fields& fields, NodeId nodes, const Programs& programs, std
 ValueType<std::string> private_path() {
   const std::string allowed = R"(an absolute path without "." and "..", such as "/data")";
   return {
-      allowed, [allowed](const Node& node) -> Reading<std::string> {
-        constexpr std::size_t kMostBytes = 1'000;
+      allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
+        constexpr std::size_t kMaxBytes = 1'000;
         static const Pattern form(R"(^(?:/[^/\x00-\x1f]{1,255})*/?$)");
         static const Pattern dots(R"(/\.\.?(?:/|$))");
         static const Pattern volume(R"(^[^:]+:(/[^:]*)(?::[a-zA-Z,]+)?$)");
@@ -120,7 +122,7 @@ ValueType<std::string> private_path() {
               fmt::format(
                   "cannot have the volume {}. Write only the path that the program uses: {}. It begins empty",
                   quote(text->text), quote(targets.front()))};
-        if (text == nullptr || !text->text.starts_with('/') || text->text.size() > kMostBytes ||
+        if (text == nullptr || !text->text.starts_with('/') || text->text.size() > kMaxBytes ||
             !form.is_in(text->text) || dots.is_in(text->text))
           return {{}, mismatch(allowed, node)};
         const std::string path = text->text.substr(0, text->text.find_last_not_of('/') + 1);
@@ -154,19 +156,19 @@ std::optional<Subnet> subnet_in(std::string_view text) {
 ValueType<std::string> restart_policy() {
   const std::string allowed =
       R"("no", "on-failure", "always", "unless-stopped", or a limit such as "on-failure:3")";
-  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+  return {allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
             if (const Text* const text = node.as<Text>(); text != nullptr && limit_in_policy(text->text))
               return {text->text};
-            const Reading<std::string> plain =
+            const ParsedValue<std::string> plain =
                 choice({"no", "on-failure", "always", "unless-stopped"}).read(node);
-            return plain.value ? plain : Reading<std::string>{{}, mismatch(allowed, node)};
+            return plain.value ? plain : ParsedValue<std::string>{{}, mismatch(allowed, node)};
           }};
 }
 
 ValueType<Subnet> private_subnet() {
   const std::string allowed =
       R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24"; or any network without its first addresses, such as { network = "10.0.0.0/24", skip = 1 })";
-  return {allowed, [allowed](const Node& node) -> Reading<Subnet> {
+  return {allowed, [allowed](const Node& node) -> ParsedValue<Subnet> {
             const Table* const table = node.as<Table>();
             const Text* const text = table == nullptr ? node.as<Text>() : table->find_text("network");
             const std::optional<Subnet> written = text == nullptr ? std::nullopt : subnet_in(text->text);
@@ -191,7 +193,7 @@ ValueType<Subnet> private_subnet() {
 }
 
 ValueType<std::string> domain_name() {
-  return {std::string(kADomainName), [](const Node& node) -> Reading<std::string> {
+  return {std::string(kADomainName), [](const Node& node) -> ParsedValue<std::string> {
             std::string_view name = node.as<Text>() == nullptr ? std::string_view() : node.as<Text>()->text;
             if (name.ends_with('.')) name.remove_suffix(1);
             if (!is_domain_name(name)) return {{}, mismatch(kADomainName, node)};
@@ -201,13 +203,13 @@ ValueType<std::string> domain_name() {
 
 ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type) {
   const std::string allowed = type.allowed + "; or a list of at most 100";
-  return {allowed, [type, allowed](const Node& node) -> Reading<std::vector<std::string>> {
-            constexpr std::size_t kMost = 100;
+  return {allowed, [type, allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
+            constexpr std::size_t kMax = 100;
             const Array all = node.as<Array>() != nullptr ? *node.as<Array>() : Array{node};
-            if (all.empty() || all.size() > kMost) return {{}, mismatch(allowed, node)};
+            if (all.empty() || all.size() > kMax) return {{}, mismatch(allowed, node)};
             std::vector<std::string> texts;
             for (const Node& each : all) {
-              Reading<std::string> one = type.read(each);
+              ParsedValue<std::string> one = type.read(each);
               if (!one.value) return {{}, std::move(one.why)};
               texts.push_back(*std::move(one.value));
             }
@@ -223,10 +225,10 @@ void read_deployment(Fields& fields, Server& server) {
   fields.read(keys.after, server.after);
   std::string restart = "no";
   fields.read(keys.restart, restart);
-  server.restart = restart == "no"                     ? Restart::never
-                   : restart.starts_with("on-failure") ? Restart::on_failure
-                                                       : Restart::always;
-  server.most_restarts = limit_in_policy(restart).value_or(0);
+  server.restart = restart == "no"                     ? RestartPolicy::never
+                   : restart.starts_with("on-failure") ? RestartPolicy::on_failure
+                                                       : RestartPolicy::always;
+  server.max_restarts = limit_in_policy(restart).value_or(0);
   std::vector<std::string> paths;
   fields.read(keys.private_paths, paths);
   std::ranges::sort(paths);
@@ -237,10 +239,10 @@ void read_deployment(Fields& fields, Server& server) {
       fields.refuse(*member, "cannot be combined with \"one_process\": all nodes share one machine");
 }
 
-void read_addresses(Fields& nodes, const Members& members, Programs& programs,
-                    std::vector<Problem>& problems) {
-  constexpr NodeId kMostChecked = 1'000;  // so many are refused anyway
-  const NodeId count = std::min(members.nodes.value_or(0), kMostChecked);
+void read_addresses(Fields& nodes, const ClusterNames& members, ProgramConfig& programs,
+                    std::vector<InputProblem>& problems) {
+  constexpr NodeId kMaxChecked = 1'000;  // so many are refused anyway
+  const NodeId count = std::min(members.nodes.value_or(0), kMaxChecked);
   read_subnet(nodes, count, programs);
   read_names(nodes, members, programs, problems);
   if (problems.empty()) check_hostnames(nodes, count, programs, problems);

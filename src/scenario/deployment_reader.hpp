@@ -32,7 +32,7 @@ ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& ty
 void read_deployment(Fields& fields, Server& server);
 
 /// Reads "subnet" and "names", and checks the host names. The groups must have been read.
-void read_addresses(Fields& nodes, const Members& members, Programs& programs,
-                    std::vector<Problem>& problems);
+void read_addresses(Fields& nodes, const ClusterNames& members, ProgramConfig& programs,
+                    std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

@@ -18,7 +18,7 @@ namespace {
 using Shape = DurationModel::Shape;
 
 constexpr std::string_view kDurations = "unit us, ms, s, m or h; at most 1000h";
-constexpr Duration kMostMean = kHour;
+constexpr Duration kMaxMean = kHour;
 
 using NamedShape = std::pair<std::string_view, Shape>;
 
@@ -38,7 +38,7 @@ bool is_bare_number(const Node& node) {
 /// A type that `parse` reads from a text with units of time.
 template <typename T, typename Parse>
 ValueType<T> span_of(const std::string& allowed, Parse parse) {
-  return {allowed, [allowed, parse](const Node& node) -> Reading<T> {
+  return {allowed, [allowed, parse](const Node& node) -> ParsedValue<T> {
             const auto* text = node.as<Text>();
             std::optional<T> span;
             if (text != nullptr) span = parse(text->text);
@@ -68,8 +68,8 @@ struct DistributionKeys : KeysOfTable {
   TypedKey<Shape> distribution = add("distribution", shape(), {});
   TypedKey<Duration> mean = add("mean", duration(1, "20ms"), {});
   TypedKey<Duration> jitter = add("jitter", duration(1, "5ms"), {});
-  TypedKey<Duration> least = add("min", duration(0, "1ms"), {});
-  TypedKey<Duration> most = add("max", duration(1, "1s"), {});
+  TypedKey<Duration> min = add("min", duration(0, "1ms"), {});
+  TypedKey<Duration> max = add("max", duration(1, "1s"), {});
 };
 
 /// Reads a table { distribution, mean, jitter, min, max }.
@@ -78,12 +78,12 @@ class DistributionReader {
   DistributionReader(const Node& node, Table table)
       : table_(std::move(table)), fields_(table_, node.where, " in a distribution", reading_.inside) {}
 
-  Reading<DurationModel> read() {
+  ParsedValue<DurationModel> read() {
     const bool shaped = fields_.require(keys_.distribution, model_.shape);
     fields_.require(keys_.mean, model_.mean);
     read_jitter(shaped);
-    fields_.read(keys_.least, model_.low);
-    fields_.read(keys_.most, model_.high);
+    fields_.read(keys_.min, model_.low);
+    fields_.read(keys_.max, model_.high);
     fields_.finish();
     if (right()) check();
     if (right()) reading_.value = model_;
@@ -104,18 +104,18 @@ class DistributionReader {
   }
 
   void check() {
-    refuse_above("mean", model_.mean, kMostMean, "");
-    refuse_above("jitter", model_.jitter, kMostMean, "");
+    refuse_above("mean", model_.mean, kMaxMean, "");
+    refuse_above("jitter", model_.jitter, kMaxMean, "");
     refuse_above("min", model_.low, model_.high, "\"max\", ");
     if (!right()) return;
     refuse_above("mean", model_.mean, model_.high, "\"max\", ");
     if (model_.mean < model_.low) refuse("mean", "must be at least \"min\", ", model_.low, model_.mean);
-    if (model_.high == kNever && RandomDuration(model_).most() > kHour)
+    if (model_.high == kNever && RandomDuration(model_).max() > kHour)
       reading_.why = "can be longer than 1h: it needs a \"max\"";
   }
 
-  void refuse_above(std::string_view key, Duration span, Duration most, std::string_view name) {
-    if (span > most) refuse(key, fmt::format("must be at most {}", name), most, span);
+  void refuse_above(std::string_view key, Duration span, Duration maximum, std::string_view name) {
+    if (span > maximum) refuse(key, fmt::format("must be at most {}", name), maximum, span);
   }
 
   void refuse(std::string_view key, std::string_view must, Duration bound, Duration span) {
@@ -123,7 +123,7 @@ class DistributionReader {
                    fmt::format("{}{}, not {}", must, format_duration(bound), format_duration(span)));
   }
 
-  Reading<DurationModel> reading_;
+  ParsedValue<DurationModel> reading_;
   DurationModel model_ = {.high = kNever};
   Table table_;
   Fields fields_;
@@ -132,12 +132,12 @@ class DistributionReader {
 
 }  // namespace
 
-ValueType<Duration> duration(Duration least, std::string_view example) {
-  const std::string_view bound = least > 0 ? " above 0" : "";
+ValueType<Duration> duration(Duration minimum, std::string_view example) {
+  const std::string_view bound = minimum > 0 ? " above 0" : "";
   return span_of<Duration>(fmt::format("a duration{}, such as \"{}\" ({})", bound, example, kDurations),
-                           [least](std::string_view text) {
+                           [minimum](std::string_view text) {
                              const std::optional<Duration> span = parse_duration(text);
-                             return span && *span >= least ? span : std::nullopt;
+                             return span && *span >= minimum ? span : std::nullopt;
                            });
 }
 

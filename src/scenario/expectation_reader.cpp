@@ -16,7 +16,7 @@ namespace {
 
 ValueType<std::string> phase(const std::vector<std::string>& names) {
   const std::string allowed = declared<ExpectKeys>().during.allowed({}).text;
-  return {allowed, [allowed, names](const Node& node) -> Reading<std::string> {
+  return {allowed, [allowed, names](const Node& node) -> ParsedValue<std::string> {
             const auto* text = node.as<Text>();
             if (text == nullptr) return {{}, mismatch(allowed, node)};
             if (std::find(names.begin(), names.end(), text->text) != names.end()) return {text->text};
@@ -27,7 +27,7 @@ ValueType<std::string> phase(const std::vector<std::string>& names) {
 /// Reads one [[expect]].
 class ExpectationReader {
  public:
-  ExpectationReader(Node& node, std::vector<Problem>& problems)
+  ExpectationReader(Node& node, std::vector<InputProblem>& problems)
       : fields_(std::get<Table>(node.value), node.where, " in [[expect]]", problems) {}
 
   Expectation read(const std::vector<std::string>& phases) {
@@ -99,7 +99,7 @@ class ExpectationReader {
 }  // namespace
 
 Expectation read_expectation(Node& node, const std::vector<std::string>& phases,
-                             std::vector<Problem>& problems) {
+                             std::vector<InputProblem>& problems) {
   return ExpectationReader(node, problems).read(phases);
 }
 

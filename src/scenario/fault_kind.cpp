@@ -6,7 +6,8 @@
 
 namespace hearsay::scenario {
 
-std::vector<Misfit> exactly_one_of(const Fault& fault, const std::vector<std::string_view>& parameters) {
+std::vector<ParameterConflict> exactly_one_of(const Fault& fault,
+                                              const std::vector<std::string_view>& parameters) {
   const std::string either = "either " + listed(parameters, "or");
   std::string_view first;
   for (const std::string_view parameter : parameters) {

@@ -12,7 +12,7 @@
 namespace hearsay::scenario {
 
 /// An error in parameters that are right one by one, but do not fit together.
-struct Misfit {
+struct ParameterConflict {
   std::string_view key;  ///< the parameter to blame; empty: the fault as a whole
   std::string why;       ///< follows `"behind" in fault "late" ` or `fault "late" `
   std::string allowed;   ///< what would be right
@@ -27,7 +27,7 @@ struct FaultKind {
   std::vector<std::string_view> ramps = {};  ///< its shares and durations that take a `ramp`
 
   /// Finds errors in a fault of this kind whose keys are right one by one; null: there can be none.
-  std::vector<Misfit> (*check)(const Fault& fault) = nullptr;
+  std::vector<ParameterConflict> (*check)(const Fault& fault) = nullptr;
 
   Effect effect = Effect::drops;
   bool is_uniform = false;  ///< it treats each message alike, whatever it did to earlier ones
@@ -43,6 +43,7 @@ struct FaultKind {
 };
 
 /// For `check`: finds an error unless exactly one of `parameters` is there, as a value or as a ramp.
-std::vector<Misfit> exactly_one_of(const Fault& fault, const std::vector<std::string_view>& parameters);
+std::vector<ParameterConflict> exactly_one_of(const Fault& fault,
+                                              const std::vector<std::string_view>& parameters);
 
 }  // namespace hearsay::scenario

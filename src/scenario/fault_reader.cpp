@@ -33,7 +33,7 @@ std::string title_of(const Table& table, std::size_t index) {
 class FaultReader {
  public:
   FaultReader(Table& table, const Location& where, const std::string& title, const FaultContext& context,
-              std::vector<Problem>& problems)
+              std::vector<InputProblem>& problems)
       : table_(table),
         title_(title),
         context_(context),
@@ -75,14 +75,14 @@ class FaultReader {
     fields_.finish();
     fault_.written = table_;
     if (problems_.size() == before && kind->check != nullptr)
-      for (const Misfit& misfit : kind->check(fault_)) refuse(misfit);
+      for (const ParameterConflict& misfit : kind->check(fault_)) refuse(misfit);
     fault_.changes_cluster =
         problems_.size() == before && kind->changes_cluster != nullptr && kind->changes_cluster(fault_);
     return std::move(fault_);
   }
 
  private:
-  void refuse(const Misfit& misfit) {
+  void refuse(const ParameterConflict& misfit) {
     if (const Member* member = table_.find(misfit.key))
       fields_.refuse(*member, misfit.why, misfit.allowed);
     else
@@ -90,8 +90,8 @@ class FaultReader {
   }
 
   void refuse_names_of_phases() {
-    const bool warmup = fault_.name == kWarmup && context_.course.opens > 0;
-    const bool settle = fault_.name == kSettle && context_.course.closes != kNever;
+    const bool warmup = fault_.name == kWarmup && context_.schedule.opens > 0;
+    const bool settle = fault_.name == kSettle && context_.schedule.closes != kNever;
     if (warmup || settle)
       fields_.refuse(*fields_.find("name"), "is already the name of a phase in [run]", "another name");
   }
@@ -147,9 +147,9 @@ class FaultReader {
     Table* table = std::get_if<Table>(&member->node.value);
     if (table == nullptr) return fields_.refuse(*member, mismatch(keys_.when.allowed({}).text, member->node));
     Fields fields(*table, member->node.where, " in \"when\" of " + title_, problems_);
-    const Members without_roles = {context_.members.nodes, context_.members.groups};
+    const ClusterNames without_roles = {context_.members.nodes, context_.members.groups};
     const auto& keys = declared<WhenKeys>();
-    When& when = fault_.when.emplace();
+    LogTrigger& when = fault_.when.emplace();
     fields.require(keys.log, when.log);
     fields.read(keys.on, when.on, {&without_roles});
     fields.read(keys.after, when.after);
@@ -159,7 +159,7 @@ class FaultReader {
   }
 
   void read_window(bool lasting) {
-    const Spread spread = scenario::read_window(fields_, lasting, context_.course);
+    const RandomTimes spread = scenario::read_window(fields_, lasting, context_.schedule);
     fault_.window = spread.earliest;
     if (spread.at > 0 || spread.length > 0) fault_.spread = spread;
   }
@@ -182,13 +182,13 @@ class FaultReader {
   const Table& table_;
   const std::string& title_;
   const FaultContext& context_;
-  std::vector<Problem>& problems_;
+  std::vector<InputProblem>& problems_;
   Fields fields_;
   Fault fault_;
 };
 
 /// Reports names that were there before.
-void refuse_duplicates(std::span<const Node> tables, std::vector<Problem>& problems) {
+void refuse_duplicates(std::span<const Node> tables, std::vector<InputProblem>& problems) {
   std::map<std::string_view, const Location*> seen;
   for (const Node& node : tables) {
     const Table& table = std::get<Table>(node.value);
@@ -206,7 +206,7 @@ void refuse_duplicates(std::span<const Node> tables, std::vector<Problem>& probl
 
 }  // namespace
 
-std::map<std::string, bool, std::less<>> roles_of(const Programs& programs) {
+std::map<std::string, bool, std::less<>> roles_of(const ProgramConfig& programs) {
   std::map<std::string, bool, std::less<>> roles;
   if (programs.server)
     for (const auto& [name, role] : programs.server->roles) roles[name] = Pattern(role.match).groups() > 0;
@@ -217,7 +217,7 @@ void name_faults(std::span<Node> tables) {
   std::set<std::string> taken;
   for (const Node& node : tables)
     if (const Text* const name = node.as<Table>()->find_text("name")) taken.insert(name->text);
-  for (Node& node : tables.first(std::min(tables.size(), kMostFaults))) {
+  for (Node& node : tables.first(std::min(tables.size(), kMaxFaults))) {
     auto& table = std::get<Table>(node.value);
     const Text* const kind = table.find_text("kind");
     const std::string word = kind == nullptr ? "" : lower_case(trimmed(kind->text));
@@ -234,12 +234,12 @@ void name_faults(Table& scenario) {
 }
 
 std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
-                               std::vector<Problem>& problems) {
+                               std::vector<InputProblem>& problems) {
   std::vector<Fault> faults;
-  if (tables.size() > kMostFaults) {
-    problems.push_back({tables[kMostFaults].where,
-                        fmt::format("{} faults; a scenario has at most {}", tables.size(), kMostFaults),
-                        fmt::format("at most {} faults", kMostFaults)});
+  if (tables.size() > kMaxFaults) {
+    problems.push_back({tables[kMaxFaults].where,
+                        fmt::format("{} faults; a scenario has at most {}", tables.size(), kMaxFaults),
+                        fmt::format("at most {} faults", kMaxFaults)});
     return faults;
   }
   name_faults(tables);

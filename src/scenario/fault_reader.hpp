@@ -14,13 +14,13 @@ namespace hearsay::scenario {
 
 /// The parts of a scenario that are read before its faults. Invalid values count as unknown.
 struct FaultContext {
-  const Known& known;
-  const Members& members;
-  Course course;
+  const Registry& known;
+  const ClusterNames& members;
+  RunSchedule schedule;
 };
 
 /// The roles of the programs, for Members.
-std::map<std::string, bool, std::less<>> roles_of(const Programs& programs);
+std::map<std::string, bool, std::less<>> roles_of(const ProgramConfig& programs);
 
 /// Names each fault that has a kind and no name after that kind: "drop", "drop 2" and so on.
 void name_faults(std::span<Node> tables);
@@ -30,6 +30,6 @@ void name_faults(Table& scenario);
 
 /// Reads the faults in `tables`. Adds what is wrong with them to `problems`.
 std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
-                               std::vector<Problem>& problems);
+                               std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

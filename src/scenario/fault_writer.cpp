@@ -36,9 +36,9 @@ Node node_of_ids(const Selector& selector) {
 }
 
 /// Two lists of nodes stay inside a list of pairs, since [[0, 1], [2, 3]] alone means two pairs.
-Node node_of_sides(const std::vector<Sides>& all) {
+Node node_of_sides(const std::vector<PartitionSides>& all) {
   Array pairs;
-  for (const Sides& sides : all) pairs.push_back({{}, Array{node_of(sides.a), node_of(sides.b)}});
+  for (const PartitionSides& sides : all) pairs.push_back({{}, Array{node_of(sides.a), node_of(sides.b)}});
   return pairs.size() == 1 && !pairs.front().is_array_of<Array>() ? pairs.front()
                                                                   : Node{{}, std::move(pairs)};
 }
@@ -51,7 +51,7 @@ struct NodeOfValue {
   }
   Node operator()(Duration time) const { return time_node(time); }
   Node operator()(std::uint64_t count) const { return number_node(count); }
-  Node operator()(const std::vector<Sides>& sides) const { return node_of_sides(sides); }
+  Node operator()(const std::vector<PartitionSides>& sides) const { return node_of_sides(sides); }
   Node operator()(const std::vector<std::string>& texts) const {
     Array all;
     for (const std::string& text : texts) all.push_back(node_of(text));
@@ -72,7 +72,7 @@ Node node_of_ramp(const Ramp& ramp, const FaultKind& kind) {
   return {{}, std::move(table)};
 }
 
-Node node_of_cue(const When& when) {
+Node node_of_cue(const LogTrigger& when) {
   Table table;
   put(table, "log", node_of(when.log));
   if (when.on != Selector()) put(table, "on", node_of(when.on));

@@ -21,7 +21,7 @@ class Fields {
  public:
   /// `label` says in errors which table it is: ` in [gossip]`, ` in fault "wifi"`, or nothing. The table and
   /// `problems` must outlive the Fields.
-  Fields(Table& table, Location where, std::string label, std::vector<Problem>& problems)
+  Fields(Table& table, Location where, std::string label, std::vector<InputProblem>& problems)
       : table_(table), where_(std::move(where)), label_(std::move(label)), problems_(problems) {}
 
   /// Returns the member with this key, or null if it is not written.
@@ -82,7 +82,7 @@ class Fields {
   Table& table_;
   Location where_;
   std::string label_;
-  std::vector<Problem>& problems_;
+  std::vector<InputProblem>& problems_;
   std::vector<std::string_view> known_;
   std::vector<std::string_view> ignored_;
   std::vector<Missing> missing_;
@@ -92,11 +92,11 @@ class Fields {
 /// Reads `node`, or else its first other spelling that `type` takes, which then replaces `node`. An error is
 /// about the value as it is written.
 template <typename T>
-Reading<T> read_as_meant(const ValueType<T>& type, Node& node) {
-  Reading<T> written = type.read(node);
+ParsedValue<T> read_as_meant(const ValueType<T>& type, Node& node) {
+  ParsedValue<T> written = type.read(node);
   if (written.value) return written;
   for (Node& spelling : other_spellings(node)) {
-    Reading<T> reading = type.read(spelling);
+    ParsedValue<T> reading = type.read(spelling);
     if (!reading.value) continue;
     node = std::move(spelling);
     return reading;
@@ -108,7 +108,7 @@ template <typename T, typename Into>
 bool Fields::read_as(const DeclaredKey& key, const ValueType<T>& type, Into& into) {
   Member* member = take(key);
   if (member == nullptr) return false;
-  Reading<T> reading = read_as_meant(type, member->node);
+  ParsedValue<T> reading = read_as_meant(type, member->node);
   if (!reading.value) {
     problems_.insert(problems_.end(), reading.inside.begin(), reading.inside.end());
     if (!reading.why.empty()) refuse(*member, reading.why, type.allowed);

@@ -24,7 +24,7 @@ namespace {
 
 constexpr WorkerProcess::Limits kFilterLimits = {.processor_time = 2 * kSecond,
                                                  .memory_bytes = std::size_t{1} << 30};
-constexpr std::size_t kMostFilteredBytes = std::size_t{16} << 20;
+constexpr std::size_t kMaxFilteredBytes = std::size_t{16} << 20;
 
 /// This stands before each filter, on its first line. It hides what would look outside, and turns the abort
 /// of `implode` into an ordinary error. A filter behind it cannot import a module.
@@ -96,11 +96,11 @@ class CompiledFilter {
 
   const std::string& mistake() const { return mistake_; }
 
-  Filtered apply(std::string_view text) {
+  FilterOutput apply(std::string_view text) {
     const std::string json = with_exact_integers(text);
     const std::unique_ptr<jv_parser, void (*)(jv_parser*)> parser(jv_parser_new(0), jv_parser_free);
     jv_parser_set_buf(parser.get(), json.data(), static_cast<int>(json.size()), 0);
-    Filtered made;
+    FilterOutput made;
     bytes_ = 0;
     for (bool is_first = true; made.error.empty(); is_first = false) {
       const jv value = jv_parser_next(parser.get());
@@ -129,16 +129,16 @@ class CompiledFilter {
     if (auto& first = *static_cast<std::string*>(mistake); first.empty()) first = std::move(text);
   }
 
-  void run(jv value, Filtered& made) {
+  void run(jv value, FilterOutput& made) {
     jq_start(state_, value, 0);
     jv result = jq_next(state_);
-    for (; jv_get_kind(result) != JV_KIND_INVALID && bytes_ <= kMostFilteredBytes; result = jq_next(state_))
+    for (; jv_get_kind(result) != JV_KIND_INVALID && bytes_ <= kMaxFilteredBytes; result = jq_next(state_))
       add(result, made);
     made.error = jv_get_kind(result) == JV_KIND_INVALID ? message_of_jv(result) : text_of_jv(result);
-    if (bytes_ > kMostFilteredBytes) throw std::length_error("too much output");  // This ends the worker.
+    if (bytes_ > kMaxFilteredBytes) throw std::length_error("too much output");  // This ends the worker.
   }
 
-  void add(jv result, Filtered& made) {
+  void add(jv result, FilterOutput& made) {
     bytes_ += 1;
     made.has_null |= jv_get_kind(result) == JV_KIND_NULL;
     if (jv_get_kind(result) == JV_KIND_NULL) return;
@@ -159,15 +159,16 @@ class CompiledFilter {
 WorkerProcess::Message answer_filter_call(const WorkerProcess::Message& request) {
   static std::map<std::string, CompiledFilter> compiled;
   CompiledFilter& filter = compiled.try_emplace(request[0], request[0]).first->second;
-  Filtered made = request.size() == 1 ? Filtered{.error = filter.mistake()} : filter.apply(request[1]);
+  FilterOutput made =
+      request.size() == 1 ? FilterOutput{.error = filter.mistake()} : filter.apply(request[1]);
   made.lines.push_back(made.error);
   made.lines.push_back({static_cast<char>(made.has_null), static_cast<char>(made.is_json)});
   return std::move(made.lines);
 }
 
-Filtered read_filter_answer(WorkerProcess::Message answer) {
+FilterOutput read_filter_answer(WorkerProcess::Message answer) {
   const std::size_t lines = answer.size() - 2;
-  Filtered made = {
+  FilterOutput made = {
       .has_null = answer.back()[0] != 0, .is_json = answer.back()[1] != 0, .error = answer[lines]};
   answer.resize(lines);
   made.lines = std::move(answer);
@@ -198,7 +199,7 @@ class FilterWorkers {
 };
 
 /// Returns nothing if the filter has ended its worker.
-std::optional<Filtered> call_filter_worker(const WorkerProcess::Message& request) {
+std::optional<FilterOutput> call_filter_worker(const WorkerProcess::Message& request) {
   static FilterWorkers workers;
   std::unique_ptr<WorkerProcess> worker = workers.take();
   std::optional<WorkerProcess::Message> answer = worker->call(request);
@@ -210,7 +211,7 @@ std::optional<Filtered> call_filter_worker(const WorkerProcess::Message& request
 std::string why_filter_stopped() {
   return fmt::format("it took more than {} s or {} GiB of memory, gave more than {} MiB, or crashed jq",
                      kFilterLimits.processor_time / kSecond, kFilterLimits.memory_bytes >> 30,
-                     kMostFilteredBytes >> 20);
+                     kMaxFilteredBytes >> 20);
 }
 
 }  // namespace
@@ -220,7 +221,7 @@ std::string mistake_in_filter(const std::string& filter) {
   if (with_exact_integers(filter) != filter)
     return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a "
            "string";
-  const std::optional<Filtered> compiled = call_filter_worker({filter});
+  const std::optional<FilterOutput> compiled = call_filter_worker({filter});
   return compiled ? compiled->error : why_filter_stopped();
 }
 
@@ -230,19 +231,19 @@ std::string_view release_of_jq() {
                                                        : "1.8 or later";
 }
 
-Filtered filtered(const std::string& filter, std::string_view text) {
-  std::optional<Filtered> made = call_filter_worker({filter, std::string(text)});
+FilterOutput filtered(const std::string& filter, std::string_view text) {
+  std::optional<FilterOutput> made = call_filter_worker({filter, std::string(text)});
   if (!made)
     throw CannotRun(
         fmt::format("the jq filter '{}' was stopped: {}", shortened(filter), why_filter_stopped()));
   return *std::move(made);
 }
 
-Filtered filtered_line(const std::string& filter, std::string_view line) {
+FilterOutput filtered_line(const std::string& filter, std::string_view line) {
   line = trimmed(line);
   if (!line.starts_with('{') && !line.starts_with('[')) return {.is_json = false};
-  Filtered made = filtered(filter, line);
-  return made.is_json ? made : Filtered{.is_json = false};
+  FilterOutput made = filtered(filter, line);
+  return made.is_json ? made : FilterOutput{.is_json = false};
 }
 
 }  // namespace hearsay::scenario

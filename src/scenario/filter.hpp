@@ -9,7 +9,7 @@
 namespace hearsay::scenario {
 
 /// What a filter makes of a text.
-struct Filtered {
+struct FilterOutput {
   /// Each result is a line, and a string has no quotes. A null gives no line.
   std::vector<std::string> lines = {};
 
@@ -29,9 +29,9 @@ std::string_view release_of_jq();
 /// Gives each JSON value of the text to a valid filter. An integer that a double cannot hold becomes a
 /// string, so that it keeps its digits. Threads may call this at once. Throws CannotRun if the filter
 /// exceeds a limit, or crashes jq.
-Filtered filtered(const std::string& filter, std::string_view text);
+FilterOutput filtered(const std::string& filter, std::string_view text);
 
 /// Does the same for a line of a log or of a stream. A line that is no JSON object or array gives nothing.
-Filtered filtered_line(const std::string& filter, std::string_view line);
+FilterOutput filtered_line(const std::string& filter, std::string_view line);
 
 }  // namespace hearsay::scenario

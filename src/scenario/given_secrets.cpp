@@ -43,20 +43,20 @@ struct Spot {
   bool reaches_program;
 };
 
-constexpr std::int64_t kLeastNumber = 100'000;  // A smaller one is rather a size or a count.
+constexpr std::int64_t kMinNumber = 100'000;  // A smaller one is rather a size or a count.
 
 /// Whether a setting has kept the spelling of a fraction or a small number, such as 1.10.
 bool is_typed_number(const Node& node, const std::string& text) {
   if (!is_setting(node.where) || !respelled_by_toml("nodes.env.", text)) return false;
   const Node number = parse_value(text, {}).value();
-  return number.as<std::int64_t>() == nullptr || *number.as<std::int64_t>() < kLeastNumber;
+  return number.as<std::int64_t>() == nullptr || *number.as<std::int64_t>() < kMinNumber;
 }
 
 void collect_spots(Node& node, const std::string& key, bool reaches, std::vector<Spot>& all) {
   if (const Text* const text = node.as<Text>(); text != nullptr && !is_typed_number(node, text->text))
     all.push_back({key, text->text, &node, reaches});
   if (const auto* const number = node.as<std::int64_t>();
-      number != nullptr && reaches && *number >= kLeastNumber)
+      number != nullptr && reaches && *number >= kMinNumber)
     all.push_back({key, fmt::to_string(*number), &node, reaches});
   if (auto* const array = std::get_if<Array>(&node.value)) {
     std::string option;  // The word after it is its value.

@@ -33,7 +33,7 @@ Parameter as_in(const Preset* preset, Parameter parameter) {
 }
 
 /// The preset that `protocol = "serf"` or `"serf-lan"` stands for. Null for other values.
-const Preset* preset_meant(const Member* protocol, const Known& known) {
+const Preset* preset_meant(const Member* protocol, const Registry& known) {
   const Text* name = protocol != nullptr ? protocol->node.as<Text>() : nullptr;
   if (name == nullptr) return nullptr;
   const Preset* preset = find(known.presets, word_in(*name));
@@ -47,7 +47,7 @@ Table* gossip_in(Table& tree) {
 
 /// Removes those of the old keys that do not go with the protocol, or the preset, that `later` names.
 template <typename IsOld>
-void drop_overruled(Table& gossip, const Table& later, const Known& known, IsOld is_old) {
+void drop_overruled(Table& gossip, const Table& later, const Registry& known, IsOld is_old) {
   const Text* name = later.find_text("protocol");
   const Declaration* protocol = name != nullptr ? find(known.protocols, word_in(*name)) : nullptr;
   const bool like = later.find("like") != nullptr;
@@ -59,9 +59,9 @@ void drop_overruled(Table& gossip, const Table& later, const Known& known, IsOld
 
 }  // namespace
 
-Gossip read_gossip(Fields fields, const Known& known, const Members& members) {
+GossipConfig read_gossip(Fields fields, const Registry& known, const ClusterNames& members) {
   const auto& keys = declared<GossipKeys>();
-  Gossip gossip;
+  GossipConfig gossip;
   std::string like;
   const bool has_like = fields.take(keys.like) != nullptr;
   if (has_like && !fields.read(keys.like, like, {.known = &known})) fields.accept_others();
@@ -81,7 +81,7 @@ Gossip read_gossip(Fields fields, const Known& known, const Members& members) {
   return gossip;
 }
 
-void drop_overruled(Table& tree, const Known& known) {
+void drop_overruled(Table& tree, const Registry& known) {
   Table* gossip = gossip_in(tree);
   if (gossip == nullptr) return;
   Table set = *gossip;
@@ -89,7 +89,7 @@ void drop_overruled(Table& tree, const Known& known) {
   drop_overruled(*gossip, set, known, [](const Member& each) { return !is_setting(each.where); });
 }
 
-void drop_overruled(Table& base, Table& over, const Known& known) {
+void drop_overruled(Table& base, Table& over, const Registry& known) {
   Table* gossip = gossip_in(base);
   const Table* later = gossip_in(over);
   if (gossip == nullptr || later == nullptr) return;

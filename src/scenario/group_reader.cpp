@@ -70,16 +70,16 @@ Table laid_over(Table nodes, Table group) {
 
 class GroupsReader {
  public:
-  GroupsReader(Fields& nodes, const Table& table, Members& members, Programs& programs,
-               std::vector<Problem>& problems)
+  GroupsReader(Fields& nodes, const Table& table, ClusterNames& members, ProgramConfig& programs,
+               std::vector<InputProblem>& problems)
       : nodes_(nodes), table_(table), members_(members), programs_(programs), problems_(problems) {}
 
   void read() {
     const std::span<Node> all = nodes_.tables(declared<NodesKeys>().group);
     const Member* const member = nodes_.find("group");
-    if (all.size() > kMostProcesses)
+    if (all.size() > kMaxProcesses)
       return nodes_.refuse(*member,
-                           fmt::format("has {} groups; at most {} are possible", all.size(), kMostProcesses));
+                           fmt::format("has {} groups; at most {} are possible", all.size(), kMaxProcesses));
     if (!all.empty() && programs_.server && programs_.server->one_process)
       return nodes_.refuse(*member, "cannot be combined with \"one_process\": all nodes share one command");
     programs_.groups_differ = std::ranges::any_of(all, [](const Node& group) {
@@ -146,7 +146,7 @@ class GroupsReader {
   void add_name(Fields& fields) {
     const Group& group = programs_.groups.back();
     Selector own = {Selector::Kind::ids};
-    for (NodeId node = 0; node < std::min(members_.nodes.value_or(0), kMostProcesses); ++node) {
+    for (NodeId node = 0; node < std::min(members_.nodes.value_or(0), kMaxProcesses); ++node) {
       if (group_of(programs_, node) != &group) continue;
       if (own.ranges.empty() || own.ranges.back().last + 1 != node) own.ranges.push_back({node, node});
       own.ranges.back().last = node;
@@ -204,29 +204,29 @@ class GroupsReader {
   const NodeGroupKeys& keys_ = declared<NodeGroupKeys>();
   Fields& nodes_;
   const Table& table_;
-  Members& members_;
-  Programs& programs_;
-  std::vector<Problem>& problems_;
+  ClusterNames& members_;
+  ProgramConfig& programs_;
+  std::vector<InputProblem>& problems_;
 };
 
 /// [nodes] as a whole has each request that some node has.
-void unite(Programs& programs, NodeId nodes) {
+void unite(ProgramConfig& programs, NodeId nodes) {
   if (!programs.ungrouped) return;
   Server all = {.port = programs.ungrouped->port, .one_host = programs.ungrouped->one_host};
   for (NodeId node = 0; node < nodes; ++node) {
     const Server& own = server_of(programs, node);
-    for (const auto& [key, ask] : kSingleAsks)
+    for (const auto& [key, ask] : kSingleRequests)
       if (!(all.*ask)) all.*ask = own.*ask;
     if (!all.container) all.container = own.container;
-    for (const auto asks : {&Server::actions, &Server::roles, &Server::invariants})
-      (all.*asks).insert((own.*asks).begin(), (own.*asks).end());
+    for (const auto requests : {&Server::actions, &Server::roles, &Server::invariants})
+      (all.*requests).insert((own.*requests).begin(), (own.*requests).end());
   }
   programs.server = std::move(all);
 }
 
 }  // namespace
 
-Group read_service(Fields& fields, bool has_image, std::vector<Problem>& problems) {
+Group read_service(Fields& fields, bool has_image, std::vector<InputProblem>& problems) {
   Group service;
   if (has_image) service.command = kOwnArguments;
   has_image ? fields.read(declared<NodesKeys>().command, service.command)
@@ -237,20 +237,20 @@ Group read_service(Fields& fields, bool has_image, std::vector<Problem>& problem
   return service;
 }
 
-void read_node_groups(Fields& nodes, const Table& table, Members& members, Programs& programs,
-                      std::vector<Problem>& problems) {
+void read_node_groups(Fields& nodes, const Table& table, ClusterNames& members, ProgramConfig& programs,
+                      std::vector<InputProblem>& problems) {
   GroupsReader(nodes, table, members, programs, problems).read();
 }
 
-void complete_servers(Programs& programs, NodeId nodes, const Location& where,
-                      std::vector<Problem>& problems) {
-  nodes = std::min(nodes, kMostProcesses);
+void complete_servers(ProgramConfig& programs, NodeId nodes, const Location& where,
+                      std::vector<InputProblem>& problems) {
+  nodes = std::min(nodes, kMaxProcesses);
   std::vector all = {programs.ungrouped ? &*programs.ungrouped : &programs.server.value()};
   for (Group& group : programs.groups)
     if (group.server) all.push_back(&*group.server);
   unite(programs, nodes);
   const Server before = programs.server.value();
-  for (Server* server : all) add_default_asks(*server, before, where);
+  for (Server* server : all) add_default_requests(*server, before, where);
   unite(programs, nodes);
   const bool is_map = has_key(programs.server.value().write, programs.values);
   for (Server* server : all) read_map(*server, is_map, programs.values, problems);

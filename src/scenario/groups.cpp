@@ -14,13 +14,13 @@ bool selects(const Selector& fixed, NodeId node) {
          });
 }
 
-const Group* group_of(const Programs& programs, NodeId node) {
+const Group* group_of(const ProgramConfig& programs, NodeId node) {
   for (const Group& group : programs.groups)
     if (programs.groups_differ && selects(group.nodes, node)) return &group;
   return nullptr;
 }
 
-const Server& server_of(const Programs& programs, NodeId node) {
+const Server& server_of(const ProgramConfig& programs, NodeId node) {
   const Group* const group = group_of(programs, node);
   return (group != nullptr     ? group->server
           : programs.ungrouped ? programs.ungrouped
@@ -28,7 +28,7 @@ const Server& server_of(const Programs& programs, NodeId node) {
       .value();
 }
 
-std::vector<const Server*> servers_in(const Programs& programs) {
+std::vector<const Server*> servers_in(const ProgramConfig& programs) {
   if (!programs.server) return {};
   std::vector all = {programs.ungrouped ? &*programs.ungrouped : &*programs.server};
   for (const Group& group : programs.groups)
@@ -36,11 +36,11 @@ std::vector<const Server*> servers_in(const Programs& programs) {
   return all;
 }
 
-bool has_jobs(const Programs& programs) {
+bool has_jobs(const ProgramConfig& programs) {
   return std::ranges::any_of(servers_in(programs), [](const Server* each) { return is_job(*each); });
 }
 
-std::vector<NodeId> targets_among(const Programs& programs, NodeId nodes) {
+std::vector<NodeId> targets_among(const ProgramConfig& programs, NodeId nodes) {
   std::vector<NodeId> all(nodes);
   std::iota(all.begin(), all.end(), NodeId{0});
   std::vector<NodeId> some = all;
@@ -48,14 +48,14 @@ std::vector<NodeId> targets_among(const Programs& programs, NodeId nodes) {
   return some.size() < 2 ? all : some;
 }
 
-std::map<std::string, std::vector<NodeId>> clusters_among(const Programs& programs, NodeId nodes) {
+std::map<std::string, std::vector<NodeId>> clusters_among(const ProgramConfig& programs, NodeId nodes) {
   std::map<std::string, std::vector<NodeId>> all;
   for (const NodeId node : targets_among(programs, nodes))
     all[programs.server ? cluster_of(server_of(programs, node)) : ""].push_back(node);
   return all;
 }
 
-std::string nodes_in_words(const Programs& programs, const std::set<NodeId>& nodes) {
+std::string nodes_in_words(const ProgramConfig& programs, const std::set<NodeId>& nodes) {
   std::string text = nodes.size() == 1 ? "node " : "nodes ";
   for (const NodeId node : nodes) {
     text += (node == *nodes.begin() ? "" : ", ") + std::to_string(node);
@@ -66,30 +66,30 @@ std::string nodes_in_words(const Programs& programs, const std::set<NodeId>& nod
   return text;
 }
 
-bool has_fixed_addresses(const Programs& programs) {
+bool has_fixed_addresses(const ProgramConfig& programs) {
   return std::ranges::any_of(servers_in(programs), [](const Server* each) {
     return each->one_host || (each->container && each->container->address);
   });
 }
 
-bool has_spare_addresses(const Programs& programs, NodeId nodes) {
+bool has_spare_addresses(const ProgramConfig& programs, NodeId nodes) {
   return !has_fixed_addresses(programs) && (!programs.subnet || programs.subnet->capacity() >= 2 * nodes);
 }
 
-const Values& values_of(const Programs& programs, NodeId node) {
+const Values& values_of(const ProgramConfig& programs, NodeId node) {
   const Group* const group = group_of(programs, node);
   return group != nullptr ? group->values : programs.values;
 }
 
 /// An address or a folder makes no valid name.
-std::string hostname_of(const Programs& programs, NodeId node) {
+std::string hostname_of(const ProgramConfig& programs, NodeId node) {
   if (!programs.server || server_of(programs, node).hostname.empty()) return name_of_node(node);
   const Server& server = server_of(programs, node);
   const auto unknown = [](NodeId) { return "?"; };
   return filled(server.hostname, {values_of(programs, node), &server, node + 1, node, unknown, 0, unknown});
 }
 
-std::vector<std::string> own_names_of(const Programs& programs, NodeId node) {
+std::vector<std::string> own_names_of(const ProgramConfig& programs, NodeId node) {
   std::vector<std::string> all = {hostname_of(programs, node)};
   const auto add = [&](const std::string& name) {
     if (std::ranges::count(all, name) == 0) all.push_back(name);
@@ -100,13 +100,14 @@ std::vector<std::string> own_names_of(const Programs& programs, NodeId node) {
   return all;
 }
 
-Duties duties_of(const Programs& programs, NodeId node) {
+NodeDuties duties_of(const ProgramConfig& programs, NodeId node) {
   if (!programs.server) return {};
   const Server& server = server_of(programs, node);
   const auto question = [&](NodeId each) {
-    const std::optional<Ask>& ask = server_of(programs, each).agree;
-    return ask ? std::optional(std::tuple(ask->text, ask->body, ask->match, ask->json, ask->jq))
-               : std::nullopt;
+    const std::optional<RequestSpec>& request = server_of(programs, each).agree;
+    return request ? std::optional(
+                         std::tuple(request->text, request->body, request->match, request->json, request->jq))
+                   : std::nullopt;
   };
   NodeId alike = 0;
   while (question(alike) != question(node)) ++alike;

@@ -25,7 +25,7 @@ struct ReferenceKeys : KeysOfTable {
 /// With `one_line`, a space takes the place of each line end and the indentation around it.
 Text text_of(Table& reference, const Location& where, const FileReader& read) {
   static const Pattern line_ends(R"(\s*\n\s*)");
-  std::vector<Problem> problems;
+  std::vector<InputProblem> problems;
   Fields fields(reference, where, " in a reference to a file", problems);
   std::string path;
   bool is_one_line = false;
@@ -37,7 +37,7 @@ Text text_of(Table& reference, const Location& where, const FileReader& read) {
   return {is_one_line ? line_ends.replaced(trimmed(text), " ") : text, where, !is_utf8(text)};
 }
 
-Text text_of_latin1(Table& table, const Location& where, std::vector<Problem>& problems) {
+Text text_of_latin1(Table& table, const Location& where, std::vector<InputProblem>& problems) {
   Fields fields(table, where, " in a text of Latin-1", problems);
   const Member& member = *fields.find("latin1");
   fields.ignore(member.key);
@@ -71,7 +71,7 @@ void include_files(Table& tree, const FileReader& read) {
                    [&](Table& table, const Location& where) { return text_of(table, where, read); });
 }
 
-void decode_latin1(Table& tree, std::vector<Problem>& problems) {
+void decode_latin1(Table& tree, std::vector<InputProblem>& problems) {
   if (Member* const nodes = tree.find("nodes"))
     replace_tables(nodes->node, "latin1", [&](Table& table, const Location& where) {
       return text_of_latin1(table, where, problems);

@@ -20,6 +20,6 @@ using FileReader = std::function<std::string(const std::string& path, const Loca
 void include_files(Table& tree, const FileReader& read);
 
 /// Puts the bytes of each { latin1 = "…" } in the place of its table.
-void decode_latin1(Table& tree, std::vector<Problem>& problems);
+void decode_latin1(Table& tree, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

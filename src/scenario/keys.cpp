@@ -62,11 +62,11 @@ std::map<std::string, std::string> keys_of(const Table& tree) {
   return keys;
 }
 
-std::map<std::string, std::string> keys_of(const std::filesystem::path& path, const Known& known,
+std::map<std::string, std::string> keys_of(const std::filesystem::path& path, const Registry& known,
                                            const std::vector<std::string>& settings) {
-  std::vector<Problem> problems;
+  std::vector<InputProblem> problems;
   // Baselines also hold the parameters that another protocol overrules, so only the servers are known here.
-  Known servers;
+  Registry servers;
   servers.describe_server = known.describe_server;
   Table tree = load(path, servers).tree;
   apply(settings, tree, problems);

@@ -19,7 +19,7 @@ std::map<std::string, std::string> keys_of(const Table& tree);
 
 /// The keys of the file at `path`, merged with what it extends and with `settings`, as `read` does it. Throws
 /// InputError as `read` does, but does not check what keys and values mean.
-std::map<std::string, std::string> keys_of(const std::filesystem::path& path, const Known& known,
+std::map<std::string, std::string> keys_of(const std::filesystem::path& path, const Registry& known,
                                            const std::vector<std::string>& settings);
 
 }  // namespace hearsay::scenario

@@ -27,9 +27,9 @@ namespace {
 namespace fs = std::filesystem;
 
 // A saved scenario carries the texts of all included files, so it may be far larger than one of them.
-constexpr std::size_t kMostMebibytesOfScenario = 256;
-constexpr std::size_t kMostMebibytesOfPart = 1;
-constexpr std::size_t kMostFiles = 8;
+constexpr std::size_t kMaxMebibytesOfScenario = 256;
+constexpr std::size_t kMaxMebibytesOfPart = 1;
+constexpr std::size_t kMaxFiles = 8;
 
 /// The path that `extends` or `file` has, and where.
 struct Extension {
@@ -55,7 +55,7 @@ std::string unfit(const fs::path& path) {
 }
 
 std::string read_text_file(const fs::path& path, const std::optional<Extension>& from,
-                           std::size_t most_mebibytes) {
+                           std::size_t max_mebibytes) {
   const std::string why = unfit(path);
   if (!why.empty()) refuse(path, from, why);
   std::ifstream in(path, std::ios::binary);
@@ -67,8 +67,8 @@ std::string read_text_file(const fs::path& path, const std::optional<Extension>&
     text.append(piece.data(), static_cast<std::size_t>(in.gcount()));
     if (text.starts_with("\177ELF"))
       refuse(path, from, "is a program, not a scenario; `hearsay try` tests programs");
-    if (text.size() > most_mebibytes << 20)
-      refuse(path, from, fmt::format("larger than {} MiB", most_mebibytes));
+    if (text.size() > max_mebibytes << 20)
+      refuse(path, from, fmt::format("larger than {} MiB", max_mebibytes));
   }
   if (in.bad()) refuse(path, from, "cannot be read");
   std::optional<std::string> utf8 = decoded(std::move(text));
@@ -79,7 +79,7 @@ std::string read_text_file(const fs::path& path, const std::optional<Extension>&
 std::optional<Extension> take_extension(Table& tree) {
   const Member* member = tree.find("extends");
   if (member == nullptr) return {};
-  Reading<std::string> reading = plain_text("base.toml").read(member->node);
+  ParsedValue<std::string> reading = plain_text("base.toml").read(member->node);
   if (!reading.value) fail(member->node.where, "\"extends\" " + reading.why);
   Extension extension{*std::move(reading.value), member->node.where};
   tree.erase("extends");
@@ -119,19 +119,19 @@ bool has_own_command(const Table& tree) {
 /// Loads one file with all that it extends and includes.
 class ChainLoader {
  public:
-  explicit ChainLoader(const Known& known) : known_(known) {}
+  explicit ChainLoader(const Registry& known) : known_(known) {}
 
   Table load(const fs::path& path, const std::optional<Extension>& from) {
-    if (chain_.size() == kMostFiles) refuse(path, from, "files extend each other in a chain of more than 8");
+    if (chain_.size() == kMaxFiles) refuse(path, from, "files extend each other in a chain of more than 8");
     const fs::path self = identity(path);
     if (std::ranges::count(chain_, self) > 0) refuse(path, from, "the files extend each other in a circle");
     chain_.push_back(self);
     if (is_yaml(path)) return load_compose(path, from);
-    Table tree = parse_toml(read_text_file(path, from, kMostMebibytesOfScenario), path.string());
+    Table tree = parse_toml(read_text_file(path, from, kMaxMebibytesOfScenario), path.string());
     take_services(tree);
     include_files(tree, [&](const std::string& file, const Location& where) {
       included_.push_back(identity(extended_by(path, file)));
-      return read_text_file(included_.back(), Extension{file, where, "include"}, kMostMebibytesOfPart);
+      return read_text_file(included_.back(), Extension{file, where, "include"}, kMaxMebibytesOfPart);
     });
     has_command_ |= has_own_command(tree);
     const std::optional<Extension> extension = take_extension(tree);
@@ -171,14 +171,14 @@ class ChainLoader {
 
   Table load_compose(const fs::path& path, const std::optional<Extension>& from) {
     const compose::Project project(
-        read_text_file(path, from, kMostMebibytesOfPart), path,
+        read_text_file(path, from, kMaxMebibytesOfPart), path,
         [this](const fs::path& file, const Location& where) {
           included_.push_back(identity(file));
-          return read_text_file(file, Extension{file, where, "read"}, kMostMebibytesOfPart);
+          return read_text_file(file, Extension{file, where, "read"}, kMaxMebibytesOfPart);
         });
-    compose::Composed composed = compose::description_of(project, std::exchange(services_, {}));
+    compose::ComposeResult composed = compose::description_of(project, std::exchange(services_, {}));
     for (const std::string& note : composed.notes)
-      if (known_.tell != nullptr) known_.tell(note);
+      if (known_.notify != nullptr) known_.notify(note);
     return std::move(composed.tree);
   }
 
@@ -187,8 +187,8 @@ class ChainLoader {
     std::error_code error;
     // A test that release 0.10 wrote into a pipe names its compose file as seen from the working folder.
     if (!fs::exists(path, error) && fs::is_regular_file(extension.text, error) && is_yaml(extension.text)) {
-      if (known_.tell != nullptr)
-        known_.tell(printable(fmt::format(
+      if (known_.notify != nullptr)
+        known_.notify(printable(fmt::format(
             R"(warning: {} extends {}, which does not exist. Hearsay takes {} from the working folder instead. Correct the path in "extends".)",
             extension.where.file, path.string(),
             fs::absolute(extension.text, error).lexically_normal().string())));
@@ -209,7 +209,7 @@ class ChainLoader {
     return load(path, extension);
   }
 
-  const Known& known_;
+  const Registry& known_;
   std::vector<fs::path> chain_;  // Each of these files extends the next one.
   std::vector<fs::path> included_;
   Table services_;
@@ -223,7 +223,7 @@ bool is_yaml(const fs::path& path) {
   return (end == ".yml" || end == ".yaml") && !is_scenario(path);
 }
 
-Loaded load(const fs::path& path, const Known& known) {
+LoadedFiles load(const fs::path& path, const Registry& known) {
   ChainLoader loader(known);
   Table tree = loader.load(path, {});
   loader.check_services();
@@ -237,7 +237,7 @@ bool is_program(const fs::path& path) {
 
 bool is_scenario(const fs::path& path) {
   try {
-    return !parse_toml(read_text_file(path, {}, kMostMebibytesOfPart), "").members.empty();
+    return !parse_toml(read_text_file(path, {}, kMaxMebibytesOfPart), "").members.empty();
   } catch (const InputError&) {
     return false;
   }

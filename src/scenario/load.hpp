@@ -14,7 +14,7 @@ namespace hearsay::scenario {
 /// The place of a key from a shipped description has this, and the name of the server, as its file.
 inline constexpr const char* kFileOfKnownServer = "the known server ";
 
-struct Loaded {
+struct LoadedFiles {
   Table tree;
   std::vector<std::filesystem::path> files;  ///< all that were read, by their canonical paths
 };
@@ -23,7 +23,7 @@ struct Loaded {
 /// extended file is ignored, as are its parameters of another protocol. Throws InputError for a file that
 /// cannot be read, is not a regular file, is larger than 256 MiB or is not TOML. Also throws for a chain of
 /// more than 8 files, or a circle of them.
-Loaded load(const std::filesystem::path& path, const Known& known = {});
+LoadedFiles load(const std::filesystem::path& path, const Registry& known = {});
 
 /// Whether the file could be a scenario or a part of one: it is TOML of at most 1 MiB, and has a key.
 bool is_scenario(const std::filesystem::path& path);

@@ -12,7 +12,7 @@ namespace {
 
 /// A larger folder cannot be mounted anyway.
 std::time_t last_change_below(const std::filesystem::path& path) {
-  constexpr int kMostEntries = 60'000;
+  constexpr int kMaxEntries = 60'000;
   const auto change_of = [](const std::filesystem::path& file) {
     struct stat is = {};
     return stat(file.c_str(), &is) == 0 && S_ISREG(is.st_mode) ? is.st_mtime : 0;
@@ -20,7 +20,7 @@ std::time_t last_change_below(const std::filesystem::path& path) {
   std::time_t last = change_of(path);
   std::error_code error;
   std::filesystem::recursive_directory_iterator each(path, error);
-  for (int seen = 0; !error && each != end(each) && seen < kMostEntries; each.increment(error), ++seen)
+  for (int seen = 0; !error && each != end(each) && seen < kMaxEntries; each.increment(error), ++seen)
     last = std::max(last, change_of(each->path()));
   return last;
 }

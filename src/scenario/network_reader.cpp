@@ -10,15 +10,15 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::size_t kMostLatencyGroups = 100;
+constexpr std::size_t kMaxLatencyGroups = 100;
 
 /// Adds one group for each pair of sides of a [[network.group]].
-void read_group(Node& node, const Members& members, std::vector<LatencyGroup>& groups,
-                std::vector<Problem>& problems) {
+void read_group(Node& node, const ClusterNames& members, std::vector<LatencyGroup>& groups,
+                std::vector<InputProblem>& problems) {
   Fields fields(std::get<Table>(node.value), node.where, " in [[network.group]]", problems);
   const auto& keys = declared<LatencyGroupKeys>();
   ValueType<Selector> side = keys.nodes.type({&members});
-  std::vector<Sides> all(1);
+  std::vector<PartitionSides> all(1);
   DurationModel latency;
   const Member* between = fields.take(keys.between);
   if (between == nullptr) {
@@ -32,21 +32,21 @@ void read_group(Node& node, const Members& members, std::vector<LatencyGroup>& g
   }
   fields.require(keys.latency, latency);
   fields.finish();
-  for (Sides& two : all) groups.push_back({std::move(two.a), std::move(two.b), latency});
+  for (PartitionSides& two : all) groups.push_back({std::move(two.a), std::move(two.b), latency});
 }
 
 }  // namespace
 
-Network read_network(Fields fields, const Members& members, std::vector<Problem>& problems) {
+NetworkConfig read_network(Fields fields, const ClusterNames& members, std::vector<InputProblem>& problems) {
   const auto& keys = declared<NetworkKeys>();
-  Network network;
+  NetworkConfig network;
   const Member* latency = fields.find("latency");
   network.where = latency == nullptr ? fields.where() : latency->node.where;
   fields.read(keys.latency, network.latency);
   const std::span<Node> groups = fields.tables(keys.group);
-  if (groups.size() > kMostLatencyGroups) {
-    problems.push_back({groups[kMostLatencyGroups].where, fmt::format("{} groups; a network has at most {}",
-                                                                      groups.size(), kMostLatencyGroups)});
+  if (groups.size() > kMaxLatencyGroups) {
+    problems.push_back({groups[kMaxLatencyGroups].where, fmt::format("{} groups; a network has at most {}",
+                                                                     groups.size(), kMaxLatencyGroups)});
   } else {
     for (Node& group : groups) read_group(group, members, network.groups, problems);
   }

@@ -11,6 +11,6 @@
 namespace hearsay::scenario {
 
 /// Reads the table [network]. `members` may be unknown. Adds what is wrong to `problems`.
-Network read_network(Fields fields, const Members& members, std::vector<Problem>& problems);
+NetworkConfig read_network(Fields fields, const ClusterNames& members, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

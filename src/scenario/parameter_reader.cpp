@@ -28,24 +28,24 @@ DeclaredKey key_of(const Parameter& declared) {
           {std::string(declared.meaning), std::string(declared.fallback)},
           [&declared](const KeyContext& context) {
             ValueType<Value> type = value_of(declared, *context.members);
-            return Allowed{std::move(type.allowed), std::move(type.words)};
+            return AllowedValues{std::move(type.allowed), std::move(type.words)};
           }};
 }
 
-std::optional<Value> default_of(const Parameter& declared, const Members& members) {
-  static const Members kUnknown;
+std::optional<Value> default_of(const Parameter& declared, const ClusterNames& members) {
+  static const ClusterNames kUnknown;
   if (declared.fallback.empty() || means_none(declared.fallback)) return {};
   const std::optional<Node> node = parse_value(declared.fallback, {});
-  Reading<Value> reading = node ? value_of(declared, kUnknown).read(*node) : Reading<Value>{};
+  ParsedValue<Value> reading = node ? value_of(declared, kUnknown).read(*node) : ParsedValue<Value>{};
   HEARSAY_CHECK(reading.value.has_value(), "bad default of parameter " + std::string(declared.name));
-  if (declared.limits().most == kAllNodes && members.nodes) {
+  if (declared.limits().max == kAllNodes && members.nodes) {
     auto& count = std::get<std::uint64_t>(*reading.value);
     count = std::min<std::uint64_t>(count, *members.nodes);
   }
   return std::move(reading.value);
 }
 
-void read_parameter(const Parameter& declared, const Members& members, Fields& fields,
+void read_parameter(const Parameter& declared, const ClusterNames& members, Fields& fields,
                     Parameters& parameters) {
   const DeclaredKey key = key_of(declared);
   const ValueType<Value> kind = value_of(declared, members);

@@ -20,8 +20,8 @@ namespace hearsay::scenario {
 /// ParameterType: share, number and factor → double, rate → double per second, duration and step → Duration,
 /// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of Sides, choice,
 /// command, name and pattern → string, domains → vector of strings.
-using Value = std::variant<double, Duration, DurationModel, std::uint64_t, Selector, std::vector<Sides>,
-                           std::string, std::vector<std::string>>;
+using Value = std::variant<double, Duration, DurationModel, std::uint64_t, Selector,
+                           std::vector<PartitionSides>, std::string, std::vector<std::string>>;
 
 /// The parameters of a fault or a protocol, by name. Every declared parameter is there. Only one whose
 /// default is "never" or "none" is absent, unless it was written.

@@ -138,7 +138,7 @@ std::string_view LineWindow::add(const Pattern& pattern, std::string_view line) 
     text_.erase(0, std::exchange(used_, 0));
     lines_ = 1 + static_cast<std::size_t>(std::ranges::count(text_, '\n'));
   }
-  for (; lines_ >= kMostLines || text_.size() > kMostBytes; --lines_)
+  for (; lines_ >= kMaxLines || text_.size() > kMaxBytes; --lines_)
     text_.erase(0, lines_ > 1 ? text_.find('\n') + 1 : text_.size());
   text_.append(lines_++ > 0 ? "\n" : "").append(line);
   const std::size_t end = pattern.end_in(text_);

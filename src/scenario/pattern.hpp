@@ -65,8 +65,8 @@ class Pattern {
 /// The last lines of one log or answer, for a pattern that spans lines.
 class LineWindow {
  public:
-  static constexpr std::size_t kMostLines = 100;
-  static constexpr std::size_t kMostBytes = 65'536;  ///< of the lines before the last
+  static constexpr std::size_t kMaxLines = 100;
+  static constexpr std::size_t kMaxBytes = 65'536;  ///< of the lines before the last
 
   /// Takes the next line, and returns the text in which the pattern has its new matches. That lasts until the
   /// next call. For any other pattern it is just the line.

@@ -14,7 +14,7 @@ Window window_of(const Fault& fault) {
 
 std::vector<Phase> phases(const Scenario& scenario) {
   std::vector<Phase> all;
-  const Run& run = scenario.run;
+  const RunConfig& run = scenario.run;
   if (run.warmup > 0) all.push_back({std::string(kWarmup), {.at = 0, .length = run.warmup}});
   if (run.settle > 0 && scenario.publish.versions != kEndless)
     all.push_back({std::string(kSettle), {.at = settles_from(scenario)}});

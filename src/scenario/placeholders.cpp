@@ -23,8 +23,8 @@ constexpr std::size_t kNowhere = std::string_view::npos;
 
 constexpr std::string_view kOfNumbers = "0123456789";
 constexpr std::string_view kBytes = "bytes";
-constexpr int kMostNesting = 32;
-constexpr std::size_t kMostFilled = 16 << 20;
+constexpr int kMaxNesting = 32;
+constexpr std::size_t kMaxFilled = 16 << 20;
 
 /// {word}, {word+1}, or a word with a text: {peers:each}, {nodes( ):each}, {version:06}.
 struct Braces {
@@ -74,8 +74,8 @@ std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_c
   Braces braces = {text.substr(at + 1, after - at - 1)};
   const bool has_plus = text[after] == '+' && (braces.word == "id" || braces.word == "port");
   if (has_plus || (text[after] == '(' && is_list(braces.word))) {
-    constexpr std::size_t kMostInside = 1'000;
-    const std::size_t close = text.substr(0, after + kMostInside).find(has_plus ? '}' : ')', after);
+    constexpr std::size_t kMaxInside = 1'000;
+    const std::size_t close = text.substr(0, after + kMaxInside).find(has_plus ? '}' : ')', after);
     if (close == kNowhere) return {};
     const std::string_view inside = braces.separator = text.substr(after + 1, close - after - 1);
     braces.plus = small_number(inside).value_or(0);
@@ -87,9 +87,9 @@ std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_c
   if (text[after] != ':' || !may_have_text(braces.word)) return {};
   for (int open = 1; open > 0; ++braces.end) {
     if (braces.end == text.size()) return {};
-    if (open > kMostNesting)
+    if (open > kMaxNesting)
       throw InputError(fmt::format("the placeholder {{{}:…}} has braces that are nested more than {} deep",
-                                   braces.word, kMostNesting));
+                                   braces.word, kMaxNesting));
     open += (text[braces.end] == '{' ? 1 : 0) - (text[braces.end] == '}' ? 1 : 0);
   }
   braces.text = text.substr(after + 1, braces.end - after - 2);
@@ -98,7 +98,7 @@ std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_c
 
 class Filler {
  public:
-  Filler(const Filling& with, bool is_command) : with_(with), is_command_(is_command) {}
+  Filler(const PlaceholderValues& with, bool is_command) : with_(with), is_command_(is_command) {}
 
   std::string fill(std::string_view text) {
     for (std::size_t peer = find_peer(text); peer != kNowhere; peer = find_peer(text)) {
@@ -144,9 +144,9 @@ class Filler {
   void add(std::string_view text, NodeId node) {
     NodeId of_port = node;
     for (std::size_t at = 0; at < text.size();) {
-      if (text_.size() > kMostFilled)
+      if (text_.size() > kMaxFilled)
         throw InputError(fmt::format(
-            "a text of [nodes] has more than {} MiB once its placeholders are filled", kMostFilled >> 20));
+            "a text of [nodes] has more than {} MiB once its placeholders are filled", kMaxFilled >> 20));
       const std::optional<Braces> braces = braces_at(text, at, is_command_);
       if (braces && add_placeholder(*braces, braces->word == "port" ? of_port : node)) {
         at = braces->end;
@@ -255,12 +255,12 @@ class Filler {
     return {};
   }
 
-  const Filling& with_;
+  const PlaceholderValues& with_;
   bool is_command_;
   bool is_in_list_ = false;
   NodeId peer_ = 0;
   std::optional<NodeId> unknown_identity_;
-  Quoting quoting_;
+  ShellQuoting quoting_;
   std::string text_;
 };
 
@@ -272,13 +272,16 @@ std::uint16_t port_of_node(const Server& server, NodeId node) {
   return static_cast<std::uint16_t>(server.port + (server.one_process || server.one_host ? node : 0));
 }
 
-std::string filled(std::string_view text, const Filling& with) { return Filler(with, false).fill(text); }
+std::string filled(std::string_view text, const PlaceholderValues& with) {
+  return Filler(with, false).fill(text);
+}
 
-std::string filled_command(std::string_view command, const Filling& with) {
+std::string filled_command(std::string_view command, const PlaceholderValues& with) {
   return Filler(with, true).fill(command);
 }
 
-std::optional<NodeId> unknown_identity_in(std::string_view text, const Filling& with, bool is_command) {
+std::optional<NodeId> unknown_identity_in(std::string_view text, const PlaceholderValues& with,
+                                          bool is_command) {
   Filler filler(with, is_command);
   filler.fill(text);
   return filler.unknown_identity();
@@ -316,12 +319,12 @@ std::optional<PortAfterList> port_after_list(std::string_view text, bool is_comm
   return {};
 }
 
-bool has_target(const Ask& ask, const Values& values) {
-  std::string texts = ask.text + ' ' + ask.body;
-  for (const auto& [name, value] : ask.headers) texts += ' ' + value;
+bool has_target(const RequestSpec& request, const Values& values) {
+  std::string texts = request.text + ' ' + request.body;
+  for (const auto& [name, value] : request.headers) texts += ' ' + value;
   return (!values.contains(kTarget) &&
-          std::ranges::count(words_in_braces(texts, ask.form == Ask::Form::run), kTarget) > 0) ||
-         (ask.effect && has_target(*ask.effect, values));
+          std::ranges::count(words_in_braces(texts, request.form == RequestSpec::Form::run), kTarget) > 0) ||
+         (request.effect && has_target(*request.effect, values));
 }
 
 std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names) {

@@ -35,7 +35,7 @@ inline constexpr std::string_view kJoiner = "joiner";
 inline constexpr std::string_view kIdentity = "identity";
 
 /// What placeholders stand for.
-struct Filling {
+struct PlaceholderValues {
   const Values& values;
   const Server* server = nullptr;  ///< null: only values are filled in
   NodeId nodes = 0;
@@ -46,8 +46,8 @@ struct Filling {
   std::function<bool(NodeId)> has_joined = [](NodeId) { return true; };  ///< for {count} and {peer}
   NodeId first = 0;
   std::optional<NodeId> target = {};
-  std::uint32_t key = 0;               ///< 0: there is none
-  const Programs* programs = nullptr;  ///< tells of the other nodes; null: all are like this one
+  std::uint32_t key = 0;                    ///< 0: there is none
+  const ProgramConfig* programs = nullptr;  ///< tells of the other nodes; null: all are like this one
   bool is_founder = false;
   std::function<std::string(NodeId)> identity = {};  ///< It gives an empty text for one that is not known.
 };
@@ -58,13 +58,14 @@ struct Filling {
 /// {peer}:{port} is that of the peer; the same holds for {first} and {target}. Lists and counts have only
 /// members. In a list, {dir} stays the node's own folder. In the text for another node, values are those of
 /// that node. A list leaves out a node whose identity it needs, while that is not known.
-std::string filled(std::string_view text, const Filling& with);
+std::string filled(std::string_view text, const PlaceholderValues& with);
 
 /// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.
-std::string filled_command(std::string_view command, const Filling& with);
+std::string filled_command(std::string_view command, const PlaceholderValues& with);
 
 /// Returns a node whose identity the text needs outside of a list, and which is not known.
-std::optional<NodeId> unknown_identity_in(std::string_view text, const Filling& with, bool is_command);
+std::optional<NodeId> unknown_identity_in(std::string_view text, const PlaceholderValues& with,
+                                          bool is_command);
 
 /// The names that only servers have, without those of values.
 const std::vector<std::string_view>& placeholders_of_servers();
@@ -80,7 +81,7 @@ struct PortAfterList {
 std::optional<PortAfterList> port_after_list(std::string_view text, bool is_command);
 
 /// Whether a request names a second node.
-bool has_target(const Ask& ask, const Values& values);
+bool has_target(const RequestSpec& request, const Values& values);
 
 /// The placeholder among `names` that a word in braces probably meant; empty: it is just text.
 std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names);

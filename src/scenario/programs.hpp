@@ -15,15 +15,15 @@
 #include "base/schedule.hpp"
 #include "base/subnet.hpp"
 #include "base/time.hpp"
-#include "scenario/haste.hpp"
 #include "scenario/parameters.hpp"
+#include "scenario/run_shortcuts.hpp"
 #include "scenario/selector.hpp"
 #include "scenario/server.hpp"
 
 namespace hearsay::scenario {
 
 /// The most nodes that run programs.
-inline constexpr NodeId kMostProcesses = 200;
+inline constexpr NodeId kMaxProcesses = 200;
 
 /// A [[nodes.group]], with all that it inherits from [nodes].
 struct Group {
@@ -38,7 +38,7 @@ struct Group {
 };
 
 /// Where a run of programs stops for a debugger.
-struct Stop {
+struct DebugStop {
   Tick at = 0;
   std::uint64_t message = 0;  ///< if not 0: when the message with this number ends, instead
 };
@@ -72,7 +72,7 @@ struct ShortWait {
 };
 
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
-struct Programs {
+struct ProgramConfig {
   std::string command = {};  ///< for a shell
   std::string folder = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
   std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
@@ -115,14 +115,14 @@ struct Programs {
   bool is_checked = false;  ///< The run also measures what explains a regression.
 
   // Commands set these for one run. No file does, and they change no verdict.
-  std::optional<Stop> stop = {};
-  bool keeps_journal = false;
+  std::optional<DebugStop> stop = {};
+  bool keeps_run_log = false;
   bool meters_usage = false;
   bool is_second_run = false;            ///< it only answers a question about another run
   std::optional<Schedule> follows = {};  ///< No write and no round begins sooner than in this schedule.
 
   Purpose purpose = Purpose::plain;
-  Haste haste = {};
+  RunShortcuts shortcuts = {};
 
   /// The run takes the stacks of these crashes or hangs, and ends after the last one.
   struct Traced {
@@ -132,14 +132,14 @@ struct Programs {
   std::vector<Traced> traced = {};
 
   Duration bound_of_hang(NodeId node) const {
-    return haste.has_short_hangs && haste.confirms_hang_of != node
+    return shortcuts.has_short_hangs && shortcuts.confirms_hang_of != node
                ? std::min(hangs_after, std::max(hangs_after / 20, kSecond))
                : hangs_after;
   }
 };
 
 /// [clients]: what the clients of programs do, besides the writes of [publish].
-struct Clients {
+struct ClientConfig {
   std::optional<std::uint32_t> count = {};  ///< nothing: one for each node
   std::optional<std::uint64_t> reads = {};  ///< among the writes; nothing: one for each write, up to a limit
   std::optional<Duration> quiet = {};       ///< before the last read; nothing: longer if the program is slow

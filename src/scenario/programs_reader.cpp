@@ -36,7 +36,7 @@ void refuse_what_is_simulated(Fields& top) {
 }
 
 /// Reports `owned` unless reads can show that a version is gone.
-void check_owners(const Programs& programs, Fields& fields) {
+void check_owners(const ProgramConfig& programs, Fields& fields) {
   const Member& owned = *fields.find("owned");
   const auto shows_only_news = [](const Server* each) { return each->read && each->read->every == 0; };
   if (!programs.server || !programs.server->read)
@@ -47,7 +47,8 @@ void check_owners(const Programs& programs, Fields& fields) {
 }
 
 /// Reports a word of an `except` that names no step.
-void check_exceptions(const Programs& programs, const Known& known, std::vector<Problem>& problems) {
+void check_exceptions(const ProgramConfig& programs, const Registry& known,
+                      std::vector<InputProblem>& problems) {
   std::vector<std::string_view> steps = names_of(known.faults, &FaultKind::name);
   for (const Server* server : servers_in(programs))
     for (const auto& [name, action] : server->actions) steps.emplace_back(name);
@@ -63,7 +64,7 @@ void check_exceptions(const Programs& programs, const Known& known, std::vector<
 }
 
 /// Reports keys of [nodes] that servers cannot follow.
-void refuse_what_is_maelstroms(const Programs& programs, Fields& fields) {
+void refuse_what_is_maelstroms(const ProgramConfig& programs, Fields& fields) {
   for (const std::string_view key : {"speaks", "workload", "topology"})
     if (const Member* member = fields.find(key))
       fields.refuse(*member,
@@ -83,7 +84,7 @@ ValueType<std::string> absolute_path() {
 ValueType<std::int64_t> date_of_start() {
   const std::string allowed =
       "a date from 1980 to 2099, without quotes, such as 2026-12-01 or 2026-12-01T18:30:00";
-  return {allowed, [allowed](const Node& node) -> Reading<std::int64_t> {
+  return {allowed, [allowed](const Node& node) -> ParsedValue<std::int64_t> {
             constexpr std::int64_t kFirst = 315'532'800;
             constexpr std::int64_t kEnd = 4'102'444'800;
             const Date* date = node.as<Date>();
@@ -94,9 +95,9 @@ ValueType<std::int64_t> date_of_start() {
           }};
 }
 
-Programs read_programs(Fields fields, Fields& top, const Known& known, Members& members,
-                       std::vector<Problem>& problems) {
-  Programs programs;
+ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, ClusterNames& members,
+                            std::vector<InputProblem>& problems) {
+  ProgramConfig programs;
   const Member* nodes = top.find("nodes");
   if (nodes == nullptr || nodes->node.as<Table>() == nullptr) return programs;
   if (known.endless) {
@@ -152,8 +153,8 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   return programs;
 }
 
-Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const Known& known) {
-  Clients clients;
+ClientConfig read_clients(Fields fields, const Scenario& scenario, Fields& top, const Registry& known) {
+  ClientConfig clients;
   if (scenario.programs.server) clients.reads = 0;  // "read" says when they read
   const Member* table = top.find("clients");
   if (table == nullptr) return clients;
@@ -189,22 +190,22 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   if (scenario.programs.server) return clients;
   const auto workload = std::ranges::find(known.workloads, scenario.programs.workload, &KnownWorkload::name);
   if (clients.deltas.empty() || workload == known.workloads.end()) return clients;
-  if (workload->most_distinct == 0)
+  if (workload->max_distinct == 0)
     fields.refuse(*fields.find("deltas"), fmt::format("is for counters, not for \"{}\"", workload->name));
-  else if (clients.deltas == "distinct" && scenario.publish.versions > workload->most_distinct)
+  else if (clients.deltas == "distinct" && scenario.publish.versions > workload->max_distinct)
     fields.refuse(
         *fields.find("deltas"),
         fmt::format("can be \"distinct\" for at most {} versions, not {}; lower \"versions\" in [publish]",
-                    workload->most_distinct, scenario.publish.versions));
+                    workload->max_distinct, scenario.publish.versions));
   return clients;
 }
 
-void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>& problems) {
+void check_programs(const Scenario& scenario, Fields& top, std::vector<InputProblem>& problems) {
   const Location& where = top.find("nodes")->node.where;
-  if (scenario.cluster.nodes > kMostProcesses)
+  if (scenario.cluster.nodes > kMaxProcesses)
     problems.push_back(
         {where, fmt::format("[nodes] starts one process for each node: at most {} nodes are possible, not {}",
-                            kMostProcesses, scenario.cluster.nodes)});
+                            kMaxProcesses, scenario.cluster.nodes)});
   const std::optional<Server>& server = scenario.programs.server;
   if (server && (server->one_process || server->one_host) &&
       server->port + scenario.cluster.nodes - 1 > 65'535)
@@ -231,13 +232,13 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
                key)});
 }
 
-void expect_of_programs(Scenario& scenario, const Known& known, const Location& where) {
-  if (known.zero_figures == nullptr) return;
-  for (const Figure* figure : known.zero_figures(scenario))
-    if (expectation_on(figure->name, scenario) == nullptr) {
-      Expectation& added = scenario.expectations.emplace_back(expectation_of_none(*figure));
+void expect_of_programs(Scenario& scenario, const Registry& known, const Location& where) {
+  if (known.zero_metrics == nullptr) return;
+  for (const MetricSpec* metric : known.zero_metrics(scenario))
+    if (expectation_on(metric->name, scenario) == nullptr) {
+      Expectation& added = scenario.expectations.emplace_back(expectation_of_none(*metric));
       added.where = where;
-      added.source = figure->is_optional ? Expectation::Source::optional : Expectation::Source::by_default;
+      added.source = metric->is_optional ? Expectation::Source::optional : Expectation::Source::by_default;
     }
 }
 

@@ -17,16 +17,16 @@ ValueType<std::string> absolute_path();
 ValueType<std::int64_t> date_of_start();
 
 /// Reads [nodes]. `top`: the whole file. Reports keys in it that cannot be used with [nodes].
-Programs read_programs(Fields fields, Fields& top, const Known& known, Members& members,
-                       std::vector<Problem>& problems);
+ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, ClusterNames& members,
+                            std::vector<InputProblem>& problems);
 
 /// Reads [clients]. `scenario` has its programs and its versions.
-Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const Known& known);
+ClientConfig read_clients(Fields fields, const Scenario& scenario, Fields& top, const Registry& known);
 
 /// Reports each part of the scenario that does not work with programs.
-void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>& problems);
+void check_programs(const Scenario& scenario, Fields& top, std::vector<InputProblem>& problems);
 
 /// Expects that a program keeps what it acknowledges, and does not crash, unless the file says otherwise.
-void expect_of_programs(Scenario& scenario, const Known& known, const Location& where);
+void expect_of_programs(Scenario& scenario, const Registry& known, const Location& where);
 
 }  // namespace hearsay::scenario

@@ -19,7 +19,7 @@ std::string with_backslashes(std::string_view text, std::string_view special) {
 
 }  // namespace
 
-void Quoting::pass(char letter) {
+void ShellQuoting::pass(char letter) {
   const char before = std::exchange(last_, letter);
   const Within now = within();
   const auto close_at = [&](char end) {
@@ -48,7 +48,7 @@ void Quoting::pass(char letter) {
   }
 }
 
-bool Quoting::opens_expansion(char letter, char before) {
+bool ShellQuoting::opens_expansion(char letter, char before) {
   const Within now = within();
   if (letter == '`' || (letter == '(' && before == '$')) {
     open_.push_back(letter == '`' ? Within::backquotes : Within::parentheses);
@@ -64,7 +64,7 @@ bool Quoting::opens_expansion(char letter, char before) {
   return true;
 }
 
-void Quoting::pass_in_command(char letter, char before) {
+void ShellQuoting::pass_in_command(char letter, char before) {
   if (word_ == "$" && is_one_of(before, "(`")) word_.clear();  // the first word of an inner command
   if (letter == '#' && word_.empty()) return open_.push_back(Within::comment);
   if (!is_one_of(letter, " \t\n;&|<>()")) return word_.push_back(letter);
@@ -77,7 +77,7 @@ void Quoting::pass_in_command(char letter, char before) {
   }
 }
 
-void Quoting::end_word() {
+void ShellQuoting::end_word() {
   const std::string word = std::exchange(word_, {});
   if (word.empty()) return;
   if (begins_command_ && word == "case") open_.push_back(Within::cases);
@@ -87,7 +87,7 @@ void Quoting::end_word() {
   begins_command_ &= std::ranges::count(leading, word) > 0;
 }
 
-std::string Quoting::quoted(const std::string& value) const {
+std::string ShellQuoting::quoted(const std::string& value) const {
   constexpr std::string_view kInQuotes = "$`\"\\";
   std::string word = shell_word(value);
   if (word == value) return word;
@@ -107,7 +107,7 @@ std::string Quoting::quoted(const std::string& value) const {
   }
 }
 
-std::string Quoting::as_text(const std::string& value) {
+std::string ShellQuoting::as_text(const std::string& value) {
   std::string text = quoted(value);
   // A backslash before the value must not escape its first character.
   if (std::exchange(last_, 0) == '\\' && text != value)

@@ -7,7 +7,7 @@ namespace hearsay::scenario {
 
 /// Follows a command of one line as a POSIX shell reads it, so that a value can be added at any place and
 /// stays text.
-class Quoting {
+class ShellQuoting {
  public:
   void pass(char letter);
 

@@ -26,7 +26,7 @@ ValueType<double> strength(bool is_share) {
 class RampReader {
  public:
   RampReader(const Member& member, Table& table, const FaultKind& kind, const std::string& title,
-             std::vector<Problem>& problems)
+             std::vector<InputProblem>& problems)
       : kind_(kind),
         from_(table.find("from")),
         fields_(table, member.node.where, " in the ramp of " + title, problems) {}
@@ -66,7 +66,7 @@ class RampReader {
 }  // namespace
 
 std::optional<Ramp> read_ramp(Fields& fields, const FaultKind& kind, const std::string& title,
-                              std::vector<Problem>& problems) {
+                              std::vector<InputProblem>& problems) {
   Member* member = fields.take(declared<FaultKeys>().ramp);
   if (member == nullptr) return {};
   Table* table = std::get_if<Table>(&member->node.value);

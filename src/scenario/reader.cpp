@@ -37,7 +37,8 @@ std::string default_name(const std::filesystem::path& file) { return file.stem()
 /// Reads one tree, table after table; later ones are checked against earlier ones that are right.
 class ScenarioReader {
  public:
-  ScenarioReader(Table& tree, const std::string& file, const Known& known, std::vector<Problem>& problems)
+  ScenarioReader(Table& tree, const std::string& file, const Registry& known,
+                 std::vector<InputProblem>& problems)
       : known_(known),
         problems_(problems),
         top_(tree, {file}, "", problems),
@@ -72,7 +73,7 @@ class ScenarioReader {
     if (has_programs) expect_of_programs(scenario_, known_, top_.find("nodes")->node.where);
     scenario_.search = read_search(section(keys_.search), top_, known_, problems_);
     for (const Expectation& each : scenario_.expectations)
-      if (each.condition.metric == Metric::signature) scenario_.search.known.erase(each.condition.field);
+      if (each.condition.metric == MetricId::signature) scenario_.search.known.erase(each.condition.field);
     weaken_other_expectations();
     top_.finish();
     set_seed(scenario_, scenario_.seed);
@@ -98,7 +99,7 @@ class ScenarioReader {
   /// Only faults may select nodes by their roles. An action hands its role to the faults that run it.
   void read_steps() {
     const Server server = scenario_.programs.server.value_or(Server());
-    Members members = members_;
+    ClusterNames members = members_;
     members.roles = roles_of(scenario_.programs);
     scenario_.faults =
         read_faults(top_.tables(keys_.fault), FaultContext{known_, members, course()}, problems_);
@@ -113,8 +114,8 @@ class ScenarioReader {
     for (Node& node : top_.tables(keys_.expect)) try {
         Expectation& read =
             scenario_.expectations.emplace_back(read_expectation(node, names_of_phases(), problems_));
-        if (!read.that.empty() && read.condition.metric != Metric::signature)
-          read.condition = parse_condition(read.that, read.where, names(scenario_.faults), known_.figures);
+        if (!read.that.empty() && read.condition.metric != MetricId::signature)
+          read.condition = parse_condition(read.that, read.where, names(scenario_.faults), known_.metrics);
       } catch (const InputError& error) {
         problems_.insert(problems_.end(), error.problems().begin(), error.problems().end());
       }
@@ -125,7 +126,7 @@ class ScenarioReader {
     const auto own = std::ranges::find(scenario_.expectations, true, &Expectation::others_warn);
     if (own == scenario_.expectations.end()) return;
     for (Expectation& each : scenario_.expectations)
-      if (each.condition.metric != Metric::signature && each.that != own->condition.field)
+      if (each.condition.metric != MetricId::signature && each.that != own->condition.field)
         each.severity = Severity::warn;
   }
 
@@ -141,7 +142,7 @@ class ScenarioReader {
   }
 
   void read_run(Fields fields) {
-    Run& run = scenario_.run;
+    RunConfig& run = scenario_.run;
     const auto& keys = declared<RunKeys>();
     if (fields.read(keys.length, run.length) && !has_servers_)
       fields.refuse(*fields.find("length"), "is only for servers; other runs end with their last version");
@@ -174,7 +175,7 @@ class ScenarioReader {
   }
 
   void read_publish(Fields fields) {
-    Publish& publish = scenario_.publish;
+    PublishConfig& publish = scenario_.publish;
     const std::size_t before = problems_.size();
     const std::optional<Server>& server = scenario_.programs.server;
     const auto& keys = declared<PublishKeys>();
@@ -200,7 +201,7 @@ class ScenarioReader {
 
   /// What versions carry. Nodes write such versions, so the initiator has nothing to send.
   void read_writes(Fields& fields) {
-    Publish& publish = scenario_.publish;
+    PublishConfig& publish = scenario_.publish;
     const auto& keys = declared<PublishKeys>();
     fields.read(keys.keys, publish.keys);
     if (scenario_.programs.owned) publish.keys = std::max(publish.keys, members_.nodes.value_or(1));
@@ -238,33 +239,35 @@ class ScenarioReader {
   }
 
   /// The course of the run; unknown if the file has the publishing wrong.
-  Course course() const { return extent_known_ || known_.endless ? course_of(scenario_) : Course{}; }
+  RunSchedule course() const {
+    return extent_known_ || known_.endless ? monotonicity_of(scenario_) : RunSchedule{};
+  }
 
-  const Known& known_;
-  std::vector<Problem>& problems_;
+  const Registry& known_;
+  std::vector<InputProblem>& problems_;
   Fields top_;
   bool has_servers_;
   Table empty_;
   Scenario scenario_;
-  Members members_;
+  ClusterNames members_;
   const TopKeys& keys_ = declared<TopKeys>();
   const KeyContext context_ = {&members_, &known_};
   bool extent_known_ = false;
 };
 
-void apply(const std::vector<std::string>& settings, Table& tree, const Known& known,
-           std::vector<Problem>& problems) {
+void apply(const std::vector<std::string>& settings, Table& tree, const Registry& known,
+           std::vector<InputProblem>& problems) {
   scenario::apply(settings, tree, problems);
   drop_overruled(tree, known);
   decode_latin1(tree, problems);
 }
 
 /// Removes the inherited values and knobs that no text uses. In a single text, they would be errors.
-void drop_unused_values(Table& tree, const std::string& file, const Known& known) {
+void drop_unused_values(Table& tree, const std::string& file, const Registry& known) {
   Member* const nodes = tree.find("nodes");
   if (nodes == nullptr || nodes->node.as<Table>() == nullptr) return;
   Table read = tree;
-  std::vector<Problem> ignored;
+  std::vector<InputProblem> ignored;
   ScenarioReader(read, file, known, ignored).read();
   for (const char* const key : {"knobs", "values"})
     if (const Member* const used = std::get<Table>(read.find("nodes")->node.value).find(key))
@@ -272,7 +275,7 @@ void drop_unused_values(Table& tree, const std::string& file, const Known& known
 }
 
 /// Only [nodes] and [cluster] must be right for this, since the rest may need what it adds.
-std::vector<std::string> complete_images(Table& tree, const std::string& file, const Known& known) {
+std::vector<std::string> complete_images(Table& tree, const std::string& file, const Registry& known) {
   const Member* const nodes = tree.find("nodes");
   if (known.complete_images == nullptr || nodes == nullptr || nodes->node.as<Table>() == nullptr ||
       !has_images(*nodes->node.as<Table>()))
@@ -280,7 +283,7 @@ std::vector<std::string> complete_images(Table& tree, const std::string& file, c
   Table part;
   for (const char* const key : {"cluster", "nodes", "expect"})
     if (const Member* const member = tree.find(key)) part.put(*member);
-  std::vector<Problem> problems;
+  std::vector<InputProblem> problems;
   const Scenario with_expectations = ScenarioReader(part, file, known, problems).read();
   part.erase("expect");
   problems.clear();
@@ -289,9 +292,9 @@ std::vector<std::string> complete_images(Table& tree, const std::string& file, c
   return known.complete_images(tree, with_expectations);
 }
 
-Scenario read_tree(Table tree, const std::string& file, const Known& known,
+Scenario read_tree(Table tree, const std::string& file, const Registry& known,
                    const std::vector<std::string>& settings) {
-  std::vector<Problem> problems;
+  std::vector<InputProblem> problems;
   apply(settings, tree, known, problems);
   std::vector<std::string> caveats;
   if (problems.empty()) caveats = complete_images(tree, file, known);
@@ -304,10 +307,10 @@ Scenario read_tree(Table tree, const std::string& file, const Known& known,
 
 }  // namespace
 
-Scenario read(const std::filesystem::path& path, const Known& known, const std::vector<std::string>& settings,
-              std::string_view beneath) {
+Scenario read(const std::filesystem::path& path, const Registry& known,
+              const std::vector<std::string>& settings, std::string_view beneath) {
   Table tree = parse_toml(beneath, "the environment");
-  Loaded loaded = load(path, known);
+  LoadedFiles loaded = load(path, known);
   drop_overruled(tree, loaded.tree, known);
   merge(tree, std::move(loaded.tree));
   Scenario scenario = read_tree(std::move(tree), path.string(), known, settings);
@@ -315,10 +318,10 @@ Scenario read(const std::filesystem::path& path, const Known& known, const std::
   return scenario;
 }
 
-std::string text_in_force(const std::filesystem::path& path, const Known& known,
+std::string text_in_force(const std::filesystem::path& path, const Registry& known,
                           const std::vector<std::string>& settings, const std::optional<std::string>& text) {
   Table tree = text ? parse_toml(*text, path.string()) : load(path, known).tree;
-  std::vector<Problem> problems;
+  std::vector<InputProblem> problems;
   apply(settings, tree, known, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   complete_images(tree, path.string(), known);
@@ -334,7 +337,7 @@ std::string text_in_force(const std::filesystem::path& path, const Known& known,
   return to_toml(tree);
 }
 
-Scenario read_text(std::string_view text, const std::string& file, const Known& known,
+Scenario read_text(std::string_view text, const std::string& file, const Registry& known,
                    const std::vector<std::string>& settings) {
   Table tree = parse_toml(text, file);
   if (const Member* extends = tree.find("extends")) {
@@ -343,11 +346,11 @@ Scenario read_text(std::string_view text, const std::string& file, const Known& 
   return read_tree(std::move(tree), file, known, settings);
 }
 
-std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Known& known) {
-  std::vector<Problem> problems;
-  const Members members{scenario.cluster.nodes, scenario.cluster.groups};
-  const Course course = course_of(scenario);
-  std::vector<Fault> faults = read_faults(rules, FaultContext{known, members, course}, problems);
+std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Registry& known) {
+  std::vector<InputProblem> problems;
+  const ClusterNames members{scenario.cluster.nodes, scenario.cluster.groups};
+  const RunSchedule schedule = monotonicity_of(scenario);
+  std::vector<Fault> faults = read_faults(rules, FaultContext{known, members, schedule}, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   Scenario with_them;
   with_them.faults = std::move(faults);

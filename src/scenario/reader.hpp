@@ -18,11 +18,11 @@ namespace hearsay::scenario {
 /// A workload that programs may solve.
 struct KnownWorkload {
   std::string_view name;
-  std::uint64_t most_distinct = 0;  ///< how many distinct deltas it has; 0: it has no deltas
+  std::uint64_t max_distinct = 0;  ///< how many distinct deltas it has; 0: it has no deltas
 };
 
 /// What a scenario may name.
-struct Known {
+struct Registry {
   std::vector<FaultKind> faults;
   std::vector<Declaration> protocols;
   std::vector<std::string_view> worlds;
@@ -31,9 +31,9 @@ struct Known {
   std::vector<KnownWorkload> workloads = {};
   std::vector<Parameter> keys_of_checks = {};  ///< in [nodes]
 
-  /// The figures of programs that must be 0, unless the scenario expects something else of them.
-  std::vector<const Figure*> (*zero_figures)(const Scenario& scenario) = nullptr;
-  std::vector<const Figure*> figures = {};  ///< of all checks
+  /// The metrics of programs that must be 0, unless the scenario expects something else of them.
+  std::vector<const MetricSpec*> (*zero_metrics)(const Scenario& scenario) = nullptr;
+  std::vector<const MetricSpec*> metrics = {};  ///< of all checks
 
   /// The servers that `extends` may name.
   std::vector<std::string_view> servers = {};
@@ -47,7 +47,7 @@ struct Known {
   std::vector<std::string> (*complete_images)(Table& tree, const Scenario& read) = nullptr;
 
   /// Tells the user about a compose file, such as what in it has no effect.
-  void (*tell)(const std::string& sentence) = nullptr;
+  void (*notify)(const std::string& sentence) = nullptr;
 };
 
 /// Reads the file at `path`, merged over the file that it `extends`, and applies `settings` on top
@@ -62,22 +62,22 @@ struct Known {
 /// Throws InputError with every problem found, each at its place: what is wrong, and what is allowed. If a
 /// text is not TOML, only the first error is known. A problem of a setting is placed at the file `--set
 /// gossip.fanout=4`.
-Scenario read(const std::filesystem::path& path, const Known& known,
+Scenario read(const std::filesystem::path& path, const Registry& known,
               const std::vector<std::string>& settings = {}, std::string_view beneath = {});
 
 /// Reads faults from `rules`, tables as in [[fault]], for a cluster that runs `scenario`. Gives their values
 /// the usual spelling: "DROP" becomes "drop". Throws as `read` does.
-std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Known& known);
+std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Registry& known);
 
 /// Returns the file, all that it extends, and `settings` as one TOML text. `read_text` reads the same
 /// scenario from this text, except for places. The text has the scenario's name. `text`, if any, takes the
 /// place of the file.
-std::string text_in_force(const std::filesystem::path& path, const Known& known,
+std::string text_in_force(const std::filesystem::path& path, const Registry& known,
                           const std::vector<std::string>& settings,
                           const std::optional<std::string>& text = {});
 
 /// Like `read`, but from a text in memory, which errors call `file`. `extends` is an error.
-Scenario read_text(std::string_view text, const std::string& file, const Known& known,
+Scenario read_text(std::string_view text, const std::string& file, const Registry& known,
                    const std::vector<std::string>& settings = {});
 
 }  // namespace hearsay::scenario

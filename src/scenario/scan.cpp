@@ -11,15 +11,15 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr int kMostBrackets = 16;
-constexpr int kMostDots = 8;
+constexpr int kMaxBrackets = 16;
+constexpr int kMaxDots = 8;
 constexpr const char* kCurly = "curly quotes are not TOML; write straight quotes: \" or '";
 
 class Scanner {
  public:
   Scanner(std::string_view text, const std::string& file) : text_(text), file_(file) {}
 
-  Scanned scan() {
+  ScanResult scan() {
     constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
     if (text_.starts_with(kByteOrderMark)) text_.remove_prefix(kByteOrderMark.size());
     while (!text_.empty()) step();
@@ -38,14 +38,14 @@ class Scanner {
         return skip_string();
       case '[':
       case '{':
-        if (++brackets_ > kMostBrackets) refuse("brackets nest deeper than 16");
+        if (++brackets_ > kMaxBrackets) refuse("brackets nest deeper than 16");
         break;
       case ']':
       case '}':
         if (brackets_ > 0) --brackets_;
         break;
       case '.':
-        if (++dots_ > kMostDots) refuse("a key has more than 8 dots");
+        if (++dots_ > kMaxDots) refuse("a key has more than 8 dots");
         break;
       case '=':
       case ',':
@@ -134,11 +134,11 @@ class Scanner {
   Position at_;
   int brackets_ = 0;
   int dots_ = 0;
-  Scanned scanned_;
+  ScanResult scanned_;
 };
 
 }  // namespace
 
-Scanned scan(std::string_view text, const std::string& file) { return Scanner(text, file).scan(); }
+ScanResult scan(std::string_view text, const std::string& file) { return Scanner(text, file).scan(); }
 
 }  // namespace hearsay::scenario

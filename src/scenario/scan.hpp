@@ -22,7 +22,7 @@ struct Position {
 /// Where the text of each """…""" and '''…''' begins, by the place of its opening quotes.
 using LongTexts = std::map<Position, Position>;
 
-struct Scanned {
+struct ScanResult {
   /// For the parser. It has no byte order mark. Outside strings, every space is an ASCII space, and comments
   /// are blank. All places are the same as in the original.
   std::string text;
@@ -32,6 +32,6 @@ struct Scanned {
 /// Throws InputError for curly quotes, or for bytes outside comments that are not UTF-8. Also throws if
 /// `text` nests brackets deeper than 16 or joins more than 8 keys by dots. The tree of such a text would be
 /// too deep for recursive functions, even to destroy it.
-Scanned scan(std::string_view text, const std::string& file);
+ScanResult scan(std::string_view text, const std::string& file);
 
 }  // namespace hearsay::scenario

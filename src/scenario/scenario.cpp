@@ -12,7 +12,7 @@
 namespace hearsay::scenario {
 namespace {
 
-bool asks(const Scenario& scenario, Metric metric) {
+bool asks(const Scenario& scenario, MetricId metric) {
   return std::ranges::any_of(scenario.expectations,
                              [metric](const Expectation& each) { return each.condition.metric == metric; });
 }
@@ -20,7 +20,7 @@ bool asks(const Scenario& scenario, Metric metric) {
 /// When the first window of a fault closes at the latest, or when it opens if it never closes. Then its nodes
 /// may still have to restart.
 Tick first_end_of(const Fault& fault, NodeId nodes, Duration start_within) {
-  const Spread spread = fault.spread.value_or(Spread{fault.window});
+  const RandomTimes spread = fault.spread.value_or(RandomTimes{fault.window});
   const Window& window = spread.earliest;
   Tick end = window.at + (spread.keeps_end ? 0 : spread.at) +
              (window.length == kNever ? 0 : window.length + spread.length);
@@ -40,7 +40,7 @@ auto all_selectors(auto& fault) {
   std::vector all = {&fault.from, &fault.to, &fault.opened_by};
   for (auto& [name, value] : fault.parameters) {
     if (auto* selector = std::get_if<Selector>(&value)) all.push_back(selector);
-    if (auto* pairs = std::get_if<std::vector<Sides>>(&value))
+    if (auto* pairs = std::get_if<std::vector<PartitionSides>>(&value))
       for (auto& sides : *pairs) all.insert(all.end(), {&sides.a, &sides.b});
   }
   return all;
@@ -67,37 +67,37 @@ std::optional<Duration> longest_downtime(const Fault& fault) {
 }
 
 Expectation expectation_that(std::string that, const Location& where, const std::vector<std::string>& faults,
-                             std::span<const Figure* const> figures) {
-  Condition condition = parse_condition(that, where, faults, figures);
+                             std::span<const MetricSpec* const> metrics) {
+  Condition condition = parse_condition(that, where, faults, metrics);
   return {.that = std::move(that), .where = where, .condition = std::move(condition)};
 }
 
-Expectation expectation_of_none(const Figure& figure) {
-  return expectation_that(figure.expectation(), {}, {}, std::array{&figure});
+Expectation expectation_of_none(const MetricSpec& metric) {
+  return expectation_that(metric.expectation(), {}, {}, std::array{&metric});
 }
 
 Expectation expectation_of_absence(const std::string& signature) {
   return {.that = "absent: " + signature,
           .where = {},
-          .condition = {.metric = Metric::signature,
+          .condition = {.metric = MetricId::signature,
                         .field = signature,
                         .fault = "",
                         .within = {},
-                        .comparison = Comparison::equal}};
+                        .comparison = CompareOp::equal}};
 }
 
-const Expectation* expectation_on(std::string_view figure, const Scenario& scenario) {
-  const auto found = std::ranges::find_if(scenario.expectations, [figure](const Expectation& each) {
-    return each.condition.figure != nullptr && each.condition.figure->name == figure;
+const Expectation* expectation_on(std::string_view metric, const Scenario& scenario) {
+  const auto found = std::ranges::find_if(scenario.expectations, [metric](const Expectation& each) {
+    return each.condition.spec != nullptr && each.condition.spec->name == metric;
   });
   return found == scenario.expectations.end() ? nullptr : &*found;
 }
 
-bool is_regression_test(const Scenario& scenario) { return asks(scenario, Metric::signature); }
+bool is_regression_test(const Scenario& scenario) { return asks(scenario, MetricId::signature); }
 
-bool asks_recovery(const Scenario& scenario) { return asks(scenario, Metric::recovery); }
+bool asks_recovery(const Scenario& scenario) { return asks(scenario, MetricId::recovery); }
 bool asks_convergence(const Scenario& scenario) {
-  return asks(scenario, Metric::converged) || asks(scenario, Metric::staleness);
+  return asks(scenario, MetricId::converged) || asks(scenario, MetricId::staleness);
 }
 
 void set_seed(Scenario& scenario, std::uint64_t seed) {
@@ -107,9 +107,9 @@ void set_seed(Scenario& scenario, std::uint64_t seed) {
     if (!fault.spread) continue;
     fault.window = fault.spread->earliest;
     if (seed == scenario.run.exact_seed) continue;
-    const Block drawn = Key(seed, "times").with(fault.name).block(0, 0, 0, 0);
-    const auto within = [](Duration most, std::uint32_t draw) {
-      return static_cast<Duration>(scaled(static_cast<std::uint64_t>(most / kMillisecond) + 1, draw)) *
+    const RandomBlock drawn = RandomKey(seed, "times").with(fault.name).block(0, 0, 0, 0);
+    const auto within = [](Duration max, std::uint32_t draw) {
+      return static_cast<Duration>(scaled(static_cast<std::uint64_t>(max / kMillisecond) + 1, draw)) *
              kMillisecond;
     };
     const Duration later = within(fault.spread->at, drawn[0]);
@@ -165,15 +165,15 @@ bool has_partial_views(const Scenario& scenario) {
 
 bool never_rests(const Scenario& scenario) { return scenario.programs.server.has_value(); }
 
-bool knows_only_listed_peers(const Programs& programs) {
+bool knows_only_listed_peers(const ProgramConfig& programs) {
   return programs.server && !programs.server->join &&
          (starts_with_placeholder(programs, "peer") || starts_with_placeholder(programs, "count"));
 }
 
-std::vector<const Asks::value_type*> told_actions(const Scenario& scenario) {
-  std::vector<const Asks::value_type*> all;
+std::vector<const RequestSpecs::value_type*> requested_actions(const Scenario& scenario) {
+  std::vector<const RequestSpecs::value_type*> all;
   for (const Server* server : servers_in(scenario.programs))
-    for (const Asks::value_type& action : server->actions)
+    for (const RequestSpecs::value_type& action : server->actions)
       if (std::ranges::any_of(scenario.faults, [&](const Fault& step) {
             return step.effect == Effect::asks && step.has("do") && action_of(step) == action.first;
           }))
@@ -184,24 +184,24 @@ std::vector<const Asks::value_type*> told_actions(const Scenario& scenario) {
 Duration quiet_for_bounds(const Scenario& scenario, Duration usual) {
   constexpr Duration kToAnswer = 10 * kSecond;
   Duration longest = 0;
-  for (const Asks::value_type* action : told_actions(scenario))
+  for (const RequestSpecs::value_type* action : requested_actions(scenario))
     longest = std::max(longest, action->second.within);
   for (const Server* server : servers_in(scenario.programs))
     for (const auto& [name, ask] : server->invariants) longest = std::max(longest, ask.within);
   return std::clamp(longest + kToAnswer, usual, kLongest);
 }
 
-bool has_restart_policy(const Programs& programs) {
+bool has_restart_policy(const ProgramConfig& programs) {
   return std::ranges::any_of(servers_in(programs),
-                             [](const Server* each) { return each->restart != Restart::never; });
+                             [](const Server* each) { return each->restart != RestartPolicy::never; });
 }
 
-bool has_one_contact(const Programs& programs) {
+bool has_one_contact(const ProgramConfig& programs) {
   return starts_with_placeholder(programs, "first") ||
          (programs.server && programs.server->write && programs.server->write->on_first);
 }
 
-bool starts_with_placeholder(const Programs& programs, std::string_view word) {
+bool starts_with_placeholder(const ProgramConfig& programs, std::string_view word) {
   if (!programs.server) return false;
   std::vector<std::string_view> texts = {programs.command};
   texts.insert(texts.end(), programs.environment.begin(), programs.environment.end());
@@ -232,7 +232,7 @@ std::vector<std::string> names(const std::vector<Fault>& faults) {
 }
 
 Tick last_deadline(const Scenario& scenario) {
-  const Publish& publish = scenario.publish;
+  const PublishConfig& publish = scenario.publish;
   if (publish.versions == kEndless) return kNever;
   Tick last = static_cast<Tick>(publish.versions) * publish.interval;
   if (scenario.programs.server)
@@ -242,7 +242,7 @@ Tick last_deadline(const Scenario& scenario) {
 }
 
 Tick settles_from(const Scenario& scenario) {
-  const Publish& publish = scenario.publish;
+  const PublishConfig& publish = scenario.publish;
   return std::max(static_cast<Tick>(publish.versions + 1) * publish.interval, scenario.run.length) -
          scenario.run.settle;
 }

@@ -35,7 +35,7 @@ enum class CommitRule {
 /// The groups of a cluster, by name. Each selects ids, or a count or a share of random nodes.
 using Groups = std::map<std::string, Selector, std::less<>>;
 
-struct Cluster {
+struct ClusterConfig {
   NodeId nodes = 0;
   std::uint16_t start_port = 0;  ///< 0: free ports
   CommitRule commit = CommitRule::all;
@@ -51,21 +51,21 @@ struct LatencyGroup {
   DurationModel latency;
 };
 
-struct Network {
+struct NetworkConfig {
   std::vector<LatencyGroup> groups;      ///< the first group that a message belongs to decides,
   std::optional<DurationModel> latency;  ///< then this; not written: the world's own default
   Location where;                        ///< of `latency`, or else of [network]
 };
 
 /// [gossip]: a protocol, with the parameters that it declares.
-struct Gossip : Parameters {
+struct GossipConfig : Parameters {
   std::string protocol = "push";
 };
 
-/// As Publish::versions: publish without end. A scenario file cannot set this value.
+/// As PublishConfig::versions: publish without end. A scenario file cannot set this value.
 inline constexpr std::uint64_t kEndless = std::numeric_limits<std::uint64_t>::max();
 
-struct Publish {
+struct PublishConfig {
   std::uint64_t versions = 10;
   Duration interval = kSecond;
   std::uint32_t fanout = 3;  ///< default: that of the protocol, if it has one
@@ -83,7 +83,7 @@ struct Scenario;
 
 /// The phases of a run: first the cluster warms up, and last it settles. Faults without times of their own
 /// are open in between.
-struct Run {
+struct RunConfig {
   Duration warmup = 0;
   Duration settle = 0;
   Duration length = 0;  ///< only for servers: faults act at least this long, even if publishing is over
@@ -112,13 +112,13 @@ struct Window {
 };
 
 /// Times of a fault that the seed draws: at = "10s..40s", for = "1m..2m".
-struct Spread {
+struct RandomTimes {
   Window earliest = {};    ///< with the least of each time
   Duration at = 0;         ///< by how much it may open later
   Duration length = 0;     ///< by how much it may last longer
   bool keeps_end = false;  ///< if it opens later, it does not close later
 
-  friend bool operator==(const Spread&, const Spread&) = default;
+  friend bool operator==(const RandomTimes&, const RandomTimes&) = default;
 };
 
 /// A share or duration that changes while a window is open. It is `from` when the window opens, goes in a
@@ -156,7 +156,7 @@ enum class Effect : std::uint8_t {
 };
 
 /// `when` of a fault: it opens after the first line from `at` on that fits a pattern.
-struct When {
+struct LogTrigger {
   std::string log;
   Selector on = {};
   Duration after = 0;
@@ -173,8 +173,8 @@ struct Fault : Parameters {
   std::optional<std::uint64_t> limit = {};  ///< how many messages or nodes it may hit; at least 1
   std::optional<Ramp> ramp = {};
   Location where;
-  Table written = {};                 ///< the table itself, as written, with the place of each of its keys
-  std::optional<Spread> spread = {};  ///< with this, `window` is the one that `set_seed` drew
+  Table written = {};  ///< the table itself, as written, with the place of each of its keys
+  std::optional<RandomTimes> spread = {};  ///< with this, `window` is the one that `set_seed` drew
 
   // Only for servers.
   std::string protocol = {};  ///< "udp", "tcp", "ip" or "http"; empty: all that the fault can hit
@@ -182,7 +182,7 @@ struct Fault : Parameters {
   Selector opened_by = {};    ///< unless this is all nodes, it hits only connections of TCP that these opened
   std::string role = {};      ///< of its action: it hits only nodes that have this role
 
-  std::optional<When> when = {};
+  std::optional<LogTrigger> when = {};
 
   // As its kind declares.
   Effect effect = Effect::drops;
@@ -198,7 +198,7 @@ struct Fault : Parameters {
 
   bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip"; }
 
-  /// Whether the ledger may count messages as dropped by it.
+  /// Whether the commit counter may count messages as dropped by it.
   bool may_drop() const {
     return effect == Effect::drops || effect == Effect::separates || effect == Effect::resets;
   }
@@ -225,7 +225,7 @@ inline const std::string& action_of(const Fault& fault) { return fault.get<std::
 std::optional<Duration> longest_downtime(const Fault& fault);
 
 /// The most faults of a scenario.
-inline constexpr std::size_t kMostFaults = 250;
+inline constexpr std::size_t kMaxFaults = 250;
 
 /// Whether two rules are equal, apart from their places in files.
 bool same_rule(const Fault& a, const Fault& b);
@@ -252,16 +252,16 @@ struct Expectation {
 /// The expectation with this text. Throws as `parse_condition` does.
 Expectation expectation_that(std::string that, const Location& where = {},
                              const std::vector<std::string>& faults = {},
-                             std::span<const Figure* const> figures = {});
+                             std::span<const MetricSpec* const> metrics = {});
 
-/// The expectation that a figure is 0.
-Expectation expectation_of_none(const Figure& figure);
+/// The expectation that a metric is 0.
+Expectation expectation_of_none(const MetricSpec& metric);
 
 /// The expectation that no finding has this signature.
 Expectation expectation_of_absence(const std::string& signature);
 
 /// [search] and [[known]]. Only `try` and regression tests read them.
-struct Search {
+struct SearchConfig {
   std::vector<std::string> without = {};  ///< kinds of fault that the program need not survive
   std::optional<NodeId> destroys = {};    ///< the most nodes of a run that die for good, or are emptied
   std::map<std::string, std::string> known = {};  ///< accepted failures: why, by signature
@@ -273,20 +273,21 @@ struct Scenario {
   std::vector<std::string> files;  ///< all files it was read from, by canonical paths
   std::uint64_t seed = 1;
   std::string world = "live";
-  Cluster cluster;
-  Run run;
-  Network network;
-  Gossip gossip;
-  Programs programs = {};
-  Clients clients = {};
-  Publish publish;
+  ClusterConfig cluster;
+  RunConfig run;
+  NetworkConfig network;
+  GossipConfig gossip;
+  ProgramConfig programs = {};
+  ClientConfig clients = {};
+  PublishConfig publish;
   std::vector<Fault> faults;
   std::vector<Expectation> expectations;
   std::shared_ptr<const Table> written = {};  ///< all files and settings, merged into one tree
   std::vector<std::string> caveats =
       {};  ///< These sentences belong beside the verdict, such as that an image may be old.
-  std::vector<Problem> missing_secrets = {};  ///< Results can be read without them, but no node can start.
-  Search search = {};
+  std::vector<InputProblem> missing_secrets =
+      {};  ///< Results can be read without them, but no node can start.
+  SearchConfig search = {};
 };
 
 /// Sets the seed, and draws the times of faults that vary with it.
@@ -295,7 +296,7 @@ void set_seed(Scenario& scenario, std::uint64_t seed);
 /// The commands of [nodes], of its groups and of upgrades. A scenario of a model has none.
 std::vector<std::string*> commands_in(Scenario& scenario);
 
-// ---- What a description of programs allows. Other rooms ask these, and not which kind of program it is.
+// ---- What a description of programs allows. Other modules ask these, and not which kind of program it is.
 
 /// For headings: "world sim", "world live", "Maelstrom programs" or "servers".
 std::string what_runs(const Scenario& scenario);
@@ -312,7 +313,7 @@ inline bool has_last_writes(const Scenario& scenario) {
 }
 
 /// Returns the actions that some step tells, of each group that has them.
-std::vector<const Asks::value_type*> told_actions(const Scenario& scenario);
+std::vector<const RequestSpecs::value_type*> requested_actions(const Scenario& scenario);
 
 /// Returns the usual quiet time of servers, or a longer one if the bound of an invariant or of one of those
 /// actions needs that.
@@ -332,16 +333,16 @@ bool has_partial_views(const Scenario& scenario);
 bool never_rests(const Scenario& scenario);
 
 /// Whether a text of [nodes] that starts a node or sets it up has this placeholder.
-bool starts_with_placeholder(const Programs& programs, std::string_view word);
+bool starts_with_placeholder(const ProgramConfig& programs, std::string_view word);
 
 /// Whether a server has no `join`, and may know only those peers that it was started with.
-bool knows_only_listed_peers(const Programs& programs);
+bool knows_only_listed_peers(const ProgramConfig& programs);
 
 /// Whether nodes join the first one, or only that takes writes.
-bool has_one_contact(const Programs& programs);
+bool has_one_contact(const ProgramConfig& programs);
 
 /// Whether some server is started again when it exits.
-bool has_restart_policy(const Programs& programs);
+bool has_restart_policy(const ProgramConfig& programs);
 
 /// The key of `read` in [nodes] that says how it asks, such as "log". Empty if there is none.
 std::string_view form_of_read(const Scenario& scenario);
@@ -349,8 +350,8 @@ std::string_view form_of_read(const Scenario& scenario);
 /// The names of all faults, in their order.
 std::vector<std::string> names(const std::vector<Fault>& faults);
 
-/// The first expectation on a figure; null: there is none.
-const Expectation* expectation_on(std::string_view figure, const Scenario& scenario);
+/// The first expectation on a metric; null: there is none.
+const Expectation* expectation_on(std::string_view metric, const Scenario& scenario);
 
 /// Whether an expectation demands that a signature is absent.
 bool is_regression_test(const Scenario& scenario);

@@ -8,15 +8,15 @@
 
 namespace hearsay::scenario {
 
-ValueType<std::vector<std::string>> list_of_kinds(const Known& known) {
+ValueType<std::vector<std::string>> list_of_kinds(const Registry& known) {
   const ValueType<std::string> kind = choice(names_of(known.faults, &FaultKind::name));
   const std::string allowed = R"(a list of kinds of fault, such as ["power-off"])";
-  return {allowed, [allowed, kind](const Node& node) -> Reading<std::vector<std::string>> {
+  return {allowed, [allowed, kind](const Node& node) -> ParsedValue<std::vector<std::string>> {
             const Array* const list = node.as<Array>();
             if (list == nullptr) return {{}, mismatch(allowed, node)};
             std::vector<std::string> all;
             for (const Node& each : *list) {
-              Reading<std::string> one = kind.read(each);
+              ParsedValue<std::string> one = kind.read(each);
               if (!one.value) return {{}, "has an entry that " + one.why};
               all.push_back(*std::move(one.value));
             }
@@ -24,8 +24,9 @@ ValueType<std::vector<std::string>> list_of_kinds(const Known& known) {
           }};
 }
 
-Search read_search(Fields fields, Fields& top, const Known& known, std::vector<Problem>& problems) {
-  Search search;
+SearchConfig read_search(Fields fields, Fields& top, const Registry& known,
+                         std::vector<InputProblem>& problems) {
+  SearchConfig search;
   fields.read(declared<SearchKeys>().without, search.without, {.known = &known});
   fields.read(declared<SearchKeys>().destroys, search.destroys);
   fields.finish();

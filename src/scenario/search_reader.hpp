@@ -11,8 +11,9 @@
 
 namespace hearsay::scenario {
 
-ValueType<std::vector<std::string>> list_of_kinds(const Known& known);
+ValueType<std::vector<std::string>> list_of_kinds(const Registry& known);
 
-Search read_search(Fields fields, Fields& top, const Known& known, std::vector<Problem>& problems);
+SearchConfig read_search(Fields fields, Fields& top, const Registry& known,
+                         std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

@@ -21,7 +21,7 @@ namespace hearsay::scenario {
 namespace {
 
 constexpr const char* kKeyOfSecrets = "secrets";
-constexpr std::size_t kMostSources = 16;
+constexpr std::size_t kMaxSources = 16;
 constexpr std::size_t kUnmistakable = 8;  // A secret of this length is not a part of another word by chance.
 
 std::optional<std::string> inherited_variable(const std::string& name) {
@@ -52,7 +52,7 @@ std::vector<std::string> matches_in_file(const std::string& file, const std::str
 struct ListedSecret {
   std::string key;  ///< "TOKEN/2" names a second variable TOKEN, from other sources.
   std::optional<std::string> value;
-  Problem if_missing;
+  InputProblem if_missing;
   bool is_variable;
 };
 
@@ -79,7 +79,7 @@ ListedSecret read_secret(const Member& entry) {
     if (const auto all = matches_in_file(file->text, pattern->text); *index < std::ssize(all))
       value = all[static_cast<std::size_t>(*index)];
   } else {
-    if (!entry.node.is_array_of<Text>() || entry.node.as<Array>()->size() > kMostSources)
+    if (!entry.node.is_array_of<Text>() || entry.node.as<Array>()->size() > kMaxSources)
       refuse_secrets(entry.where);
     for (const Node& source : *entry.node.as<Array>()) sources.push_back(source.as<Text>()->text);
     value = value_from(sources, name);
@@ -168,7 +168,7 @@ std::vector<SecretSpelling> spellings_in(const std::vector<ListedSecret>& secret
     all.push_back({fmt::format("<secret:{}:quoted>", key), compose::for_single_quotes(value)});
     const std::vector<std::string_view> words = word.all_in(value);
     for (std::size_t i = 0; i < words.size(); ++i)
-      if (words[i].size() >= kLeastSecret)
+      if (words[i].size() >= kMinSecret)
         all.push_back({fmt::format("<secret:{}:{}>", key, i + 1), std::string(words[i])});
   }
   std::ranges::stable_sort(all, std::greater(), [](const SecretSpelling& each) { return each.text.size(); });
@@ -235,7 +235,7 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
   for (const OuterVariable& variable : variables) {
     const auto has_it = [&](const std::string& secret) {
       return secret == variable.value ||
-             (variable.value.size() >= kLeastSecret && secret.find(variable.value) != std::string::npos);
+             (variable.value.size() >= kMinSecret && secret.find(variable.value) != std::string::npos);
     };
     if (variable.value.empty() ||
         (secrets_in_variable(variable.name, variable.value).empty() && std::ranges::none_of(by_use, has_it)))
@@ -276,7 +276,7 @@ bool refer_to_file(Table& secrets, const std::string& name, const std::string& f
   return true;
 }
 
-std::vector<Problem> reveal_secrets(Table& tree) {
+std::vector<InputProblem> reveal_secrets(Table& tree) {
   const std::vector<ListedSecret> secrets = listed_secrets(tree);
   if (secrets.empty()) return {};
   const std::vector<SecretSpelling> all = spellings_in(secrets);
@@ -285,7 +285,7 @@ std::vector<Problem> reveal_secrets(Table& tree) {
         text.concealed.empty() && plain != text.text)
       text.concealed = std::exchange(text.text, std::move(plain));
   });
-  std::vector<Problem> missing;
+  std::vector<InputProblem> missing;
   for (const ListedSecret& each : secrets)
     if (!each.value) missing.push_back(each.if_missing);
   return missing;

@@ -43,7 +43,7 @@ bool refer_to_file(Table& secrets, const std::string& name, const std::string& f
 
 /// Puts each secret in the place of its references. Returns a problem for each one that no source has; its
 /// references stay. Throws InputError if the table `secrets` is wrong.
-std::vector<Problem> reveal_secrets(Table& tree);
+std::vector<InputProblem> reveal_secrets(Table& tree);
 
 /// Returns the names of the references that `secrets` does not list.
 std::set<std::string> unlisted_references(const Table& tree);

@@ -34,7 +34,7 @@ class SecretFinder {
  public:
   /// Short texts, paths, switches and names of variables are no secrets. Of a text with placeholders, the
   /// parts between them count.
-  void add(std::string_view value, std::size_t least = kLeastSecret) {
+  void add(std::string_view value, std::size_t min = kMinSecret) {
     static const Pattern harmless(
         R"((?i:^(?:true|false|none|null|enabled|disabled|bearer|basic|pass|fail|failure|error|name|message)$)|^\.{0,2}/[a-z\d_./{}-]*$|^[a-z][a-z\d_/-]*/[a-z\d_{}-]+\.[a-z]{2,4}$|^--?[a-z-]+(?:=|$)|^\$(?:[A-Z_]+$|[{(]))");
     static const Pattern placeholder(R"(\{\w+(?:[:(+].*)?\})");
@@ -42,29 +42,28 @@ class SecretFinder {
     if (harmless.is_in(value) || value.starts_with("{dir}") || value.starts_with("{here}")) return;
     std::istringstream parts(placeholder.replaced(value, std::string_view("\0", 1)));
     for (std::string part; std::getline(parts, part, '\0');)
-      if (part.size() >= (part == value ? least : 2 * least))
+      if (part.size() >= (part == value ? min : 2 * min))
         all_.insert(part);
-      else if (!part.empty() && value.size() >= 2 * least)  // The braces may belong to a password.
+      else if (!part.empty() && value.size() >= 2 * min)  // The braces may belong to a password.
         all_.emplace(value);
   }
 
   /// A value such as "Bearer 123" may also show without its first word.
-  void add_named(std::string_view name, std::string_view value, std::size_t least = kLeastSecret) {
+  void add_named(std::string_view name, std::string_view value, std::size_t min = kMinSecret) {
     static const Pattern hints("(?i)passw(?:or)?d|secret|token|api_?key|webhook");
     static const Pattern of_setting(
         "(?i)(?:file|path|dir|name|type|mode|method|header|ttl|timeout|enabled|store|provider)$");
-    if (hints.is_in(name) && !of_setting.is_in(name) && !suggests_a_secret(name))
-      add(value, 2 * kLeastSecret);
+    if (hints.is_in(name) && !of_setting.is_in(name) && !suggests_a_secret(name)) add(value, 2 * kMinSecret);
     if (!suggests_a_secret(name)) return add_text(value);
     static const Pattern after_scheme(R"((?i)^(?:bearer|basic|token|apikey) +(\S+)$)");
     const std::string_view own = after_scheme.first_in(value);
-    add(own.empty() ? value : own, least);
+    add(own.empty() ? value : own, min);
     add_text(value);
   }
 
-  void add_variable(std::string_view variable, std::size_t least = kLeastSecret) {
+  void add_variable(std::string_view variable, std::size_t min = kMinSecret) {
     const std::size_t sign = std::min(variable.find('='), variable.size());
-    add_named(variable.substr(0, sign), variable.substr(std::min(sign + 1, variable.size())), least);
+    add_named(variable.substr(0, sign), variable.substr(std::min(sign + 1, variable.size())), min);
   }
 
   /// Looks for NAME=VALUE and "NAME": "VALUE". NAME VALUE counts for an option, at the beginning of a line,
@@ -90,10 +89,10 @@ class SecretFinder {
       if (parts[0] != parts[1]) add(parts[1]);  // "redis:redis" is a user and its group.
   }
 
-  void add_ask(const Ask& ask, const Values& values) {
-    add_text(filled(ask.text + '\n' + ask.body, {values}));
-    for (const auto& [name, value] : ask.headers) add_named(name, filled(value, {values}));
-    if (ask.effect) add_ask(*ask.effect, values);
+  void add_request(const RequestSpec& request, const Values& values) {
+    add_text(filled(request.text + '\n' + request.body, {values}));
+    for (const auto& [name, value] : request.headers) add_named(name, filled(value, {values}));
+    if (request.effect) add_request(*request.effect, values);
   }
 
   /// A node may log one line of a file, or one of its settings.
@@ -101,7 +100,7 @@ class SecretFinder {
     add(text);
     add_text(text);
     std::istringstream lines(text);
-    for (std::string line; std::getline(lines, line);) add(line, 2 * kLeastSecret);
+    for (std::string line; std::getline(lines, line);) add(line, 2 * kMinSecret);
   }
 
   void add_container(const Container& container) {
@@ -124,10 +123,10 @@ class SecretFinder {
     if (const std::optional<Container>& container = server->container) add_container(*container);
     for (const auto& [name, value] : server->headers) add_named(name, filled(value, {values}));
     for (const auto& [name, text] : server->files) add_text(filled(text, {values}));
-    for (const auto& [key, ask] : kSingleAsks)
-      if (const std::optional<Ask>& own = (*server).*ask) add_ask(*own, values);
-    for (const Asks* asks : {&server->actions, &server->roles, &server->invariants})
-      for (const auto& [name, ask] : *asks) add_ask(ask, values);
+    for (const auto& [key, ask] : kSingleRequests)
+      if (const std::optional<RequestSpec>& own = (*server).*ask) add_request(*own, values);
+    for (const RequestSpecs* requests : {&server->actions, &server->roles, &server->invariants})
+      for (const auto& [name, ask] : *requests) add_request(ask, values);
   }
 
   std::vector<std::string> all() const {
@@ -160,8 +159,8 @@ std::size_t end_of_secret(std::string_view text, std::size_t begin, std::string_
 }  // namespace
 
 std::vector<std::string> secrets_of(const Scenario& scenario) {
-  constexpr std::size_t kLeastOfInherited = 8;
-  const Programs& programs = scenario.programs;
+  constexpr std::size_t kMinOfInherited = 8;
+  const ProgramConfig& programs = scenario.programs;
   if (programs.command.empty()) return {};
   SecretFinder finder;
   finder.add_service(programs.command, programs.environment, programs.values,
@@ -175,7 +174,7 @@ std::vector<std::string> secrets_of(const Scenario& scenario) {
     for (const std::string& value : referenced_secrets(*scenario.written))
       secrets_in(value).empty() ? finder.add_file(value) : finder.add_text(value);
   for (char** variable = environ; *variable != nullptr; ++variable)
-    finder.add_variable(*variable, kLeastOfInherited);
+    finder.add_variable(*variable, kMinOfInherited);
   return finder.all();
 }
 
@@ -192,8 +191,8 @@ std::vector<std::string> secrets_in_variable(std::string_view name, std::string_
 }
 
 std::string text_of_secret_file(const std::string& path) {
-  constexpr std::uintmax_t kMostBytesOfSecret = 1 << 20;
-  if (std::error_code error; std::filesystem::file_size(path, error) > kMostBytesOfSecret) return "";
+  constexpr std::uintmax_t kMaxBytesOfSecret = 1 << 20;
+  if (std::error_code error; std::filesystem::file_size(path, error) > kMaxBytesOfSecret) return "";
   std::ostringstream text;
   text << std::ifstream(path, std::ios::binary).rdbuf();
   return decoded(text.str()).value_or("");

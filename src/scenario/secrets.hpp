@@ -11,7 +11,7 @@
 namespace hearsay::scenario {
 
 /// A shorter text is never taken for a secret.
-inline constexpr std::size_t kLeastSecret = 4;
+inline constexpr std::size_t kMinSecret = 4;
 
 /// Returns the values of headers, variables, values, options and settings whose names suggest a secret, and
 /// the passwords in URLs and after --user. It also looks at the variables that nodes inherit. Longer ones

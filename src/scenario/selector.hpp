@@ -64,11 +64,11 @@ struct Selector {
 
 /// Two sides of a cluster. No node is written on both. A node that is on both by chance, or because b is "*",
 /// belongs to a: `["0..4", "*"]` is nodes 0 to 4 and all the others, with the initiator.
-struct Sides {
+struct PartitionSides {
   Selector a;
   Selector b;
 
-  friend bool operator==(const Sides&, const Sides&) = default;
+  friend bool operator==(const PartitionSides&, const PartitionSides&) = default;
 };
 
 }  // namespace hearsay::scenario

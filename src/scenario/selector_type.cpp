@@ -10,15 +10,15 @@
 namespace hearsay::scenario {
 namespace {
 
-using Result = Reading<Selector>;
+using Result = ParsedValue<Selector>;
 
 Result refuse(std::string why) { return {{}, std::move(why)}; }
 
-std::string allowed_of(Selects what) {
-  if (what == Selects::group)
+std::string allowed_of(SelectorContext what) {
+  if (what == SelectorContext::group)
     return "nodes of a group: 3, \"0..9\", [1, 4], { count = 2 } or { share = \"10%\" }";
-  if (what == Selects::latencies) return "a selector of nodes: \"*\", 3, \"0..9\" or [1, 4]";
-  const bool has_initiator = what == Selects::senders || what == Selects::side;
+  if (what == SelectorContext::latencies) return "a selector of nodes: \"*\", 3, \"0..9\" or [1, 4]";
+  const bool has_initiator = what == SelectorContext::senders || what == SelectorContext::side;
   const std::string_view initiator = has_initiator ? "\"initiator\", " : "";
   return fmt::format(
       "a selector of nodes: \"*\", {}3, \"0..9\", [1, 4], {{ count = 2 }} or {{ share = \"10%\" }}",
@@ -27,8 +27,8 @@ std::string allowed_of(Selects what) {
 
 /// Digits alone, at most a node id.
 std::optional<NodeId> parse_id(std::string_view text) {
-  constexpr std::size_t kMostDigits = 9;
-  return text.size() <= kMostDigits ? parse_number<NodeId>(text) : std::nullopt;
+  constexpr std::size_t kMaxDigits = 9;
+  return text.size() <= kMaxDigits ? parse_number<NodeId>(text) : std::nullopt;
 }
 
 std::optional<NodeRange> parse_range(std::string_view text) {
@@ -66,14 +66,14 @@ std::vector<NodeRange> joined(std::vector<NodeRange> ranges) {
 /// Reads the selectors of one place in a scenario.
 class SelectorReader {
  public:
-  SelectorReader(Selects what, const Members& members)
+  SelectorReader(SelectorContext what, const ClusterNames& members)
       : what_(what), members_(members), allowed_(allowed_of(what)) {}
 
   const std::string& allowed() const { return allowed_; }
 
   Result read(const Node& node) const {
     if (const auto* text = node.as<Text>()) {
-      if (text->text == "*" && what_ != Selects::group) return {Selector{}, {}};
+      if (text->text == "*" && what_ != SelectorContext::group) return {Selector{}, {}};
       if (text->text == "initiator") return initiator();
     }
     if (const auto* table = node.as<Table>()) return random(node, *table);
@@ -85,15 +85,15 @@ class SelectorReader {
  private:
   Result initiator() const {
     switch (what_) {
-      case Selects::senders:
-      case Selects::side:
+      case SelectorContext::senders:
+      case SelectorContext::side:
         return {Selector{Selector::Kind::initiator}, {}};
-      case Selects::receivers:
+      case SelectorContext::receivers:
         return refuse("cannot be \"initiator\": the initiator receives no messages");
-      case Selects::latencies:
-      case Selects::group:
+      case SelectorContext::latencies:
+      case SelectorContext::group:
         return refuse("cannot be \"initiator\": the initiator belongs to no group");
-      case Selects::nodes:
+      case SelectorContext::nodes:
         break;
     }
     return refuse("cannot be \"initiator\": the initiator is not a node");
@@ -116,7 +116,7 @@ class SelectorReader {
     }
     const auto* text = node.as<Text>();
     const auto group = text != nullptr ? members_.groups.find(text->text) : members_.groups.end();
-    if (group == members_.groups.end() || what_ == Selects::group) return false;
+    if (group == members_.groups.end() || what_ == SelectorContext::group) return false;
     add(group->first, group->second, onto);
     return true;
   }
@@ -131,7 +131,7 @@ class SelectorReader {
   /// A hint at the group that a wrong name may mean; empty if there are no groups.
   std::string meant(const Node& node) const {
     const auto* text = node.as<Text>();
-    if (text == nullptr || what_ == Selects::group) return "";
+    if (text == nullptr || what_ == SelectorContext::group) return "";
     const std::vector<std::string_view> names = names_of(members_.groups, &Groups::value_type::first);
     const std::string_view likely = word_meant(text->text, names);
     if (!likely.empty()) return fmt::format("; did you mean {}?", quote(likely));
@@ -139,7 +139,7 @@ class SelectorReader {
   }
 
   Result checked(Selector selector) const {
-    if (what_ == Selects::latencies && selector.random())
+    if (what_ == SelectorContext::latencies && selector.random())
       return refuse(fmt::format("names the group {}, whose nodes are random: a latency needs fixed nodes",
                                 quote(selector.groups.front().name)));
     selector.ranges = joined(std::move(selector.ranges));
@@ -151,7 +151,7 @@ class SelectorReader {
   }
 
   Result random(const Node& node, const Table& table) const {
-    if (what_ == Selects::latencies)
+    if (what_ == SelectorContext::latencies)
       return refuse(mismatch(allowed_, node) + "; a latency needs fixed nodes");
     if (table.find("role") != nullptr) return role(table);
     if (table.members.size() == 1) {
@@ -165,10 +165,10 @@ class SelectorReader {
   }
 
   Result role(const Table& table) const {
-    const auto names = names_of(members_.roles, &decltype(Members::roles)::value_type::first);
+    const auto names = names_of(members_.roles, &decltype(ClusterNames::roles)::value_type::first);
     if (names.empty())
       return refuse("cannot have a role: that needs [nodes.roles], and only the nodes of a fault have one");
-    const Reading<std::string> name = choice(names).read(table.find("role")->node);
+    const ParsedValue<std::string> name = choice(names).read(table.find("role")->node);
     if (!name.value) return refuse("has a role that " + name.why);
     Selector selector = {.kind = Selector::Kind::role, .role = *name.value};
     for (const Member& member : table.members) {
@@ -209,26 +209,26 @@ class SelectorReader {
     return {std::move(selector), {}};
   }
 
-  Selects what_;
-  const Members& members_;
+  SelectorContext what_;
+  const ClusterNames& members_;
   std::string allowed_;
 };
 
 }  // namespace
 
-ValueType<Selector> selector(Selects what, const Members& members) {
+ValueType<Selector> selector(SelectorContext what, const ClusterNames& members) {
   const SelectorReader reader(what, members);
   return {reader.allowed(), [reader](const Node& node) { return reader.read(node); }};
 }
 
 ValueType<Selector> fixed_nodes() {
-  static const Members kAny;
+  static const ClusterNames kAny;
   const std::string allowed = R"("*", a node such as 3, a range such as "0..2", or a list of those)";
   return {allowed, [allowed](const Node& node) {
-            const Reading<Selector> nodes = selector(Selects::nodes, kAny).read(node);
+            const ParsedValue<Selector> nodes = selector(SelectorContext::nodes, kAny).read(node);
             return nodes.value && node.as<Table>() == nullptr
                        ? nodes
-                       : Reading<Selector>{.why = mismatch(allowed, node)};
+                       : ParsedValue<Selector>{.why = mismatch(allowed, node)};
           }};
 }
 

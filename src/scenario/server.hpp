@@ -19,7 +19,7 @@
 namespace hearsay::scenario {
 
 /// A way to tell a server something, or to learn something from it. It acts inside the server's machine.
-struct Ask {
+struct RequestSpec {
   enum class Form {
     run,    ///< `text` is a shell command
     http,   ///< `text` is a method and a path: "PUT /gossip"
@@ -64,10 +64,10 @@ struct Ask {
   /// An action and its effect must succeed in this time. An invariant must hold so long after the faults.
   /// With 0, there is no bound.
   Duration within = 0;
-  std::shared_ptr<const Ask> effect = {};
+  std::shared_ptr<const RequestSpec> effect = {};
   bool only_warns = false;
-  std::string text_of_within = {};    ///< It may have placeholders.
-  std::optional<Duration> calm = {};  ///< It takes the place of kCalmBeforeAction.
+  std::string text_of_within = {};          ///< It may have placeholders.
+  std::optional<Duration> fault_free = {};  ///< It takes the place of kFaultFreeBeforeAction.
   std::vector<std::string> except =
       {};  ///< These kinds of fault, and these actions, may break the invariant.
 
@@ -77,40 +77,43 @@ struct Ask {
   std::optional<Selector> needs_quorum = {};
 };
 
-using Asks = std::map<std::string, Ask, std::less<>>;  ///< by name
+using RequestSpecs = std::map<std::string, RequestSpec, std::less<>>;  ///< by name
 
 /// The bound of an action is judged only if no fault has acted for so long before it.
-inline constexpr Duration kCalmBeforeAction = 30 * kSecond;
+inline constexpr Duration kFaultFreeBeforeAction = 30 * kSecond;
 
 /// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
 inline constexpr std::string_view kRemove = "remove";
 
 /// A group of this name in the patterns of `members` finds which life of a node a line is about.
-inline constexpr std::string_view kLife = "life";
+inline constexpr std::string_view kIncarnation = "life";
 
 /// When a supervisor starts a server again that has exited.
-enum class Restart : std::uint8_t { never, on_failure, always };
+enum class RestartPolicy : std::uint8_t { never, on_failure, always };
 
 struct Server {
-  std::uint16_t port = 0;            ///< 0: it has none, and is ready at once
-  bool one_process = false;          ///< one program holds all nodes; node i has port + i
-  bool one_host = false;             ///< all nodes share one localhost; node i has port + i
-  std::optional<Ask> ready = {};     ///< nothing: a node is ready when it listens on its port
-  std::optional<Ask> setup = {};     ///< once, when all nodes are ready
-  std::optional<Ask> write = {};     ///< there are `write` and `read`, or neither: then there are no versions
-  std::optional<Ask> read = {};      ///< its `match` finds versions
-  std::optional<Ask> erase = {};     ///< "delete": takes a key of a map away
-  std::optional<Ask> agree = {};     ///< its `match` finds what all nodes must give alike in the end
-  std::optional<Ask> members = {};   ///< its `match` finds the names or addresses of nodes that seem alive
-  std::optional<Ask> join = {};      ///< brings a new node in; nothing: its `setup` does
-  std::optional<Ask> leave = {};     ///< asks a node to go; nothing: SIGTERM does
-  std::optional<Ask> identity = {};  ///< Its `match` finds the name that a node has made up for itself.
-  std::optional<Ask> login = {};     ///< Each request with "send" begins with this one.
+  std::uint16_t port = 0;                 ///< 0: it has none, and is ready at once
+  bool one_process = false;               ///< one program holds all nodes; node i has port + i
+  bool one_host = false;                  ///< all nodes share one localhost; node i has port + i
+  std::optional<RequestSpec> ready = {};  ///< nothing: a node is ready when it listens on its port
+  std::optional<RequestSpec> setup = {};  ///< once, when all nodes are ready
+  std::optional<RequestSpec> write =
+      {};  ///< there are `write` and `read`, or neither: then there are no versions
+  std::optional<RequestSpec> read = {};   ///< its `match` finds versions
+  std::optional<RequestSpec> erase = {};  ///< "delete": takes a key of a map away
+  std::optional<RequestSpec> agree = {};  ///< its `match` finds what all nodes must give alike in the end
+  std::optional<RequestSpec> members =
+      {};  ///< its `match` finds the names or addresses of nodes that seem alive
+  std::optional<RequestSpec> join = {};   ///< brings a new node in; nothing: its `setup` does
+  std::optional<RequestSpec> leave = {};  ///< asks a node to go; nothing: SIGTERM does
+  std::optional<RequestSpec> identity =
+      {};                                 ///< Its `match` finds the name that a node has made up for itself.
+  std::optional<RequestSpec> login = {};  ///< Each request with "send" begins with this one.
   std::map<std::string, std::string> headers = {};  ///< Each request of HTTP has these, besides its own.
-  Asks actions = {};                                ///< of an operator; also kRemove
-  Asks roles =
+  RequestSpecs actions = {};                        ///< of an operator; also kRemove
+  RequestSpecs roles =
       {};  ///< a node has a role if its answer fits; a group in `match` names the node whose role it is
-  Asks invariants = {};  ///< each must succeed on each node that is up
+  RequestSpecs invariants = {};  ///< each must succeed on each node that is up
   /// Texts to fill, by their names in the folder of each node, or by their paths below a private path.
   std::map<std::string, std::string> files = {};
 
@@ -123,27 +126,27 @@ struct Server {
   bool is_member = true;
   std::vector<std::string> private_paths = {};
   std::vector<std::string> after = {};  ///< the groups that must be ready before its first start
-  Restart restart = Restart::never;
-  std::uint32_t most_restarts = 0;  ///< by that policy, since a fault last took the node down; 0: any number
+  RestartPolicy restart = RestartPolicy::never;
+  std::uint32_t max_restarts = 0;  ///< by that policy, since a fault last took the node down; 0: any number
   std::optional<Container> container = {};
 };
 
 /// The requests of which a server has at most one each, by their keys.
-struct SingleAsk {
+struct SingleRequest {
   std::string_view key;
-  std::optional<Ask> Server::*ask;
+  std::optional<RequestSpec> Server::*request;
 };
-inline constexpr std::array<SingleAsk, 11> kSingleAsks = {{{"ready", &Server::ready},
-                                                           {"setup", &Server::setup},
-                                                           {"write", &Server::write},
-                                                           {"delete", &Server::erase},
-                                                           {"read", &Server::read},
-                                                           {"agree", &Server::agree},
-                                                           {"members", &Server::members},
-                                                           {"join", &Server::join},
-                                                           {"leave", &Server::leave},
-                                                           {"identity", &Server::identity},
-                                                           {"login", &Server::login}}};
+inline constexpr std::array<SingleRequest, 11> kSingleRequests = {{{"ready", &Server::ready},
+                                                                   {"setup", &Server::setup},
+                                                                   {"write", &Server::write},
+                                                                   {"delete", &Server::erase},
+                                                                   {"read", &Server::read},
+                                                                   {"agree", &Server::agree},
+                                                                   {"members", &Server::members},
+                                                                   {"join", &Server::join},
+                                                                   {"leave", &Server::leave},
+                                                                   {"identity", &Server::identity},
+                                                                   {"login", &Server::login}}};
 
 inline bool is_at_or_below(std::string_view path, std::string_view folder) {
   return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');

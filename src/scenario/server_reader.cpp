@@ -20,20 +20,20 @@
 namespace hearsay::scenario {
 namespace {
 
-void read_operations(Fields& nodes, Server& server, std::vector<Problem>& problems) {
-  const std::optional<Ask> remove = read_ask(kRemove, nodes, problems);
-  server.actions = read_asks("action", "failover", nodes, "actions", problems);
+void read_operations(Fields& nodes, Server& server, std::vector<InputProblem>& problems) {
+  const std::optional<RequestSpec> remove = read_request(kRemove, nodes, problems);
+  server.actions = read_requests("action", "failover", nodes, "actions", problems);
   if (remove) server.actions.emplace(kRemove, *remove);
   const std::size_t before = problems.size();
-  server.roles = read_asks("role", "primary", nodes, "roles", problems);
-  const std::vector<std::string_view> roles = names_of(server.roles, &Asks::value_type::first);
+  server.roles = read_requests("role", "primary", nodes, "roles", problems);
+  const std::vector<std::string_view> roles = names_of(server.roles, &RequestSpecs::value_type::first);
   for (const auto& [name, action] : server.actions)
     if (!action.role.empty() && !server.roles.contains(action.role) && problems.size() == before)
       problems.push_back(
           {action.where,
            fmt::format("action {} needs the role {}, which [nodes.roles] does not have{}", quote(name),
                        quote(action.role), roles.empty() ? "" : suggestion(action.role, roles))});
-  server.invariants = read_asks("invariant", "slots", nodes, "invariants", problems);
+  server.invariants = read_requests("invariant", "slots", nodes, "invariants", problems);
 }
 
 /// Files and groups are merged by exact names, so two spellings would leave open which header wins.
@@ -55,7 +55,7 @@ void drop_disabled_healthcheck(Fields& nodes) {
     invariants->erase(kHealthcheck);
 }
 
-void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
+void read_files(Fields& nodes, Server& server, std::vector<InputProblem>& problems) {
   const Member* files = nodes.take(declared<NodesKeys>().files);
   if (files == nullptr) return;
   const Table* table = files->node.as<Table>();
@@ -82,12 +82,13 @@ void read_files(Fields& nodes, Server& server, std::vector<Problem>& problems) {
 
 }  // namespace
 
-void add_default_asks(Server& server, const Server& of_all, const Location& where) {
+void add_default_requests(Server& server, const Server& of_all, const Location& where) {
   if (has_other_checks(of_all) && !of_all.write && !of_all.read) return;
   if (!of_all.write && !server.refuses_writes)
-    server.write = {.form = Ask::Form::http, .text = "PUT /gossip", .body = "{version}", .where = where};
+    server.write = {
+        .form = RequestSpec::Form::http, .text = "PUT /gossip", .body = "{version}", .where = where};
   if (!of_all.read && !server.refuses_reads)
-    server.read = {.form = Ask::Form::http,
+    server.read = {.form = RequestSpec::Form::http,
                    .text = "GET /versions",
                    .match = R"("[^"]*"\s*:\s*-?[\d.]+|(\d+))",  // not the 3 of {"node": 3}
                    .every = 100 * kMillisecond,
@@ -110,7 +111,7 @@ bool has_keys_of_servers(Fields& nodes) {
          }) > 0;
 }
 
-Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Problem>& problems) {
+Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<InputProblem>& problems) {
   const auto& keys = declared<NodesKeys>();
   Server server;
   if (is_group) {
@@ -129,29 +130,29 @@ Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Pro
   };
   server.refuses_writes = is_off(keys.write);
   server.refuses_reads = is_off(keys.read);
-  for (const auto& [key, ask] : kSingleAsks)
+  for (const auto& [key, ask] : kSingleRequests)
     if (!(key == "write" && server.refuses_writes) && !(key == "read" && server.refuses_reads))
-      server.*ask = read_ask(key, nodes, problems);
+      server.*ask = read_request(key, nodes, problems);
   read_shared_headers(nodes, server);
   read_operations(nodes, server, problems);
   read_deployment(nodes, server);
   read_files(nodes, server, problems);
   if (!server.is_member) {
-    for (const auto ask : {&Server::members, &Server::join, &Server::leave}) (server.*ask).reset();
+    for (const auto request : {&Server::members, &Server::join, &Server::leave}) (server.*request).reset();
     server.actions.erase(std::string(kRemove));
   }
   if (!server.one_process) return server;
   if (server.one_host)
     nodes.refuse(*nodes.find("one_host"),
                  "cannot be combined with \"one_process\", whose nodes share a host already");
-  if (server.read && server.read->form == Ask::Form::input)
+  if (server.read && server.read->form == RequestSpec::Form::input)
     nodes.refuse(*nodes.find("read"),
                  R"(cannot use "stdin" with "one_process": all nodes share one log; use "http" or "wire")");
   if (server.identity)
     nodes.refuse(*nodes.find("identity"), "cannot be combined with \"one_process\": no node starts alone");
   if (server.members)
     nodes.refuse(*nodes.find("members"), "cannot be combined with \"one_process\": no node can fail alone");
-  if (server.read && server.read->form == Ask::Form::log && nodes.find("read") != nullptr &&
+  if (server.read && server.read->form == RequestSpec::Form::log && nodes.find("read") != nullptr &&
       !server.read->match.empty())
     nodes.refuse(
         *nodes.find("read"),
@@ -159,27 +160,28 @@ Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Pro
   return server;
 }
 
-bool has_key(const std::optional<Ask>& ask, const Values& values) {
-  return ask && !values.contains(kKey) &&
-         std::ranges::count(words_in_braces(ask->text + ' ' + ask->body, ask->form == Ask::Form::run), kKey) >
-             0;
+bool has_key(const std::optional<RequestSpec>& request, const Values& values) {
+  return request && !values.contains(kKey) &&
+         std::ranges::count(
+             words_in_braces(request->text + ' ' + request->body, request->form == RequestSpec::Form::run),
+             kKey) > 0;
 }
 
-void read_map(Server& server, bool is_map, const Values& values, std::vector<Problem>& problems) {
+void read_map(Server& server, bool is_map, const Values& values, std::vector<InputProblem>& problems) {
   if (!problems.empty()) return;
   if (server.erase && !(is_map && has_key(server.erase, values)))
     problems.push_back(
         {server.erase->where, "\"delete\" in [nodes] needs the placeholder {key}, and so does \"write\""});
   if (server.write && has_key(server.write, values) != is_map)
     problems.push_back({server.write->where, "either each \"write\" has the placeholder {key}, or none"});
-  if (server.read && !is_map && has_key(server.read, values) && server.read->form == Ask::Form::http &&
-      server.read->body.empty())
+  if (server.read && !is_map && has_key(server.read, values) &&
+      server.read->form == RequestSpec::Form::http && server.read->body.empty())
     problems.push_back({server.read->where, R"("read" in [nodes] has {key}, so "write" needs it, too)"});
   if (!is_map || !server.read || !problems.empty()) return;
-  Ask& read = *server.read;
+  RequestSpec& read = *server.read;
   // A script that lists keys and versions may have its own {key}, as in a string of Python.
-  read.asks_each_key =
-      has_key(server.read, values) && (read.form != Ask::Form::run || Pattern(read.match).groups() < 2);
+  read.asks_each_key = has_key(server.read, values) &&
+                       (read.form != RequestSpec::Form::run || Pattern(read.match).groups() < 2);
   const bool is_plain = read.match == R"((\d+))" || (read.asks_each_key && read.takes_any_number);
   if (is_plain) read.match = R"(\d+"?\s*[:=]|(\d+))";  // The 3 of "k3": 17 is no version.
   const int groups = Pattern(read.match).groups();

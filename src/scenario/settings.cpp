@@ -106,7 +106,7 @@ std::optional<Node> value_of_setting(std::string_view key, std::string_view type
   return parse_value(typed, where);
 }
 
-void apply_one(const std::string& setting, Table& tree, std::vector<Problem>& problems) {
+void apply_one(const std::string& setting, Table& tree, std::vector<InputProblem>& problems) {
   const Location where{std::string(kPlace) + shortened(setting)};
   name_faults(tree);
   try {
@@ -128,7 +128,7 @@ void apply_one(const std::string& setting, Table& tree, std::vector<Problem>& pr
 
 }  // namespace
 
-void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Problem>& problems) {
+void apply(const std::vector<std::string>& settings, Table& tree, std::vector<InputProblem>& problems) {
   for (const std::string& setting : settings) apply_one(setting, tree, problems);
   upgrade_old_settings(tree);
   if (!settings.empty()) take_given_secrets(tree);

@@ -16,7 +16,7 @@ namespace hearsay::scenario {
 /// setting that has no place in the tree. Errors place it at the file `--set KEY=VALUE`.
 /// `fault.loss.probability` has a place in every tree: if no fault is called loss, it adds a fault that drops
 /// messages from start to end. `expect.that` adds an expectation.
-void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Problem>& problems);
+void apply(const std::vector<std::string>& settings, Table& tree, std::vector<InputProblem>& problems);
 
 /// Returns what TOML would make of a value that keeps its spelling: "1.1" for nodes.values.v=1.10. It returns
 /// nothing for any other setting.

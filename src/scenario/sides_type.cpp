@@ -3,21 +3,21 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "scenario/types.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::size_t kMostPairs = 100;
+constexpr std::size_t kMaxPairs = 100;
 constexpr std::string_view kTwoSides =
     "two selectors of nodes, such as [\"0..4\", \"5..9\"], or an array of such pairs";
 
-using SidesRead = Reading<std::vector<Sides>>;
+using SidesRead = ParsedValue<std::vector<PartitionSides>>;
 
 /// The first node that is written on both sides.
-std::optional<NodeId> on_both(const Sides& sides) {
+std::optional<NodeId> on_both(const PartitionSides& sides) {
   for (const NodeRange& a : sides.a.ranges)
     for (const NodeRange& b : sides.b.ranges)
       if (a.first <= b.last && b.first <= a.last) return std::max(a.first, b.first);
@@ -25,7 +25,7 @@ std::optional<NodeId> on_both(const Sides& sides) {
 }
 
 /// The random group that is written on both sides.
-const RandomGroup* group_on_both(const Sides& sides) {
+const RandomGroup* group_on_both(const PartitionSides& sides) {
   const auto& others = sides.b.groups;
   for (const RandomGroup& group : sides.a.groups)
     if (std::find(others.begin(), others.end(), group) != others.end()) return &group;
@@ -33,7 +33,7 @@ const RandomGroup* group_on_both(const Sides& sides) {
 }
 
 /// Why these are not two sides; empty if they are.
-std::string overlap(const Sides& sides) {
+std::string overlap(const PartitionSides& sides) {
   using Kind = Selector::Kind;
   if (sides.a.kind == Kind::all)
     return "has \"*\" as the first side: \"*\" means all other nodes, so write it second";
@@ -55,7 +55,8 @@ bool are_two_lists(const Array& arrays) {
 /// Reads two sides, or several pairs of sides.
 class SidesReader {
  public:
-  SidesReader(Selects what, const Members& members) : what_(what), side_(selector(what, members)) {}
+  SidesReader(SelectorContext what, const ClusterNames& members)
+      : what_(what), side_(selector(what, members)) {}
 
   SidesRead read(const Node& node) const {
     const auto* array = node.as<Array>();
@@ -63,7 +64,7 @@ class SidesReader {
     if (node.is_array_of<Array>() && !are_two_lists(*array)) return pairs(*array);
     if (array->size() != 2)
       return refuse(fmt::format("must be {}, not {} selectors", kTwoSides, array->size()));
-    std::vector<Sides> one(1);
+    std::vector<PartitionSides> one(1);
     const std::string why = pair(*array, one.front());
     return why.empty() ? SidesRead{std::move(one)} : refuse(why);
   }
@@ -72,15 +73,15 @@ class SidesReader {
   static SidesRead refuse(std::string why) { return {{}, std::move(why)}; }
 
   SidesRead pairs(const Array& array) const {
-    if (array.size() > kMostPairs)
-      return refuse(fmt::format("has {} pairs; at most {} are possible", array.size(), kMostPairs));
-    std::vector<Sides> all(array.size());
+    if (array.size() > kMaxPairs)
+      return refuse(fmt::format("has {} pairs; at most {} are possible", array.size(), kMaxPairs));
+    std::vector<PartitionSides> all(array.size());
     for (std::size_t i = 0; i < all.size(); ++i) {
       if (!is_pair(array[i]))
         return refuse(
             fmt::format("has {}, and list {} is not a pair: write two sides, as in [[0, 1, 2], [3, 4]], or "
                         "pairs of sides, as in [[\"0..2\", \"*\"], [3, 4]]",
-                        shown_count(array.size(), "list"), i + 1));
+                        format_count(array.size(), "list"), i + 1));
       const std::string why = pair(*array[i].as<Array>(), all[i]);
       if (!why.empty()) return refuse(fmt::format("has a wrong pair {}: it {}", i + 1, why));
     }
@@ -88,22 +89,22 @@ class SidesReader {
   }
 
   /// Reads `two` sides into `into`. Returns why they are wrong; empty: they are right.
-  std::string pair(const Array& two, Sides& into) const {
-    Reading<Selector> a = side_.read(two.front());
+  std::string pair(const Array& two, PartitionSides& into) const {
+    ParsedValue<Selector> a = side_.read(two.front());
     if (!a.value) return "has a first side that " + a.why;
-    Reading<Selector> b = side_.read(two.back());
+    ParsedValue<Selector> b = side_.read(two.back());
     if (!b.value) return "has a second side that " + b.why;
     into = {*std::move(a.value), *std::move(b.value)};
-    return what_ == Selects::side ? overlap(into) : "";
+    return what_ == SelectorContext::side ? overlap(into) : "";
   }
 
-  Selects what_;
+  SelectorContext what_;
   ValueType<Selector> side_;
 };
 
 }  // namespace
 
-ValueType<std::vector<Sides>> sides(Selects what, const Members& members) {
+ValueType<std::vector<PartitionSides>> sides(SelectorContext what, const ClusterNames& members) {
   const SidesReader reader(what, members);
   return {std::string(kTwoSides), [reader](const Node& node) { return reader.read(node); }};
 }

@@ -18,10 +18,10 @@ void trim(Node& node) {
 
 /// 1e6 becomes a whole number, but 1.000 does not: in many countries that is a thousand.
 void unquote(Node& node) {
-  constexpr double kLeast = 1000;
-  constexpr double kMostExact = 1e15;
+  constexpr double kMin = 1000;
+  constexpr double kMaxExact = 1e15;
   if (const auto* real = node.as<double>()) {
-    if (*real >= kLeast && *real <= kMostExact && *real == std::floor(*real))
+    if (*real >= kMin && *real <= kMaxExact && *real == std::floor(*real))
       node.value = static_cast<std::int64_t>(*real);
   } else if (const auto* text = node.as<Text>()) {
     const std::string word = lower_case(text->text);

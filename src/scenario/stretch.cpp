@@ -29,7 +29,7 @@ constexpr auto kStretches = std::to_array<Stretch>({{},
                                                     {1.4, false, true},
                                                     {}});
 
-Stretch stretch_of(const Run& run, std::uint64_t seed) {
+Stretch stretch_of(const RunConfig& run, std::uint64_t seed) {
   return run.stretch && run.exact_seed ? kStretches.at((seed - *run.exact_seed) % kStretches.size())
                                        : Stretch();
 }
@@ -54,7 +54,7 @@ void lengthen(Fault& fault, Duration more) {
 
 class StretchedTime {
  public:
-  StretchedTime(const std::vector<Fault>& faults, double factor, Duration least) {
+  StretchedTime(const std::vector<Fault>& faults, double factor, Duration min) {
     for (const Fault& fault : faults)
       spans_.insert({{fault.window.at, {}}, {fault.window.at + span_of(fault), {}}});
     const auto extra = [factor](const Span& span) {
@@ -71,7 +71,7 @@ class StretchedTime {
                                                spans_.find(fault.window.at + span_of(fault)), {},
                                                [](const auto& each) { return each.second.length; })
                           ->second;
-      longest.more = std::max({longest.more, extra(longest), least - span_of(fault)});
+      longest.more = std::max({longest.more, extra(longest), min - span_of(fault)});
     }
   }
 
@@ -100,7 +100,7 @@ class StretchedTime {
 
 void apply_stretch(Scenario& scenario) {
   constexpr Duration kUsualEnding = 30 * kSecond;
-  Run& run = scenario.run;
+  RunConfig& run = scenario.run;
   const Stretch stretch = stretch_of(run, scenario.seed);
   if (stretch.factor == 1 && !stretch.is_full) return;
   const StretchedTime time(scenario.faults, stretch.factor, stretch.is_full ? run.stretch.value_or(0) : 0);
@@ -139,7 +139,7 @@ void undo_stretch(Scenario& scenario) {
     }
 }
 
-bool is_fully_stretched(const Run& run, std::uint64_t seed) { return stretch_of(run, seed).is_full; }
+bool is_fully_stretched(const RunConfig& run, std::uint64_t seed) { return stretch_of(run, seed).is_full; }
 
 Duration longest_stretch(const std::string& fault, const Scenario& scenario, std::uint64_t seed,
                          std::uint32_t runs) {

@@ -16,7 +16,7 @@ void apply_stretch(Scenario& scenario);
 void undo_stretch(Scenario& scenario);
 
 /// Whether each fault lasts at least as long as `run.stretch` says in the run with this seed.
-bool is_fully_stretched(const Run& run, std::uint64_t seed);
+bool is_fully_stretched(const RunConfig& run, std::uint64_t seed);
 
 /// Returns the longest length of a fault in those of these runs that are stretched. It is 0 if there is none.
 Duration longest_stretch(const std::string& fault, const Scenario& scenario, std::uint64_t seed,

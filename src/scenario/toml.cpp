@@ -142,7 +142,7 @@ std::optional<Node> single_value(const std::string& text) {
 }  // namespace
 
 Table parse_toml(std::string_view text, const std::string& file) {
-  Scanned scanned = scan(text, file);
+  ScanResult scanned = scan(text, file);
   try {
     return Converter(file, std::move(scanned.long_texts)).convert(toml::parse(scanned.text));
   } catch (const toml::parse_error& error) {

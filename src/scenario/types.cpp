@@ -17,13 +17,13 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::size_t kMostName = 64;
+constexpr std::size_t kMaxName = 64;
 
 /// A type whose every error is a mismatch: `parse` gives the value of a node, or nothing.
 template <typename T, typename Parse>
 ValueType<T> type_of(const std::string& allowed, Parse parse) {
   return {allowed, [allowed, parse](const Node& node) {
-            Reading<T> reading{parse(node), {}};
+            ParsedValue<T> reading{parse(node), {}};
             if (!reading.value) reading.why = mismatch(allowed, node);
             return reading;
           }};
@@ -40,35 +40,35 @@ std::optional<double> number_or(const Node& node, Parse parse) {
 
 std::optional<double> no_text(std::string_view) { return {}; }
 
-/// A number from `least` to `most`, or a text that `parse` turns into one.
+/// A number from `min` to `max`, or a text that `parse` turns into one.
 template <typename Parse>
-ValueType<double> number_within(const std::string& allowed, double least, double most, Parse parse) {
+ValueType<double> number_within(const std::string& allowed, double min, double max, Parse parse) {
   return type_of<double>(allowed, [=](const Node& node) {
     const std::optional<double> value = number_or(node, parse);
-    return value && *value >= least && *value <= most ? value : std::nullopt;
+    return value && *value >= min && *value <= max ? value : std::nullopt;
   });
 }
 
 /// From 1; may have a fraction.
 ValueType<double> number() {
-  constexpr double kMost = 1e9;
-  return number_within("a number from 1 to 1000000000, such as 2.5", 1, kMost, no_text);
+  constexpr double kMax = 1e9;
+  return number_within("a number from 1 to 1000000000, such as 2.5", 1, kMax, no_text);
 }
 
 /// From 0.01 to 100.
 ValueType<double> factor() {
-  constexpr double kMost = 100;
-  return number_within("a factor from 0.01 to 100, such as 1.5", 1 / kMost, kMost, no_text);
+  constexpr double kMax = 100;
+  return number_within("a factor from 0.01 to 100, such as 1.5", 1 / kMax, kMax, no_text);
 }
 
 /// "2/s", "30/m", "5/h", or a number, per second: from 0.001/h to 10^9/s.
 ValueType<double> rate() {
-  constexpr double kMost = 1e9;
-  constexpr double kLeast = 0.001 / 3600;
+  constexpr double kMax = 1e9;
+  constexpr double kMin = 0.001 / 3600;
   ValueType<double> type = number_within(
       "a rate from 0.001/h to 1000000000/s, such as \"2/s\", \"30/m\", \"5/h\" or 2, a number per second",
-      kLeast, kMost, parse_rate);
-  type.read = [read = type.read](const Node& node) -> Reading<double> {
+      kMin, kMax, parse_rate);
+  type.read = [read = type.read](const Node& node) -> ParsedValue<double> {
     const auto* text = node.as<Text>();
     if (text == nullptr || !(text->text.ends_with("bps") || text->text.ends_with("bit"))) return read(node);
     return {{}, R"(has a unit of bandwidth; give a throttle its bytes per second, as in bytes = "125000/s")"};
@@ -84,22 +84,22 @@ ValueType<Value> as_value(ValueType<T> type) {
 }
 
 /// The default, or 3 if there is none or a smaller one.
-std::int64_t example_of(const Parameter& parameter) {
+std::int64_t reproducer_of(const Parameter& parameter) {
   std::int64_t fallback = 0;
   const std::string_view text = parameter.fallback;
   std::from_chars(text.data(), text.data() + text.size(), fallback);
   return std::max<std::int64_t>(fallback, 3);
 }
 
-ValueType<std::int64_t> count(const Parameter& parameter, const Members& members) {
-  const auto [least, most] = parameter.limits();
-  const std::int64_t example = example_of(parameter);
-  return most == kAllNodes ? count_of_nodes(least, members, example) : whole_number(least, most, example);
+ValueType<std::int64_t> count(const Parameter& parameter, const ClusterNames& members) {
+  const auto [min, max] = parameter.limits();
+  const std::int64_t example = reproducer_of(parameter);
+  return max == kAllNodes ? count_of_nodes(min, members, example) : whole_number(min, max, example);
 }
 
 ValueType<Duration> span(const Parameter& parameter) {
   const bool has_default = parse_duration(parameter.fallback).has_value();
-  return duration(parameter.limits().least, has_default ? parameter.fallback : "100ms");
+  return duration(parameter.limits().min, has_default ? parameter.fallback : "100ms");
 }
 
 bool has_control_characters(std::string_view text) {
@@ -131,31 +131,31 @@ bool is_name(std::string_view text) {
     if (next->bytes == 1 && kAscii.find(text[0]) == std::string_view::npos) return false;
     text.remove_prefix(next->bytes);
   }
-  return length > 0 && length <= kMostName;
+  return length > 0 && length <= kMaxName;
 }
 
 std::string mismatch(std::string_view allowed, const Node& node) {
   return fmt::format("must be {}, not {}{}", allowed, describe(node), cause_in(node));
 }
 
-ValueType<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int64_t example) {
+ValueType<std::int64_t> whole_number(std::int64_t min, std::int64_t max, std::int64_t example) {
   const std::string bounds =
-      most == kNoBound ? fmt::format("of at least {}", least) : fmt::format("from {} to {}", least, most);
+      max == kNoBound ? fmt::format("of at least {}", min) : fmt::format("from {} to {}", min, max);
   return type_of<std::int64_t>(fmt::format("a whole number {}, such as {}", bounds, example),
-                               [least, most](const Node& node) -> std::optional<std::int64_t> {
+                               [min, max](const Node& node) -> std::optional<std::int64_t> {
                                  const auto* value = node.as<std::int64_t>();
-                                 if (value == nullptr || *value < least || *value > most) return {};
+                                 if (value == nullptr || *value < min || *value > max) return {};
                                  return *value;
                                });
 }
 
-ValueType<std::int64_t> count_of_nodes(std::int64_t least, const Members& members, std::int64_t example) {
-  ValueType<std::int64_t> number = whole_number(least, kMaxNodes, example);
+ValueType<std::int64_t> count_of_nodes(std::int64_t min, const ClusterNames& members, std::int64_t example) {
+  ValueType<std::int64_t> number = whole_number(min, kMaxNodes, example);
   return {number.allowed, [&members, read = std::move(number.read)](const Node& node) {
-            Reading<std::int64_t> reading = read(node);
+            ParsedValue<std::int64_t> reading = read(node);
             if (!reading.value || !members.nodes || *reading.value <= *members.nodes) return reading;
-            const std::string most = fmt::format("at most {}, the number of nodes", *members.nodes);
-            return Reading<std::int64_t>{{}, mismatch(most, node)};
+            const std::string max = fmt::format("at most {}, the number of nodes", *members.nodes);
+            return ParsedValue<std::int64_t>{{}, mismatch(max, node)};
           }};
 }
 
@@ -173,7 +173,7 @@ ValueType<bool> yes_or_no() {
 ValueType<std::string> choice(std::vector<std::string_view> words) {
   const std::string allowed = listed(words, "or");
   return {allowed,
-          [allowed, words](const Node& node) -> Reading<std::string> {
+          [allowed, words](const Node& node) -> ParsedValue<std::string> {
             const auto* text = node.as<Text>();
             if (text == nullptr) return {{}, mismatch(allowed, node)};
             if (std::find(words.begin(), words.end(), text->text) != words.end()) return {text->text, {}};
@@ -208,7 +208,7 @@ ValueType<std::string> text_that(const std::string& allowed, bool (*is_right)(st
 ValueType<std::string> regular_expression() {
   const std::string allowed = R"(a regular expression, such as 'got v(\d+)')";
   return {
-      allowed, [allowed](const Node& node) -> Reading<std::string> {
+      allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
         const Text* text = node.as<Text>();
         if (text == nullptr || text->text.empty()) return {{}, mismatch(allowed, node)};
         if (const std::string mistake = Pattern(text->text).mistake(); !mistake.empty())
@@ -224,7 +224,7 @@ ValueType<std::string> regular_expression() {
       }};
 }
 
-ValueType<Value> value_of(const Parameter& parameter, const Members& members) {
+ValueType<Value> value_of(const Parameter& parameter, const ClusterNames& members) {
   switch (parameter.type) {
     case ParameterType::share:
       return as_value<double>(share());
@@ -247,9 +247,9 @@ ValueType<Value> value_of(const Parameter& parameter, const Members& members) {
     case ParameterType::factor:
       return as_value<double>(factor());
     case ParameterType::nodes:
-      return as_value<Selector>(selector(Selects::nodes, members));
+      return as_value<Selector>(selector(SelectorContext::nodes, members));
     case ParameterType::sides:
-      return as_value<std::vector<Sides>>(sides(Selects::side, members));
+      return as_value<std::vector<PartitionSides>>(sides(SelectorContext::side, members));
     case ParameterType::choice:
       return as_value<std::string>(choice(parameter.choices));
     case ParameterType::command:

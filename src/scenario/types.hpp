@@ -20,21 +20,21 @@ namespace hearsay::scenario {
 /// A value, or why there is none: `why`, which follows `"fanout" in [gossip] ` in an error, or `inside`,
 /// problems that have places of their own.
 template <typename T>
-struct Reading {
+struct ParsedValue {
   std::optional<T> value = {};
   std::string why = {};
-  std::vector<Problem> inside = {};
+  std::vector<InputProblem> inside = {};
 };
 
 template <typename T>
 struct ValueType {
   std::string allowed;  ///< "a whole number of at least 1, such as 3"
-  std::function<Reading<T>(const Node&)> read;
+  std::function<ParsedValue<T>(const Node&)> read;
   std::vector<std::string_view> words = {};  ///< If it has any, the value is one of them.
 };
 
 /// What a type allows, without the means to read it.
-struct Allowed {
+struct AllowedValues {
   std::string text;
   std::vector<std::string_view> words = {};
 };
@@ -48,19 +48,19 @@ std::string mismatch(std::string_view allowed, const Node& node);
 template <typename To, typename From, typename Convert>
 ValueType<To> converted(ValueType<From> type, Convert convert) {
   return {type.allowed,
-          [read = std::move(type.read), convert](const Node& node) -> Reading<To> {
-            Reading<From> reading = read(node);
+          [read = std::move(type.read), convert](const Node& node) -> ParsedValue<To> {
+            ParsedValue<From> reading = read(node);
             if (!reading.value) return {{}, std::move(reading.why), std::move(reading.inside)};
             return {convert(*std::move(reading.value))};
           },
           type.words};
 }
 
-/// From `least` to `most`.
-ValueType<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std::int64_t example);
+/// From `min` to `max`.
+ValueType<std::int64_t> whole_number(std::int64_t min, std::int64_t max, std::int64_t example);
 
-/// From `least` (0 or 1 us) to kLongest.
-ValueType<Duration> duration(Duration least, std::string_view example);
+/// From `min` (0 or 1 us) to kLongest.
+ValueType<Duration> duration(Duration min, std::string_view example);
 ValueType<Duration> signed_duration();
 
 /// A constant or a range.
@@ -94,29 +94,29 @@ ValueType<Text> placed_text(std::string_view example);
 bool is_name(std::string_view text);
 
 /// Where a selector stands: in a fault, in [[network.group]], in [cluster.groups].
-enum class Selects { senders, receivers, nodes, side, latencies, group };
+enum class SelectorContext { senders, receivers, nodes, side, latencies, group };
 
 /// The cluster that selectors are about, as far as it is known.
-struct Members {
+struct ClusterNames {
   std::optional<NodeId> nodes = {};
   Groups groups = {};
   std::map<std::string, bool, std::less<>> roles = {};  ///< whether each names the node whose role it is
 };
 
-/// From `least` to the number of nodes. `members` must outlive the type.
-ValueType<std::int64_t> count_of_nodes(std::int64_t least, const Members& members, std::int64_t example);
+/// From `min` to the number of nodes. `members` must outlive the type.
+ValueType<std::int64_t> count_of_nodes(std::int64_t min, const ClusterNames& members, std::int64_t example);
 
 /// Checks ids and counts against `members`, and knows its groups. `members` must outlive the type.
-ValueType<Selector> selector(Selects what, const Members& members);
+ValueType<Selector> selector(SelectorContext what, const ClusterNames& members);
 
 /// A selector without groups, roles or a random choice.
 ValueType<Selector> fixed_nodes();
 
 /// [A, B], or pairs [[A, B], [C, D]]: an array that has only arrays is a list of pairs. `what` is `latencies`
 /// or `side`. With `side`, no node is on both sides, and only the second side may be "*", all others.
-ValueType<std::vector<Sides>> sides(Selects what, const Members& members);
+ValueType<std::vector<PartitionSides>> sides(SelectorContext what, const ClusterNames& members);
 
 /// What `parameter` may hold in the cluster of `members`, which must outlive the type.
-ValueType<Value> value_of(const Parameter& parameter, const Members& members);
+ValueType<Value> value_of(const Parameter& parameter, const ClusterNames& members);
 
 }  // namespace hearsay::scenario

@@ -24,7 +24,7 @@ namespace {
 /// Looks at the words in braces of each text.
 class PlaceholderCheck {
  public:
-  PlaceholderCheck(const Programs& programs, std::vector<Problem>& problems)
+  PlaceholderCheck(const ProgramConfig& programs, std::vector<InputProblem>& problems)
       : problems_(problems), has_identities_(has_identities(programs)) {
     if (programs.server) names_ = placeholders_of_servers();
     if (has_identities_) names_.push_back(kIdentity);
@@ -36,7 +36,7 @@ class PlaceholderCheck {
   void look_at(std::string_view text, std::string_view key, const Location& where, bool is_command) try {
     for (const std::string_view word : words_in_braces(text, is_command)) {
       const auto refuse = [&](const std::string& why) {
-        if (told_.emplace(where, word).second)  // groups inherit texts
+        if (notes_.emplace(where, word).second)  // groups inherit texts
           problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
       };
       if (word == kTarget && std::ranges::count(names_, word) == 0) {
@@ -56,13 +56,13 @@ class PlaceholderCheck {
     fail(where, fmt::format("in {} of [nodes], {}", quote(key), error.what()));
   }
 
-  void look_at(const std::optional<Ask>& ask, std::string_view key) {
-    if (!ask) return;
-    look_at(ask->text, key, ask->where, ask->form == Ask::Form::run);
-    look_at(ask->body, key, ask->where, false);
-    look_at(ask->names, key, ask->where, false);
-    look_at(ask->text_of_within, key, ask->where, false);
-    for (const auto& [name, value] : ask->headers) look_at(value, key, ask->where, false);
+  void look_at(const std::optional<RequestSpec>& request, std::string_view key) {
+    if (!request) return;
+    look_at(request->text, key, request->where, request->form == RequestSpec::Form::run);
+    look_at(request->body, key, request->where, false);
+    look_at(request->names, key, request->where, false);
+    look_at(request->text_of_within, key, request->where, false);
+    for (const auto& [name, value] : request->headers) look_at(value, key, request->where, false);
   }
 
   /// Looks at the key "command" of each of these tables.
@@ -78,11 +78,11 @@ class PlaceholderCheck {
   bool is_used(std::string_view name) const { return used_.contains(name); }
 
  private:
-  std::vector<Problem>& problems_;
+  std::vector<InputProblem>& problems_;
   bool has_identities_;
   std::vector<std::string_view> names_;
   std::set<std::string, std::less<>> used_;
-  std::set<std::pair<Location, std::string>> told_;
+  std::set<std::pair<Location, std::string>> notes_;
 };
 
 /// Why a value or a knob cannot have this name; empty: it can.
@@ -95,13 +95,13 @@ std::string why_no_name(const std::string& name) {
 }
 
 /// The first choice.
-Reading<std::string> text_of_knob(const Node& node) {
-  constexpr std::size_t kMostChoices = 100;
+ParsedValue<std::string> text_of_knob(const Node& node) {
+  constexpr std::size_t kMaxChoices = 100;
   const Array* choices = node.as<Array>();
-  if (choices == nullptr || choices->empty() || choices->size() > kMostChoices)
+  if (choices == nullptr || choices->empty() || choices->size() > kMaxChoices)
     return {{}, mismatch("a list of 1 to 100 choices, such as [15000, 500]", node)};
   for (const Node& choice : *choices)
-    if (const Reading<std::string> one = text_of_value(choice); !one.value)
+    if (const ParsedValue<std::string> one = text_of_value(choice); !one.value)
       return {{}, "has a choice that " + one.why};
   return text_of_value(choices->front());
 }
@@ -111,7 +111,7 @@ struct TableOfValues {
   std::string_view key;
   std::string_view noun;
   std::string_view form;
-  Reading<std::string> (*read)(const Node& node);
+  ParsedValue<std::string> (*read)(const Node& node);
 };
 constexpr std::array kTablesOfValues = {
     TableOfValues{"knobs", "knob", "lists, such as { timeout = [15000, 500] }", text_of_knob},
@@ -135,7 +135,7 @@ bool has_texts_from_settings(Fields& nodes) {
 /// from the files that it extends, and settings inherit from `file`. A knob also counts as inherited if the
 /// command is from another file.
 void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, const std::string& file,
-                  std::vector<Problem>& problems) {
+                  std::vector<InputProblem>& problems) {
   const bool is_overridden = has_texts_from_settings(nodes);
   const Member* const command = nodes.find("command");
   for (const TableOfValues& kind : kTablesOfValues) {
@@ -159,7 +159,7 @@ void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, 
 
 }  // namespace
 
-Reading<std::string> text_of_value(const Node& node) {
+ParsedValue<std::string> text_of_value(const Node& node) {
   const Text* text = node.as<Text>();
   if (node.as<Array>() != nullptr || node.as<Table>() != nullptr || node.as<Date>() != nullptr)
     return {{}, mismatch("a string, a number, true or false", node)};
@@ -174,12 +174,12 @@ Values valid_values(const Fields& nodes) {
     if (const Member* const member = nodes.find(kind.key);
         member != nullptr && member->node.as<Table>() != nullptr)
       for (const Member& each : member->node.as<Table>()->members)
-        if (Reading<std::string> text = kind.read(each.node); text.value && why_no_name(each.key).empty())
+        if (ParsedValue<std::string> text = kind.read(each.node); text.value && why_no_name(each.key).empty())
           values[each.key] = *std::move(text.value);
   return values;
 }
 
-Values read_values(Fields& nodes, std::vector<Problem>& problems) {
+Values read_values(Fields& nodes, std::vector<InputProblem>& problems) {
   for (const auto& [key, noun, form, read] : kTablesOfValues) {
     const Member* member = nodes.take(*declared<NodesKeys>().find(key));
     const Table* table = member == nullptr ? nullptr : member->node.as<Table>();
@@ -188,7 +188,7 @@ Values read_values(Fields& nodes, std::vector<Problem>& problems) {
     if (table == nullptr) continue;
     for (const Member& each : table->members) {
       const std::string of_name = why_no_name(each.key);
-      const Reading<std::string> text = read(each.node);
+      const ParsedValue<std::string> text = read(each.node);
       if (!of_name.empty() || !text.value)
         problems.push_back({each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key,
                                                     of_name.empty() ? text.why : of_name)});
@@ -197,7 +197,8 @@ Values read_values(Fields& nodes, std::vector<Problem>& problems) {
   return valid_values(nodes);
 }
 
-void check_placeholders(Programs& programs, Fields& nodes, Fields& top, std::vector<Problem>& problems) {
+void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
+                        std::vector<InputProblem>& problems) {
   const auto place = [&](std::string_view key) {
     const Member* member = nodes.find(key);
     return member == nullptr ? nodes.where() : member->node.where;
@@ -221,7 +222,7 @@ void check_placeholders(Programs& programs, Fields& nodes, Fields& top, std::vec
     for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), false);
     for (const auto& [name, text] : server->headers) check.look_at(text, "headers", place("headers"), false);
     check.look_at(server->hostname, "hostname", server->where_hostname, false);
-    for (const auto& [key, ask] : kSingleAsks) check.look_at(server->*ask, key);
+    for (const auto& [key, ask] : kSingleRequests) check.look_at(server->*ask, key);
     for (const auto& [name, action] : server->actions) {
       const std::string key = name == kRemove ? name : "actions." + name;
       check.look_at(action, key);

@@ -16,16 +16,16 @@ constexpr const char* kEither = "one of \"for\" and \"until\"";
 
 class WindowReader {
  public:
-  WindowReader(Fields& fields, bool lasting, const Course& course)
-      : fields_(fields), lasting_(lasting), course_(course) {
-    window_.at = course.opens;
+  WindowReader(Fields& fields, bool lasting, const RunSchedule& schedule)
+      : fields_(fields), lasting_(lasting), schedule_(schedule) {
+    window_.at = schedule.opens;
   }
 
-  Spread read() {
+  RandomTimes read() {
     read_times(keys_.at, window_.at, spread_.at);
     if (lasting_) read_end();
     read_every();
-    const auto& last = course_.last_deadline;
+    const auto& last = schedule_.last_deadline;
     if (const Member* at = fields_.find("at"); at != nullptr && last && latest_at() > *last)
       fields_.refuse(
           *at,
@@ -38,11 +38,11 @@ class WindowReader {
  private:
   Tick latest_at() const { return window_.at + spread_.at; }
 
-  bool read_times(const TypedKey<Times>& key, Duration& least, Duration& more) {
-    Times written = {};
+  bool read_times(const TypedKey<DurationBounds>& key, Duration& min, Duration& more) {
+    DurationBounds written = {};
     if (!fields_.read(key, written)) return false;
-    least = written.least;
-    more = written.most - written.least;
+    min = written.min;
+    more = written.max - written.min;
     return true;
   }
 
@@ -62,7 +62,7 @@ class WindowReader {
     } else if (ends) {
       window_.length = until - window_.at;
       spread_.keeps_end = true;
-    } else if (end == nullptr && course_.closes != kNever) {
+    } else if (end == nullptr && schedule_.closes != kNever) {
       end_before_settling();
     }
   }
@@ -70,14 +70,14 @@ class WindowReader {
   void end_before_settling() {
     const Member* at = fields_.find("at");
     spread_.keeps_end = true;
-    if (latest_at() < course_.closes)
-      window_.length = course_.closes - window_.at;
+    if (latest_at() < schedule_.closes)
+      window_.length = schedule_.closes - window_.at;
     else if (at != nullptr)
       fields_.refuse(
           *at,
           fmt::format("must be before {}, when the settle phase begins, not {}; or add \"for\" or \"until\"",
-                      format_duration(course_.closes), format_duration(latest_at())),
-          "before " + format_duration(course_.closes));
+                      format_duration(schedule_.closes), format_duration(latest_at())),
+          "before " + format_duration(schedule_.closes));
   }
 
   void read_every() {
@@ -98,40 +98,41 @@ class WindowReader {
   const FaultKeys& keys_ = declared<FaultKeys>();
   Fields& fields_;
   bool lasting_;
-  const Course& course_;
+  const RunSchedule& schedule_;
   Window window_;  // with the least of each time
-  Spread spread_;
+  RandomTimes spread_;
 };
 
 }  // namespace
 
-ValueType<Times> times(Duration least, std::string_view example) {
-  ValueType<Duration> one = duration(least, example);
+ValueType<DurationBounds> times(Duration min, std::string_view example) {
+  ValueType<Duration> one = duration(min, example);
   const std::string allowed = one.allowed + ", or a range from which the seed picks, such as \"10s..40s\"";
-  return {allowed, [allowed, least, read = std::move(one.read)](const Node& node) -> Reading<Times> {
+  return {allowed,
+          [allowed, min, read = std::move(one.read)](const Node& node) -> ParsedValue<DurationBounds> {
             const Text* text = node.as<Text>();
             if (text == nullptr || text->text.find("..") == std::string::npos) {
-              Reading<Duration> reading = read(node);
+              ParsedValue<Duration> reading = read(node);
               if (!reading.value) return {{}, std::move(reading.why)};
-              return {Times{*reading.value, *reading.value}};
+              return {DurationBounds{*reading.value, *reading.value}};
             }
             const std::optional<DurationModel> range = duration_model().read(node).value;
-            if (!range || range->low < least) return {{}, mismatch(allowed, node)};
-            return {Times{range->low, range->high}};
+            if (!range || range->low < min) return {{}, mismatch(allowed, node)};
+            return {DurationBounds{range->low, range->high}};
           }};
 }
 
-Course course_of(const Scenario& scenario) {
+RunSchedule monotonicity_of(const Scenario& scenario) {
   const Tick last = last_deadline(scenario);
-  Course course{.opens = scenario.run.warmup};
-  if (last == kNever) return course;
-  if (!scenario.programs.server) course.last_deadline = last;  // a run of servers waits for its faults
-  if (scenario.run.settle > 0) course.closes = settles_from(scenario);
-  return course;
+  RunSchedule schedule{.opens = scenario.run.warmup};
+  if (last == kNever) return schedule;
+  if (!scenario.programs.server) schedule.last_deadline = last;  // a run of servers waits for its faults
+  if (scenario.run.settle > 0) schedule.closes = settles_from(scenario);
+  return schedule;
 }
 
-Spread read_window(Fields& fields, bool lasting, const Course& course) {
-  return WindowReader(fields, lasting, course).read();
+RandomTimes read_window(Fields& fields, bool lasting, const RunSchedule& schedule) {
+  return WindowReader(fields, lasting, schedule).read();
 }
 
 }  // namespace hearsay::scenario

@@ -10,26 +10,26 @@
 
 namespace hearsay::scenario {
 
-struct Times {
-  Duration least;
-  Duration most;
+struct DurationBounds {
+  Duration min;
+  Duration max;
 };
 
 /// A duration, or a range from which the seed picks one.
-ValueType<Times> times(Duration least, std::string_view example);
+ValueType<DurationBounds> times(Duration minimum, std::string_view example);
 
 /// The course of a run. Windows are checked against it, and take their defaults from it.
-struct Course {
+struct RunSchedule {
   Tick opens = 0;        ///< the end of the warmup
   Tick closes = kNever;  ///< the beginning of the settle phase; kNever: windows last to the end
   std::optional<Tick> last_deadline = {};  ///< nothing: there is none, or it is unknown
 };
 
 /// The course of a run of `scenario`.
-Course course_of(const Scenario& scenario);
+RunSchedule monotonicity_of(const Scenario& scenario);
 
 /// Reads the window in `fields`. `lasting`: the kind of the fault takes `for` and `until`.
 /// Its times may be ranges.
-Spread read_window(Fields& fields, bool lasting, const Course& course);
+RandomTimes read_window(Fields& fields, bool lasting, const RunSchedule& schedule);
 
 }  // namespace hearsay::scenario

@@ -16,7 +16,7 @@ std::string node_range(NodeId first, NodeId last) {
 }
 
 /// The deadline leaves time for four full exchanges. No fault kills a node that writes.
-std::string calm_keys(const scenario::Scenario& scenario, Duration round) {
+std::string fault_free_keys(const scenario::Scenario& scenario, Duration round) {
   const Duration exchange = scenario.gossip.has("exchange") ? scenario.gossip.get<Duration>("exchange") : 0;
   const std::string writers =
       scenario.publish.entries == 0
@@ -46,7 +46,7 @@ std::vector<SuiteFile> builtin_suite(const scenario::Scenario& scenario) {
   const NodeId neighbours = std::clamp<NodeId>(nodes / 2, 1, 3);
 
   std::vector<SuiteFile> files = {
-      {kCalmFile, "No faults. The other scenarios extend this one.", calm_keys(scenario, round)}};
+      {kFaultFreeFile, "No faults. The other scenarios extend this one.", fault_free_keys(scenario, round)}};
   const auto add = [&](const char* file, const char* purpose, const char* name, const std::string& fault,
                        NodeId min_nodes = 1) {
     files.push_back({file, purpose, fmt::format("fault = [{{ name = \"{}\", {} }}]\n", name, fault),

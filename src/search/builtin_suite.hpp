@@ -10,7 +10,7 @@
 namespace hearsay::search {
 
 /// The other files of the suite extend this one.
-inline constexpr const char* kCalmFile = "calm.toml";
+inline constexpr const char* kFaultFreeFile = "calm.toml";
 
 struct SuiteFile {
   std::string name;
@@ -20,7 +20,7 @@ struct SuiteFile {
 };
 
 /// Fits the faults to the nodes of `scenario`, and their times to its gossip interval. The first file is
-/// kCalmFile, which is to extend `scenario`.
+/// kFaultFreeFile, which is to extend `scenario`.
 std::vector<SuiteFile> builtin_suite(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::search

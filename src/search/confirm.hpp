@@ -12,7 +12,7 @@
 // 4. The search learns from the result.
 //
 // Fixed tests, generated runs and the other failures of the minimizer all come here. The record takes a run
-// only as a `Confirmed`, so the saved scenario is the one that was judged.
+// only as a `Confirmation`, so the saved scenario is the one that was judged.
 
 #include <map>
 #include <optional>
@@ -30,7 +30,7 @@ namespace hearsay::search {
 using harness::RunRequest;
 using scenario::Purpose;
 
-struct Confirmed {
+struct Confirmation {
   enum class End : std::uint8_t {
     passes,       ///< It has no new failure.
     passes_late,  ///< The same, but only after a longer wait.
@@ -40,37 +40,38 @@ struct Confirmed {
   };
 
   End end;
-  Test row;           ///< This row reproduces the result under plain `run`.
+  Test test;          ///< This row reproduces the result under plain `run`.
   TestResult result;  ///< It comes from the run that decided.
   TestResult before_wait;
-  std::optional<metrics::Overtime> waited = {};  ///< It is empty if there was no longer wait.
+  std::optional<metrics::ExtendedWait> waited = {};  ///< It is empty if there was no longer wait.
 };
 
 class Confirmer {
  public:
   /// All references must outlive this object. Unless the search `keeps_going`, any new failure ends it.
-  Confirmer(runner::Runner& runner, const Subject& subject, runner::Listener& listener, bool keeps_going)
-      : runner_(runner), subject_(subject), listener_(listener), keeps_going_(keeps_going) {}
+  Confirmer(runner::Runner& runner, const ProgramUnderTest& program, runner::Listener& listener,
+            bool keeps_going)
+      : runner_(runner), program_(program), listener_(listener), keeps_going_(keeps_going) {}
 
   /// Returns how a run with this purpose is made now.
   RunRequest request_for(Purpose purpose, harness::RunEnding ending = harness::RunEnding::full) const;
 
   /// `first` is the result of the row under `request`. Returns nothing if a run that had to replace it could
   /// not start, or was interrupted.
-  std::optional<Confirmed> confirm(const Test& row, RunRequest request, TestResult first);
+  std::optional<Confirmation> confirm(const Test& entry, RunRequest request, TestResult first);
 
   /// Runs a row now, and confirms nothing. Returns nothing if it could not run, or was interrupted.
-  std::optional<TestResult> run(const Test& row, const RunRequest& request);
+  std::optional<TestResult> run(const Test& entry, const RunRequest& request);
 
   /// Does both.
-  std::optional<Confirmed> test(const Test& row, Purpose purpose);
+  std::optional<Confirmation> test(const Test& entry, Purpose purpose);
 
   /// Why the last run could not start. It is empty if that run did start.
   const std::string& last_refusal() const { return last_refusal_; }
 
-  // ---- The lessons.
+  // ---- The hints.
 
-  Memory& memory() { return memory_; }
+  SearchMemory& memory() { return memory_; }
 
   /// Notes that the search has recorded this bug. It needs no further confirmation.
   void remember(const verdict::Failure& bug);
@@ -84,33 +85,33 @@ class Confirmer {
   bool computes_long() const { return computes_long_; }
 
   /// Returns what the minimizer may assume for a failure with this stem of a signature.
-  triage::ShrinkLessons lessons_for(const std::string& stem) const;
+  triage::ShrinkHints hints_for(const std::string& stem) const;
 
  private:
-  std::optional<TestResult> run(const Test& row, const RunRequest& request,
+  std::optional<TestResult> run(const Test& entry, const RunRequest& request,
                                 const std::optional<RunRequest>& follow_up);
-  std::optional<TestResult> with_true_hangs(const Test& row, RunRequest& request, TestResult result);
-  bool are_hangs_true(const Test& row, const RunRequest& request, const TestResult& result);
+  std::optional<TestResult> with_true_hangs(const Test& entry, RunRequest& request, TestResult result);
+  bool are_hangs_true(const Test& entry, const RunRequest& request, const TestResult& result);
   bool has_news(const TestResult& result) const;
-  bool needs_longer_wait(const Confirmed& run) const;
-  void wait_longer(const RunRequest& request, Confirmed& run);
-  Confirmed::End end_of(const Confirmed& run) const;
+  bool needs_longer_wait(const Confirmation& run) const;
+  void wait_longer(const RunRequest& request, Confirmation& run);
+  Confirmation::End end_of(const Confirmation& run) const;
   void learn(const TestResult& result);
   void learn_slowness(Duration needed);
   Duration to_show(const std::string& stem) const;
 
   runner::Runner& runner_;
-  const Subject& subject_;
+  const ProgramUnderTest& program_;
   runner::Listener& listener_;
   bool keeps_going_;
 
   std::string last_refusal_;
-  Memory memory_;
+  SearchMemory memory_;
   std::set<std::pair<std::string, bool>> seen_;  // Each has a signature, and whether it is new.
   std::set<std::string> true_hangs_;  // The hangs with these signatures have outlasted the full bound.
-  std::map<std::string, Duration> mended_after_;  // See measure::Waits.
-  Duration quiet_ = std::max(kUsualQuiet, subject_.server() ? 0 : subject_.file.clients.quiet.value_or(0));
-  Duration longest_wait_ = 0;  // The last lesson of slowness in `memory_`.
+  std::map<std::string, Duration> mended_after_;  // See metrics::Waits.
+  Duration quiet_ = std::max(kUsualQuiet, program_.server() ? 0 : program_.file.clients.quiet.value_or(0));
+  Duration longest_wait_ = 0;  // The last hint of slowness in `memory_`.
   bool computes_long_ = false;
 };
 

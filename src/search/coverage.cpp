@@ -6,22 +6,22 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/bounds.hpp"
 #include "checks/kinds.hpp"
-#include "faults/drawing.hpp"
+#include "faults/fault_generator.hpp"
 #include "faults/kinds.hpp"
 #include "scenario/groups.hpp"
-#include "search/row_text.hpp"
 #include "search/suite/profile.hpp"
+#include "search/test_text.hpp"
 #include "testgen/deaths.hpp"
 #include "verdict/caveats.hpp"
 
 namespace hearsay::search {
 namespace {
 
-using Of = record::Item::Of;
+using Category = record::CoverageItem::Category;
 
 constexpr const char* kMoreRuns = "more --runs";
 constexpr const char* kMarathon = "a partition of 20 minutes";
@@ -35,59 +35,61 @@ std::string text_of(const testgen::Knob& knob, const scenario::Node& choice) {
 }
 
 /// Wants each action, role and knob of the description.
-void want_choices_of(const Subject& subject, Recorder& recorder) {
-  const bool draws_actions = std::ranges::count(subject.file.search.without, "action") == 0;
-  for (const scenario::Server* server : scenario::servers_in(subject.file.programs)) {
+void want_choices_of(const ProgramUnderTest& program, Recorder& recorder) {
+  const bool draws_actions = std::ranges::count(program.file.search.without, "action") == 0;
+  for (const scenario::Server* server : scenario::servers_in(program.file.programs)) {
     for (const auto& [name, action] : server->actions)
       if (draws_actions && name != scenario::kRemove)
-        recorder.want({Of::action, name},
+        recorder.want({Category::action, name},
                       {"the action " + quote(name),
                        action.role.empty()
                            ? kMoreRuns
                            : fmt::format("{}, and a node with the role {}", kMoreRuns, quote(action.role)),
                        kPlaceOfUnused});
     for (const auto& [name, role] : server->roles)
-      recorder.want({Of::role, name}, {"faults on the role " + quote(name), kMoreRuns, kPlaceOfUnused});
+      recorder.want({Category::role, name}, {"faults on the role " + quote(name), kMoreRuns, kPlaceOfUnused});
   }
-  const testgen::TestCase blank = blank_test(subject, 1);
+  const testgen::TestCase blank = blank_test(program, 1);
   for (const testgen::Knob& knob : blank.knobs())
     for (const scenario::Node& choice : knob.choices)
       if (blank.choice_of(knob) == nullptr)
-        recorder.want({Of::knob, text_of(knob, choice)}, {text_of(knob, choice), kMoreRuns, kPlaceOfUnused});
+        recorder.want({Category::knob, text_of(knob, choice)},
+                      {text_of(knob, choice), kMoreRuns, kPlaceOfUnused});
 }
 
-void want_bounds_of(const Subject& subject, Recorder& recorder) {
-  for (const scenario::Server* server : scenario::servers_in(subject.file.programs))
+void want_bounds_of(const ProgramUnderTest& program, Recorder& recorder) {
+  for (const scenario::Server* server : scenario::servers_in(program.file.programs))
     for (const auto& [asks, name_of] : {std::pair(&server->actions, &checks::bound_of_action),
                                         std::pair(&server->invariants, &checks::bound_of_invariant)})
       for (const auto& [name, ask] : *asks)
         if (ask.within > 0)
-          recorder.want({Of::feature, name_of(name)},
+          recorder.want({Category::feature, name_of(name)},
                         {name_of(name), "a run that checks it on a stable cluster", kPlaceOfUnused});
 }
 
 /// A check of the state of a cluster has judged nothing if most nodes had crashed.
-void note_checks(const TestResult& result, const Subject& subject, Recorder& recorder) {
-  const metrics::Programs& found = result.found();
+void note_checks(const TestResult& result, const ProgramUnderTest& program, Recorder& recorder) {
+  const metrics::ProgramResult& found = result.found();
   for (const checks::Kind& kind : checks::kinds()) {
     if (kind.subject.empty() || !checks::applies(kind, result.scenario)) continue;
-    const checks::Figure& figure = *std::ranges::find_if(kind.figures, &checks::Figure::counts_findings);
-    const record::Item check = {Of::check, std::string(kind.subject)};
-    const bool lacks_nodes = found.has_fallen && figure.state != checks::Figure::State::none;
-    const auto unjudged = found.unjudged.find(figure.name);
+    const checks::MetricSpec& metric =
+        *std::ranges::find_if(kind.metrics, &checks::MetricSpec::counts_findings);
+    const record::CoverageItem check = {Category::check, std::string(kind.subject)};
+    const bool lacks_nodes = found.has_fallen && metric.state != checks::MetricSpec::State::none;
+    const auto unjudged = found.unjudged.find(metric.name);
     const std::string why_not = unjudged != found.unjudged.end() ? unjudged->second
                                 : lacks_nodes                    ? "a crash left no cluster"
                                                                  : "";
-    if (found.tally_of(figure.name) && !lacks_nodes) recorder.facts().counts[check] = 1;
+    if (found.stats_of(metric.name) && !lacks_nodes) recorder.facts().counts[check] = 1;
     recorder.want(check,
-                  {check.name + (figure.is_loss && !subject.promises_delivery() ? ", which only warn" : ""),
-                   why_not.empty() || figure.is_optional ? "" : "a run that can check it; here " + why_not,
-                   kPlaceOfChecks - static_cast<std::uint64_t>(figure.gravity)});
+                  {check.name + (metric.is_loss && !program.promises_delivery() ? ", which only warn" : ""),
+                   why_not.empty() || metric.is_optional ? "" : "a run that can check it; here " + why_not,
+                   kPlaceOfChecks - static_cast<std::uint64_t>(metric.gravity)});
   }
 }
 
 /// Faults that drop messages stand for each other, unless the planned one has sides.
-const record::Item kAnyDrop = {Of::survived, "any that drops"};
+const record::CoverageItem kAnyDrop = {Category::survived, "any that drops"};
 
 bool drops_messages(const std::string& kind) {
   const faults::Effect effect = faults::kind_named(kind).known.effect;
@@ -96,45 +98,45 @@ bool drops_messages(const std::string& kind) {
 
 }  // namespace
 
-void want_entries_of(const Subject& subject, Recorder& recorder) {
-  for (const auto& [signature, why] : subject.file.search.known)
-    recorder.want({Of::entry, signature},
+void want_entries_of(const ProgramUnderTest& program, Recorder& recorder) {
+  for (const auto& [signature, why] : program.file.search.known)
+    recorder.want({Category::entry, signature},
                   {fmt::format("no run showed {}, so this entry of [[known]] may be out of date",
-                               hearsay::shown(signature))});
+                               hearsay::quoted_output(signature))});
 }
 
-void want_features_of(const Subject& subject, const std::set<Build>& builds, bool searches,
+void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerBuild>& builds, bool searches,
                       Recorder& recorder) {
-  const bool is_server = subject.server().has_value();
-  const bool has_machines = is_server && !subject.has_one_process();
-  const scenario::Server server = subject.server().value_or(scenario::Server());
-  const scenario::Search& search = subject.file.search;
-  std::uint64_t place = 0;
+  const bool is_server = program.server().has_value();
+  const bool has_machines = is_server && !program.has_one_process();
+  const scenario::Server server = program.server().value_or(scenario::Server());
+  const scenario::SearchConfig& search = program.file.search;
+  std::uint64_t index = 0;
   // Stored parts know a feature by its name, which is `what` unless it is given.
   const auto add = [&](bool is_open, const std::string& what, const std::string& remedy,
                        const char* name = nullptr) {
-    if (is_open) recorder.want({Of::feature, name == nullptr ? what : name}, {what, remedy, ++place});
+    if (is_open) recorder.want({Category::feature, name == nullptr ? what : name}, {what, remedy, ++index});
   };
 
-  add(subject.has_versions() && !subject.crash && !subject.has_one_process(), "whether writes survive a kill",
+  add(program.has_versions() && !program.crash && !program.has_one_process(), "whether writes survive a kill",
       "--crash", "whether versions survive a kill");
-  add(!subject.has_versions(), "whether writes spread", R"("write" and "read" in [nodes])",
+  add(!program.has_versions(), "whether writes spread", R"("write" and "read" in [nodes])",
       "whether versions spread");
-  add(has_machines && !subject.has_members(), "who is believed alive", R"("members" in [nodes])");
-  add(subject.has_versions() && server.read && server.read->every == 0, "whether a node forgets a write",
+  add(has_machines && !program.has_members(), "who is believed alive", R"("members" in [nodes])");
+  add(program.has_versions() && server.read && server.read->every == 0, "whether a node forgets a write",
       R"(the key "every" in "read", which repeats reads)", "whether a node forgets a version");
-  add(is_server && subject.has_versions() && !subject.is_map(), "values that replace others",
+  add(is_server && program.has_versions() && !program.is_map(), "values that replace others",
       R"({key} in "write")");
-  add(subject.is_map() && !server.erase, "deleted keys that come back", R"("delete" in [nodes])");
-  add(has_machines && !faults::Stage{subject.file.programs, 0, 0, 0}.can_join(), "nodes that join later",
-      R"("join" in [nodes])");
-  add(has_machines && subject.has_members() && !server.actions.contains(scenario::kRemove),
+  add(program.is_map() && !server.erase, "deleted keys that come back", R"("delete" in [nodes])");
+  add(has_machines && !faults::GeneratorContext{program.file.programs, 0, 0, 0}.can_join(),
+      "nodes that join later", R"("join" in [nodes])");
+  add(has_machines && program.has_members() && !server.actions.contains(scenario::kRemove),
       "the removal of a dead node", R"("remove" in [nodes])");
-  add(is_server && !subject.has_agree(), "other state, such as a leader", R"("agree" in [nodes])");
-  add(is_server && !subject.has_invariants(), "what must hold within one node", "[nodes.invariants]");
-  if (!builds.contains(Build::with_detector)) {
-    add(builds.contains(Build::plain_go), "data races", "a build by `go build -race`");
-    add(builds.contains(Build::plain_c), "memory errors and data races",
+  add(is_server && !program.has_agree(), "other state, such as a leader", R"("agree" in [nodes])");
+  add(is_server && !program.has_invariants(), "what must hold within one node", "[nodes.invariants]");
+  if (!builds.contains(SanitizerBuild::with_detector)) {
+    add(builds.contains(SanitizerBuild::plain_go), "data races", "a build by `go build -race`");
+    add(builds.contains(SanitizerBuild::plain_c), "memory errors and data races",
         "for C or C++, a build with -fsanitize=address,undefined, and one with -fsanitize=thread");
   }
   add(!search.without.empty(), fmt::format("{}", fmt::join(search.without, ", ")),
@@ -144,109 +146,111 @@ void want_features_of(const Subject& subject, const std::set<Build>& builds, boo
           ? "nodes that die for good, or are emptied"
           : fmt::format("more than {} that die for good, or are emptied", search.destroys.value_or(0)),
       R"(a greater "destroys" in [search])");
-  add(has_machines && scenario::has_one_contact(subject.file.programs),
+  add(has_machines && scenario::has_one_contact(program.file.programs),
       "node 0 alone dies for good, is emptied or moves", "nodes that can join and write without it");
-  for (NodeId node = 0; has_machines && node < subject.file.cluster.nodes; ++node)
-    add(testgen::lost_group(subject.file.programs, subject.file.cluster.nodes, {node}).has_value(),
+  for (NodeId node = 0; has_machines && node < program.file.cluster.nodes; ++node)
+    add(testgen::lost_group(program.file.programs, program.file.cluster.nodes, {node}).has_value(),
         fmt::format("node {} dies for good", node),
         R"(a second node in its group, which others name in "after")");
-  add(has_machines && !scenario::has_spare_addresses(subject.file.programs, subject.file.cluster.nodes),
+  add(has_machines && !scenario::has_spare_addresses(program.file.programs, program.file.cluster.nodes),
       "a new address",
-      scenario::has_one_host(subject.file) ? R"(no "one_host")"
+      scenario::has_one_host(program.file) ? R"(no "one_host")"
                                            : "no fixed addresses, and room in the subnet");
   add(searches, kMarathon, kMoreRuns);
-  if (searches) want_choices_of(subject, recorder);
-  want_bounds_of(subject, recorder);
-  for (const std::string& caveat : verdict::caveats_of_nodes(subject.file))
-    recorder.want({Of::caveat, caveat}, {});
-  if (const std::string why = verdict::why_nothing_is_checked(subject.file); !why.empty())
-    recorder.end_test("members and data", {record::Test::End::undecided, "not tested: " + why});
+  if (searches) want_choices_of(program, recorder);
+  want_bounds_of(program, recorder);
+  for (const std::string& caveat : verdict::caveats_of_nodes(program.file))
+    recorder.want({Category::caveat, caveat}, {});
+  if (const std::string why = verdict::why_nothing_is_checked(program.file); !why.empty())
+    recorder.end_test("members and data", {record::TestRecord::End::undecided, "not tested: " + why});
 }
 
-void want_faults_of(const testgen::Menu& menu, Recorder& recorder) {
-  for (const testgen::Way& way : menu.ways) {
+void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder) {
+  for (const testgen::StepGenerator& way : catalog.generators) {
     const std::string kind(way.kind->known.declaration.name);
-    recorder.want({Of::fault, kind}, {"the fault " + quote(kind), kMoreRuns, kPlaceOfUnused + 1});
+    recorder.want({Category::fault, kind}, {"the fault " + quote(kind), kMoreRuns, kPlaceOfUnused + 1});
   }
 }
 
-void note_coverage(const Test& row, const TestResult& result, const Subject& subject, Recorder& recorder) {
-  record::Facts& facts = recorder.facts();
-  facts.runs = 1;
-  facts.fallen = result.found().has_fallen ? 1 : 0;
-  note_checks(result, subject, recorder);
+void note_coverage(const Test& test, const TestResult& result, const ProgramUnderTest& program,
+                   Recorder& recorder) {
+  record::RunCounts& counts = recorder.facts();
+  counts.runs = 1;
+  counts.fallen = result.found().has_fallen ? 1 : 0;
+  note_checks(result, program, recorder);
   for (const auto& [message, has_held] : result.found().sometimes) {
-    recorder.want({Of::assertion, message}, {.place = kPlaceOfChecks});
-    if (has_held) facts.counts[{Of::assertion, message}] = 1;
+    recorder.want({Category::assertion, message}, {.place = kPlaceOfChecks});
+    if (has_held) counts.counts[{Category::assertion, message}] = 1;
   }
   for (const auto& [bound, why_not] : result.found().bounds)
-    if (why_not.empty()) facts.counts[{Of::feature, bound}] = 1;
+    if (why_not.empty()) counts.counts[{Category::feature, bound}] = 1;
   if (!result.has_judged_a_cluster()) return;
 
-  facts.passed = result.fails() ? 0 : 1;
-  facts.clean = result.bugs.empty() ? 1 : 0;
+  counts.passed = result.fails() ? 0 : 1;
+  counts.clean = result.bugs.empty() ? 1 : 0;
   for (std::size_t i = 0; i < result.outcome.faults.size(); ++i) {
     const scenario::Fault& step = result.scenario.faults.at(i);
     if (result.outcome.faults[i].hit == 0 || step.effect == scenario::Effect::settles) continue;
-    facts.counts[{Of::fault, step.kind}] = 1;
-    if (step.effect == scenario::Effect::asks) facts.counts[{Of::action, scenario::action_of(step)}] = 1;
-    for (const std::string& role : scenario::roles_in(step)) facts.counts[{Of::role, role}] = 1;
+    counts.counts[{Category::fault, step.kind}] = 1;
+    if (step.effect == scenario::Effect::asks)
+      counts.counts[{Category::action, scenario::action_of(step)}] = 1;
+    for (const std::string& role : scenario::roles_in(step)) counts.counts[{Category::role, role}] = 1;
   }
   const auto has_acted = [&](const std::string& step) {
-    return std::ranges::any_of(result.outcome.faults, [&](const metrics::Evidence& each) {
+    return std::ranges::any_of(result.outcome.faults, [&](const metrics::FaultHits& each) {
       return each.name == step && each.hit > 0;
     });
   };
-  for (const testgen::DrawnPair& pair : row.test.pairs)
+  for (const testgen::DrawnPair& pair : test.test.pairs)
     if (has_acted(pair.first) && has_acted(pair.second))
-      facts.counts[{Of::pair, std::to_string(pair.place)}] = 1;
-  for (const testgen::Knob& knob : row.test.knobs()) {
-    const scenario::Node* const pinned = row.test.choice_of(knob);
-    facts.counts[{Of::knob, text_of(knob, pinned == nullptr ? knob.choices.front() : *pinned)}] = 1;
+      counts.counts[{Category::pair, std::to_string(pair.place)}] = 1;
+  for (const testgen::Knob& knob : test.test.knobs()) {
+    const scenario::Node* const pinned = test.test.choice_of(knob);
+    counts.counts[{Category::knob, text_of(knob, pinned == nullptr ? knob.choices.front() : *pinned)}] = 1;
   }
-  if (row.name == kSearch && row.is_extra && row.test.steps_end() > 15 * kMinute && !result.fails())
-    facts.counts[{Of::feature, kMarathon}] = 1;
+  if (test.name == kSearch && test.is_extra && test.test.steps_end() > 15 * kMinute && !result.fails())
+    counts.counts[{Category::feature, kMarathon}] = 1;
 }
 
 std::string check_of(const metrics::Finding& finding) {
   for (const checks::Kind& kind : checks::kinds())
-    if (std::ranges::count(kind.figures, finding.figure, &checks::Figure::name) > 0)
+    if (std::ranges::count(kind.metrics, finding.metric, &checks::MetricSpec::name) > 0)
       return std::string(kind.subject);
   return "";
 }
 
-void note_survival(const TestResult& result, record::Facts& facts) {
-  for (const metrics::Evidence& fault : result.outcome.faults) {
-    if (fault.hit > 0) facts.counts[{Of::survived, fault.kind}] = 1;
-    if (fault.hit > 0 && drops_messages(fault.kind)) facts.counts[kAnyDrop] = 1;
+void note_survival(const TestResult& result, record::RunCounts& counts) {
+  for (const metrics::FaultHits& fault : result.outcome.faults) {
+    if (fault.hit > 0) counts.counts[{Category::survived, fault.kind}] = 1;
+    if (fault.hit > 0 && drops_messages(fault.kind)) counts.counts[kAnyDrop] = 1;
   }
 }
 
-std::set<record::Item> faults_to_survive(const Test& row) {
-  std::set<record::Item> all;
-  for (const testgen::Step& step : row.test.steps)
+std::set<record::CoverageItem> faults_to_survive(const Test& test) {
+  std::set<record::CoverageItem> all;
+  for (const testgen::TestStep& step : test.test.steps)
     all.insert(step.effect == faults::Effect::drops && drops_messages(step.kind)
                    ? kAnyDrop
-                   : record::Item{Of::survived, step.kind});
+                   : record::CoverageItem{Category::survived, step.kind});
   return all;
 }
 
-record::Reach reach_of(const Confirmed& run) {
-  const Test& row = run.row;
+record::SearchReach reach_of(const Confirmation& run) {
+  const Test& test = run.test;
   const metrics::Outcome& outcome = run.result.outcome;
-  record::Reach reach = {.least_nodes = row.test.nodes,
-                         .most_nodes = row.test.nodes,
-                         .most_writes = outcome.versions.size(),
-                         .runs_with_losses = run.result.loses_versions() ? 1U : 0U,
-                         .agreed_after = run.waited ? run.waited->too_short : 0,
-                         .agreed_within = run.waited ? run.waited->quiet : 0};
-  for (const checks::Figure* figure : checks::figures())
-    if (const auto tally = run.result.found().tally_of(figure->name);
-        tally && !figure->in_row.empty() && figure->unit == checks::Figure::Unit::time &&
-        tally->greatest != kNever && tally->greatest > 0)
-      reach.longest_waits[std::string(figure->in_row)] = rounded_up(tally->greatest);
+  record::SearchReach reach = {.min_nodes = test.test.nodes,
+                               .max_nodes = test.test.nodes,
+                               .max_writes = outcome.versions.size(),
+                               .runs_with_losses = run.result.loses_versions() ? 1U : 0U,
+                               .agreed_after = run.waited ? run.waited->too_short : 0,
+                               .agreed_within = run.waited ? run.waited->quiet : 0};
+  for (const checks::MetricSpec* metric : checks::metric_specs())
+    if (const auto stats = run.result.found().stats_of(metric->name);
+        stats && !metric->in_test_row.empty() && metric->unit == checks::MetricSpec::Unit::time &&
+        stats->max != kNever && stats->max > 0)
+      reach.longest_waits[std::string(metric->in_test_row)] = rounded_up(stats->max);
   for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
-    const testgen::Step& step = row.test.steps.at(i);
+    const testgen::TestStep& step = test.test.steps.at(i);
     if (step.effect == faults::Effect::settles) continue;
     ++reach.steps;
     if (outcome.faults[i].hit == 0) continue;

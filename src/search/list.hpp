@@ -8,21 +8,23 @@
 
 #include "search/suite/table.hpp"
 #include "search/suite/test.hpp"
-#include "testgen/menu.hpp"
+#include "testgen/fault_catalog.hpp"
 
 namespace hearsay::search {
 
 /// From the easiest to the hardest. The first has no fault.
-std::vector<Test> fixed_tests(const Subject& subject, std::uint64_t seed);
+std::vector<Test> fixed_tests(const ProgramUnderTest& program, std::uint64_t seed);
 
 /// The tests of the standard suite, before their times are fitted to the program.
-std::vector<Test> standard_tests(const Subject& subject, std::uint64_t seed);
+std::vector<Test> standard_tests(const ProgramUnderTest& program, std::uint64_t seed);
 
 /// What the search may draw. Without `ports`, no step aims at a protocol or a port.
-testgen::Menu menu_of(const Subject& subject, const testgen::Traffic& traffic = {});
+testgen::FaultCatalog catalog_of(const ProgramUnderTest& program,
+                                 const testgen::FaultFreeTraffic& traffic = {});
 
 /// The run of the search with this seed.
-Test generated_test(const Subject& subject, const testgen::Menu& menu, std::uint64_t seed);
+Test generated_test(const ProgramUnderTest& program, const testgen::FaultCatalog& catalog,
+                    std::uint64_t seed);
 
 /// A test, and what it does to each kind of program. A text is empty if that kind lacks the test.
 struct ListedTest {
@@ -35,9 +37,9 @@ struct ListedTest {
 std::vector<ListedTest> listed_tests();
 
 /// The fixed row of this name, or a run of the search. Throws InputError if the subject has no such row.
-Test test_named(std::string_view name, Subject subject, std::uint64_t seed);
+Test test_named(std::string_view name, ProgramUnderTest program, std::uint64_t seed);
 
 /// Returns the row with this name. Throws InputError if there is none.
-Test test_among(const std::vector<Test>& rows, std::string_view name);
+Test test_among(const std::vector<Test>& tests, std::string_view name);
 
 }  // namespace hearsay::search

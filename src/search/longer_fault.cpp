@@ -6,7 +6,7 @@
 
 #include "base/units.hpp"
 #include "runner/listening.hpp"
-#include "search/row_text.hpp"
+#include "search/test_text.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -19,60 +19,61 @@ bool is_quiet(const TestResult& result) {
 
 /// Whether the faults hit nothing, although the nodes send messages, or are servers whose next ones may come
 /// later. The extra rows are long, and their faults may repeat: they cannot be aimed.
-bool misses(const Test& row, const TestResult& result) {
-  const std::vector<metrics::Evidence>& faults = result.outcome.faults;
-  return !row.is_extra && !row.test.steps.empty() && result.is_judged() &&
-         (result.outcome.messages.sent > 0 || (result.scenario.programs.server && row.test.nodes > 1)) &&
-         std::ranges::none_of(faults, [](const metrics::Evidence& fault) { return fault.hit > 0; });
+bool misses(const Test& test, const TestResult& result) {
+  const std::vector<metrics::FaultHits>& faults = result.outcome.faults;
+  return !test.is_extra && !test.test.steps.empty() && result.is_judged() &&
+         (result.outcome.messages.sent > 0 || (result.scenario.programs.server && test.test.nodes > 1)) &&
+         std::ranges::none_of(faults, [](const metrics::FaultHits& fault) { return fault.hit > 0; });
 }
 
 /// Whether the row shows nothing, only because the server takes longer to miss a node than the fault lasts.
 /// A quick restart among writes is meant to go unnoticed.
-bool is_too_short(const Test& row, const TestResult& result) {
+bool is_too_short(const Test& test, const TestResult& result) {
   constexpr Duration kQuick = 10 * kSecond;
-  return !row.is_extra && row.test.steps.size() == 1 && row.test.steps[0].length() && result.is_judged() &&
-         (result.outcome.versions.empty() || row.test.steps[0].length() > kQuick) &&
-         goes_unnoticed(row, result);
+  return !test.is_extra && test.test.steps.size() == 1 && test.test.steps[0].length() && result.is_judged() &&
+         (result.outcome.versions.empty() || test.test.steps[0].length() > kQuick) &&
+         goes_unnoticed(test, result);
 }
 
 /// A server that pings every few minutes needs several such rounds. Its idle time is cheap, unless it is
 /// polled.
 Duration affordable_wait(const Tester& tester) {
   constexpr std::uint64_t kWorkOfWait = 30'000;
-  if (!tester.subject.server()) return 0;
+  if (!tester.program.server()) return 0;
   return std::min(10 * kMinute, static_cast<Duration>(kWorkOfWait / (tester.work_of_second + 1)) * kSecond);
 }
 
 }  // namespace
 
 /// Most busy nodes that have not used a protocol never will. So only a cheap wait for it is worth a run.
-bool needs_longer_fault(const Confirmed& run, const Tester& tester) {
+bool needs_longer_fault(const Confirmation& run, const Tester& tester) {
   const bool is_worth_a_run =
-      run.row.if_idle.empty() || is_quiet(run.result) || affordable_wait(tester) >= 3 * kMinute;
-  return (misses(run.row, run.result) && is_worth_a_run) || is_too_short(run.row, run.result);
+      run.test.if_idle.empty() || is_quiet(run.result) || affordable_wait(tester) >= 3 * kMinute;
+  return (misses(run.test, run.result) && is_worth_a_run) || is_too_short(run.test, run.result);
 }
 
-std::optional<Confirmed> run_with_longer_fault(const Confirmed& first, Tester& tester) {
-  Test row = first.row;
+std::optional<Confirmation> run_with_longer_fault(const Confirmation& first, Tester& tester) {
+  Test test = first.test;
   const TestResult& missed = first.result;
   runner::ProgressLine line(tester.listener);
-  line.say(row.name + ": repeating with a longer fault");
+  line.say(test.name + ": repeating with a longer fault");
   Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
-  if (is_quiet(missed) || !row.if_idle.empty()) length = std::max(length, affordable_wait(tester));
-  if (is_too_short(row, missed)) {
+  if (is_quiet(missed) || !test.if_idle.empty()) length = std::max(length, affordable_wait(tester));
+  if (is_too_short(test, missed)) {
     constexpr Duration kLongTimeout = 3 * kMinute;
     length = std::max(length, kLongTimeout);
-    const Duration more = std::max<Duration>(length - row.test.steps[0].length().value_or(0), 0);
-    if (row.test.versions > 0)
-      row.test.interval += more / static_cast<Duration>(row.test.versions) / kMillisecond * kMillisecond;
-    row.remark +=
+    const Duration more = std::max<Duration>(length - test.test.steps[0].length().value_or(0), 0);
+    if (test.test.versions > 0)
+      test.test.interval += more / static_cast<Duration>(test.test.versions) / kMillisecond * kMillisecond;
+    test.remark +=
         fmt::format(". The fault lasted {}, since no node noticed one of {}", format_duration(length),
-                    format_duration(row.test.steps[0].length().value_or(0)));
+                    format_duration(test.test.steps[0].length().value_or(0)));
   }
-  row.test.budget = 4 * std::max(first.before_wait.scenario.clients.budget.value_or(0), missed.found().work);
-  row.test.quiet = std::max(row.quiet(), tester.confirmer.quiet());
-  for (testgen::Step& step : row.test.steps) step.set_length(std::max(step.length().value_or(0), length));
-  return tester.confirmer.test(row, Purpose::fixed_test);
+  test.test.budget = 4 * std::max(first.before_wait.scenario.clients.budget.value_or(0), missed.found().work);
+  test.test.quiet = std::max(test.quiet(), tester.confirmer.quiet());
+  for (testgen::TestStep& step : test.test.steps)
+    step.set_length(std::max(step.length().value_or(0), length));
+  return tester.confirmer.test(test, Purpose::fixed_test);
 }
 
 }  // namespace hearsay::search

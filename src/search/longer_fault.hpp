@@ -9,9 +9,9 @@
 
 namespace hearsay::search {
 
-bool needs_longer_fault(const Confirmed& run, const Tester& tester);
+bool needs_longer_fault(const Confirmation& run, const Tester& tester);
 
 /// Returns nothing if the run has no result.
-std::optional<Confirmed> run_with_longer_fault(const Confirmed& first, Tester& tester);
+std::optional<Confirmation> run_with_longer_fault(const Confirmation& first, Tester& tester);
 
 }  // namespace hearsay::search

@@ -11,7 +11,7 @@
 #include "base/errors.hpp"
 #include "base/random.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "scenario/written.hpp"
 #include "workload/kinds.hpp"
@@ -72,7 +72,7 @@ std::string latency_in_toml(const MaelstromTest& test) {
 /// Maelstrom writes as often as it reads. For a counter that only grows, it leaves out the negative half of
 /// the adds.
 double share_of_writes(const workload::Kind& kind) {
-  return kind.deltas && kind.deltas->least >= 0 ? 1. / 3 : 1. / 2;
+  return kind.deltas && kind.deltas->min >= 0 ? 1. / 3 : 1. / 2;
 }
 
 /// Work takes no virtual time, so nodes that send ever more would never reach the end of the test. The budget
@@ -99,7 +99,7 @@ std::string ring_of(const std::vector<NodeId>& nodes) {
 }
 
 /// Draws one of the four shapes that Maelstrom has. With fewer than four nodes, all leave one node alone.
-Partition shaped(Tick at, Duration lasts, NodeId count, const Key& key) {
+Partition shaped(Tick at, Duration lasts, NodeId count, const RandomKey& key) {
   std::vector<NodeId> nodes(count);
   std::iota(nodes.begin(), nodes.end(), 0);
   std::ranges::stable_sort(nodes, {}, [&key](NodeId node) { return key.block(node, 1, 0, 0)[0]; });
@@ -118,12 +118,12 @@ std::vector<Partition> partitions_of(const MaelstromTest& test) {
   std::vector<Partition> all;
   const Tick end = whole_milliseconds(test.seconds);
   for (Tick at = 0; test.partitions && test.nodes > 1 && at < end;) {
-    if (all.size() == scenario::kMostFaults)
+    if (all.size() == scenario::kMaxFaults)
       throw InputError(
           fmt::format("a test has at most {} partitions: raise --nemesis-interval, or lower "
                       "--time-limit",
-                      scenario::kMostFaults));
-    const Key key = Key(test.seed, "nemesis").with(all.size());
+                      scenario::kMaxFaults));
+    const RandomKey key = RandomKey(test.seed, "nemesis").with(all.size());
     const auto span = [&](std::size_t word) {
       const double share = std::ldexp(key.block(0, 0, 0, 0)[word], -32);
       return std::max(whole_milliseconds(2 * test.nemesis_interval * share), kMillisecond);
@@ -135,11 +135,11 @@ std::vector<Partition> partitions_of(const MaelstromTest& test) {
 }
 
 std::string scenario_of(const MaelstromTest& test) {
-  constexpr double kMostOperations = 100'000;
+  constexpr double kMaxOperations = 100'000;
   const double operations = std::round(test.rate * test.seconds);
-  if (operations < 1 || operations > kMostOperations)
+  if (operations < 1 || operations > kMaxOperations)
     throw InputError(fmt::format("--rate times --time-limit must be from 1 to {} operations, not {}",
-                                 kMostOperations, operations));
+                                 kMaxOperations, operations));
   const double share = share_of_writes(workload::kind_named(test.workload));
   const std::int64_t writes = std::max<std::int64_t>(std::llround(operations * share), 1);
   std::string toml =
@@ -157,19 +157,19 @@ std::string scenario_of(const MaelstromTest& test) {
   return toml;
 }
 
-double ok_fraction(const metrics::MaelstromFigures& figures) {
-  if (figures.operations == 0) return 1;
-  return static_cast<double>(figures.answered) / static_cast<double>(figures.operations);
+double ok_fraction(const metrics::MaelstromMetrics& metrics) {
+  if (metrics.operations == 0) return 1;
+  return static_cast<double>(metrics.answered) / static_cast<double>(metrics.operations);
 }
 
-std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::Programs& found) {
+std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& found) {
   std::vector<metrics::Finding> all = checks::mistakes_in(found);
   for (const metrics::Finding& warning : found.findings)
-    if (warning.flaw.kind == checks::kMalformed.kind) all.push_back(warning);
-  const metrics::MaelstromFigures& figures = found.maelstrom;
-  if (ok_fraction(figures) < test.availability)
+    if (warning.kind.name == checks::kMalformed.name) all.push_back(warning);
+  const metrics::MaelstromMetrics& metrics = found.maelstrom;
+  if (ok_fraction(metrics) < test.availability)
     all.push_back({.text = fmt::format("{} of {} operations did not succeed, but --availability asks for {}",
-                                       figures.operations - figures.answered, figures.operations,
+                                       metrics.operations - metrics.answered, metrics.operations,
                                        format_share(test.availability))});
   return all;
 }

@@ -43,9 +43,9 @@ std::vector<Partition> partitions_of(const MaelstromTest& test);
 std::string scenario_of(const MaelstromTest& test);
 
 /// The share of operations that succeeded.
-double ok_fraction(const metrics::MaelstromFigures& figures);
+double ok_fraction(const metrics::MaelstromMetrics& metrics);
 
 /// Why the result is not valid. Empty if it is valid.
-std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::Programs& found);
+std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& found);
 
 }  // namespace hearsay::search

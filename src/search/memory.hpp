@@ -1,7 +1,7 @@
 #pragma once
 
-// The lessons of a search, for runs that go on side by side. Results are taken in order, and only that adds
-// lessons. A run that has asked for one too early is made again. So no result depends on how many runs go on
+// The hints of a search, for runs that go on side by side. Results are taken in order, and only that adds
+// hints. A run that has asked for one too early is made again. So no result depends on how many runs go on
 // at once.
 
 #include <algorithm>
@@ -14,41 +14,40 @@
 
 namespace hearsay::search {
 
-class Memory {
+class SearchMemory {
  public:
-  /// Lets one run recall lessons. The memory must outlive it.
-  class Loan final : public runner::Watch {
+  /// Lets one run recall hints. The memory must outlive it.
+  class Loan final : public runner::RunWatcher {
    public:
-    explicit Loan(search::Memory& memory) : memory_(memory) {}
+    explicit Loan(search::SearchMemory& memory) : memory_(memory) {}
 
-    std::optional<Duration> recall(const metrics::Lesson& lesson) override {
+    std::optional<Duration> recall(const metrics::SearchHint& hint) override {
       const std::scoped_lock lock(memory_.mutex_);
-      if (memory_.lessons_.contains(lesson) && !missed_.contains(lesson)) return memory_.lessons_.at(lesson);
-      missed_.insert(lesson);
+      if (memory_.hints_.contains(hint) && !missed_.contains(hint)) return memory_.hints_.at(hint);
+      missed_.insert(hint);
       return {};
     }
 
     /// Whether the memory has by now learned something that the run asked for in vain.
     bool is_outdated() const {
       const std::scoped_lock lock(memory_.mutex_);
-      return std::ranges::any_of(missed_,
-                                 [this](const auto& each) { return memory_.lessons_.contains(each); });
+      return std::ranges::any_of(missed_, [this](const auto& each) { return memory_.hints_.contains(each); });
     }
 
    private:
-    search::Memory& memory_;
-    std::set<metrics::Lesson> missed_;
+    search::SearchMemory& memory_;
+    std::set<metrics::SearchHint> missed_;
   };
 
-  /// The first time that a lesson gets stays.
-  void add(metrics::Lesson lesson, Duration to_show = 0) {
+  /// The first time that a hint gets stays.
+  void add(metrics::SearchHint hint, Duration to_show = 0) {
     const std::scoped_lock lock(mutex_);
-    lessons_.emplace(std::move(lesson), to_show);
+    hints_.emplace(std::move(hint), to_show);
   }
 
  private:
   std::mutex mutex_;
-  std::map<metrics::Lesson, Duration> lessons_;
+  std::map<metrics::SearchHint, Duration> hints_;
 };
 
 }  // namespace hearsay::search

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <set>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::search {
 namespace {
 
 /// Each action is a kind of its own, and so is a restart at a new address or with an empty folder. An upgrade
 /// is a stop or a kill.
-std::string kind_of_step(const testgen::Step& step) {
+std::string kind_of_step(const testgen::TestStep& step) {
   if (step.effect == scenario::Effect::asks) return scenario::action_of(step);
   if (step.has("address") && step.is("address", "new")) return "new address";
   if (!step.is_death() && step.has("state") && step.is("state", "wipe")) return "empty folder";
@@ -19,7 +19,7 @@ std::string kind_of_step(const testgen::Step& step) {
 
 std::set<std::string> kinds_of_step(const Counterexample& failure) {
   std::set<std::string> kinds;
-  for (const testgen::Step& step : (failure.smallest ? failure.smallest->test : failure.row.test).steps)
+  for (const testgen::TestStep& step : (failure.smallest ? failure.smallest->test : failure.test.test).steps)
     if (step.effect != scenario::Effect::settles) kinds.insert(kind_of_step(step));
   return kinds;
 }
@@ -29,9 +29,9 @@ bool may_shrink(const Counterexample& failure) { return failure.smallest && fail
 
 /// Whether running nodes miss each other.
 bool is_split(const metrics::Finding& finding) {
-  const std::string& kind = finding.flaw.kind;
-  return (kind == checks::kNeverMerges.kind || kind == checks::kStaysDead.kind ||
-          kind == checks::kNeverJoins.kind) &&
+  const std::string& kind = finding.kind.name;
+  return (kind == checks::kNeverMerges.name || kind == checks::kStaysDead.name ||
+          kind == checks::kNeverJoins.name) &&
          finding.scope.sides.size() == 2;
 }
 
@@ -57,9 +57,9 @@ bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk) {
   if (!shrunk.smallest) return false;
   const bool are_splits = is_split(other.finding) && is_split(shrunk.finding);
   const bool has_same_steps = kinds_of_step(other) == kinds_of_step(shrunk);
-  const bool is_candidate = other.row.name == kShrinking;
+  const bool is_candidate = other.test.name == kShrinking;
   if (are_splits && has_same_steps && (other.smallest || is_candidate) &&
-      (other.finding.flaw.kind == shrunk.finding.flaw.kind || shows(shrunk, other.bug.name)))
+      (other.finding.kind.name == shrunk.finding.kind.name || shows(shrunk, other.bug.name)))
     return true;
   if (other.smallest) return has_same_steps && shows(other, shrunk.bug.name) && shows(shrunk, other.bug.name);
   return (other.run == shrunk.run || is_candidate) && shows(shrunk, other.bug.name) &&

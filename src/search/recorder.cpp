@@ -5,66 +5,67 @@
 
 namespace hearsay::search {
 
-Recorder::Recorder(record::Record& record, std::uint32_t shard, runner::Runner& runner, TryListener& listener)
+Recorder::Recorder(record::SearchRecord& record, std::uint32_t shard, runner::Runner& runner,
+                   TryListener& listener)
     : record_(record), shard_(shard), part_(record.parts[shard]), runner_(runner), listener_(listener) {
-  for (const auto& [bug, sighting] : record.total().bugs) bugs_.insert(bug);
+  for (const auto& [bug, occurrences] : record.total().bugs) bugs_.insert(bug);
 }
 
-record::Example* Recorder::example_of(const record::Item& bug) {
+record::Reproducer* Recorder::reproducer_of(const record::CoverageItem& bug) {
   const auto found = record_.examples.find(bug);
   return found == record_.examples.end() ? nullptr : &found->second;
 }
 
 void Recorder::plan(const std::vector<std::string>& tests) {
-  for (std::size_t place = 0; place < tests.size(); ++place) record_.tests[tests[place]].place = place;
+  for (std::size_t index = 0; index < tests.size(); ++index) record_.tests[tests[index]].place = index;
 }
 
 void Recorder::leave_out(const std::string& test) {
-  if (record::Test& own = record_.tests[test]; own.end == record::Test::End::not_run)
+  if (record::TestRecord& own = record_.tests[test]; own.end == record::TestRecord::End::not_run)
     own.text = "not run: --only leaves it out";
 }
 
 void Recorder::leave_uncounted(const std::string& test) {
-  record::Test& own = record_.tests[test];
-  if (own.end != record::Test::End::not_run) return;
-  own.end = record::Test::End::untested;
+  record::TestRecord& own = record_.tests[test];
+  if (own.end != record::TestRecord::End::not_run) return;
+  own.end = record::TestRecord::End::untested;
   own.text = "not chosen; it ran only to measure the program";
 }
 
-void Recorder::want(const record::Item& item, const record::Wanted& wanted) {
+void Recorder::want(const record::CoverageItem& item, const record::SearchGoal& wanted) {
   record::join(record_.wanted.try_emplace(item, wanted).first->second, wanted);
 }
 
-void Recorder::see(const record::Item& bug, const std::string& text, bool is_headline,
+void Recorder::see(const record::CoverageItem& bug, const std::string& text, bool is_headline,
                    const std::string& brief) {
-  facts_.bugs.try_emplace(
-      bug, record::Sighting{1, part_.all_runs + 1, facts_.bugs.size(), is_headline, text, 0, brief});
+  counts_.bugs.try_emplace(
+      bug, record::Occurrences{1, part_.all_runs + 1, counts_.bugs.size(), is_headline, text, 0, brief});
 }
 
-void Recorder::explain(const record::Item& bug, const Test& row, record::Example example) {
+void Recorder::explain(const record::CoverageItem& bug, const Test& test, record::Reproducer reproducer) {
   const auto [each, is_first] = record_.examples.try_emplace(bug);
-  if (bug.of != record::Item::Of::evidence) example.signature = bug.name;
-  example.test = row.name;
-  example.shard = shard_;
-  example.folder = each->second.folder;
-  example.repeat = each->second.repeat;
-  each->second = std::move(example);
-  if (is_first) listener_.found(bug, row, each->second);
+  if (bug.of != record::CoverageItem::Category::evidence) reproducer.signature = bug.name;
+  reproducer.test = test.name;
+  reproducer.shard = shard_;
+  reproducer.folder = each->second.folder;
+  reproducer.repeat = each->second.repeat;
+  each->second = std::move(reproducer);
+  if (is_first) listener_.found(bug, test, each->second);
 }
 
-void Recorder::end_test(const std::string& name, record::Test test) {
+void Recorder::end_test(const std::string& name, record::TestRecord test) {
   if (drops_the_run()) return;
-  test.at = part_.all_runs + facts_.runs;
-  test.facts = facts_;
+  test.at = part_.all_runs + counts_.runs;
+  test.counts = counts_;
   record::join(record_.tests[name], test);
   tell(true);
 }
 
 void Recorder::end_generated_run(std::uint64_t rounds, std::uint64_t work) {
   if (drops_the_run()) return;
-  for (auto& [bug, sighting] : facts_.bugs)
-    sighting.drawn_before = Shard{shard_, record_.identity.shards}.piece(rounds - 1);
-  record::add(part_.generated, facts_);
+  for (auto& [bug, occurrences] : counts_.bugs)
+    occurrences.drawn_before = Shard{shard_, record_.identity.shards}.piece(rounds - 1);
+  record::add(part_.generated, counts_);
   part_.rounds = rounds;
   part_.work = work;
   tell(false);
@@ -77,14 +78,15 @@ void Recorder::finish(bool has_stopped) {
 }
 
 bool Recorder::drops_the_run() {
-  const bool has_failed = !facts_.bugs.empty() && facts_.bugs.begin()->first.of == record::Item::Of::failure;
+  const bool has_failed =
+      !counts_.bugs.empty() && counts_.bugs.begin()->first.of == record::CoverageItem::Category::failure;
   if (has_failed || !runner_.interrupted()) return false;
-  facts_ = {};
+  counts_ = {};
   return true;
 }
 
 void Recorder::tell(bool has_news) {
-  for (const auto& [bug, sighting] : std::exchange(facts_, {}).bugs) has_news |= bugs_.insert(bug).second;
+  for (const auto& [bug, occurrences] : std::exchange(counts_, {}).bugs) has_news |= bugs_.insert(bug).second;
   record_.count_own_runs();
   listener_.recorded(has_news);
 }

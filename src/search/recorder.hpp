@@ -15,14 +15,16 @@ namespace hearsay::search {
 class Recorder {
  public:
   /// All arguments must outlive it.
-  Recorder(record::Record& record, std::uint32_t shard, runner::Runner& runner, TryListener& listener);
+  Recorder(record::SearchRecord& record, std::uint32_t shard, runner::Runner& runner, TryListener& listener);
 
-  const record::Part& part() const { return part_; }
-  bool has(const record::Item& bug) const { return bugs_.contains(bug); }
-  bool has_new_failure() const { return !bugs_.empty() && bugs_.begin()->of == record::Item::Of::failure; }
+  const record::ShardRecord& part() const { return part_; }
+  bool has(const record::CoverageItem& bug) const { return bugs_.contains(bug); }
+  bool has_new_failure() const {
+    return !bugs_.empty() && bugs_.begin()->of == record::CoverageItem::Category::failure;
+  }
 
   /// Returns null if there is none.
-  record::Example* example_of(const record::Item& bug);
+  record::Reproducer* reproducer_of(const record::CoverageItem& bug);
 
   /// Notes the tests that should run, in their order.
   void plan(const std::vector<std::string>& tests);
@@ -32,21 +34,22 @@ class Recorder {
 
   /// Notes that a test has run, although the plan leaves it out.
   void leave_uncounted(const std::string& test);
-  void want(const record::Item& item, const record::Wanted& wanted);
+  void want(const record::CoverageItem& item, const record::SearchGoal& wanted);
   void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
   void set_pairs(std::uint64_t pairs) { record_.pairs = pairs; }
 
   /// Returns the facts of the present run.
-  record::Facts& facts() { return facts_; }
+  record::RunCounts& facts() { return counts_; }
 
   /// Notes that the present run shows a signature.
-  void see(const record::Item& bug, const std::string& text, bool is_headline, const std::string& brief = "");
+  void see(const record::CoverageItem& bug, const std::string& text, bool is_headline,
+           const std::string& brief = "");
 
   /// Gives a signature its example. If it had one, the place to look stays the same.
-  void explain(const record::Item& bug, const Test& row, record::Example example);
+  void explain(const record::CoverageItem& bug, const Test& entry, record::Reproducer reproducer);
 
   // After an interruption, these two drop the run, unless it has shown a new failure.
-  void end_test(const std::string& name, record::Test test);
+  void end_test(const std::string& name, record::TestRecord test);
   void end_generated_run(std::uint64_t rounds, std::uint64_t work);
 
   void finish(bool has_stopped);
@@ -55,13 +58,13 @@ class Recorder {
   bool drops_the_run();
   void tell(bool has_news);
 
-  record::Record& record_;
+  record::SearchRecord& record_;
   std::uint32_t shard_;
-  record::Part& part_;
+  record::ShardRecord& part_;
   runner::Runner& runner_;
   TryListener& listener_;
-  std::set<record::Item> bugs_;  // The record has these.
-  record::Facts facts_;
+  std::set<record::CoverageItem> bugs_;  // The record has these.
+  record::RunCounts counts_;
 };
 
 }  // namespace hearsay::search

@@ -8,8 +8,8 @@
 #include "base/errors.hpp"
 #include "search/coverage.hpp"
 #include "search/list.hpp"
-#include "search/row_text.hpp"
 #include "search/suite/profile.hpp"
+#include "search/test_text.hpp"
 #include "testgen/generate.hpp"
 
 namespace hearsay::search {
@@ -21,21 +21,21 @@ constexpr std::uint64_t kRunsToGrow = 10;
 }  // namespace
 
 Search::Search(Tester& tester)
-    : tester_(tester), plan_(tester.plan), menu_(menu_of(tester.subject, tester.traffic)) {
-  menu_.rare_lines = tester.rare_lines;
-  menu_.detection = tester.detection;
-  if (plan_.rounds != 0U) tester_.recorder.set_pairs(menu_.pairs.size());
-  want_faults_of(menu_, tester_.recorder);
+    : tester_(tester), plan_(tester.plan), catalog_(catalog_of(tester.program, tester.traffic)) {
+  catalog_.rare_lines = tester.rare_lines;
+  catalog_.detection = tester.detection;
+  if (plan_.rounds != 0U) tester_.recorder.set_pairs(catalog_.pairs.size());
+  want_faults_of(catalog_, tester_.recorder);
 }
 
 // ---- How long it goes on.
 
 void Search::grant_half_time() { half_.emplace(plan_.time ? std::optional(*plan_.time / 2) : std::nullopt); }
 
-std::uint64_t Search::usual_work() const { return tester_.subject.profile().work; }
+std::uint64_t Search::usual_work() const { return tester_.program.profile().work; }
 
 void Search::go_on_after_rows(std::uint64_t work_of_rows) {
-  const std::uint64_t both = tester_.subject.profile().work_with_rows;
+  const std::uint64_t both = tester_.program.profile().work_with_rows;
   enough_work_ = plan_.time || plan_.rounds ? std::numeric_limits<std::uint64_t>::max()
                                             : std::max(enough_work_, both - std::min(both, work_of_rows));
 }
@@ -45,12 +45,12 @@ bool Search::has_done_enough() const { return work_ >= enough_work_; }
 bool Search::is_out_of_time() { return tester_.limit.interrupted() && (!half_ || half_->interrupted()); }
 
 bool Search::goes_on() {
-  return rounds_done_ < most_rounds_ && !tester_.must_stop() && !has_done_enough() && !is_out_of_time() &&
+  return rounds_done_ < max_rounds_ && !tester_.must_stop() && !has_done_enough() && !is_out_of_time() &&
          !tester_.runner.interrupted();
 }
 
 double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) const {
-  const Profile& profile = tester_.subject.profile();
+  const TestProfile& profile = tester_.program.profile();
   if (plan_.time)
     return static_cast<double>(tester_.stopwatch.passed()) /
            static_cast<double>(std::max<Duration>(*plan_.time, 1));
@@ -58,8 +58,8 @@ double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) cons
   const auto rounds = static_cast<double>(rounds_done_);
   const double own =
       plan_.rounds
-          ? static_cast<double>(most_rounds_) * std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
-                                                         static_cast<double>(profile.work_of_run))
+          ? static_cast<double>(max_rounds_) * std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
+                                                        static_cast<double>(profile.work_of_run))
           : std::max(static_cast<double>(usual_work()), static_cast<double>(profile.work_with_rows) - rows);
   return static_cast<double>(work_of_rows + work_) / std::max(rows + own, 1.0);
 }
@@ -68,43 +68,43 @@ bool Search::skips() { return is_held_ || has_done_enough() || is_out_of_time();
 
 // ---- It draws runs.
 
-std::vector<Turn> Search::draw(std::size_t most) {
+std::vector<Turn> Search::draw(std::size_t max) {
   std::vector<Turn> turns;
   is_held_ = false;
-  if (most == 0 || !goes_on()) return turns;
-  for (std::uint64_t round = rounds_done_; turns.size() < most && round < most_rounds_; ++round)
-    if (Test row = row_of(round); is_affordable(row, round)) turns.push_back({std::move(row), round});
-  if (turns.empty()) rounds_done_ = most_rounds_;
+  if (max == 0 || !goes_on()) return turns;
+  for (std::uint64_t round = rounds_done_; turns.size() < max && round < max_rounds_; ++round)
+    if (Test test = row_of(round); is_affordable(test, round)) turns.push_back({std::move(test), round});
+  if (turns.empty()) rounds_done_ = max_rounds_;
   return turns;
 }
 
 /// The first runs only look for failures: a new warning takes the whole quiet time, and often a second run.
 harness::RunEnding Search::ending_of(const Turn& turn) {
   constexpr std::uint64_t kFirstRuns = 16;
-  if (turn.row.test.has_full_ending) return harness::RunEnding::full;
+  if (turn.test.test.has_full_ending) return harness::RunEnding::full;
   return turn.round >= kFirstRuns ? harness::RunEnding::brief_unless_news : harness::RunEnding::brief;
 }
 
 /// A program that works a lot even without faults gets a greater budget. But an ordinary run, even one with a
 /// storm, may at first take only as much as the whole usual search.
 Test Search::row_of(std::uint64_t round) const {
-  Test row = generated_test(tester_.subject, menu_,
-                            testgen::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
-  if (!tester_.subject.server()) row.test.quiet = std::max(row.quiet(), tester_.confirmer.quiet());
+  Test test = generated_test(tester_.program, catalog_,
+                             testgen::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
+  if (!tester_.program.server()) test.test.quiet = std::max(test.quiet(), tester_.confirmer.quiet());
 
   const std::uint64_t budget =
-      testgen::turn_of(menu_.scale, testgen::number_of_run(row.test.seed)).lap->budget;
-  const std::uint64_t most =
-      std::max(usual_work(), 8 * tester_.calm_work) * (row.is_extra ? 100 : 1 + round / kRunsToGrow);
-  row.test.budget = budget == 0 ? std::min(most, tester_.budget_by_time(row))
-                                : (row.is_extra ? 8 : 1) * budget + 2 * tester_.calm_work;
-  return row;
+      testgen::turn_of(catalog_.scale, testgen::number_of_run(test.test.seed)).lap->budget;
+  const std::uint64_t max =
+      std::max(usual_work(), 8 * tester_.fault_free_work) * (test.is_extra ? 100 : 1 + round / kRunsToGrow);
+  test.test.budget = budget == 0 ? std::min(max, tester_.budget_by_time(test))
+                                 : (test.is_extra ? 8 : 1) * budget + 2 * tester_.fault_free_work;
+  return test;
 }
 
 /// A very long run may take a quarter of the usual work, and more as the search goes on.
-bool Search::is_affordable(const Test& row, std::uint64_t round) const {
-  return !row.is_extra ||
-         tester_.work_of_second * row.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kRunsToGrow);
+bool Search::is_affordable(const Test& test, std::uint64_t round) const {
+  return !test.is_extra ||
+         tester_.work_of_second * test.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kRunsToGrow);
 }
 
 // ---- It judges them.
@@ -116,15 +116,15 @@ void Search::take(const Turn& turn, runner::Runs run) {
   if (!has_ended || has_done_enough()) is_held_ = true;
   if (is_held_) return;
   rounds_done_ = turn.round.value() + 1;
-  const Profile& profile = tester_.subject.profile();
+  const TestProfile& profile = tester_.program.profile();
   work_ += std::clamp(run.outcome ? run.outcome->programs.value().work : usual_work(), profile.work_of_run,
-                      usual_work() / profile.least_runs);
+                      usual_work() / profile.min_runs);
   const auto how_runs_are_made = [this] {
     return std::pair(tester_.confirmer.computes_long(),
-                     tester_.subject.server() ? 0 : tester_.confirmer.quiet());
+                     tester_.program.server() ? 0 : tester_.confirmer.quiet());
   };
   const auto before = how_runs_are_made();
-  if (const std::optional<Confirmed> confirmed = result_of(turn, std::move(run));
+  if (const std::optional<Confirmation> confirmed = result_of(turn, std::move(run));
       confirmed && !tester_.runner.interrupted())
     note(*confirmed);
   if (how_runs_are_made() != before) is_held_ = true;
@@ -132,45 +132,45 @@ void Search::take(const Turn& turn, runner::Runs run) {
 }
 
 /// Nothing if the run does not count. Without its late nodes, a cluster may not form.
-std::optional<Confirmed> Search::result_of(const Turn& turn, runner::Runs run) {
-  const Test& row = turn.row;
+std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run) {
+  const Test& test = turn.test;
   try {
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
-    if (row.has_late_nodes()) return {};
-    const record::Item warning = {record::Item::Of::warning, "cannot-run"};
-    const std::string text = fmt::format("a run with {} is left out: {}", in_short(row), error.what());
-    if (tester_.recorder.example_of(warning) == nullptr)
-      tester_.recorder.explain(warning, row, {.text = text});
+    if (test.has_late_nodes()) return {};
+    const record::CoverageItem warning = {record::CoverageItem::Category::warning, "cannot-run"};
+    const std::string text = fmt::format("a run with {} is left out: {}", in_short(test), error.what());
+    if (tester_.recorder.reproducer_of(warning) == nullptr)
+      tester_.recorder.explain(warning, test, {.text = text});
     tester_.recorder.see(warning, text, false);
     tester_.recorder.facts().unjudged = 1;
   }
   if (!run.outcome) return {};
-  std::optional<Confirmed> confirmed =
-      tester_.confirmer.confirm(row, turn.request, TestResult(row, tester_.subject, *std::move(run.outcome)));
+  std::optional<Confirmation> confirmed = tester_.confirmer.confirm(
+      test, turn.request, TestResult(test, tester_.program, *std::move(run.outcome)));
   if (!confirmed) return {};
   const TestResult& result = confirmed->result;
   const bool has_not_formed =
-      result.fails() && row.has_late_nodes() && result.outcome.duration == 0 && !result.is_grave();
+      result.fails() && test.has_late_nodes() && result.outcome.duration == 0 && !result.is_grave();
   return has_not_formed ? std::nullopt : confirmed;
 }
 
 /// A run that shows only known failures has passed, if they have left a cluster to judge. A run without a
 /// verdict and without a bug does not count.
-void Search::note(const Confirmed& run) {
-  const Test& row = run.row;
+void Search::note(const Confirmation& run) {
+  const Test& test = run.test;
   const TestResult& result = run.result;
-  record::Facts& facts = tester_.recorder.facts();
+  record::RunCounts& counts = tester_.recorder.facts();
   const bool has_failed = tester_.note_bugs(run);
   if (!has_failed && !result.fails() && result.has_judged_a_cluster()) {
-    facts.reach = reach_of(run);
+    counts.reach = reach_of(run);
     note_survival(run.result, tester_.recorder.facts());
     tester_.warn(run);
   } else if (!has_failed) {
-    facts.unjudged =
-        result.fails() || !row.may_not_apply || result.lacks_verdict() || result.found().has_fallen ? 1 : 0;
+    counts.unjudged =
+        result.fails() || !test.may_not_apply || result.lacks_verdict() || result.found().has_fallen ? 1 : 0;
   }
-  if (facts.reach || !facts.bugs.empty()) note_coverage(row, result, tester_.subject, tester_.recorder);
+  if (counts.reach || !counts.bugs.empty()) note_coverage(test, result, tester_.program, tester_.recorder);
 }
 
 }  // namespace hearsay::search

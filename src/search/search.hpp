@@ -17,14 +17,14 @@ namespace hearsay::search {
 
 /// A row that waits for its run.
 struct Turn {
-  Test row;
+  Test test;
   std::optional<std::uint64_t> round = {};  ///< of the search; nothing: it is a fixed row
   RunRequest request = {};                  ///< It is set just before the run starts.
 };
 
 class Search {
  public:
-  /// What the fixed rows have shown until now decides the menu.
+  /// What the fixed rows have shown until now decides the catalog.
   explicit Search(Tester& tester);
 
   /// If the fixed rows were slow, the search still gets half of its time from now on.
@@ -42,7 +42,7 @@ class Search {
 
   /// Draws at most so many of the next runs. Give their results to `take`, in their order, before you call
   /// this again.
-  std::vector<Turn> draw(std::size_t most);
+  std::vector<Turn> draw(std::size_t max);
 
   static harness::RunEnding ending_of(const Turn& turn);
 
@@ -57,14 +57,14 @@ class Search {
   bool is_out_of_time();
 
   Test row_of(std::uint64_t round) const;
-  bool is_affordable(const Test& row, std::uint64_t round) const;
-  std::optional<Confirmed> result_of(const Turn& turn, runner::Runs run);
-  void note(const Confirmed& run);
+  bool is_affordable(const Test& entry, std::uint64_t round) const;
+  std::optional<Confirmation> result_of(const Turn& turn, runner::Runs run);
+  void note(const Confirmation& run);
 
   Tester& tester_;
   const TryPlan& plan_;
-  testgen::Menu menu_;
-  std::uint64_t most_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
+  testgen::FaultCatalog catalog_;
+  std::uint64_t max_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
 
   std::optional<runner::TimeLimit> half_;
   std::uint64_t rounds_done_ = tester_.recorder.part().rounds;

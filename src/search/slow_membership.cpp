@@ -14,39 +14,39 @@ namespace hearsay::search {
 namespace {
 
 /// With a bound, the saved scenario shows the bug, and `keep` can guard it.
-Confirmed with_bound(Confirmed run, const std::string& that) {
-  run.row.test.expectations = {scenario::expectation_that(that, {}, {}, checks::figures())};
+Confirmation with_bound(Confirmation run, const std::string& that) {
+  run.test.test.expectations = {scenario::expectation_that(that, {}, {}, checks::metric_specs())};
   return run;
 }
 
 }  // namespace
 
-void SlowMembership::plan(const std::vector<Test>& rows) {
-  if (const auto row = std::ranges::find(rows, kDeadMachine, &Test::name);
-      row != rows.end() && row->why_not.empty())
-    dead_machine_ = *row;
+void SlowMembership::plan(const std::vector<Test>& tests) {
+  if (const auto test = std::ranges::find(tests, kDeadMachine, &Test::name);
+      test != tests.end() && test->why_not.empty())
+    dead_machine_ = *test;
 }
 
-void SlowMembership::look_at(Confirmed& run) {
-  if (!tester_.trial.has_virtual_time || !tester_.subject.has_members()) return;
-  if (run.row.name == kDeadMachine) {
+void SlowMembership::look_at(Confirmation& run) {
+  if (!tester_.trial.has_virtual_time || !tester_.program.has_members()) return;
+  if (run.test.name == kDeadMachine) {
     note_dead_machine(run);
     warn_of_slow_detection(run);
   }
-  if (run.row.name == kFrozenNode) compare_with_dead_machine(run);
-  if (run.row.name == kLateRestart) try_longer_uptime(run);
+  if (run.test.name == kFrozenNode) compare_with_dead_machine(run);
+  if (run.test.name == kLateRestart) try_longer_uptime(run);
 }
 
-void SlowMembership::note_dead_machine(const Confirmed& run) {
+void SlowMembership::note_dead_machine(const Confirmation& run) {
   dead_machine_.reset();
   detection_ = run.result.longest(checks::kDetection);
 }
 
 /// TCP gives up on a dead machine after about 15 minutes, which hides a failure detector that does not work.
-void SlowMembership::warn_of_slow_detection(const Confirmed& run) {
+void SlowMembership::warn_of_slow_detection(const Confirmation& run) {
   const Duration time = detection_.value_or(0);
-  const Duration allowed = std::max(5 * kMinute, tester_.subject.quiet());
-  const scenario::Expectation* const own = scenario::expectation_on(checks::kDetection, tester_.subject.file);
+  const Duration allowed = std::max(5 * kMinute, tester_.program.quiet());
+  const scenario::Expectation* const own = scenario::expectation_on(checks::kDetection, tester_.program.file);
   if (time <= allowed || (own != nullptr && own->condition.holds(static_cast<double>(time)))) return;
   tester_.warn("slow-detection", with_bound(run, "detection <= " + format_duration(allowed)),
                fmt::format("the nodes noticed a dead machine only after {}. Does the failure detector work? "
@@ -54,18 +54,18 @@ void SlowMembership::warn_of_slow_detection(const Confirmed& run) {
                            rounded_duration(time)));
 }
 
-std::optional<Confirmed> SlowMembership::run_test(Test row) {
-  row.test.budget = tester_.budget_by_time(row);
-  if (!tester_.plan.has(row.name)) tester_.recorder.leave_uncounted(row.name);
-  return tester_.confirmer.test(row, Purpose::fixed_test);
+std::optional<Confirmation> SlowMembership::run_test(Test test) {
+  test.test.budget = tester_.budget_by_time(test);
+  if (!tester_.plan.has(test.name)) tester_.recorder.leave_uncounted(test.name);
+  return tester_.confirmer.test(test, Purpose::fixed_test);
 }
 
 /// The kernel of a frozen node still accepts connections. A few seconds may be chance.
-void SlowMembership::compare_with_dead_machine(const Confirmed& frozen) {
+void SlowMembership::compare_with_dead_machine(const Confirmation& frozen) {
   const Duration unnoticed = frozen.result.longest(checks::kUnnoticedPause).value_or(0);
   if (unnoticed < kUsualDetection) return;
   if (dead_machine_)
-    if (const std::optional<Confirmed> run = run_test(*dead_machine_)) note_dead_machine(*run);
+    if (const std::optional<Confirmation> run = run_test(*dead_machine_)) note_dead_machine(*run);
   if (!detection_ || unnoticed < 3 * *detection_) return;
   const Duration bound = std::max(kUsualDetection, 3 * *detection_) / kSecond * kSecond;
   tester_.warn("unnoticed-freeze", with_bound(frozen, "unnoticed_pause < " + format_duration(bound)),
@@ -75,22 +75,22 @@ void SlowMembership::compare_with_dead_machine(const Confirmed& frozen) {
 
 /// A counter that restarts at zero needs the old uptime to catch up. A detector that is slower than that
 /// hides it.
-void SlowMembership::try_longer_uptime(Confirmed& restart) {
-  const Duration uptime = restart.row.test.steps.front().at();
+void SlowMembership::try_longer_uptime(Confirmation& restart) {
+  const Duration uptime = restart.test.test.steps.front().at();
   const Duration first = restart.result.longest(checks::kMerge).value_or(0);
   if (first < uptime / 2 && detection_.value_or(0) < uptime) return;
   const Duration longer = 20 * uptime;
-  Test row = restart.row;
-  row.about = "The last node is killed after ten minutes, and restarts.";
-  row.test.steps.front().set_at(longer);
+  Test test = restart.test;
+  test.about = "The last node is killed after ten minutes, and restarts.";
+  test.test.steps.front().set_at(longer);
   // The convergence time shows only what the others have noticed.
   if (detection_ >= uptime / 2)
-    row.test.steps.front().set_length(2 * detection_.value_or(0) / kSecond * kSecond);
-  row.test.length = row.test.steps_end();
-  row.test.quiet = row.quiet() + 2 * longer;
-  row.test.versions = 0;
-  row.test.expectations.clear();
-  std::optional<Confirmed> run = run_test(std::move(row));
+    test.test.steps.front().set_length(2 * detection_.value_or(0) / kSecond * kSecond);
+  test.test.length = test.test.steps_end();
+  test.test.quiet = test.quiet() + 2 * longer;
+  test.test.versions = 0;
+  test.test.expectations.clear();
+  std::optional<Confirmation> run = run_test(std::move(test));
   if (!run) return;
   if (run->result.fails()) {
     restart = *std::move(run);

@@ -14,18 +14,18 @@ class SlowMembership {
   explicit SlowMembership(Tester& tester) : tester_(tester) {}
 
   /// Takes all tests, also those that the user has not chosen.
-  void plan(const std::vector<Test>& rows);
+  void plan(const std::vector<Test>& tests);
 
   /// Looks at a fixed test that has passed. If that is suspicious, it makes the second run. If that one
   /// fails, it takes the place of `run`.
-  void look_at(Confirmed& run);
+  void look_at(Confirmation& run);
 
  private:
-  void compare_with_dead_machine(const Confirmed& frozen);
-  void try_longer_uptime(Confirmed& restart);
-  void warn_of_slow_detection(const Confirmed& run);
-  void note_dead_machine(const Confirmed& run);
-  std::optional<Confirmed> run_test(Test row);
+  void compare_with_dead_machine(const Confirmation& frozen);
+  void try_longer_uptime(Confirmation& restart);
+  void warn_of_slow_detection(const Confirmation& run);
+  void note_dead_machine(const Confirmation& run);
+  std::optional<Confirmation> run_test(Test test);
 
   Tester& tester_;
   std::optional<Test> dead_machine_;   // It has not run yet.

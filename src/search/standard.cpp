@@ -23,7 +23,7 @@ void scale_times(testgen::TestCase& test, double factor) {
     return static_cast<Duration>(std::ceil(factor * static_cast<double>(time) / static_cast<double>(unit))) *
            unit;
   };
-  for (testgen::Step& step : test.steps) {
+  for (testgen::TestStep& step : test.steps) {
     step.set_at(scaled(step.at())).window.every = scaled(step.window.every);
     if (const std::optional<Duration> length = step.length()) step.set_length(scaled(*length));
     if (step.effect == scenario::Effect::delays) {
@@ -45,66 +45,67 @@ void spread_writes(testgen::TestCase& test) {
 /// have a time of its own.
 void aim_at_write(testgen::TestCase& test) {
   if (test.versions == 0) return;
-  const testgen::Step& first = test.steps.front();
+  const testgen::TestStep& first = test.steps.front();
   const Duration write = (std::max<Duration>(first.at() / test.interval - 1, 1) | 1) * test.interval;
   const Duration half = first.length().value() / 2 / kMillisecond * kMillisecond;
   const Duration shift = std::max(write - half, kMillisecond) - first.at();
-  for (testgen::Step& step : test.steps) step.set_at(step.at() + shift);
+  for (testgen::TestStep& step : test.steps) step.set_at(step.at() + shift);
 }
 
-void drop_only_packets(Test& row) {
-  for (testgen::Step& step : row.test.steps)
+void drop_only_packets(Test& test) {
+  for (testgen::TestStep& step : test.test.steps)
     if (step.drops_uniformly() && step.protocol.empty()) {
       step.protocol = "ip";
-      row.about = "The network loses packets at random. Nodes must retransmit.";
+      test.about = "The network loses packets at random. Nodes must retransmit.";
     }
 }
 
 class SuiteFitter {
  public:
-  SuiteFitter(runner::Runner& runner, const Subject& subject, runner::Listener& listener)
+  SuiteFitter(runner::Runner& runner, const ProgramUnderTest& program, runner::Listener& listener)
       : runner_(runner),
-        subject_(subject),
+        program_(program),
         plan_(listener, kParts),
-        confirmer_(runner, subject, listener, false) {}
+        confirmer_(runner, program, listener, false) {}
 
   /// An empty name stands for all tests.
   StandardSuite fit(std::uint64_t seed, std::string_view only, const TakeFitted& take) && {
-    std::vector<Test> rows = standard_tests(subject_, seed);
-    const auto applies = [](const Test& row) { return row.why_not.empty(); };
-    auto tests = static_cast<std::size_t>(only.empty() ? std::ranges::count_if(rows, applies) : 1);
-    plan_.expect(kMeasuring, (subject_.server() ? 2 : 1) + (subject_.has_members() ? kRunsOfDetection : 0));
+    std::vector<Test> entries = standard_tests(program_, seed);
+    const auto applies = [](const Test& test) { return test.why_not.empty(); };
+    auto tests = static_cast<std::size_t>(only.empty() ? std::ranges::count_if(entries, applies) : 1);
+    plan_.expect(kMeasuring, (program_.server() ? 2 : 1) + (program_.has_members() ? kRunsOfDetection : 0));
     plan_.expect(kTrying, tests);
 
-    Test calm = test_among(fixed_tests(subject_, seed), kCalm);
-    calm.test.deadline = 4 * kUsualDeadline;
-    const metrics::Outcome undisturbed = run_measuring("running without faults", scenario_of(calm, subject_));
+    Test fault_free = test_among(fixed_tests(program_, seed), kFaultFree);
+    fault_free.test.deadline = 4 * kUsualDeadline;
+    const metrics::Outcome undisturbed =
+        run_measuring("running without faults", scenario_of(fault_free, program_));
     const Duration deadline = deadline_for(undisturbed);
-    if (subject_.server() && !undisturbed.lag && !subject_.file.run.age) measure_timers(calm);
-    for (Test& row : rows) {
-      row.test.expectations.clear();  // `check` compares the traffic itself.
-      row.test.rest.table_at("clients").erase("watch");
-      row.test.deadline = deadline;
-      if (suite_.oldest) row.test.set_text("run", "age", "0s.." + format_duration(*suite_.oldest));
-      if (row.name == kDeadMachine && subject_.has_members()) measure_detection(row);
+    if (program_.server() && !undisturbed.lag && !program_.file.run.age) measure_timers(fault_free);
+    for (Test& entry : entries) {
+      entry.test.expectations.clear();  // `check` compares the traffic itself.
+      entry.test.rest.table_at("clients").erase("watch");
+      entry.test.deadline = deadline;
+      if (suite_.oldest) entry.test.set_text("run", "age", "0s.." + format_duration(*suite_.oldest));
+      if (entry.name == kDeadMachine && program_.has_members()) measure_detection(entry);
     }
     plan_.finish(kMeasuring);
-    if (!only.empty()) rows = {test_among(rows, only)};
-    for (Test& row : rows) {
-      if (subject_.server()) fit_to_server(row);
-      spread_writes(row.test);
-      if (row.meets_a_write) aim_at_write(row.test);
-      if (row.ends_at_any_phase) row.test.steps.back().longer_by = period_of_ages();
-      row.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
-      if (row.test.nodes == 1) row.why_not = "it needs at least 2 nodes";
-      StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(row)});
-      if (!test.row.why_not.empty()) continue;
-      runner::Progress progress(plan_, kTrying, 1, "trying " + test.row.name);
+    if (!only.empty()) entries = {test_among(entries, only)};
+    for (Test& entry : entries) {
+      if (program_.server()) fit_to_server(entry);
+      spread_writes(entry.test);
+      if (entry.meets_a_write) aim_at_write(entry.test);
+      if (entry.ends_at_any_phase) entry.test.steps.back().longer_by = period_of_ages();
+      entry.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
+      if (entry.test.nodes == 1) entry.why_not = "it needs at least 2 nodes";
+      StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(entry)});
+      if (!test.test.why_not.empty()) continue;
+      runner::Progress progress(plan_, kTrying, 1, "trying " + test.test.name);
       try_out(test);
-      if (!test.row.why_not.empty())
+      if (!test.test.why_not.empty())
         --tests;
       else if (take)
-        take(test.row, tests);
+        take(test.test, tests);
       progress.done(1);
     }
     return std::move(suite_);
@@ -121,33 +122,33 @@ class SuiteFitter {
     return outcome;
   }
 
-  std::optional<Confirmed> run(const Test& row) {
+  std::optional<Confirmation> run(const Test& entry) {
     if (runner_.interrupted()) return {};
-    return confirmer_.test(row, Purpose::fixed_test);
+    return confirmer_.test(entry, Purpose::fixed_test);
   }
 
-  void measure_timers(Test calm) {
-    calm.test.versions = std::min<std::uint64_t>(calm.test.versions, 1);
-    calm.test.length = kTimeToSeeTimers;
-    scenario::Scenario idle = scenario_of(calm, subject_);
-    idle.programs.keeps_journal = true;
+  void measure_timers(Test fault_free) {
+    fault_free.test.versions = std::min<std::uint64_t>(fault_free.test.versions, 1);
+    fault_free.test.length = kTimeToSeeTimers;
+    scenario::Scenario idle = scenario_of(fault_free, program_);
+    idle.programs.keeps_run_log = true;
     const metrics::Outcome run = run_measuring("watching the timers", idle);
-    if (run.programs && run.programs->journal)
-      suite_.oldest = period_of_timers(run.programs->journal->messages);
+    if (run.programs && run.programs->run_log)
+      suite_.oldest = period_of_timers(run.programs->run_log->messages);
   }
 
   /// The ages of a description cover its timers, too.
   Duration period_of_ages() const {
-    const std::optional<DurationModel>& ages = subject_.file.run.age;
+    const std::optional<DurationModel>& ages = program_.file.run.age;
     return suite_.oldest.value_or(ages && ages->high > ages->low ? ages->high - ages->low : 30 * kSecond);
   }
 
   /// Takes the median of a few runs.
-  void measure_detection(Test row) {
+  void measure_detection(Test entry) {
     std::vector<Duration> times;
-    for (int turn = 0; turn < kRunsOfDetection; ++turn, ++row.test.seed) {
+    for (int turn = 0; turn < kRunsOfDetection; ++turn, ++entry.test.seed) {
       runner::Progress progress(plan_, kMeasuring, 1, "timing the failure detection");
-      const std::optional<Confirmed> made = run(row);
+      const std::optional<Confirmation> made = run(entry);
       progress.done(1);
       const std::optional<Duration> time = made ? made->result.longest(checks::kDetection) : std::nullopt;
       if (!time || *time == 0) break;
@@ -157,36 +158,36 @@ class SuiteFitter {
   }
 
   /// A quick detector shortens only what it must not notice. The server's other timers may still be slow.
-  void fit_to_server(Test& row) const {
+  void fit_to_server(Test& entry) const {
     const Duration detection = suite_.detection.value_or(kUsualDetection);
     const double factor = static_cast<double>(detection) / kUsualDetection;
-    if (factor > 1 || row.precedes_detection) scale_times(row.test, factor);
-    row.test.quiet = std::max(row.quiet(), 3 * detection / kSecond * kSecond);
-    drop_only_packets(row);
+    if (factor > 1 || entry.precedes_detection) scale_times(entry.test, factor);
+    entry.test.quiet = std::max(entry.quiet(), 3 * detection / kSecond * kSecond);
+    drop_only_packets(entry);
   }
 
   /// Of many runs, a few recover late. A longer recovery period for them is free if the usual run ends early.
   void try_out(StandardTest& test) {
-    Test& row = test.row;
-    const std::optional<Confirmed> made = run(row);
+    Test& entry = test.test;
+    const std::optional<Confirmation> made = run(entry);
     if (!made) {
-      row.why_not = "its cluster could not run";
+      entry.why_not = "its cluster could not run";
       test.error = confirmer_.last_refusal();
       return;
     }
     const TestResult& result = made->result;
     for (const verdict::Failure& bug : result.bugs) test.failures.push_back(bug.signature());
-    if (!row.if_idle.empty() && result.outcome.faults.front().eligible == 0)
-      row.why_not = "nodes sent each other " + row.if_idle;
+    if (!entry.if_idle.empty() && result.outcome.faults.front().eligible == 0)
+      entry.why_not = "nodes sent each other " + entry.if_idle;
     else if (!result.judgement.reasons.empty())
-      row.why_not = result.judgement.reasons.front();
+      entry.why_not = result.judgement.reasons.front();
     if (!result.bugs.empty()) return;
-    const bool ends_early = result.outcome.duration < row.busy_until() + made->row.quiet();
-    row.test.quiet = (ends_early ? 4 : 1) * made->row.quiet();
+    const bool ends_early = result.outcome.duration < entry.busy_until() + made->test.quiet();
+    entry.test.quiet = (ends_early ? 4 : 1) * made->test.quiet();
   }
 
   runner::Runner& runner_;
-  const Subject& subject_;
+  const ProgramUnderTest& program_;
   runner::WorkPlan plan_;
   Confirmer confirmer_;
   StandardSuite suite_;
@@ -194,18 +195,18 @@ class SuiteFitter {
 
 }  // namespace
 
-StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std::uint64_t seed,
+StandardSuite standard_suite(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                              runner::Listener& listener, const TakeFitted& take) {
-  return SuiteFitter(runner, subject, listener).fit(seed, "", take);
+  return SuiteFitter(runner, program, listener).fit(seed, "", take);
 }
 
-Test standard_test(runner::Runner& runner, const Subject& subject, std::uint64_t seed, std::string_view name,
-                   runner::Listener& listener) {
-  const StandardTest test = SuiteFitter(runner, subject, listener).fit(seed, name, {}).tests.front();
-  if (!test.row.why_not.empty() && !runner.interrupted())
-    throw InputError("the test " + quote(name) + " does not apply: " + test.row.why_not +
+Test standard_test(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
+                   std::string_view name, runner::Listener& listener) {
+  const StandardTest test = SuiteFitter(runner, program, listener).fit(seed, name, {}).tests.front();
+  if (!test.test.why_not.empty() && !runner.interrupted())
+    throw InputError("the test " + quote(name) + " does not apply: " + test.test.why_not +
                      (test.error.empty() ? "" : ": " + test.error));
-  return test.row;
+  return test.test;
 }
 
 }  // namespace hearsay::search

@@ -13,7 +13,7 @@
 namespace hearsay::search {
 
 struct StandardTest {
-  Test row;                                ///< With `why_not`, the suite leaves it out.
+  Test test;                               ///< With `why_not`, the suite leaves it out.
   std::vector<std::string> failures = {};  ///< The signatures with which it fails today.
   std::string error = {};                  ///< Why its cluster could not run. It may have several lines.
 };
@@ -29,11 +29,11 @@ using TakeFitted = std::function<void(const Test& test, std::size_t tests)>;
 
 /// Measures the program, and runs each test once. Throws CannotRun if it forms no cluster. After an
 /// interruption, the result is not whole.
-StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std::uint64_t seed,
+StandardSuite standard_suite(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                              runner::Listener& listener, const TakeFitted& take);
 
 /// Returns one test as the standard suite has it. Throws InputError if it does not apply to the program.
-Test standard_test(runner::Runner& runner, const Subject& subject, std::uint64_t seed, std::string_view name,
-                   runner::Listener& listener);
+Test standard_test(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
+                   std::string_view name, runner::Listener& listener);
 
 }  // namespace hearsay::search

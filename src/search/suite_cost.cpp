@@ -10,11 +10,11 @@ namespace hearsay::search {
 namespace {
 
 /// Lets each request wait at least 10 s. Returns the old periods of those that were faster.
-std::map<std::string, Duration> poll_less(scenario::Programs& programs) {
+std::map<std::string, Duration> poll_less(scenario::ProgramConfig& programs) {
   std::map<std::string, Duration> periods;
-  const auto slow_down = [&](const std::string& key, scenario::Ask& ask) {
+  const auto slow_down = [&](const std::string& key, scenario::RequestSpec& request) {
     constexpr Duration kRare = 10 * kSecond;
-    if (ask.every > 0 && ask.every < kRare) periods[key] = std::exchange(ask.every, kRare);
+    if (request.every > 0 && request.every < kRare) periods[key] = std::exchange(request.every, kRare);
   };
   const auto of_server = [&](std::optional<scenario::Server>& server) {
     if (!server) return;

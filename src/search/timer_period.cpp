@@ -5,11 +5,11 @@
 
 namespace hearsay::search {
 
-Duration period_of_timers(const std::vector<metrics::Journal::Message>& sent) {
+Duration period_of_timers(const std::vector<metrics::RunLog::Message>& sent) {
   constexpr std::ptrdiff_t kStep = 30;
   std::vector<std::size_t> packets(kTimeToSeeTimers / kSecond);
   std::vector<std::size_t> bytes = packets;
-  for (const metrics::Journal::Message& each : sent)
+  for (const metrics::RunLog::Message& each : sent)
     if (const auto second = static_cast<std::size_t>(each.sent / kSecond); second < packets.size()) {
       ++packets[second];
       bytes[second] += each.body.size();

@@ -9,15 +9,15 @@
 
 namespace hearsay::search {
 
-Counterexample* Trial::first_new() {
+Counterexample* LocalSearchState::first_new() {
   const auto found = std::ranges::find_if(failures, &Counterexample::is_new);
   return found == failures.end() ? nullptr : &*found;
 }
 
-Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& record,
-                  TryListener& listener) {
+LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record::SearchRecord& record,
+                             TryListener& listener) {
   Recorder recorder(record, plan.shard.value_or(Shard{}).number, runner, listener);
-  Trial trial;
+  LocalSearchState trial;
   runner::CountingRunner counting(runner, trial.effort);
   Tester tester = {counting, plan, listener, recorder, trial};
   take_turns(tester);

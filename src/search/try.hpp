@@ -21,7 +21,7 @@
 namespace hearsay::search {
 
 struct TryPlan {
-  Subject subject;
+  ProgramUnderTest program;
   std::uint64_t seed = 1;
 
   // With neither of these, the search does the usual amount of work for the kind of program.
@@ -42,8 +42,8 @@ struct TryPlan {
 
 /// What it takes to examine the first run with a signature. The record has its example.
 struct Counterexample {
-  Test row;  ///< as it ran, but without a budget, unless a flood has spent that
-  record::Item bug = {};
+  Test test;  ///< as it ran, but without a budget, unless a flood has spent that
+  record::CoverageItem bug = {};
   bool names_a_symptom = false;         ///< so other bugs may have its signature
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
   bool has_untested_blame = false;      ///< The smallest run then gives the example its text and its kind.
@@ -55,21 +55,23 @@ struct Counterexample {
   bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
 
   bool is_examined = false;
-  std::optional<triage::Smallest> smallest = {};
+  std::optional<triage::ShrinkResult> smallest = {};
   triage::ShrinkNotes notes = {};
   std::uint64_t work_left = 0;  ///< What shrinking has left of its budget for the report.
   metrics::Finding finding = {};
   std::uint64_t run = 0;  ///< The failures of one run have the same number.
   /// A fixed test has shown a signature that has an example already. This one is recorded only if it needs
   /// other steps.
-  std::optional<record::Example> further = {};
+  std::optional<record::Reproducer> further = {};
   std::set<std::string> symptoms = {};  ///< The other signatures for which this failure stands.
   bool is_joined = false;               ///< An earlier failure stands for this one.
 
-  record::Item key_of_example() const {
-    return further ? record::Item{record::Item::Of::evidence, bug.name + " / " + row.name} : bug;
+  record::CoverageItem key_of_reproducer() const {
+    return further
+               ? record::CoverageItem{record::CoverageItem::Category::evidence, bug.name + " / " + test.name}
+               : bug;
   }
-  bool is_new() const { return bug.of == record::Item::Of::failure; }
+  bool is_new() const { return bug.of == record::CoverageItem::Category::failure; }
 };
 
 /// Hears of each change of the record.
@@ -77,7 +79,8 @@ class TryListener : public runner::Listener {
  public:
   /// A run of this row shows a signature for the first time. The listener may say in its example where to
   /// look.
-  virtual void found(const record::Item& /*bug*/, const Test& /*row*/, record::Example& /*example*/) {}
+  virtual void found(const record::CoverageItem& /*bug*/, const Test& /*row*/,
+                     record::Reproducer& /*example*/) {}
 
   /// The record has one more run. It `has_news` if a test has ended, a signature has come, or the search is
   /// over.
@@ -87,10 +90,10 @@ class TryListener : public runner::Listener {
   virtual runner::Run playing(const runner::Run& world) { return world; }
 
   /// A new failure has got its thresholds and its smallest run, as far as there are any.
-  virtual void examined(const Counterexample& /*failure*/, record::Example& /*example*/) {}
+  virtual void examined(const Counterexample& /*failure*/, record::Reproducer& /*example*/) {}
 
   /// A signature has turned out to be a further symptom of a failure that was examined.
-  virtual void joined(record::Example& /*symptom*/, const record::Example& /*failure*/) {}
+  virtual void joined(record::Reproducer& /*symptom*/, const record::Reproducer& /*failure*/) {}
 
   /// The program is slow. A sentence says what the other runs will cost.
   virtual void takes_long(const std::string& /*sentence*/) {}
@@ -103,10 +106,10 @@ class TryListener : public runner::Listener {
 };
 
 /// What this process knows besides the record.
-struct Trial {
+struct LocalSearchState {
   bool has_virtual_time = false;               ///< else each run takes seconds, and there is no search
   std::vector<Counterexample> failures = {};   ///< in the order in which they came
-  metrics::Effort effort = {};                 ///< It counts the runs whose results were used.
+  metrics::SearchEffort effort = {};           ///< It counts the runs whose results were used.
   std::map<std::string, Duration> spent = {};  ///< The wall time of each test, by its name.
 
   /// The first failure that [[known]] does not accept; null: there is none.
@@ -117,17 +120,18 @@ struct Trial {
 /// spent. It adds each run to the record as a whole, or not at all. The record may have the part of this
 /// shard from an earlier start, and no other part. Throws what the run of a fixed row threw, and InputError
 /// if `only` names no test of this program.
-Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& record, TryListener& listener);
+LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record::SearchRecord& record,
+                             TryListener& listener);
 
 inline constexpr std::uint64_t kToExamine = 400'000;  // The steps of work to shrink and explain one failure.
 
 /// Shrinking tries so many candidates, whatever they cost. Saving a large run costs even more.
-inline constexpr std::uint32_t kLeastCandidates = 40;
+inline constexpr std::uint32_t kMinCandidates = 40;
 
 /// Finds how much a failure takes, and its smallest run. It adds them to the example.
-/// Without `work`, it only finds the story of the run as it is.
-void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure,
-             record::Example& example, TryListener& listener, std::uint64_t work,
-             const triage::ShrinkLessons& lessons = {});
+/// Without `work`, it only finds the timeline of the run as it is.
+void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexample& failure,
+             record::Reproducer& reproducer, TryListener& listener, std::uint64_t work,
+             const triage::ShrinkHints& hints = {});
 
 }  // namespace hearsay::search

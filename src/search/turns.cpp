@@ -12,33 +12,33 @@
 #include <vector>
 
 #include "search/examine.hpp"
-#include "search/fixed_rows.hpp"
+#include "search/fixed_tests.hpp"
 #include "search/search.hpp"
 #include "search/suite/profile.hpp"
 
 namespace hearsay::search {
 namespace {
 
-class Turns final : private runner::Watch {
+class Turns final : private runner::RunWatcher {
  public:
   explicit Turns(Tester& tester) : tester_(tester), rows_(tester) {}
 
   void run() {
     const runner::Stopwatch stopwatch;
-    std::optional<std::vector<Test>> rows = rows_.begin();
-    tester_.trial.spent[std::string(kCalm)] = stopwatch.passed();
-    if (!rows) return;
-    for (const Test& row : *rows) size_of_rows_ += row.size();
-    const auto dear = std::ranges::find(*rows, true, &Test::is_extra);
+    std::optional<std::vector<Test>> tests = rows_.begin();
+    tester_.trial.spent[std::string(kFaultFree)] = stopwatch.passed();
+    if (!tests) return;
+    for (const Test& test : *tests) size_of_rows_ += test.size();
+    const auto dear = std::ranges::find(*tests, true, &Test::is_extra);
     const auto later =
-        std::find_if(std::reverse_iterator(dear), rows->rend(), std::mem_fn(&Test::is_early)).base();
-    run_rows({rows->begin(), later});
-    rows_.aim({later, rows->end()});
+        std::find_if(std::reverse_iterator(dear), tests->rend(), std::mem_fn(&Test::is_early)).base();
+    run_rows({tests->begin(), later});
+    rows_.aim({later, tests->end()});
     if (tester_.trial.has_virtual_time && tester_.plan.has(kSearch)) search_.emplace(tester_);
     run_rows({later, dear}, runs_before_row());
     if (search_) search_->grant_half_time();
     search();
-    if (!tester_.must_stop()) run_rows({dear, rows->end()});
+    if (!tester_.must_stop()) run_rows({dear, tests->end()});
     if (!search_) return;
     search_->go_on_after_rows(rows_.work());
     search();
@@ -49,20 +49,20 @@ class Turns final : private runner::Watch {
   /// keeps going makes all runs anyway, so the simple tests come before the long wait for any generated
   /// failure.
   std::size_t runs_before_row() const {
-    constexpr std::uint64_t kMost = 5;
+    constexpr std::uint64_t kMax = 5;
     if (tester_.plan.keeps_going) return 0;
-    return std::min(
-        kMost, tester_.subject.profile().work_before_row / std::max<std::uint64_t>(tester_.calm_work, 1));
+    return std::min(kMax, tester_.program.profile().work_before_row /
+                              std::max<std::uint64_t>(tester_.fault_free_work, 1));
   }
 
   /// Runs these rows, and so many runs of the search before each.
-  void run_rows(std::span<const Test> rows, std::size_t before_each = 0) {
-    const std::vector<Turn> drawn = search_ ? search_->draw(before_each * rows.size()) : std::vector<Turn>();
+  void run_rows(std::span<const Test> tests, std::size_t before_each = 0) {
+    const std::vector<Turn> drawn = search_ ? search_->draw(before_each * tests.size()) : std::vector<Turn>();
     std::vector<Turn> turns;
     auto next = drawn.begin();
-    for (const Test& row : rows) {
+    for (const Test& test : tests) {
       for (std::size_t i = 0; i < before_each && next != drawn.end(); ++i) turns.push_back(*next++);
-      turns.push_back({row});
+      turns.push_back({test});
     }
     run_all(std::move(turns));
   }
@@ -98,7 +98,7 @@ class Turns final : private runner::Watch {
     for (Turn& turn : turns_) {
       turn.request = turn.round ? tester_.confirmer.request_for(Purpose::generated, Search::ending_of(turn))
                                 : tester_.confirmer.request_for(Purpose::fixed_test);
-      scenarios.push_back(harness::prepare(scenario_of(turn.row, tester_.subject), turn.request));
+      scenarios.push_back(harness::prepare(scenario_of(turn.test, tester_.program), turn.request));
       loans_.emplace_back(tester_.confirmer.memory());
     }
     runner::ProgressLine line(tester_.listener);
@@ -114,11 +114,11 @@ class Turns final : private runner::Watch {
       if (is_needed && run.outcome && run.outcome->programs) work_ += run.outcome->programs->work;
       if (is_needed) tester_.runner.count(run);
       if (!turns_[i].round)
-        rows_.take(turns_[i].row, turns_[i].request, std::move(run));
+        rows_.take(turns_[i].test, turns_[i].request, std::move(run));
       else if (!has_failed_)
         search_.value().take(turns_[i], std::move(run));
-      tester_.trial.spent[turns_[i].row.name] += of_first_run + stopwatch.passed();
-      if (!turns_[i].round) size_done_ += turns_[i].row.size();
+      tester_.trial.spent[turns_[i].test.name] += of_first_run + stopwatch.passed();
+      if (!turns_[i].round) size_done_ += turns_[i].test.size();
       has_failed_ = tester_.must_stop();
       if (tester_.has_stopped_here() || is_time_to_shrink() ||
           tester_.confirmer.computes_long() != computed_long)
@@ -132,7 +132,7 @@ class Turns final : private runner::Watch {
   }
 
   runner::Runs run_again(scenario::Scenario scenario) {
-    search::Memory::Loan loan(tester_.confirmer.memory());
+    search::SearchMemory::Loan loan(tester_.confirmer.memory());
     return tester_.runner.uncounted().run({std::move(scenario)}, loan);
   }
 
@@ -143,7 +143,8 @@ class Turns final : private runner::Watch {
                               : tester_.trial.has_virtual_time ? of_rows / 2
                                                                : of_rows);
     const Turn& turn = turns_[index];
-    announced_ = turn.round ? fmt::format("searching: {} runs done", *turn.round) : "trying " + turn.row.name;
+    announced_ =
+        turn.round ? fmt::format("searching: {} runs done", *turn.round) : "trying " + turn.test.name;
     since_announced_ = {};
     turn.round ? line.say(announced_) : line.say_now(announced_);
   }
@@ -160,19 +161,19 @@ class Turns final : private runner::Watch {
   }
 
   bool may_skip(std::size_t index) override { return turns_[index].round.has_value(); }
-  metrics::Memory& memory_of(std::size_t index) override { return loans_[index]; }
+  metrics::HintSource& memory_of(std::size_t index) override { return loans_[index]; }
 
   Tester& tester_;
-  FixedRows rows_;
+  FixedTests rows_;
   std::optional<Search> search_;
   std::string announced_;
   runner::Stopwatch since_announced_;
   std::uint64_t size_of_rows_ = 0;
   std::uint64_t size_done_ = 0;
-  std::uint64_t work_ = 0;                  // The turns so far have taken this work.
-  std::vector<Turn> turns_;                 // that run now
-  std::deque<search::Memory::Loan> loans_;  // Each of those turns has one.
-  std::atomic<bool> has_failed_ = false;    // so that the search ends. Runs read it from their threads
+  std::uint64_t work_ = 0;                        // The turns so far have taken this work.
+  std::vector<Turn> turns_;                       // that run now
+  std::deque<search::SearchMemory::Loan> loans_;  // Each of those turns has one.
+  std::atomic<bool> has_failed_ = false;          // so that the search ends. Runs read it from their threads
 };
 
 }  // namespace

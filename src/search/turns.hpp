@@ -1,8 +1,8 @@
 #pragma once
 
-// The order of the work of `hearsay try`. The calm row and the early ones come first, since the search learns
-// from them. Then the search takes turns with the other rows, and completes its least work. The dear rows
-// follow, and then the rest of the search.
+// The order of the work of `hearsay try`. The fault-free row and the early ones come first, since the search
+// learns from them. Then the search takes turns with the other rows, and completes its least work. The dear
+// rows follow, and then the rest of the search.
 
 #include "search/tester.hpp"
 

@@ -9,8 +9,8 @@
 namespace hearsay::sim {
 namespace {
 
-constexpr engine::World kWorld = {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
-                                  .least_latency = kMicrosecond};
+constexpr engine::WorldTraits kWorld = {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
+                                        .min_latency = kMicrosecond};
 
 }  // namespace
 
@@ -22,11 +22,11 @@ metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& obser
 metrics::Outcome run_event_by_event(const scenario::Scenario& scenario, engine::Observer& observer) {
   engine::Engine engine(scenario, kWorld, observer);
   observer.ready({});
-  engine::Pulse pulse(observer);
+  engine::ProgressTicker pulse(observer);
   const auto progress = [&engine] { return engine.progress(); };
   bool interrupted = false;
-  while (!interrupted && (!engine.done() || engine.start_repair())) {
-    const std::span<engine::Event> due = engine.take(engine.end());
+  while (!interrupted && (!engine.is_done() || engine.start_repair())) {
+    const std::span<engine::Event> due = engine.take_due(engine.end());
     if (due.empty()) break;
     interrupted = pulse.interrupted(due.size(), progress);
     engine.apply_events(due.front().at, due);

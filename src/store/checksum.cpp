@@ -19,7 +19,7 @@ void add_all(Checksum& checksum, const std::vector<Record>& records, More... mor
   for (const Record& record : records) each_column(record, checksum, more...);
 }
 
-void add_earlier(Checksum& checksum, const metrics::Programs& programs, Schema schema) {
+void add_earlier(Checksum& checksum, const metrics::ProgramResult& programs, Schema schema) {
   for (const std::string_view list : lists_of(schema)) {
     std::vector<metrics::Finding> findings = programs.findings;
     std::erase_if(findings, [list](const metrics::Finding& each) { return list_of(each) != list; });
@@ -28,12 +28,12 @@ void add_earlier(Checksum& checksum, const metrics::Programs& programs, Schema s
   if (schema == Schema::fourth) add_all(checksum, members_in(programs));
 }
 
-void add_programs(Checksum& checksum, const metrics::Programs& programs) {
+void add_programs(Checksum& checksum, const metrics::ProgramResult& programs) {
   add_all(checksum, programs.findings);
-  for (std::size_t run = 0; run < programs.figures.size(); ++run)
-    for (const auto& [name, tally] : programs.figures[run]) {
+  for (std::size_t run = 0; run < programs.stats.size(); ++run)
+    for (const auto& [name, stats] : programs.stats[run]) {
       for_all(checksum, run, name);
-      each_column(tally, checksum);
+      each_column(stats, checksum);
     }
 }
 
@@ -43,7 +43,7 @@ void add_findings(Checksum& checksum, const metrics::Outcome& outcome, Schema sc
                             : add_earlier(checksum, *outcome.programs, schema);
   if (!outcome.served) return;
   add_all(checksum, outcome.served->apart);
-  for (const metrics::Apart& apart : outcome.served->apart) {
+  for (const metrics::DivergentKey& apart : outcome.served->apart) {
     checksum(apart.behind.size());
     for (const NodeId node : apart.behind) checksum(node);
   }
@@ -83,12 +83,12 @@ std::string checksum_of(const Totals& totals, const metrics::Outcome& outcome, S
   Checksum checksum;
   each_column(totals, checksum, schema);
   add_all(checksum, outcome.versions, schema);
-  for (const metrics::VersionRecord& version : outcome.versions) add_all(checksum, version.taken);
+  for (const metrics::VersionRecord& version : outcome.versions) add_all(checksum, version.dropped);
   add_all(checksum, outcome.faults, schema);
-  for (const metrics::Evidence& fault : outcome.faults)
+  for (const metrics::FaultHits& fault : outcome.faults)
     for (const Tick at : fault.times) checksum(at);
   add_all(checksum, outcome.phases);
-  if (schema >= Schema::second) add_all(checksum, outcome.facts);
+  if (schema >= Schema::second) add_all(checksum, outcome.run_values);
   if (schema >= Schema::third) add_findings(checksum, outcome, schema);
   return checksum.text();
 }

@@ -45,16 +45,16 @@ pid_t locked_by(const struct stat& file, std::string_view kind, off_t first, off
     std::istringstream words(line);
     std::string word;
     std::string its_kind;
-    std::string place;
+    std::string location;
     pid_t process = 0;
     off_t begin = 0;
     off_t end = 0;
-    if (!(words >> word >> its_kind >> word >> word >> process >> place >> begin) || its_kind != kind ||
+    if (!(words >> word >> its_kind >> word >> word >> process >> location >> begin) || its_kind != kind ||
         process <= 0 || process == getpid() || begin > last)
       continue;
     if (words >> end && end < first) continue;
-    if (place == exact) return process;
-    if (place.ends_with(inode)) likely = process;
+    if (location == exact) return process;
+    if (location.ends_with(inode)) likely = process;
   }
   return likely;
 }
@@ -78,7 +78,7 @@ std::string holder_of(const std::string& path) {
 }
 
 // SQLite may drop all record locks of its process on the file, so this lock is of the other sort, flock.
-Claim::Claim(const std::string& path)
+FileLock::FileLock(const std::string& path)
     : path_(path),
       descriptor_(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOCTTY | O_NONBLOCK, 0666)) {
   if (descriptor_ < 0) refuse(path, descriptor_, "cannot be written: " + why());
@@ -92,7 +92,7 @@ Claim::Claim(const std::string& path)
                               name_of(locked_by(status, "FLOCK", 0, 0))));
 }
 
-void Claim::hold() const {
+void FileLock::hold() const {
   struct stat ours = {};
   struct stat there = {};
   if (fstat(descriptor_, &ours) == 0 && stat(path_.c_str(), &there) == 0 && ours.st_ino == there.st_ino &&
@@ -101,6 +101,6 @@ void Claim::hold() const {
   throw CannotRun(path_ + " was removed or replaced while it was in use");
 }
 
-Claim::~Claim() { close(descriptor_); }
+FileLock::~FileLock() { close(descriptor_); }
 
 }  // namespace hearsay::store

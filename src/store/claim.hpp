@@ -15,14 +15,14 @@ std::string holder_of(const std::string& path);
 ///
 /// The claim must outlive every other use of the file in this process. When a process closes any descriptor
 /// of a file, the system drops all record locks that the process has on the file, and SQLite needs them.
-class Claim {
+class FileLock {
  public:
   /// Creates the file if there is none. Throws InputError if it is not a regular file or cannot be written.
   /// Throws CannotRun if another process has claimed it, and names that process.
-  explicit Claim(const std::string& path);
-  ~Claim();
-  Claim(const Claim&) = delete;
-  Claim& operator=(const Claim&) = delete;
+  explicit FileLock(const std::string& path);
+  ~FileLock();
+  FileLock(const FileLock&) = delete;
+  FileLock& operator=(const FileLock&) = delete;
 
   /// Throws CannotRun if the file is not at its path any more: what is written to it would be lost.
   void hold() const;

@@ -23,7 +23,7 @@ enum class Schema { first = 1, second = 4, third = 5, fourth = 6, fifth = 7, six
 /// What measured a row.
 struct Origin {
   std::string program = {};  ///< with its version
-  metrics::Method method = metrics::Method::present;
+  metrics::MeasurementMethod method = metrics::MeasurementMethod::present;
 
   friend bool operator==(const Origin&, const Origin&) = default;
 };
@@ -54,19 +54,19 @@ struct Totals {
   std::uint32_t nodes = 0;
   Duration duration = 0;
   bool by_run = false;
-  metrics::Messages messages = {};
+  metrics::MessageCounts messages = {};
   bool asks_recovery = false;
   metrics::Recovery recovery = {};
   bool has_lag = false;
-  metrics::Lag lag = {};
+  metrics::DurationQuantiles lag = {};
   bool serves = false;
-  metrics::Served served = {};
+  metrics::ServedValues served = {};
   std::optional<std::string> trace_digest = {};
   std::string learned_digest = {};
   std::string program = {};
   int method = 0;
   bool has_programs = false;
-  metrics::Programs programs = {};          ///< its findings and figures have tables of their own
+  metrics::ProgramResult programs = {};     ///< its findings and metrics have tables of their own
   std::optional<std::string> details = {};  ///< See details.hpp. A row of an earlier schema has none.
 };
 
@@ -90,9 +90,9 @@ void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
   for_all(each, totals.program, totals.method, totals.has_programs, programs.unanswered, programs.busy,
           programs.repeats, programs.lacking, programs.cut_short, programs.work, programs.service_messages,
           programs.precision);
-  auto& figures = programs.maelstrom;
-  for_all(each, figures.operations, figures.answered, figures.messages, figures.stable, figures.stale,
-          figures.lost, figures.median, figures.p95, figures.p99, figures.max);
+  auto& metrics = programs.maelstrom;
+  for_all(each, metrics.operations, metrics.answered, metrics.messages, metrics.stable, metrics.stale,
+          metrics.lost, metrics.median, metrics.p95, metrics.p99, metrics.max);
   if (schema > Schema::fifth) each(totals.details);
 }
 
@@ -107,13 +107,13 @@ void each_column(Record& version, Each&& each, Schema schema = Schema::present) 
 }
 
 /// How many messages a fault took: a record of `taken`.
-template <Of<metrics::Taken> Record, typename Each>
+template <Of<metrics::DroppedMessages> Record, typename Each>
 void each_column(Record& taken, Each&& each) {
   for_all(each, taken.fault, taken.messages);
 }
 
 /// A record of `faults`.
-template <Of<metrics::Evidence> Record, typename Each>
+template <Of<metrics::FaultHits> Record, typename Each>
 void each_column(Record& fault, Each&& each, Schema schema = Schema::present) {
   for_all(each, fault.name, fault.kind, fault.eligible, fault.hit, fault.on_nodes, fault.off, fault.opened,
           fault.shared, fault.expected_hits, fault.chance, fault.independent, fault.instants);
@@ -122,9 +122,9 @@ void each_column(Record& fault, Each&& each, Schema schema = Schema::present) {
 }
 
 /// A record of `facts`.
-template <Of<metrics::Fact> Record, typename Each>
+template <Of<metrics::RunValue> Record, typename Each>
 void each_column(Record& fact, Each&& each) {
-  for_all(each, fact.least, fact.greatest, fact.seen);
+  for_all(each, fact.min, fact.max, fact.seen);
 }
 
 /// A record of `phases`.
@@ -134,22 +134,22 @@ void each_column(Record& phase, Each&& each) {
 }
 
 /// A record of `figures`.
-template <Of<metrics::Tally> Record, typename Each>
-void each_column(Record& tally, Each&& each) {
-  for_all(each, tally.count, tally.sum, OrNever{tally.least}, OrNever{tally.greatest}, tally.censored,
-          tally.greatest_censored);
+template <Of<metrics::MetricStats> Record, typename Each>
+void each_column(Record& stats, Each&& each) {
+  for_all(each, stats.count, stats.sum, OrNever{stats.min}, OrNever{stats.max}, stats.censored,
+          stats.max_censored);
 }
 
 /// A record of `findings`.
 template <Of<metrics::Finding> Record, typename Each>
 void each_column(Record& finding, Each&& each, Schema schema = Schema::present) {
-  if (schema > Schema::fourth) each(finding.figure);
-  for_all(each, finding.run, finding.flaw.kind, finding.flaw.should, finding.text, finding.version,
+  if (schema > Schema::fourth) each(finding.metric);
+  for_all(each, finding.run, finding.kind.name, finding.kind.should, finding.text, finding.version,
           finding.node, OrNever{finding.at});
 }
 
 /// A record of `apart`.
-template <Of<metrics::Apart> Record, typename Each>
+template <Of<metrics::DivergentKey> Record, typename Each>
 void each_column(Record& apart, Each&& each) {
   for_all(each, apart.run, apart.key, apart.since, apart.newest);
 }

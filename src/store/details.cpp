@@ -13,10 +13,10 @@ constexpr auto detail(const char* key, Value Struct::*member) {
 /// Completes each record from the list with this key, if there is one.
 template <typename Record>
 void read_each(const record::Json& details, const char* key, std::vector<Record>& records) {
-  std::size_t place = 0;
+  std::size_t index = 0;
   if (details.contains(key))
     record::for_each_in(details, key,
-                        [&](const record::Json& each) { record::read_fields(each, records.at(place++)); });
+                        [&](const record::Json& each) { record::read_fields(each, records.at(index++)); });
 }
 
 }  // namespace
@@ -25,7 +25,7 @@ void read_each(const record::Json& details, const char* key, std::vector<Record>
 namespace hearsay::record {
 
 template <>
-struct Declared<Ending::By> {
+struct Declared<ProcessExit::Cause> {
   static constexpr std::array kWords = {"status", "signal", "hang", "breach"};
 };
 
@@ -36,15 +36,15 @@ struct Declared<metrics::Symptom> {
 };
 
 template <>
-struct Declared<Ending> {
-  using T = Ending;
+struct Declared<ProcessExit> {
+  using T = ProcessExit;
   static constexpr std::tuple kFields = {store::detail("by", &T::by), store::detail("code", &T::code),
                                          store::detail("is_panic", &T::is_panic)};
 };
 
 template <>
-struct Declared<metrics::Scope> {
-  using T = metrics::Scope;
+struct Declared<metrics::FindingScope> {
+  using T = metrics::FindingScope;
   static constexpr std::tuple kFields = {store::detail("symptoms", &T::symptoms),
                                          store::detail("sides", &T::sides), store::detail("since", &T::since),
                                          store::detail("until", &T::until)};
@@ -53,7 +53,7 @@ struct Declared<metrics::Scope> {
 template <>
 struct Declared<metrics::Finding::Excused> {
   using T = metrics::Finding::Excused;
-  static constexpr std::tuple kFields = {store::detail("figure", &T::figure), store::detail("kind", &T::kind),
+  static constexpr std::tuple kFields = {store::detail("figure", &T::metric), store::detail("kind", &T::kind),
                                          store::detail("faults", &T::faults)};
 };
 
@@ -70,7 +70,7 @@ struct Declared<metrics::Finding> {
   static constexpr std::tuple kFields = {store::detail("scope", &T::scope),
                                          store::detail("counts_as", &T::counts_as),
                                          store::detail("request", &T::request),
-                                         store::detail("ending", &T::ending),
+                                         store::detail("ending", &T::exit),
                                          store::detail("mark", &T::mark),
                                          store::detail("old_mark", &T::old_mark),
                                          store::detail("frame", &T::frame),
@@ -82,8 +82,8 @@ struct Declared<metrics::Finding> {
 };
 
 template <>
-struct Declared<metrics::Programs> {
-  using T = metrics::Programs;
+struct Declared<metrics::ProgramResult> {
+  using T = metrics::ProgramResult;
   static constexpr std::tuple kFields = {store::detail("unjudged", &T::unjudged),
                                          store::detail("inapplicable", &T::inapplicable),
                                          store::detail("unjudged_steps", &T::unjudged_steps),
@@ -109,8 +109,8 @@ struct Declared<metrics::NearWindows> {
 };
 
 template <>
-struct Declared<metrics::Evidence> {
-  using T = metrics::Evidence;
+struct Declared<metrics::FaultHits> {
+  using T = metrics::FaultHits;
   static constexpr std::tuple kFields = {store::detail("victims", &T::victims),
                                          store::detail("began", &T::began)};
 };
@@ -140,7 +140,7 @@ template <>
 struct Declared<metrics::Outcome> {
   using T = metrics::Outcome;
   static constexpr std::tuple kFields = {
-      store::detail("foreign", &T::foreign), store::detail("meddled", &T::meddled),
+      store::detail("foreign", &T::foreign), store::detail("meddled", &T::told_externally),
       store::detail("near_windows", &T::near_windows), store::detail("restarted", &T::restarted),
       store::detail("clock", &T::clock)};
 };
@@ -150,7 +150,7 @@ struct Declared<metrics::Outcome> {
 namespace hearsay::store {
 
 /// Only few versions have details, so each of those has its index.
-std::string write_details(const Measured& measured) {
+std::string write_details(const StoredRow& measured) {
   const metrics::Outcome& outcome = measured.outcome;
   record::Json all = record::written(outcome);
   all["caveats"] = measured.caveats;
@@ -167,7 +167,7 @@ std::string write_details(const Measured& measured) {
   return all.dump(-1, ' ', false, record::Json::error_handler_t::replace);
 }
 
-bool read_details(const std::string& text, Measured& measured) try {
+bool read_details(const std::string& text, StoredRow& measured) try {
   const record::Json all = record::Json::parse(text, nullptr, false);
   metrics::Outcome& outcome = measured.outcome;
   record::read_fields(all, outcome);
@@ -177,11 +177,11 @@ bool read_details(const std::string& text, Measured& measured) try {
   });
   read_each(all, "faults", outcome.faults);
   if (!outcome.programs) return true;
-  metrics::Programs& programs = *outcome.programs;
+  metrics::ProgramResult& programs = *outcome.programs;
   record::read_fields(all.value("programs", record::Json()), programs);
   read_each(all, "findings", programs.findings);
   return true;
-} catch (const record::Damage&) {
+} catch (const record::DamagedRecord&) {
   return false;
 } catch (const std::out_of_range&) {
   return false;

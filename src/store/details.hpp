@@ -9,9 +9,9 @@
 
 namespace hearsay::store {
 
-std::string write_details(const Measured& measured);
+std::string write_details(const StoredRow& measured);
 
 /// Completes what the other columns have given. Returns false if the text does not fit them.
-bool read_details(const std::string& text, Measured& measured);
+bool read_details(const std::string& text, StoredRow& measured);
 
 }  // namespace hearsay::store

@@ -18,39 +18,39 @@ std::span<const std::string_view> lists_of(Schema schema) {
 }
 
 std::string_view list_of(const metrics::Finding& finding) {
-  if (finding.figure.empty()) return "warnings";
-  const auto* const list = std::ranges::find(kLists, finding.figure);
+  if (finding.metric.empty()) return "warnings";
+  const auto* const list = std::ranges::find(kLists, finding.metric);
   return list == kLists.end() ? "cases" : *list;
 }
 
-std::string figure_in(std::string_view list, const metrics::Finding& finding) {
-  return list == "warnings" ? "" : list == "cases" ? finding.flaw.kind : std::string(list);
+std::string metric_in(std::string_view list, const metrics::Finding& finding) {
+  return list == "warnings" ? "" : list == "cases" ? finding.kind.name : std::string(list);
 }
 
-void add_figures(const std::vector<Members>& members, metrics::Outcome& outcome) {
-  metrics::Programs& programs = outcome.programs.value();
+void add_metrics(const std::vector<Members>& members, metrics::Outcome& outcome) {
+  metrics::ProgramResult& programs = outcome.programs.value();
   std::vector<std::map<std::string, std::int64_t>> counts(outcome.runs, {{"crashes", 0}});
   for (const metrics::VersionRecord& version : outcome.versions)
     if (version.run < counts.size()) counts[version.run].insert({{"gone", 0}, {"missing", 0}});
   for (std::size_t run = 0; run < std::min(members.size(), counts.size()); ++run) counts[run]["mistaken"] = 0;
   for (const metrics::Finding& finding : programs.findings)
-    if (finding.run < counts.size() && list_of(finding) == finding.figure)
-      ++counts[finding.run][finding.figure];
-  programs.figures.resize(std::max(counts.size(), members.size()));
+    if (finding.run < counts.size() && list_of(finding) == finding.metric)
+      ++counts[finding.run][finding.metric];
+  programs.stats.resize(std::max(counts.size(), members.size()));
   for (std::size_t run = 0; run < counts.size(); ++run)
-    for (const auto& [name, count] : counts[run]) programs.figures[run][name].add(count);
+    for (const auto& [name, count] : counts[run]) programs.stats[run][name].add(count);
   for (std::size_t run = 0; run < members.size(); ++run) {
-    metrics::Tallies& figures = programs.figures[run];
-    figures["detection"] = members[run].detection;
-    figures["merge"] = members[run].merge;
-    figures["false_deaths"].add(members[run].false_deaths);
-    figures["watched"].add(members[run].watched);
+    metrics::StatsByMetric& stats = programs.stats[run];
+    stats["detection"] = members[run].detection;
+    stats["merge"] = members[run].merge;
+    stats["false_deaths"].add(members[run].false_deaths);
+    stats["watched"].add(members[run].watched);
   }
 }
 
-std::vector<Members> members_in(const metrics::Programs& programs) {
+std::vector<Members> members_in(const metrics::ProgramResult& programs) {
   std::vector<Members> all;
-  for (const metrics::Tallies& run : programs.figures)
+  for (const metrics::StatsByMetric& run : programs.stats)
     if (run.contains("watched"))
       all.push_back(
           {run.at("detection"), run.at("merge"), run.at("false_deaths").sum, run.at("watched").sum});

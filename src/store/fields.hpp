@@ -13,9 +13,9 @@
 namespace hearsay::store {
 
 /// Binds fields to the parameters of a statement, one after the other.
-class Bind {
+class FieldBinder {
  public:
-  explicit Bind(Statement& statement) : statement_(statement) {}
+  explicit FieldBinder(Statement& statement) : statement_(statement) {}
 
   void operator()(const std::string& text) const { statement_.bind(text); }
   void operator()(double real) const { statement_.bind(real); }
@@ -39,15 +39,15 @@ class Bind {
 /// Executes a statement with these values as its parameters.
 template <typename... Values>
 void execute_with(Statement& statement, const Values&... values) {
-  const Bind bind(statement);
+  const FieldBinder bind(statement);
   for_all(bind, values...);
   statement.execute();
 }
 
 /// Reads fields from the columns of a row, one after the other.
-class Take {
+class FieldReader {
  public:
-  explicit Take(Statement& row) : row_(row) {}
+  explicit FieldReader(Statement& row) : row_(row) {}
 
   void operator()(std::string& text) const { text = row_.take_text(); }
   void operator()(double& real) const {

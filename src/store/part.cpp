@@ -20,13 +20,13 @@ constexpr std::string_view kBeforeMaker = ", made by ";
 
 }  // namespace
 
-Plan with_mark(Plan whole, const PartMark& mark) {
+SweepPlan with_mark(SweepPlan whole, const PartMark& mark) {
   whole.scenario +=
       fmt::format("{}{}{}{}", kBeforeShard, hearsay::to_string(mark.shard), kBeforeMaker, mark.maker);
   return whole;
 }
 
-std::optional<PartMark> take_mark(Plan& plan) {
+std::optional<PartMark> take_mark(SweepPlan& plan) {
   const std::size_t begin = plan.scenario.rfind('\n');
   if (begin == std::string::npos) return {};
   std::string_view line = std::string_view(plan.scenario).substr(begin);
@@ -50,13 +50,13 @@ std::size_t copy_rows(Store& from, Store& to, Shard shard) {
   return copied;
 }
 
-PartFile::PartFile(std::string path, const Plan& plan)
+PartFile::PartFile(std::string path, const SweepPlan& plan)
     : path_(std::move(path)), store_(path_, plan, Store::InMemory{}) {
   if (const std::string why = why_not_replaceable(path_); !why.empty())
     throw InputError(fmt::format("{}: cannot be written: {}", path_, why));
 }
 
-void PartFile::keep(std::size_t row, const Measured& measured) {
+void PartFile::keep(std::size_t row, const StoredRow& measured) {
   const std::lock_guard lock(mutex_);
   if (!store_.has(row)) store_.keep(row, measured);
   const Clock::time_point begin = Clock::now();

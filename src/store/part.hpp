@@ -19,10 +19,10 @@ struct PartMark {
   std::string maker;  ///< the Hearsay and the user's program, in one line
 };
 
-Plan with_mark(Plan whole, const PartMark& mark);
+SweepPlan with_mark(SweepPlan whole, const PartMark& mark);
 
 /// Removes the mark from `plan`, and returns it. Nothing: the plan is not that of a part.
-std::optional<PartMark> take_mark(Plan& plan);
+std::optional<PartMark> take_mark(SweepPlan& plan);
 
 /// Copies the finished rows of `shard` that `to` lacks, and returns their number. Both stores must have the
 /// same rows. Nobody else may fill `to` meanwhile.
@@ -33,12 +33,12 @@ std::size_t copy_rows(Store& from, Store& to, Shard shard = {});
 class PartFile {
  public:
   /// `plan` has its mark. Begins with the rows of the file, if there is one. Throws as a Store does.
-  PartFile(std::string path, const Plan& plan);
+  PartFile(std::string path, const SweepPlan& plan);
 
   Store& store() { return store_; }
 
   /// Keeps a row, and saves if the last save was a while ago. Safe to call from several threads at once.
-  void keep(std::size_t row, const Measured& measured);
+  void keep(std::size_t row, const StoredRow& measured);
 
   /// Writes the file, also with the rows that another process has saved there. Throws CannotRun.
   void save();

@@ -22,7 +22,7 @@ namespace {
   database.refuse("is damaged: " + why);
 }
 
-void read_rows(Database& database, Stored& stored) {
+void read_rows(Database& database, StoredPlan& stored) {
   std::map<std::int64_t, std::size_t> indices;
   Statement rows = database.prepare("SELECT cell FROM cells ORDER BY place");
   while (rows.next()) {
@@ -57,7 +57,7 @@ std::string first_not_in(const std::string& other, const std::string& text) {
 std::string shown(const std::string& line) { return line.empty() ? "nothing" : "`" + line + "`"; }
 
 /// The checksum of everything that the results depend on.
-std::string checksum_of(const Plan& plan) {
+std::string checksum_of(const SweepPlan& plan) {
   Checksum checksum;
   for_all(checksum, plan.program, plan.scenario, plan.repeat);
   for (const Settings& row : plan.rows) {
@@ -76,13 +76,13 @@ std::string to_string(const Settings& settings) {
   return text;
 }
 
-Stored read_plan(Database& database, Schema schema) {
-  Stored stored;
+StoredPlan read_plan(Database& database, Schema schema) {
+  StoredPlan stored;
   const bool has_checksum = schema != Schema::first;
   Statement sweep = database.prepare(fmt::format(
       "SELECT program, command, file, scenario, repeat, {} FROM sweep", has_checksum ? "checksum" : "NULL"));
   if (!sweep.next()) refuse(database, "it does not say what was measured");
-  Plan& plan = stored.plan;
+  SweepPlan& plan = stored.plan;
   plan.program = sweep.take_text();
   plan.command = sweep.take_text();
   plan.file = sweep.take_text();
@@ -98,19 +98,19 @@ Stored read_plan(Database& database, Schema schema) {
   return stored;
 }
 
-void write_plan(Database& database, const Plan& plan) {
+void write_plan(Database& database, const SweepPlan& plan) {
   Statement insertion = database.prepare("INSERT INTO sweep VALUES (1, ?, ?, ?, ?, ?, ?)");
   execute_with(insertion, plan.program, plan.command, plan.file, plan.scenario, plan.repeat,
                checksum_of(plan));
 }
 
-void write_names(Database& database, const Plan& plan) {
+void write_names(Database& database, const SweepPlan& plan) {
   Statement update =
       database.prepare("UPDATE sweep SET (command, file) = (?1, ?2) WHERE (command, file) IS NOT (?1, ?2)");
   execute_with(update, plan.command, plan.file);
 }
 
-void write_rows(Database& database, const Plan& plan, const Stored& stored) {
+void write_rows(Database& database, const SweepPlan& plan, const StoredPlan& stored) {
   std::map<Settings, std::int64_t> numbers;
   for (std::size_t i = 0; i < stored.numbers.size(); ++i) numbers[stored.plan.rows[i]] = stored.numbers[i];
   database.run("DELETE FROM settings; DELETE FROM cells");
@@ -128,7 +128,7 @@ void write_rows(Database& database, const Plan& plan, const Stored& stored) {
   }
 }
 
-std::optional<std::string> difference(const Plan& stored, const Plan& asked) {
+std::optional<std::string> difference(const SweepPlan& stored, const SweepPlan& asked) {
   if (!scenario::differ_only_in_secrets(stored.scenario, asked.scenario)) {
     return fmt::format("its scenario has {} where this one has {}",
                        scenario::without_secrets(shown(first_not_in(asked.scenario, stored.scenario)),

@@ -16,7 +16,7 @@ namespace hearsay::store {
 std::string to_string(const Settings& settings);
 
 /// What a sweep measures: everything that its results depend on.
-struct Plan {
+struct SweepPlan {
   std::string program;         ///< the program that started the sweep, with its version
   std::string command;         ///< the command that started the sweep; only for show
   std::string file;            ///< the scenario, as the user named it; only for show
@@ -26,25 +26,25 @@ struct Plan {
 };
 
 /// A plan, as read from a file.
-struct Stored {
-  Plan plan;
+struct StoredPlan {
+  SweepPlan plan;
   std::vector<std::int64_t> numbers;  ///< the numbers of its rows in all other tables
 };
 
 /// Reads the plan of a store. Throws InputError if the plan makes no sense.
-Stored read_plan(Database& database, Schema schema);
+StoredPlan read_plan(Database& database, Schema schema);
 
 /// Writes all of the plan but its rows. Call this within a transaction.
-void write_plan(Database& database, const Plan& plan);
+void write_plan(Database& database, const SweepPlan& plan);
 
 /// Writes the fields that are only for display. Call this within a transaction.
-void write_names(Database& database, const Plan& plan);
+void write_names(Database& database, const SweepPlan& plan);
 
 /// Replaces the rows of `stored` by those of `plan`. Rows that are in both keep their numbers. Call this
 /// within a transaction.
-void write_rows(Database& database, const Plan& plan, const Stored& stored);
+void write_rows(Database& database, const SweepPlan& plan, const StoredPlan& stored);
 
 /// Why a sweep with the plan `asked` cannot fill a store with the plan `stored`; nothing: it can.
-std::optional<std::string> difference(const Plan& stored, const Plan& asked);
+std::optional<std::string> difference(const SweepPlan& stored, const SweepPlan& asked);
 
 }  // namespace hearsay::store

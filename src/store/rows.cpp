@@ -19,12 +19,12 @@
 namespace hearsay::store {
 namespace {
 
-using metrics::End;
-using metrics::Evidence;
-using metrics::Fact;
+using metrics::DroppedMessages;
+using metrics::FaultHits;
 using metrics::Outcome;
 using metrics::PhaseMessages;
-using metrics::Taken;
+using metrics::RunValue;
+using metrics::VersionEnd;
 using metrics::VersionRecord;
 
 Digest digest_of(const std::string& text) {
@@ -37,7 +37,7 @@ Digest digest_of(const std::string& text) {
   return digest;
 }
 
-Totals totals_of(const Measured& measured) {
+Totals totals_of(const StoredRow& measured) {
   const Outcome& outcome = measured.outcome;
   Totals totals{.theory = measured.theory,
                 .world = outcome.world,
@@ -45,14 +45,14 @@ Totals totals_of(const Measured& measured) {
                 .runs = outcome.runs,
                 .nodes = outcome.nodes,
                 .duration = outcome.duration,
-                .by_run = outcome.unit == metrics::Unit::run,
+                .by_run = outcome.unit == metrics::SamplingUnit::run,
                 .messages = outcome.messages,
                 .asks_recovery = outcome.recovery.has_value(),
                 .recovery = outcome.recovery.value_or(metrics::Recovery{}),
                 .has_lag = outcome.lag.has_value(),
-                .lag = outcome.lag.value_or(metrics::Lag{}),
+                .lag = outcome.lag.value_or(metrics::DurationQuantiles{}),
                 .serves = outcome.served.has_value(),
-                .served = outcome.served.value_or(metrics::Served{}),
+                .served = outcome.served.value_or(metrics::ServedValues{}),
                 .learned_digest = to_string(outcome.learned_digest),
                 .program = measured.origin.program,
                 .method = static_cast<int>(measured.origin.method)};
@@ -65,8 +65,8 @@ Totals totals_of(const Measured& measured) {
   return totals;
 }
 
-Measured measured_of(const Totals& totals) {
-  Measured measured;
+StoredRow measured_of(const Totals& totals) {
+  StoredRow measured;
   measured.theory = totals.theory;
   measured.has_details = totals.details.has_value();
   Outcome& outcome = measured.outcome;
@@ -75,7 +75,7 @@ Measured measured_of(const Totals& totals) {
   outcome.runs = totals.runs;
   outcome.nodes = totals.nodes;
   outcome.duration = totals.duration;
-  outcome.unit = totals.by_run ? metrics::Unit::run : metrics::Unit::version;
+  outcome.unit = totals.by_run ? metrics::SamplingUnit::run : metrics::SamplingUnit::version;
   outcome.messages = totals.messages;
   if (totals.asks_recovery) outcome.recovery = totals.recovery;
   if (totals.has_lag) outcome.lag = totals.lag;
@@ -109,7 +109,7 @@ class Writer {
       : statement_(insertion(database, table, sizeof...(Key) + columns_of<Record>())) {}
 
   void write(const Record& record, const Key&... key) {
-    const Bind bind(statement_);
+    const FieldBinder bind(statement_);
     (bind(key), ...);
     each_column(record, bind);
     statement_.execute();
@@ -121,11 +121,12 @@ class Writer {
 
 void write_versions(Database& database, std::int64_t row, const Outcome& outcome) {
   Writer<VersionRecord, std::int64_t> versions(database, "versions");
-  Writer<Taken, std::int64_t, std::uint32_t, Version> taken(database, "taken");
+  Writer<DroppedMessages, std::int64_t, std::uint32_t, Version> taken(database, "taken");
   for (const VersionRecord& version : outcome.versions) {
-    HEARSAY_CHECK(version.end != End::open, "no version of a run that ended by itself is open");
+    HEARSAY_CHECK(version.end != VersionEnd::open, "no version of a run that ended by itself is open");
     versions.write(version, row);
-    for (const Taken& by_fault : version.taken) taken.write(by_fault, row, version.run, version.version);
+    for (const DroppedMessages& by_fault : version.dropped)
+      taken.write(by_fault, row, version.run, version.version);
   }
 }
 
@@ -148,10 +149,10 @@ void write_numbers(Database& database, std::string_view table, std::int64_t row,
   }
 }
 
-void write_figures(Database& database, std::int64_t row, const metrics::Programs& programs) {
-  Writer<metrics::Tally, std::int64_t, std::size_t, std::string> figures(database, "figures");
-  for (std::size_t run = 0; run < programs.figures.size(); ++run)
-    for (const auto& [name, tally] : programs.figures[run]) figures.write(tally, row, run, name);
+void write_metrics(Database& database, std::int64_t row, const metrics::ProgramResult& programs) {
+  Writer<metrics::MetricStats, std::int64_t, std::size_t, std::string> metrics(database, "figures");
+  for (std::size_t run = 0; run < programs.stats.size(); ++run)
+    for (const auto& [name, stats] : programs.stats[run]) metrics.write(stats, row, run, name);
 }
 
 /// Selects the records of a table that belong to a row of the sweep.
@@ -167,7 +168,7 @@ template <typename Record, typename... More>
 Record record_at(Statement& found, int key_columns, More... more) {
   for (int i = 0; i < key_columns; ++i) found.skip();
   Record record;
-  each_column(record, Take(found), more...);
+  each_column(record, FieldReader(found), more...);
   return record;
 }
 
@@ -176,7 +177,7 @@ void read_versions(Database& database, std::int64_t row, Schema schema, Outcome&
   while (records.next()) {
     outcome.versions.push_back(record_at<VersionRecord>(records, 1, schema));
     VersionRecord& version = outcome.versions.back();
-    version.end = version.committed == kNever ? End::lost : End::committed;
+    version.end = version.committed == kNever ? VersionEnd::lost : VersionEnd::committed;
   }
 }
 
@@ -190,16 +191,16 @@ void read_taken(Database& database, std::int64_t row, Outcome& outcome) {
     const auto is_this = [&](const VersionRecord& each) { return each.run == run && each.version == number; };
     version = std::find_if(version, outcome.versions.end(), is_this);
     if (version == outcome.versions.end()) return;
-    version->taken.push_back(record_at<Taken>(records, 0));
+    version->dropped.push_back(record_at<DroppedMessages>(records, 0));
   }
 }
 
 /// Reads what `write_list` wrote. The column `place` has the places in the list.
 template <typename Record, typename... More>
 std::vector<Record> read_list(Database& database, std::string_view table, std::int64_t row,
-                              std::string_view place, More... more) {
+                              std::string_view location, More... more) {
   std::vector<Record> all;
-  for (Statement records = records_of(database, table, row, place); records.next();)
+  for (Statement records = records_of(database, table, row, location); records.next();)
     all.push_back(record_at<Record>(records, 2, more...));
   return all;
 }
@@ -216,14 +217,14 @@ void read_numbers(Statement numbers, std::vector<Record>& all, std::vector<Numbe
 }
 
 void read_programs(Database& database, std::int64_t row, Outcome& outcome) {
-  metrics::Programs& programs = outcome.programs.value();
+  metrics::ProgramResult& programs = outcome.programs.value();
   programs.findings = read_list<metrics::Finding>(database, "findings", row, "place");
   for (Statement records = records_of(database, "figures", row, "run, name"); records.next();) {
     records.skip();
     const auto run = static_cast<std::size_t>(records.take_number());
     const std::string name = records.take_text();
-    programs.figures.resize(outcome.runs);
-    if (run < outcome.runs) programs.figures[run][name] = record_at<metrics::Tally>(records, 0);
+    programs.stats.resize(outcome.runs);
+    if (run < outcome.runs) programs.stats[run][name] = record_at<metrics::MetricStats>(records, 0);
   }
 }
 
@@ -232,26 +233,28 @@ void read_earlier_programs(Database& database, std::int64_t row, Schema schema, 
     records.skip();
     const std::string list = records.take_text();
     auto finding = record_at<metrics::Finding>(records, 1, schema);
-    finding.figure = figure_in(list, finding);
+    finding.metric = metric_in(list, finding);
     outcome.programs.value().findings.push_back(std::move(finding));
   }
   std::vector<Members> members;
   if (schema == Schema::fourth) members = read_list<Members>(database, "members", row, "run");
-  add_figures(members, outcome);
+  add_metrics(members, outcome);
 }
 
 /// Whether an outcome is consistent, so that later code can rely on it.
 bool is_whole(const Outcome& outcome) {
-  const auto of_known_fault = [&](const Taken& taken) { return taken.fault < outcome.faults.size(); };
+  const auto of_known_fault = [&](const DroppedMessages& taken) {
+    return taken.fault < outcome.faults.size();
+  };
   const auto in_order = [&](const VersionRecord& version) {
-    return version.run < outcome.runs && std::ranges::all_of(version.taken, of_known_fault);
+    return version.run < outcome.runs && std::ranges::all_of(version.dropped, of_known_fault);
   };
   return outcome.runs > 0 && std::ranges::all_of(outcome.versions, in_order);
 }
 
 }  // namespace
 
-void write_row(Database& database, std::int64_t row, const Measured& measured) {
+void write_row(Database& database, std::int64_t row, const StoredRow& measured) {
   const Outcome& outcome = measured.outcome;
   HEARSAY_CHECK(!outcome.interrupted && !outcome.sequential, "a finished row has all of its runs");
   const Totals totals = totals_of(measured);
@@ -260,47 +263,48 @@ void write_row(Database& database, std::int64_t row, const Measured& measured) {
   results.write(totals, row, checksum);
   write_versions(database, row, outcome);
   write_list(database, "faults", row, outcome.faults);
-  write_numbers(database, "fault_times", row, outcome.faults, &Evidence::times);
+  write_numbers(database, "fault_times", row, outcome.faults, &FaultHits::times);
   write_list(database, "phases", row, outcome.phases);
-  write_list(database, "facts", row, outcome.facts);
+  write_list(database, "facts", row, outcome.run_values);
   if (outcome.programs) write_list(database, "findings", row, outcome.programs->findings);
-  if (outcome.programs) write_figures(database, row, *outcome.programs);
+  if (outcome.programs) write_metrics(database, row, *outcome.programs);
   if (!outcome.served) return;
   write_list(database, "apart", row, outcome.served->apart);
-  write_numbers(database, "behind", row, outcome.served->apart, &metrics::Apart::behind);
+  write_numbers(database, "behind", row, outcome.served->apart, &metrics::DivergentKey::behind);
 }
 
 Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {
   if (schema < Schema::third)
-    return {started_by, schema == Schema::first ? metrics::Method::first : metrics::Method::second};
+    return {started_by,
+            schema == Schema::first ? metrics::MeasurementMethod::first : metrics::MeasurementMethod::second};
   Statement found = database.prepare("SELECT program, method FROM results WHERE cell = ?");
   found.bind(row);
   HEARSAY_CHECK(found.next(), "only a finished row has an origin");
   std::string program = found.take_text();
-  return {std::move(program), static_cast<metrics::Method>(found.take_number())};
+  return {std::move(program), static_cast<metrics::MeasurementMethod>(found.take_number())};
 }
 
-Measured read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {
+StoredRow read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {
   Statement found = records_of(database, "results", row, "cell");
   HEARSAY_CHECK(found.next(), "only a finished row is read");
   found.skip();
   const std::string checksum = found.take_text();
   const auto totals = record_at<Totals>(found, 0, schema);
-  Measured measured = measured_of(totals);
+  StoredRow measured = measured_of(totals);
   measured.origin = read_origin(database, row, schema, started_by);
   Outcome& outcome = measured.outcome;
   read_versions(database, row, schema, outcome);
   read_taken(database, row, outcome);
-  outcome.faults = read_list<Evidence>(database, "faults", row, "fault", schema);
-  read_numbers(records_of(database, "fault_times", row, "fault, place"), outcome.faults, &Evidence::times);
+  outcome.faults = read_list<FaultHits>(database, "faults", row, "fault", schema);
+  read_numbers(records_of(database, "fault_times", row, "fault, place"), outcome.faults, &FaultHits::times);
   outcome.phases = read_list<PhaseMessages>(database, "phases", row, "place");
-  if (schema >= Schema::second) outcome.facts = read_list<Fact>(database, "facts", row, "place");
+  if (schema >= Schema::second) outcome.run_values = read_list<RunValue>(database, "facts", row, "place");
   if (outcome.programs && schema > Schema::fourth) read_programs(database, row, outcome);
   if (outcome.programs && schema <= Schema::fourth) read_earlier_programs(database, row, schema, outcome);
   if (outcome.served && schema >= Schema::third) {
-    std::vector<metrics::Apart>& apart = outcome.served->apart;
-    apart = read_list<metrics::Apart>(database, "apart", row, "apart");
-    read_numbers(records_of(database, "behind", row, "apart, place"), apart, &metrics::Apart::behind);
+    std::vector<metrics::DivergentKey>& apart = outcome.served->apart;
+    apart = read_list<metrics::DivergentKey>(database, "apart", row, "apart");
+    read_numbers(records_of(database, "behind", row, "apart, place"), apart, &metrics::DivergentKey::behind);
   }
   if (checksum_of(totals, outcome, schema) != checksum || !is_whole(outcome) ||
       (totals.details && !read_details(*totals.details, measured)))

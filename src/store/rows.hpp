@@ -11,7 +11,7 @@
 namespace hearsay::store {
 
 /// The results of a finished row.
-struct Measured {
+struct StoredRow {
   metrics::Outcome outcome;           ///< of runs that all ended by themselves
   std::optional<double> theory = {};  ///< the exact chance that a version commits, where it is known
   Origin origin = {};
@@ -20,11 +20,11 @@ struct Measured {
 };
 
 /// Writes the results of a row. Call this within a transaction.
-void write_row(Database& database, std::int64_t row, const Measured& measured);
+void write_row(Database& database, std::int64_t row, const StoredRow& measured);
 
 /// Reads the results of a row. Throws InputError if they are not as they were written. The rows of earlier
 /// schemas do not name their program, so they get `started_by`.
-Measured read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by);
+StoredRow read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by);
 
 /// What measured a finished row.
 Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by);

@@ -37,7 +37,7 @@ class Database {
   void opened();
 
   /// Sets how long to wait if another process has locked the file.
-  void set_patience(int milliseconds);
+  void set_wait_extension(int milliseconds);
 
   /// Executes one or more statements that return no rows.
   void run(const std::string& sql);

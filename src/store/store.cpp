@@ -58,9 +58,9 @@ void use_wal(Database& database) {
 
 }  // namespace
 
-Store::Store(const std::string& path, const Plan& plan)
+Store::Store(const std::string& path, const SweepPlan& plan)
     : claim_(std::in_place, path), database_(path, Access::write) {
-  database_.set_patience(kPatience);
+  database_.set_wait_extension(kPatience);
   if (is_empty(database_)) {
     use_wal(database_);
     create(plan);
@@ -71,10 +71,10 @@ Store::Store(const std::string& path, const Plan& plan)
   }
   read();
   database_.opened();
-  database_.set_patience(kPatienceOfASweep);
+  database_.set_wait_extension(kPatienceOfASweep);
 }
 
-Store::Store(const std::string& path, const Plan& plan, InMemory) : database_(path, Access::memory) {
+Store::Store(const std::string& path, const SweepPlan& plan, InMemory) : database_(path, Access::memory) {
   std::error_code error;
   if (fs::exists(path, error) && fs::file_size(path, error) != 0) {
     Store file(path, WithoutLocks{});
@@ -100,14 +100,14 @@ std::string Store::bytes() {
 }
 
 void Store::begin_to_read() {
-  database_.set_patience(kPatience);
+  database_.set_wait_extension(kPatience);
   database_.run("PRAGMA query_only = ON; BEGIN");  // all that is read is of one instant
   if (is_empty(database_)) throw InputError(database_.path() + ": is empty: no sweep has begun in it");
   schema_ = check_schema(database_);
   read();
 }
 
-void Store::create(const Plan& plan) {
+void Store::create(const SweepPlan& plan) {
   Transaction transaction(database_);
   create_schema(database_);
   write_plan(database_, plan);
@@ -115,9 +115,9 @@ void Store::create(const Plan& plan) {
   transaction.commit();
 }
 
-void Store::resume(Plan plan) {
+void Store::resume(SweepPlan plan) {
   Transaction transaction(database_);
-  const Stored stored = read_plan(database_, schema_);
+  const StoredPlan stored = read_plan(database_, schema_);
   if (const auto why = difference(stored.plan, plan))
     throw InputError(
         fmt::format("{} is the store of another sweep: {}; use another --store, or the options that the "
@@ -131,8 +131,8 @@ void Store::resume(Plan plan) {
 }
 
 // Call this within a transaction. Each row must pass its old checksum before it gets a new one.
-void Store::migrate(const Stored& stored) {
-  std::map<std::int64_t, Measured> finished;
+void Store::migrate(const StoredPlan& stored) {
+  std::map<std::int64_t, StoredRow> finished;
   for (Statement results = database_.prepare("SELECT cell FROM results"); results.next();) {
     const std::int64_t row = results.take_number();
     finished.emplace(row, read_row(database_, row, schema_, stored.plan.program));
@@ -146,7 +146,7 @@ void Store::migrate(const Stored& stored) {
 }
 
 void Store::read() {
-  Stored stored = read_plan(database_, schema_);
+  StoredPlan stored = read_plan(database_, schema_);
   plan_ = std::move(stored.plan);
   numbers_ = std::move(stored.numbers);
   std::map<std::int64_t, std::size_t> indices;
@@ -174,7 +174,7 @@ std::vector<Origin> Store::origins() {
   return all;
 }
 
-void Store::keep(std::size_t row, const Measured& measured) {
+void Store::keep(std::size_t row, const StoredRow& measured) {
   const std::lock_guard lock(mutex_);
   HEARSAY_CHECK(!finished_[row], "a row is measured once");
   if (claim_) claim_->hold();
@@ -184,9 +184,9 @@ void Store::keep(std::size_t row, const Measured& measured) {
   finished_[row] = true;
 }
 
-std::vector<Measured> Store::load(std::span<const std::size_t> rows) {
+std::vector<StoredRow> Store::load(std::span<const std::size_t> rows) {
   const std::lock_guard lock(mutex_);
-  std::vector<Measured> all;
+  std::vector<StoredRow> all;
   for (const std::size_t row : rows)
     all.push_back(read_row(database_, numbers_[row], schema_, plan_.program));
   return all;

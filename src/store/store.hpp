@@ -29,7 +29,7 @@ class Store {
   ///
   /// Throws InputError if the file is not a store, is damaged, cannot be written, or has another plan, and
   /// says what differs. Throws CannotRun if another process fills or locks the file.
-  Store(const std::string& path, const Plan& plan);
+  Store(const std::string& path, const SweepPlan& plan);
 
   /// Opens a store to read it, as it is at this instant. Another process may fill it meanwhile, and the file
   /// need not be writable. It keeps its schema. Throws as above, and also if there is no file.
@@ -39,7 +39,7 @@ class Store {
   struct WithoutLocks {};
 
   /// Opens a copy of a store to fill it, as above. The file does not change, and need not exist.
-  Store(const std::string& path, const Plan& plan, InMemory);
+  Store(const std::string& path, const SweepPlan& plan, InMemory);
 
   /// Opens a store to read it, as above. Others may replace the file meanwhile, but must not write to it.
   Store(const std::string& path, WithoutLocks);
@@ -47,7 +47,7 @@ class Store {
   /// All of a store in memory, as the bytes of its file.
   std::string bytes();
 
-  const Plan& plan() const { return plan_; }
+  const SweepPlan& plan() const { return plan_; }
 
   /// Whether a row is finished. `row` is its index in the plan.
   bool has(std::size_t row) const;
@@ -58,22 +58,22 @@ class Store {
 
   /// Stores the results of a row that is not finished yet. Throws CannotRun, or InputError if the file turns
   /// out to be damaged. Then the store is unchanged.
-  void keep(std::size_t row, const Measured& measured);
+  void keep(std::size_t row, const StoredRow& measured);
 
   /// The results of finished rows, in the order given. Throws InputError if they are damaged.
-  std::vector<Measured> load(std::span<const std::size_t> rows);
+  std::vector<StoredRow> load(std::span<const std::size_t> rows);
 
  private:
-  void create(const Plan& plan);
-  void resume(Plan plan);
-  void migrate(const Stored& stored);
+  void create(const SweepPlan& plan);
+  void resume(SweepPlan plan);
+  void migrate(const StoredPlan& stored);
   void begin_to_read();
   void read();
 
-  std::optional<Claim> claim_;  // declared first, so that it outlives all that opens the file
+  std::optional<FileLock> claim_;  // declared first, so that it outlives all that opens the file
   Database database_;
   Schema schema_ = Schema::present;
-  Plan plan_;
+  SweepPlan plan_;
   std::vector<std::int64_t> numbers_;  // of the rows in the file
   mutable std::mutex mutex_;           // of the database and of what is finished
   std::vector<bool> finished_;

@@ -11,7 +11,7 @@ std::vector<Oracle::Result> Candidates::take_first(const std::vector<TestCase>& 
   std::vector<Result> results(smaller.size(), Result::unknown);
   std::vector<TestCase> fresh;
   std::vector<std::string> files = {test_.toml()};  // and then those of `fresh`
-  std::vector<std::size_t> places;
+  std::vector<std::size_t> indices;
   const std::optional<std::string> lost_before = lost_group(program_, test_);
   for (std::size_t i = 0; i < smaller.size(); ++i) {
     if (!lost_before && lost_group(program_, smaller[i])) continue;
@@ -21,15 +21,16 @@ std::vector<Oracle::Result> Candidates::take_first(const std::vector<TestCase>& 
     } else if (std::ranges::count(files, file) == 0) {
       fresh.push_back(smaller[i]);
       files.push_back(std::move(file));
-      places.push_back(i);
+      indices.push_back(i);
     }
   }
   const std::vector<Result> ends = oracle_.run(fresh);
   for (std::size_t i = 0; i < ends.size(); ++i) {
-    results[places[i]] = ends[i];
+    results[indices[i]] = ends[i];
     if (ends[i] == Result::fails) {
       test_ = std::move(fresh[i]);
-      std::fill(results.begin() + static_cast<std::ptrdiff_t>(places[i]) + 1, results.end(), Result::unknown);
+      std::fill(results.begin() + static_cast<std::ptrdiff_t>(indices[i]) + 1, results.end(),
+                Result::unknown);
       break;
     }
     known_[files[i + 1]] = ends[i];

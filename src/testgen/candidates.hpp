@@ -21,7 +21,7 @@ class Candidates {
   using Change = std::function<void(TestCase&)>;
 
   /// The oracle and the program must outlive this object.
-  Candidates(TestCase failing, Oracle& oracle, const scenario::Programs& program)
+  Candidates(TestCase failing, Oracle& oracle, const scenario::ProgramConfig& program)
       : test_(std::move(failing)), oracle_(oracle), program_(program) {}
 
   const TestCase& test() const { return test_; }
@@ -43,7 +43,7 @@ class Candidates {
  private:
   TestCase test_;
   Oracle& oracle_;
-  const scenario::Programs& program_;
+  const scenario::ProgramConfig& program_;
   std::map<std::string, Result> known_;  // by their files
 };
 

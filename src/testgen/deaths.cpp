@@ -10,18 +10,18 @@ namespace hearsay::testgen {
 
 std::set<NodeId> deaths_in(const TestCase& test) {
   std::set<NodeId> dead;
-  for (const Step& step : test.steps) {
+  for (const TestStep& step : test.steps) {
     if (!step.is_death() || !step.has("nodes")) continue;
     const auto& selector = step.get<scenario::Selector>("nodes");
     if (selector.kind == scenario::Selector::Kind::role) continue;
     for (const NodeId node :
-         faults::Selection(selector, faults::context_of(step, test.seed, test.nodes), "nodes").nodes(0))
+         faults::NodeSelection(selector, faults::context_of(step, test.seed, test.nodes), "nodes").nodes(0))
       dead.insert(node);
   }
   return dead;
 }
 
-std::optional<std::string> lost_group(const scenario::Programs& program, NodeId nodes,
+std::optional<std::string> lost_group(const scenario::ProgramConfig& program, NodeId nodes,
                                       const std::set<NodeId>& dead) {
   for (NodeId waiter = 0; program.server && waiter < nodes; ++waiter)
     for (const std::string& name : scenario::server_of(program, waiter).after) {

@@ -16,10 +16,10 @@ namespace hearsay::testgen {
 std::set<NodeId> deaths_in(const TestCase& test);
 
 /// Returns the name of a group that some node names in `after`, and whose nodes are all among the dead ones.
-std::optional<std::string> lost_group(const scenario::Programs& program, NodeId nodes,
+std::optional<std::string> lost_group(const scenario::ProgramConfig& program, NodeId nodes,
                                       const std::set<NodeId>& dead);
 
-inline std::optional<std::string> lost_group(const scenario::Programs& program, const TestCase& test) {
+inline std::optional<std::string> lost_group(const scenario::ProgramConfig& program, const TestCase& test) {
   return lost_group(program, test.nodes, deaths_in(test));
 }
 

@@ -8,13 +8,13 @@
 namespace hearsay::testgen {
 namespace {
 
-using faults::Draw;
+using faults::RandomSource;
 using scenario::Effect;
 
 /// 0 for the effects that share one weight.
-std::uint64_t weight_of(Effect effect, const Menu& menu) {
+std::uint64_t weight_of(Effect effect, const FaultCatalog& catalog) {
   const std::uint64_t actions =
-      effect == Effect::asks ? menu.program.programs.server.value().actions.size() : 0;
+      effect == Effect::asks ? catalog.program.programs.server.value().actions.size() : 0;
   for (const auto& [each, weight] : odds().effects)
     if (each == effect) return weight + odds().each_action * actions;
   return 0;
@@ -22,34 +22,36 @@ std::uint64_t weight_of(Effect effect, const Menu& menu) {
 
 /// A step before it has its keys. The same draw gives the same keys again.
 struct Choice {
-  const Way* way;
-  Draw draw;
+  const StepGenerator* generator;
+  RandomSource random;
   NodeId node;
   Duration at;
   Duration length;
 };
 
-class DeepDrawing {
+class DeepBurstGenerator {
  public:
-  DeepDrawing(Sketch& sketch, const DeepBurst& burst, Duration begin)
-      : sketch_(sketch), burst_(burst), begin_(begin) {
-    Ways others;
-    for (const Way& way : sketch.menu.ways) {
+  DeepBurstGenerator(TestCaseBuilder& builder, const DeepBurst& burst, Duration begin)
+      : builder_(builder), burst_(burst), begin_(begin) {
+    StepGenerators others;
+    for (const StepGenerator& way : builder.catalog.generators) {
       const Effect effect = way.kind->known.effect;
-      if (way.drawing->least_nodes > sketch.test.nodes || effect == Effect::joins) continue;
-      if (effect == Effect::stops && !way.drawing->has_length)
+      if (way.generator->min_nodes > builder.test.nodes || effect == Effect::joins) continue;
+      if (effect == Effect::stops && !way.generator->has_length)
         continue;  // that takes long, and empties all memories
-      if (way.drawing->place == faults::Drawing::Place::aftermath) aftermaths_.push_back(&way);
-      if (way.drawing->place == faults::Drawing::Place::prelude) preludes_.push_back(&way);
-      if (way.drawing->place != faults::Drawing::Place::anywhere) continue;
-      Ways& own = weight_of(effect, sketch.menu) > 0 ? by_effect_[effect] : others;
+      if (way.generator->place == faults::FaultGenerator::Position::aftermath) aftermaths_.push_back(&way);
+      if (way.generator->place == faults::FaultGenerator::Position::prelude) preludes_.push_back(&way);
+      if (way.generator->place != faults::FaultGenerator::Position::anywhere) continue;
+      StepGenerators& own = weight_of(effect, builder.catalog) > 0 ? by_effect_[effect] : others;
       own.insert(own.end(),
-                 std::size_t{way.drawing->weight} * (way.drawing->is_narrow ? odds().narrow_ways : 1), &way);
-      if (effect == Effect::separates && way.drawing->may_last)
-        cuts_.insert(cuts_.end(), way.drawing->weight, &way);
+                 std::size_t{way.generator->weight} * (way.generator->is_narrow ? odds().narrow_ways : 1),
+                 &way);
+      if (effect == Effect::separates && way.generator->may_last)
+        cuts_.insert(cuts_.end(), way.generator->weight, &way);
     }
-    std::vector<Ways> all;
-    for (const auto& [effect, ways] : by_effect_) all.insert(all.end(), weight_of(effect, sketch.menu), ways);
+    std::vector<StepGenerators> all;
+    for (const auto& [effect, ways] : by_effect_)
+      all.insert(all.end(), weight_of(effect, builder.catalog), ways);
     if (!others.empty()) all.insert(all.end(), odds().other_effects, others);
     if (!aftermaths_.empty() && by_effect_.contains(Effect::stops))
       all.insert(all.end(), odds().aftermaths, aftermaths_);
@@ -57,7 +59,7 @@ class DeepDrawing {
       kinds_.push_back(any_of(all, burst.kinds, fmt::format("kind {}", i)));
   }
 
-  void run(const Draw& draw) {
+  void run(const RandomSource& draw) {
     for (std::uint64_t i = 0;
          i < burst_.steps && !kinds_.empty() && (made_.empty() || made_.back().at < burst_.until); ++i)
       draw_step(draw.of(fmt::format("step {}", i)));
@@ -67,85 +69,89 @@ class DeepDrawing {
   }
 
  private:
-  Duration length(const Draw& draw) const {
+  Duration length(const RandomSource& draw) const {
     return odds().long_step.comes(draw, "long")
                ? draw.time("length", burst_.longest / 2, burst_.longest)
                : draw.any_time("length", burst_.longest / 32, burst_.longest);
   }
-  Duration soon(const Draw& draw) const { return draw.time("soon", kMillisecond, sketch_.exchange); }
-  Duration gap(const Draw& draw) const {
+  Duration soon(const RandomSource& draw) const { return draw.time("soon", kMillisecond, builder_.exchange); }
+  Duration gap(const RandomSource& draw) const {
     return odds().at_once.comes(draw, "at once")
                ? soon(draw)
                : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
   }
 
-  NodeId any_node(const Draw& draw) const { return sketch_.any_node(draw, "node"); }
+  NodeId any_node(const RandomSource& random) const { return builder_.any_node(random, "node"); }
   NodeId other_than(NodeId node) const { return node == burst_.focus ? burst_.peer : burst_.focus; }
-  NodeId node(const Draw& draw) const {
+  NodeId node(const RandomSource& random) const {
     const std::uint64_t which =
-        draw.number("which node", 1, odds().on_focus + odds().on_peer + odds().on_any);
+        random.number("which node", 1, odds().on_focus + odds().on_peer + odds().on_any);
     return which <= odds().on_focus                    ? burst_.focus
            : which <= odds().on_focus + odds().on_peer ? burst_.peer
-                                                       : any_node(draw);
+                                                       : any_node(random);
   }
 
   /// Just after the start of an earlier step, amid it, or after its end. Mostly that step is the last one.
-  Duration moment(const Draw& draw) const {
-    if (made_.empty()) return begin_ + soon(draw);
+  Duration moment(const RandomSource& random) const {
+    if (made_.empty()) return begin_ + soon(random);
     const Choice& earlier =
-        odds().aims_at_any.comes(draw, "any step") ? any_of(made_, draw, "step") : made_.back();
-    const std::uint64_t where = draw.number("where", 1, 4);
-    if (where == 1) return earlier.at + soon(draw);
+        odds().aims_at_any.comes(random, "any step") ? any_of(made_, random, "step") : made_.back();
+    const std::uint64_t where = random.number("where", 1, 4);
+    if (where == 1) return earlier.at + soon(random);
     if (where == 2 && earlier.length > kMillisecond)
-      return earlier.at + draw.time("amid", kMillisecond, earlier.length);
-    return earlier.at + earlier.length + gap(draw);
+      return earlier.at + random.time("amid", kMillisecond, earlier.length);
+    return earlier.at + earlier.length + gap(random);
   }
 
-  Step step_of(const Choice& choice) const {
-    faults::Stage stage = sketch_.stage(choice.node, choice.length);
-    stage.peer = other_than(choice.node);
-    return Sketch::narrowed(*choice.way, choice.draw, stage, choice.at);
+  TestStep step_of(const Choice& choice) const {
+    faults::GeneratorContext context = builder_.stage(choice.node, choice.length);
+    context.peer = other_than(choice.node);
+    return TestCaseBuilder::narrowed(*choice.generator, choice.random, context, choice.at);
   }
 
   void add(Choice choice) {
-    sketch_.add(step_of(choice));
-    if (!choice.way->drawing->has_length) choice.length = 0;
+    builder_.add(step_of(choice));
+    if (!choice.generator->generator->has_length) choice.length = 0;
     made_.push_back(choice);
   }
 
-  const Way* way_with(Effect effect, const Draw& draw) const {
-    return any_of(by_effect_.at(effect), draw, "way");
+  const StepGenerator* way_with(Effect effect, const RandomSource& random) const {
+    return any_of(by_effect_.at(effect), random, "way");
   }
 
-  void draw_step(const Draw& draw) {
-    Choice choice = {any_of(any_of(kinds_, draw, "kind"), draw, "way"), draw, node(draw), moment(draw),
-                     length(draw)};
-    if (choice.way->drawing->place == faults::Drawing::Place::aftermath) return draw_aftermath(choice);
-    const Choice* const last =
-        made_.empty() || made_.back().way->drawing->place != faults::Drawing::Place::anywhere ? nullptr
-                                                                                              : &made_.back();
-    if (last != nullptr && last->way->kind->known.effect == Effect::asks &&
-        odds().rival.comes(draw, "rival")) {
+  void draw_step(const RandomSource& random) {
+    Choice choice = {any_of(any_of(kinds_, random, "kind"), random, "way"), random, node(random),
+                     moment(random), length(random)};
+    if (choice.generator->generator->place == faults::FaultGenerator::Position::aftermath)
+      return draw_aftermath(choice);
+    const Choice* const last = made_.empty() || made_.back().generator->generator->place !=
+                                                    faults::FaultGenerator::Position::anywhere
+                                   ? nullptr
+                                   : &made_.back();
+    if (last != nullptr && last->generator->kind->known.effect == Effect::asks &&
+        odds().rival.comes(random, "rival")) {
       const auto other = static_cast<NodeId>(
-          (last->node + draw.number("other", 1, std::max<NodeId>(sketch_.members - 1, 1))) % sketch_.members);
-      choice = {last->way, odds().same_action.comes(draw, "same") ? last->draw : draw, other,
-                last->at + draw.any_time("rival at", sketch_.exchange), 0};
-    } else if (last != nullptr && odds().again.comes(draw, "again")) {
-      choice = {last->way, last->draw, last->node, last->at + last->length + gap(draw), last->length};
-    } else if (last != nullptr && odds().waits_for_line.comes(draw, "waits") &&
-               wait_for_line(step_of(choice), *last, draw)) {
+          (last->node + random.number("other", 1, std::max<NodeId>(builder_.members - 1, 1))) %
+          builder_.members);
+      choice = {last->generator, odds().same_action.comes(random, "same") ? last->random : random, other,
+                last->at + random.any_time("rival at", builder_.exchange), 0};
+    } else if (last != nullptr && odds().again.comes(random, "again")) {
+      choice = {last->generator, last->random, last->node, last->at + last->length + gap(random),
+                last->length};
+    } else if (last != nullptr && odds().waits_for_line.comes(random, "waits") &&
+               wait_for_line(step_of(choice), *last, random)) {
       return;
     }
     add(choice);
-    if (choice.way->kind->known.effect == Effect::stops && odds().prelude.comes(draw, "prelude"))
-      odds().impairs.comes(draw, "impairs") ? draw_impairment(draw.of("prelude"))
-                                            : draw_prelude(draw.of("prelude"));
+    if (choice.generator->kind->known.effect == Effect::stops && odds().prelude.comes(random, "prelude"))
+      odds().impairs.comes(random, "impairs") ? draw_impairment(random.of("prelude"))
+                                              : draw_prelude(random.of("prelude"));
   }
 
-  /// A way with one of these effects. Null if the menu lacks the effect that is drawn.
-  const Way* way_among(std::initializer_list<Effect> effects, const Draw& draw) const {
-    const Effect effect = draw.one_of("effect", effects);
-    return by_effect_.contains(effect) ? way_with(effect, draw) : nullptr;
+  /// A way with one of these effects. Null if the catalog lacks the effect that is drawn.
+  const StepGenerator* way_among(std::initializer_list<Effect> effects, const RandomSource& random) const {
+    const Effect effect = random.one_of("effect", effects);
+    return by_effect_.contains(effect) ? way_with(effect, random) : nullptr;
   }
 
   /// The earliest time for a step that leads up to another one.
@@ -153,90 +159,95 @@ class DeepDrawing {
 
   /// Adds a fault on what a node sends just before it goes down, and while it does. It takes effect after the
   /// restart.
-  void draw_prelude(const Draw& draw) {
+  void draw_prelude(const RandomSource& random) {
     const Choice& last = made_.back();
     if (preludes_.empty()) return;
-    const Duration at = std::max(last.at - draw.time("before", kMillisecond, burst_.longest / 2), earliest());
+    const Duration at =
+        std::max(last.at - random.time("before", kMillisecond, burst_.longest / 2), earliest());
     const Duration until_back = last.at - at + last.length;
-    sketch_.add(step_of({any_of(preludes_, draw, "way"), draw, last.node, at,
-                         until_back + sketch_.exchange + gap(draw)})
-                    .set_length(std::min(until_back, last.at - at + sketch_.exchange)));
+    builder_.add(step_of({any_of(preludes_, random, "way"), random, last.node, at,
+                          until_back + builder_.exchange + gap(random)})
+                     .set_length(std::min(until_back, last.at - at + builder_.exchange)));
   }
 
   /// Adds a fault on the node that goes down last, up to that moment. So the others are waiting for it, or
   /// suspect it.
-  void draw_impairment(const Draw& draw) {
+  void draw_impairment(const RandomSource& random) {
     const Choice& last = made_.back();
     const Duration at =
-        std::max(last.at - draw.time("before", burst_.longest / 4, burst_.longest), earliest());
+        std::max(last.at - random.time("before", burst_.longest / 4, burst_.longest), earliest());
     const Duration end =
-        last.at + (odds().ends_before.comes(draw, "ends before") ? -soon(draw) / 4 : soon(draw));
-    if (const Way* const way = way_among({Effect::pauses, Effect::separates, Effect::drops}, draw);
-        way != nullptr && end > at + kMillisecond)
-      sketch_.add(step_of({way, draw, last.node, at, (end - at) / kMillisecond * kMillisecond}));
+        last.at + (odds().ends_before.comes(random, "ends before") ? -soon(random) / 4 : soon(random));
+    if (const StepGenerator* const generator =
+            way_among({Effect::pauses, Effect::separates, Effect::drops}, random);
+        generator != nullptr && end > at + kMillisecond)
+      builder_.add(step_of({generator, random, last.node, at, (end - at) / kMillisecond * kMillisecond}));
   }
 
   /// Adds a fault on messages or threads that lasts for the whole burst.
-  void draw_background(const Draw& draw) {
-    const Duration length = std::max(sketch_.test.steps_end() - begin_, burst_.longest);
-    if (const Way* const way = way_among({Effect::separates, Effect::drops, Effect::stalls}, draw))
-      sketch_.add(step_of({way, draw, node(draw), begin_, length}));
+  void draw_background(const RandomSource& random) {
+    const Duration length = std::max(builder_.test.steps_end() - begin_, burst_.longest);
+    if (const StepGenerator* const generator =
+            way_among({Effect::separates, Effect::drops, Effect::stalls}, random))
+      builder_.add(step_of({generator, random, node(random), begin_, length}));
   }
 
   /// Adds the step so that it waits for a line that faults like the last one have caused, if there is one.
-  bool wait_for_line(Step step, const Choice& last, const Draw& draw) {
-    const auto lines = sketch_.menu.rare_lines.find(last.way->kind->known.effect);
-    if (lines == sketch_.menu.rare_lines.end() || lines->second.empty()) return false;
-    step.when = {.log = any_of(lines->second, draw, "line"),
-                 .after = draw.any_time("after", burst_.longest / 8),
+  bool wait_for_line(TestStep step, const Choice& last, const RandomSource& random) {
+    const auto lines = builder_.catalog.rare_lines.find(last.generator->kind->known.effect);
+    if (lines == builder_.catalog.rare_lines.end() || lines->second.empty()) return false;
+    step.when = {.log = any_of(lines->second, random, "line"),
+                 .after = random.any_time("after", burst_.longest / 8),
                  .within = last.length + kSecond};
-    sketch_.add(step.set_at(last.at));
+    builder_.add(step.set_at(last.at));
 
     return true;
   }
 
   /// A node is down for long, and meanwhile the step is about it.
   void draw_aftermath(Choice choice) {
-    const Duration down = choice.draw.time("down", burst_.longest / 2, burst_.longest);
-    const Choice outage = {way_with(Effect::stops, choice.draw), choice.draw, choice.node, choice.at, down};
-    sketch_.add(step_of(outage).set("nodes", scenario::Selector::of_nodes({choice.node})));
+    const Duration down = choice.random.time("down", burst_.longest / 2, burst_.longest);
+    const Choice outage = {way_with(Effect::stops, choice.random), choice.random, choice.node, choice.at,
+                           down};
+    builder_.add(step_of(outage).set("nodes", scenario::Selector::of_nodes({choice.node})));
     made_.push_back(outage);
-    if (odds().aftermath_waits_for_line.comes(choice.draw, "waits") &&
-        wait_for_line(step_of(choice), outage, choice.draw))
+    if (odds().aftermath_waits_for_line.comes(choice.random, "waits") &&
+        wait_for_line(step_of(choice), outage, choice.random))
       return;
-    choice.at += choice.draw.time("meanwhile", down / 4, down - kMillisecond);
+    choice.at += choice.random.time("meanwhile", down / 4, down - kMillisecond);
     add(choice);
   }
 
   /// Some nodes each get an action. It must take effect, also if its first news is lost.
-  void draw_work(const Draw& draw) {
+  void draw_work(const RandomSource& random) {
     const Duration at =
-        sketch_.test.steps_end() + draw.any_time("at", burst_.longest / 32, burst_.longest / 4);
-    std::vector<NodeId> workers = sketch_.shuffled(draw);
-    workers.resize(std::min<std::size_t>(odds().workers.drawn(draw, "workers"), workers.size()));
+        builder_.test.steps_end() + random.any_time("at", burst_.longest / 32, burst_.longest / 4);
+    std::vector<NodeId> workers = builder_.shuffled(random);
+    workers.resize(std::min<std::size_t>(odds().workers.drawn(random, "workers"), workers.size()));
     for (const NodeId worker : workers) {
-      const Draw own = draw.of(std::to_string(worker));
-      if (!cuts_.empty() && !odds().work_is_heard.comes(draw, "is heard"))
+      const RandomSource own = random.of(std::to_string(worker));
+      if (!cuts_.empty() && !odds().work_is_heard.comes(random, "is heard"))
         add({any_of(cuts_, own, "cut"), own.of("cut"), worker, at, kSecond});
       add({way_with(Effect::asks, own), own, worker, at + soon(own), 0});
     }
   }
 
-  Sketch& sketch_;
+  TestCaseBuilder& builder_;
   const DeepBurst& burst_;
   Duration begin_;
-  std::map<Effect, Ways> by_effect_;
-  Ways preludes_;
-  Ways aftermaths_;
-  Ways cuts_;  // that part a node from others
-  std::vector<Ways> kinds_;
+  std::map<Effect, StepGenerators> by_effect_;
+  StepGenerators preludes_;
+  StepGenerators aftermaths_;
+  StepGenerators cuts_;  // that part a node from others
+  std::vector<StepGenerators> kinds_;
   std::vector<Choice> made_;
 };
 
 }  // namespace
 
-void draw_deep_burst(Sketch& sketch, const DeepBurst& burst, const Draw& draw, Duration begin) {
-  DeepDrawing(sketch, burst, begin).run(draw);
+void draw_deep_burst(TestCaseBuilder& builder, const DeepBurst& burst, const RandomSource& random,
+                     Duration begin) {
+  DeepBurstGenerator(builder, burst, begin).run(random);
 }
 
 }  // namespace hearsay::testgen

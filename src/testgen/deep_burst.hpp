@@ -4,12 +4,12 @@
 
 #include <cstdint>
 
-#include "testgen/sketch.hpp"
+#include "testgen/test_case_builder.hpp"
 
 namespace hearsay::testgen {
 
 struct DeepBurst {
-  faults::Draw kinds;  ///< bursts that share it have the same few kinds of step, so those repeat
+  faults::RandomSource kinds;  ///< bursts that share it have the same few kinds of step, so those repeat
   std::uint64_t steps;
   std::uint64_t variety;  ///< how many kinds
   Duration longest;       ///< step
@@ -21,6 +21,7 @@ struct DeepBurst {
 /// Adds a burst from `begin` on. Each step is aimed at an earlier one: it competes with that step,
 /// falls into it, follows it closely, or waits for a rare line that it causes in a log. Then the cluster
 /// often gets ordinary work, which shows what the steps broke.
-void draw_deep_burst(Sketch& sketch, const DeepBurst& burst, const faults::Draw& draw, Duration begin);
+void draw_deep_burst(TestCaseBuilder& builder, const DeepBurst& burst, const faults::RandomSource& random,
+                     Duration begin);
 
 }  // namespace hearsay::testgen

@@ -12,83 +12,88 @@
 #include "testgen/deep_burst.hpp"
 #include "testgen/load.hpp"
 #include "testgen/pairs.hpp"
-#include "testgen/sketch.hpp"
+#include "testgen/test_case_builder.hpp"
 
 namespace hearsay::testgen {
 namespace {
 
-using faults::Draw;
-using Place = faults::Drawing::Place;
+using faults::RandomSource;
+using Place = faults::FaultGenerator::Position;
 
 constexpr std::uint64_t kRunsOfSeed = 1'000'000;
 constexpr Duration kToAnswer = 150 * kMillisecond;  // until the next tick of a server
 constexpr Duration kTripsOfHandshake = 7;
-bool joins(const Way* way) { return way->kind->known.effect == scenario::Effect::joins; }
+bool joins(const StepGenerator* generator) {
+  return generator->kind->known.effect == scenario::Effect::joins;
+}
 
-bool crashes_many_programs(const Step& step) {
-  return step.drawing != nullptr && step.drawing->crashes_many_programs;
+bool crashes_many_programs(const TestStep& step) {
+  return step.generator != nullptr && step.generator->crashes_many_programs;
 }
 
 class Generator {
  public:
-  Generator(const Menu& menu, std::uint64_t seed)
-      : menu_(menu),
-        scale_(menu.scale),
+  Generator(const FaultCatalog& catalog, std::uint64_t seed)
+      : catalog_(catalog),
+        scale_(catalog.scale),
         turn_(turn_of(scale_, number_of_run(seed))),
-        draw_(Key(seed, "search")),
-        sketch_{menu, menu.blank} {
+        random_(RandomKey(seed, "search")),
+        builder_{catalog, catalog.blank} {
     test_.seed = seed;
     test_.shape = &shape_;
-    test_.has_full_ending = shape_.full_ending.comes(draw_, "full ending");
+    test_.has_full_ending = shape_.full_ending.comes(random_, "full ending");
     if (scale_.recheck)
       test_.set_text("clients", "recheck", format_duration(*scale_.recheck)).length = kSecond;
   }
 
   TestCase run() {
-    const Ways lasting = ways([](const Way* way) { return way->drawing->may_last; }, false);
+    const StepGenerators lasting =
+        ways([](const StepGenerator* generator) { return generator->generator->may_last; }, false);
     if (shape_.steps == Steps::long_fault && !lasting.empty())
       return draw_long_fault(*lasting[turn_.count / 2 % lasting.size()]);
-    if (shape_.steps == Steps::pairs && !menu_.pairs.empty()) return draw_run_of_pairs();
+    if (shape_.steps == Steps::pairs && !catalog_.pairs.empty()) return draw_run_of_pairs();
     draw_cluster(shape_.late);
     draw_knobs();
     if (shape_.steps == Steps::bursts)
       draw_bursts();
     else if (shape_.steps != Steps::none)
       draw_rounds_of_chains();
-    if (Chance{menu_.writes_one_in}.comes(draw_, "has writes"))
-      draw_load(sketch_, turn_, draw_, end_, chains_);
+    if (OneIn{catalog_.writes_one_in}.comes(random_, "has writes"))
+      draw_load(builder_, turn_, random_, end_, chains_);
     draw_step_at_rest();
     if (number_of_run(test_.seed) < odds().gentle_runs) std::erase_if(test_.steps, crashes_many_programs);
-    std::ranges::stable_sort(test_.steps, {}, &Step::at);
+    std::ranges::stable_sort(test_.steps, {}, &TestStep::at);
     return std::move(test_);
   }
 
  private:
-  using Steps = Shape::Steps;
+  using Steps = RunShape::Steps;
 
-  /// Some ways of the menu, in an order that stays for the whole search.
-  Ways ways(auto is_wanted, bool is_weighted = true) const {
-    Ways all;
-    for (const Way& way : menu_.ways)
-      if (is_wanted(&way) && way.drawing->least_nodes <= test_.nodes)
-        all.insert(all.end(), is_weighted ? way.drawing->weight : 1, &way);
-    Ways shuffled;
+  /// Some ways of the catalog, in an order that stays for the whole search.
+  StepGenerators ways(auto is_wanted, bool is_weighted = true) const {
+    StepGenerators all;
+    for (const StepGenerator& generator : catalog_.generators)
+      if (is_wanted(&generator) && generator.generator->min_nodes <= test_.nodes)
+        all.insert(all.end(), is_weighted ? generator.generator->weight : 1, &generator);
+    StepGenerators shuffled;
     for (const NodeId place :
-         Draw(Key(test_.seed / kRunsOfSeed, "turns")).shuffled(static_cast<NodeId>(all.size())))
+         RandomSource(RandomKey(test_.seed / kRunsOfSeed, "turns")).shuffled(static_cast<NodeId>(all.size())))
       shuffled.push_back(all[place]);
     return shuffled;
   }
-  Ways placed(Place place) const {
-    return ways([place](const Way* way) { return way->drawing->place == place && !joins(way); });
+  StepGenerators placed(Place place) const {
+    return ways([place](const StepGenerator* generator) {
+      return generator->generator->place == place && !joins(generator);
+    });
   }
 
-  void end_round() { sketch_.add(step_of("settle", "settle", "", end_)); }
+  void end_round() { builder_.add(step_of("settle", "settle", "", end_)); }
 
   void draw_rounds_of_chains() {
-    const std::uint64_t rounds = shape_.rounds.drawn(draw_, "rounds");
+    const std::uint64_t rounds = shape_.rounds.drawn(random_, "rounds");
     for (std::uint64_t round = 0; round < rounds; ++round) {
       if (round > 0) end_round();
-      draw_chains(draw_.of(fmt::format("round {}", round)), rounds - 1 - round);
+      draw_chains(random_.of(fmt::format("round {}", round)), rounds - 1 - round);
     }
   }
 
@@ -96,23 +101,23 @@ class Generator {
   void draw_bursts() {
     constexpr std::size_t kEnoughSteps = 150;  // one more round stays within the limit of a scenario
     constexpr Duration kAroundBurst = kSecond / 2;
-    const Duration time = scale_.turn * static_cast<Duration>(shape_.turns.drawn(draw_, "turns"));
-    longest_ = any_of(shape_.tempos, draw_, "tempo");
+    const Duration time = scale_.turn * static_cast<Duration>(shape_.turns.drawn(random_, "turns"));
+    longest_ = any_of(shape_.tempos, random_, "tempo");
     Duration begin = 0;
     NodeId focus = 0;
     for (Duration round = 0; end_ + round * scale_.turn / 2 < time && test_.steps.size() < kEnoughSteps;
          ++round) {
-      const Draw own = draw_.of(fmt::format("round {}", round));
+      const RandomSource own = random_.of(fmt::format("round {}", round));
       if (round > 0) end_round();
       begin = end_ + kAroundBurst;
       if (members_ < test_.nodes) draw_chain(own.of("join"), *ways(joins).front(), members_++, begin);
       const std::vector<NodeId> order =
-          sketch_.shuffled(odds().keeps_focus.comes(draw_, "keeps its focus") ? draw_ : own);
+          builder_.shuffled(odds().keeps_focus.comes(random_, "keeps its focus") ? random_ : own);
       focus = order.front();
-      draw_deep_burst(sketch_,
-                      {.kinds = odds().keeps_kinds.comes(draw_, "keeps its kinds") ? draw_ : own,
+      draw_deep_burst(builder_,
+                      {.kinds = odds().keeps_kinds.comes(random_, "keeps its kinds") ? random_ : own,
                        .steps = shape_.steps_of_burst.drawn(own, "steps"),
-                       .variety = shape_.variety.drawn(draw_, "variety"),
+                       .variety = shape_.variety.drawn(random_, "variety"),
                        .longest = longest_,
                        .until = std::max(time, begin + 2 * longest_),
                        .focus = focus,
@@ -120,50 +125,51 @@ class Generator {
                       own, begin);
       end_ = test_.steps_end() + kAroundBurst;
     }
-    draw_ending(draw_.of("ending"), odds().ending_amid.comes(draw_, "amid") ? begin : end_,
-                odds().ending_on_focus.comes(draw_, "on the focus") ? std::optional(focus) : std::nullopt);
+    draw_ending(random_.of("ending"), odds().ending_amid.comes(random_, "amid") ? begin : end_,
+                odds().ending_on_focus.comes(random_, "on the focus") ? std::optional(focus) : std::nullopt);
     end_ = test_.steps_end();
   }
 
   /// The detection was measured with the default of each knob, so those stay. In the end, a death must be
   /// noticed.
   TestCase draw_run_of_pairs() {
-    const std::vector<std::size_t> places =
-        pairs_of_turn(menu_, Draw(Key(test_.seed / kRunsOfSeed, "pairs")), turn_.count);
-    const auto late = static_cast<NodeId>(std::ranges::count_if(places, [this](std::size_t place) {
-      return joins(&menu_.ways[menu_.pairs[place].first.way]) ||
-             joins(&menu_.ways[menu_.pairs[place].second.way]);
+    const std::vector<std::size_t> indices =
+        pairs_of_turn(catalog_, RandomSource(RandomKey(test_.seed / kRunsOfSeed, "pairs")), turn_.count);
+    const auto late = static_cast<NodeId>(std::ranges::count_if(indices, [this](std::size_t index) {
+      return joins(&catalog_.generators[catalog_.pairs[index].first.way]) ||
+             joins(&catalog_.generators[catalog_.pairs[index].second.way]);
     }));
-    draw_cluster(late, late + (menu_.program.programs.server.value().roles.empty() ? 0 : 1));
-    if (Chance{menu_.writes_one_in}.comes(draw_, "has writes")) test_.interval = scale_.turn / 5;
-    const NodeId focus = draw_pairs(sketch_, places, draw_);
+    draw_cluster(late, late + (catalog_.program.programs.server.value().roles.empty() ? 0 : 1));
+    if (OneIn{catalog_.writes_one_in}.comes(random_, "has writes")) test_.interval = scale_.turn / 5;
+    const NodeId focus = draw_pairs(builder_, indices, random_);
     end_ = test_.steps_end() + scale_.pause_after;
     longest_ = scale_.turn;
     if (destroys_ > 0) {
       end_round();
-      draw_ending(draw_.of("ending"), end_ + scale_.pause_before,
-                  odds().ending_on_focus.comes(draw_, "on the focus") ? std::optional(focus) : std::nullopt);
+      draw_ending(
+          random_.of("ending"), end_ + scale_.pause_before,
+          odds().ending_on_focus.comes(random_, "on the focus") ? std::optional(focus) : std::nullopt);
     }
     if (test_.interval > 0)
       test_.versions = static_cast<std::uint64_t>((test_.steps_end() + scale_.turn) / test_.interval);
-    std::ranges::stable_sort(test_.steps, {}, &Step::at);
+    std::ranges::stable_sort(test_.steps, {}, &TestStep::at);
     return std::move(test_);
   }
 
   /// May add actions that need a settled cluster, after all others.
   void draw_step_at_rest() {
-    const Ways all = placed(Place::at_rest);
-    const Draw draw = draw_.of("at rest");
-    if (all.empty() || !odds().step_at_rest.comes(draw, "comes")) return;
-    const NodeId focus = sketch_.any_node(draw, "focus");
-    for (std::uint64_t i = 0; i < odds().steps_at_rest.drawn(draw, "steps"); ++i) {
-      const Draw own = i == 0 ? draw : draw.of(std::to_string(i));
-      Step step = any_of(all, own, "way")->step(own, sketch_.stage(focus, 0), 0);
-      const std::optional<Duration> calm =
-          menu_.program.programs.server.value().actions.at(scenario::action_of(step)).calm;
-      if (i > 0 && !calm) return;
-      sketch_.add(step.set_at(test_.steps_end() + calm.value_or(scenario::kCalmBeforeAction) +
-                              (i == 0 ? scale_.turn : sketch_.exchange)));
+    const StepGenerators all = placed(Place::at_rest);
+    const RandomSource random = random_.of("at rest");
+    if (all.empty() || !odds().step_at_rest.comes(random, "comes")) return;
+    const NodeId focus = builder_.any_node(random, "focus");
+    for (std::uint64_t i = 0; i < odds().steps_at_rest.drawn(random, "steps"); ++i) {
+      const RandomSource own = i == 0 ? random : random.of(std::to_string(i));
+      TestStep step = any_of(all, own, "way")->step(own, builder_.stage(focus, 0), 0);
+      const std::optional<Duration> fault_free =
+          catalog_.program.programs.server.value().actions.at(scenario::action_of(step)).fault_free;
+      if (i > 0 && !fault_free) return;
+      builder_.add(step.set_at(test_.steps_end() + fault_free.value_or(scenario::kFaultFreeBeforeAction) +
+                               (i == 0 ? scale_.turn : builder_.exchange)));
     }
   }
 
@@ -172,95 +178,98 @@ class Generator {
     for (const Knob& knob : test_.knobs())
       if (test_.choice_of(knob) == nullptr)
         test_.pin(knob, any_of(knob.choices,
-                               draw_.of(knob.group ? fmt::format("knobs of {}", *knob.group) : "knobs"),
+                               random_.of(knob.group ? fmt::format("knobs of {}", *knob.group) : "knobs"),
                                knob.name));
   }
 
-  TestCase draw_long_fault(const Way& way) {
-    const Duration length = static_cast<Duration>(shape_.seconds.drawn(draw_, "length")) * kSecond;
-    test_.nodes = menu_.nodes.value_or(shape_.nodes.drawn(draw_, "nodes"));
-    test_.versions = menu_.writes_one_in == 0 ? 0 : shape_.writes.drawn(draw_, "writes");
+  TestCase draw_long_fault(const StepGenerator& generator) {
+    const Duration length = static_cast<Duration>(shape_.seconds.drawn(random_, "length")) * kSecond;
+    test_.nodes = catalog_.nodes.value_or(shape_.nodes.drawn(random_, "nodes"));
+    test_.versions = catalog_.writes_one_in == 0 ? 0 : shape_.writes.drawn(random_, "writes");
     test_.interval = length / static_cast<Duration>(std::max<std::uint64_t>(test_.versions, 1));
-    const NodeId focus = any_of(scenario::targets_among(menu_.program.programs, test_.nodes), draw_, "focus");
-    sketch_.add(way.step(draw_, sketch_.stage(focus, length), scale_.turn / 10));
-    if (!menu_.program.programs.server) test_.set("clients", "reads", std::int64_t{0});
+    const NodeId focus =
+        any_of(scenario::targets_among(catalog_.program.programs, test_.nodes), random_, "focus");
+    builder_.add(generator.step(random_, builder_.stage(focus, length), scale_.turn / 10));
+    if (!catalog_.program.programs.server) test_.set("clients", "reads", std::int64_t{0});
     return std::move(test_);
   }
 
   /// The late nodes are the last ones. A cluster with roles needs more nodes, so that each role has some.
   void draw_cluster(NodeId wanted_late, NodeId more_nodes = 0) {
     constexpr NodeId kToForm = 3;
-    const std::optional<scenario::Server>& server = menu_.program.programs.server;
-    const bool has_roles = server && !server->roles.empty() && shape_.nodes.least < shape_.nodes.most;
-    Between nodes = {shape_.nodes.least + (has_roles ? 2 : 0), shape_.nodes.most + (has_roles ? 1 : 0)};
-    if (shape_.small.comes(draw_, "small"))
-      nodes.most = nodes.least;
-    else if (shape_.large.comes(draw_, "large"))
-      nodes.most = std::max<std::uint64_t>(turn_.lap->nodes, nodes.most + (has_roles ? 1 : 0));
-    test_.nodes = menu_.nodes.value_or(nodes.drawn(draw_, "nodes") + more_nodes);
+    const std::optional<scenario::Server>& server = catalog_.program.programs.server;
+    const bool has_roles = server && !server->roles.empty() && shape_.nodes.min < shape_.nodes.max;
+    NumberRange nodes = {shape_.nodes.min + (has_roles ? 2 : 0), shape_.nodes.max + (has_roles ? 1 : 0)};
+    if (shape_.small.comes(random_, "small"))
+      nodes.max = nodes.min;
+    else if (shape_.large.comes(random_, "large"))
+      nodes.max = std::max<std::uint64_t>(turn_.lap->nodes, nodes.max + (has_roles ? 1 : 0));
+    test_.nodes = catalog_.nodes.value_or(nodes.drawn(random_, "nodes") + more_nodes);
     const NodeId late = ways(joins).empty() ? 0 : std::min(wanted_late, test_.nodes - 1);
     members_ = std::max(std::min(kToForm, test_.nodes - std::min<NodeId>(late, 1)), test_.nodes - late);
-    destroys_ = std::min<NodeId>(menu_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
+    destroys_ = std::min<NodeId>(catalog_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
 
     if (!scale_.topologies.empty() && test_.find("nodes", "topology") == nullptr)
-      if (const std::string_view topology = any_of(scale_.topologies, draw_, "topology"); !topology.empty())
+      if (const std::string_view topology = any_of(scale_.topologies, random_, "topology"); !topology.empty())
         test_.set_text("nodes", "topology", std::string(topology));
-    sketch_.exchange = kToAnswer + kTripsOfHandshake *
-                                       test_.latency.emplace(any_of(odds().latencies, draw_, "latency")).high;
+    builder_.exchange =
+        kToAnswer +
+        kTripsOfHandshake * test_.latency.emplace(any_of(odds().latencies, random_, "latency")).high;
 
-    const Ways ordinary = placed(Place::anywhere);
-    next_lead_ = turn_.count * ((shape_.rounds.most * shape_.chains.most + 1) / 2);
-    std::ranges::copy_if(ordinary, std::back_inserter(half_), [&](const Way* way) {
-      return way->drawing->may_last || odds().way_in_run.comes(draw_, way->drawing->name);
+    const StepGenerators ordinary = placed(Place::anywhere);
+    next_lead_ = turn_.count * ((shape_.rounds.max * shape_.chains.max + 1) / 2);
+    std::ranges::copy_if(ordinary, std::back_inserter(half_), [&](const StepGenerator* generator) {
+      return generator->generator->may_last || odds().way_in_run.comes(random_, generator->generator->name);
     });
     if (half_.empty()) half_ = ordinary;
-    cuts_ = ways([](const Way* way) { return way->drawing->may_last; });
+    cuts_ = ways([](const StepGenerator* generator) { return generator->generator->may_last; });
   }
 
-  void draw_chains(const Draw& draw, std::uint64_t rounds_left) {
-    const Ways leads = placed(Place::anywhere);
+  void draw_chains(const RandomSource& random, std::uint64_t rounds_left) {
+    const StepGenerators leads = placed(Place::anywhere);
     if (leads.empty()) return;
-    longest_ = turn_.lap->fault / (shape_.short_round.comes(draw, "short") ? scale_.short_part : 1);
+    longest_ = turn_.lap->fault / (shape_.short_round.comes(random, "short") ? scale_.short_part : 1);
     const Duration begin = end_ + scale_.pause_before;
-    const std::uint64_t chains = shape_.chains.drawn(draw, "chains");
+    const std::uint64_t chains = shape_.chains.drawn(random, "chains");
     const auto late = static_cast<NodeId>((test_.nodes - members_ + rounds_left) / (rounds_left + 1));
     for (NodeId i = 0; i < late; ++i)
-      draw_chain(draw.of(fmt::format("join {}", i)), *ways(joins).front(), members_++, begin);
+      draw_chain(random.of(fmt::format("join {}", i)), *ways(joins).front(), members_++, begin);
     for (std::uint64_t i = std::min<std::uint64_t>(chains, std::uint64_t{2} * late); i < chains; ++i) {
-      const Draw own = draw.of(fmt::format("chain {}", i));
-      const Way& lead = *leads[next_lead_++ % leads.size()];
+      const RandomSource own = random.of(fmt::format("chain {}", i));
+      const StepGenerator& lead = *leads[next_lead_++ % leads.size()];
       if (lead.kind->takes_down != nullptr && scale_.quick_kills.comes(own, "dense"))
         longest_ = scale_.turn / 2;
-      draw_chain(own, lead, sketch_.any_node(own, "focus"), begin);
+      draw_chain(own, lead, builder_.any_node(own, "focus"), begin);
     }
-    if (rounds_left == 0 && shape_.ending.comes(draw, "has ending")) draw_ending(draw, begin);
+    if (rounds_left == 0 && shape_.ending.comes(random, "has ending")) draw_ending(random, begin);
     end_ = test_.steps_end() + scale_.pause_after;
   }
 
   /// The steps that give an excuse come last. A node that all others need to join keeps its address and its
   /// data.
-  void draw_ending(const Draw& draw, Duration begin, std::optional<NodeId> victim = {}) {
+  void draw_ending(const RandomSource& random, Duration begin, std::optional<NodeId> victim = {}) {
     const bool is_death =
-        destroys_ > 0 && (shape_.steps == Steps::pairs || (shape_.steps == Steps::bursts &&
-                                                           !odds().other_than_death.comes(draw, "no death")));
-    const Ways all = ways([&](const Way* way) {
-      return way->drawing->place == Place::destruction
-                 ? destroys_ > 0 && !(is_death && way->drawing->has_length)
-                 : way->drawing->place == Place::last_round && !is_death;
+        destroys_ > 0 &&
+        (shape_.steps == Steps::pairs ||
+         (shape_.steps == Steps::bursts && !odds().other_than_death.comes(random, "no death")));
+    const StepGenerators all = ways([&](const StepGenerator* generator) {
+      return generator->generator->place == Place::destruction
+                 ? destroys_ > 0 && !(is_death && generator->generator->has_length)
+                 : generator->generator->place == Place::last_round && !is_death;
     });
-    const NodeId first = scenario::has_one_contact(menu_.program.programs) ? 1 : 0;
+    const NodeId first = scenario::has_one_contact(catalog_.program.programs) ? 1 : 0;
     for (std::uint64_t i = 0; !all.empty() && first < members_ &&
-                              i < (destroys_ > 1 && odds().two_endings.comes(draw, "two") ? 2 : 1);
+                              i < (destroys_ > 1 && odds().two_endings.comes(random, "two") ? 2 : 1);
          ++i) {
-      const Draw own = draw.of(fmt::format("ending {}", i));
-      const Way& lead =
+      const RandomSource own = random.of(fmt::format("ending {}", i));
+      const StepGenerator& lead =
           i == 0 && shape_.steps == Steps::chains ? *all[turn_.count % all.size()] : *any_of(all, own, "way");
       const auto drawn =
           i == 0 && victim >= first
               ? *victim
               : static_cast<NodeId>(own.number(
                     "focus", first, odds().ending_on_first.comes(own, "first") ? first : members_ - 1));
-      const bool is_for_good = lead.drawing->place == Place::destruction && !lead.drawing->has_length;
+      const bool is_for_good = lead.generator->place == Place::destruction && !lead.generator->has_length;
       const std::optional<NodeId> focus = is_for_good ? next_mortal(drawn, first) : drawn;
       if (!focus) continue;
       const Duration at =
@@ -279,61 +288,64 @@ class Generator {
       const NodeId node = first + (drawn - first + i) % (members_ - first);
       std::set<NodeId> dead = deaths_in(test_);
       dead.insert(node);
-      if (!lost_group(menu_.program.programs, test_.nodes, dead)) return node;
+      if (!lost_group(catalog_.program.programs, test_.nodes, dead)) return node;
     }
     return {};
   }
 
   /// May add a step about a node that has died at `at`. After chains, it waits until all have missed that
   /// node.
-  void draw_aftermath(const Draw& draw, NodeId dead, Duration at) {
-    const Ways all = placed(Place::aftermath);
+  void draw_aftermath(const RandomSource& random, NodeId dead, Duration at) {
+    const StepGenerators all = placed(Place::aftermath);
     const bool has_bursts = shape_.steps == Steps::bursts;
-    if (all.empty() || !(has_bursts ? odds().aftermath_of_bursts : odds().aftermath).comes(draw, "after"))
+    if (all.empty() || !(has_bursts ? odds().aftermath_of_bursts : odds().aftermath).comes(random, "after"))
       return;
-    const Duration later = has_bursts ? draw.time("after at", scale_.turn / 10, 2 * scale_.turn)
-                                      : draw.time("after at", 3 * scale_.turn, 4 * scale_.turn);
-    sketch_.add(any_of(all, draw, "after")->step(draw, sketch_.stage(dead, longest_), at + later));
+    const Duration later = has_bursts ? random.time("after at", scale_.turn / 10, 2 * scale_.turn)
+                                      : random.time("after at", 3 * scale_.turn, 4 * scale_.turn);
+    builder_.add(any_of(all, random, "after")->step(random, builder_.stage(dead, longest_), at + later));
   }
 
   /// Adds a step that begins with the lead. If the node stays away, it lasts until the others have had time
   /// to miss it.
-  void draw_companion(const Draw& draw, const Way& lead, NodeId focus, Duration at) {
-    const Ways all = ways([&](const Way* way) {
-      return way->drawing->place == Place::companion && way->drawing->has_length == lead.drawing->has_length;
+  void draw_companion(const RandomSource& random, const StepGenerator& lead, NodeId focus, Duration at) {
+    const StepGenerators all = ways([&](const StepGenerator* generator) {
+      return generator->generator->place == Place::companion &&
+             generator->generator->has_length == lead.generator->has_length;
     });
-    if (all.empty() || odds().no_companion.comes(draw, "none")) return;
+    if (all.empty() || odds().no_companion.comes(random, "none")) return;
     const Duration length = longest_ + scale_.turn;
-    sketch_.add(any_of(all, draw, "way")->step(draw, sketch_.stage(focus, length), at).set_length(length));
+    builder_.add(
+        any_of(all, random, "way")->step(random, builder_.stage(focus, length), at).set_length(length));
   }
 
   /// Returns when the lead begins. Nothing can happen to a node before it joins.
-  Duration draw_chain(const Draw& draw, const Way& lead, NodeId focus, Duration begin,
+  Duration draw_chain(const RandomSource& random, const StepGenerator& lead, NodeId focus, Duration begin,
                       bool is_alone = false) {
     const std::uint64_t steps = is_alone       ? 1
-                                : joins(&lead) ? shape_.steps_of_chain.most
-                                               : shape_.steps_of_chain.drawn(draw, "steps");
-    const std::uint64_t place = joins(&lead) ? 0 : draw.number("place", 0, steps - 1);
-    Duration at = begin + draw.any_time("at", longest_ / scale_.start_part);
+                                : joins(&lead) ? shape_.steps_of_chain.max
+                                               : shape_.steps_of_chain.drawn(random, "steps");
+    const std::uint64_t index = joins(&lead) ? 0 : random.number("place", 0, steps - 1);
+    Duration at = begin + random.any_time("at", longest_ / scale_.start_part);
     Duration lead_at = at;
     chains_.push_back(test_.steps.size());
     for (std::uint64_t i = 0; i < steps; ++i) {
-      const Draw own = draw.of(fmt::format("step {}", i));
+      const RandomSource own = random.of(fmt::format("step {}", i));
       const bool cuts = joins(&lead) && !cuts_.empty() && odds().cut_after_join.comes(own, "cuts");
-      const Way& way = i == place ? lead : *any_of(cuts ? cuts_ : half_, own, "way");
+      const StepGenerator& generator = i == index ? lead : *any_of(cuts ? cuts_ : half_, own, "way");
       const Duration length = (joins(&lead) ? odds().short_after_join : odds().short_step).comes(own, "short")
                                   ? own.any_time("length", longest_)
                                   : own.time("length", longest_ / 2, longest_);
-      const bool strays = i != place && !joins(&lead) && odds().other_node.comes(own, "strays");
-      const faults::Stage here = sketch_.stage(strays ? sketch_.any_node(own, "node") : focus, length);
-      sketch_.add(Sketch::narrowed(way, own, here, at));
-      if (i == place) lead_at = at;
-      const Duration soon = own.time("soon", kMillisecond, sketch_.exchange);
+      const bool strays = i != index && !joins(&lead) && odds().other_node.comes(own, "strays");
+      const faults::GeneratorContext here =
+          builder_.stage(strays ? builder_.any_node(own, "node") : focus, length);
+      builder_.add(TestCaseBuilder::narrowed(generator, own, here, at));
+      if (i == index) lead_at = at;
+      const Duration soon = own.time("soon", kMillisecond, builder_.exchange);
       const std::uint64_t aim = own.number("aim", 0, 3);
       if (joins(&lead))
         at = lead_at + soon;
       else
-        at += aim < 2 || !way.drawing->has_length ? soon
+        at += aim < 2 || !generator.generator->has_length ? soon
               : aim == 2 && length <= scale_.turn
                   ? length + soon
                   : own.time("during", kMillisecond, length / 2 + kMillisecond);
@@ -341,18 +353,18 @@ class Generator {
     return lead_at;
   }
 
-  const Menu& menu_;
-  const Scale& scale_;
-  Turn turn_;
-  const Shape& shape_ = *turn_.shape;
+  const FaultCatalog& catalog_;
+  const SearchScale& scale_;
+  ShapeTurn turn_;
+  const RunShape& shape_ = *turn_.shape;
 
-  Draw draw_;
-  Sketch sketch_;
-  TestCase& test_ = sketch_.test;
-  NodeId& members_ = sketch_.members;
+  RandomSource random_;
+  TestCaseBuilder builder_;
+  TestCase& test_ = builder_.test;
+  NodeId& members_ = builder_.members;
   NodeId destroys_ = 0;  // how many it may
-  Ways half_;            // for the steps that lead no chain
-  Ways cuts_;
+  StepGenerators half_;  // for the steps that lead no chain
+  StepGenerators cuts_;
   std::uint64_t next_lead_ = 0;
   Duration longest_ = 0;             // a step of this round
   Duration end_ = 0;                 // of the last round so far
@@ -368,6 +380,6 @@ std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number) {
 
 std::uint64_t number_of_run(std::uint64_t seed) { return seed % kRunsOfSeed; }
 
-TestCase generate(const Menu& menu, std::uint64_t seed) { return Generator(menu, seed).run(); }
+TestCase generate(const FaultCatalog& catalog, std::uint64_t seed) { return Generator(catalog, seed).run(); }
 
 }  // namespace hearsay::testgen

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "testgen/menu.hpp"
+#include "testgen/fault_catalog.hpp"
 
 namespace hearsay::testgen {
 
@@ -14,6 +14,6 @@ std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number);
 std::uint64_t number_of_run(std::uint64_t seed);
 
 /// Draws a run of the shape whose turn it is: see shapes.hpp.
-TestCase generate(const Menu& menu, std::uint64_t seed);
+TestCase generate(const FaultCatalog& catalog, std::uint64_t seed);
 
 }  // namespace hearsay::testgen

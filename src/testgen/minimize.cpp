@@ -21,7 +21,7 @@ constexpr std::uint64_t kSeeds = 4;  // to try if a smaller run needs other rand
 constexpr std::array<std::uint32_t, 15> kSizes = {1,  2,  3,  4,   5,   7,     10,    15,
                                                   20, 30, 50, 100, 300, 1'000, 10'000};
 
-bool ends_round(const Step& step) { return step.effect == scenario::Effect::settles; }
+bool ends_round(const TestStep& step) { return step.effect == scenario::Effect::settles; }
 
 /// Lets a run of servers end with its steps, and its writes soon after them.
 void trim_end(TestCase& test) {
@@ -34,8 +34,8 @@ void trim_end(TestCase& test) {
 
 /// Takes out the steps after `from` and up to `to`. The later ones come that much sooner.
 void cut_out(TestCase& test, Tick from, Tick to) {
-  std::erase_if(test.steps, [&](const Step& step) { return from < step.at() && step.at() <= to; });
-  for (Step& step : test.steps)
+  std::erase_if(test.steps, [&](const TestStep& step) { return from < step.at() && step.at() <= to; });
+  for (TestStep& step : test.steps)
     if (step.at() > to) step.set_at(step.at() - (to - std::max<Tick>(from, 0)));
   trim_end(test);
 }
@@ -43,10 +43,10 @@ void cut_out(TestCase& test, Tick from, Tick to) {
 /// When the rounds end that another one follows, after -1 for the start.
 std::vector<Tick> ends_of_rounds(const TestCase& test) {
   Tick last = 0;
-  for (const Step& step : test.steps)
+  for (const TestStep& step : test.steps)
     if (!ends_round(step)) last = std::max(last, step.at());
   std::vector<Tick> ends = {-1};
-  for (const Step& step : test.steps)
+  for (const TestStep& step : test.steps)
     if (ends_round(step) && step.at() < last) ends.push_back(step.at());
   std::ranges::sort(ends);
   return ends;
@@ -55,10 +55,10 @@ std::vector<Tick> ends_of_rounds(const TestCase& test) {
 /// Takes out the whole seconds before and between the steps in which nothing acts.
 TestCase without_gaps(const TestCase& test) {
   TestCase sooner = test;
-  std::ranges::stable_sort(sooner.steps, {}, &Step::at);
+  std::ranges::stable_sort(sooner.steps, {}, &TestStep::at);
   Duration saved = 0;
   Duration busy = 0;
-  for (Step& step : sooner.steps) {
+  for (TestStep& step : sooner.steps) {
     saved += std::max<Duration>((step.at() - busy) / kSecond - 2, 0) * kSecond;
     busy = std::max(busy, step.end(test.nodes));
     step.set_at(step.at() - saved);
@@ -68,7 +68,7 @@ TestCase without_gaps(const TestCase& test) {
 }
 
 /// Some of the nodes of a step, each of which may stand for all. Nodes with a role are mostly the later ones.
-std::vector<NodeId> single_nodes(const Step& step, NodeId all) {
+std::vector<NodeId> single_nodes(const TestStep& step, NodeId all) {
   if (!step.has("nodes")) return {};
   const auto& nodes = step.get<scenario::Selector>("nodes");
   if (nodes.drawn_anew() || (nodes.ranges.size() == 1 && nodes.ranges[0].first == nodes.ranges[0].last))
@@ -83,16 +83,16 @@ std::vector<NodeId> single_nodes(const Step& step, NodeId all) {
 
 class Minimizer {
  public:
-  Minimizer(TestCase failing, Oracle& oracle, const Limits& limits)
+  Minimizer(TestCase failing, Oracle& oracle, const MinimizerLimits& limits)
       : candidates_(std::move(failing), oracle, limits.program), oracle_(oracle), limits_(limits) {}
 
-  Minimal run() {
+  MinimalTestCase run() {
     keep_last_rounds();
     remove_rounds();
     oracle_.advanced(0.2);
     limits_.is_expensive ? make_cheaper() : make_simpler();
     oracle_.advanced(0.8);
-    Minimal found = {test_, thresholds_.found(), test_.steps};
+    MinimalTestCase found = {test_, thresholds_.found(), test_.steps};
     for (std::string before; std::exchange(before, test_.toml()) != test_.toml();) polish();
     if (limits_.is_expensive && found.test != test_ && !oracle_.is_spent()) {
       thresholds_.find_again();  // a report shows them beside the smallest run
@@ -182,20 +182,20 @@ class Minimizer {
   /// Takes out all steps of one kind at a time, the most frequent first. A long list has many kinds, and a
   /// bug needs few. Each action is a kind of its own.
   void remove_kinds() {
-    constexpr std::ptrdiff_t kLeastSteps = 3;
-    constexpr std::size_t kLeastKinds = 6;  // of fewer, most are needed
-    const auto kind_of = [](const Step& step) {
+    constexpr std::ptrdiff_t kMinSteps = 3;
+    constexpr std::size_t kMinKinds = 6;  // of fewer, most are needed
+    const auto kind_of = [](const TestStep& step) {
       return step.effect == scenario::Effect::asks ? scenario::action_of(step) : step.kind;
     };
     std::map<std::string, std::ptrdiff_t> counts;
-    for (const Step& step : test_.steps) ++counts[kind_of(step)];
+    for (const TestStep& step : test_.steps) ++counts[kind_of(step)];
     std::multimap<std::ptrdiff_t, std::string, std::greater<>> kinds;
     for (const auto& [kind, count] : counts)
-      if (count >= kLeastSteps && counts.size() >= kLeastKinds) kinds.emplace(count, kind);
+      if (count >= kMinSteps && counts.size() >= kMinKinds) kinds.emplace(count, kind);
     std::vector<Change> changes;
     for (const auto& [count, kind] : kinds)
       changes.emplace_back([&, &name = kind](TestCase& test) {
-        std::erase_if(test.steps, [&](const Step& step) { return kind_of(step) == name; });
+        std::erase_if(test.steps, [&](const TestStep& step) { return kind_of(step) == name; });
       });
     candidates_.take_each(changes);
   }
@@ -208,7 +208,7 @@ class Minimizer {
       for (auto end = std::ssize(test_.steps); end > 0;) {
         std::vector<TestCase> smaller;
         for (auto last = end; last > 0; last -= size) {
-          std::vector<Step>& steps = smaller.emplace_back(test_).steps;
+          std::vector<TestStep>& steps = smaller.emplace_back(test_).steps;
           steps.erase(steps.begin() + std::max<std::ptrdiff_t>(last - size, 0), steps.begin() + last);
         }
         const std::vector<Result> results = candidates_.take_first(smaller);
@@ -221,7 +221,7 @@ class Minimizer {
   /// Tries what each kind calls milder, one node in the place of several or of a role, all traffic in the
   /// place of a part, and a fixed time in the place of a line of the log.
   void make_milder() {
-    constexpr std::size_t kMostNodes = 5;
+    constexpr std::size_t kMaxNodes = 5;
     std::vector<Change> changes;
     for (std::size_t i = 0; i < test_.steps.size(); ++i) {
       const auto add = [&](auto change) {
@@ -229,18 +229,18 @@ class Minimizer {
       };
       for (const auto& milder : test_.steps[i].declaration->milder)
         if (test_.steps[i].has(milder.first))
-          add([&milder](Step& step) { step.set(milder.first, milder.second); });
-      if (test_.steps[i].limit > 1U) add([](Step& step) { step.limit = 1; });
-      add([](Step& step) {
+          add([&milder](TestStep& step) { step.set(milder.first, milder.second); });
+      if (test_.steps[i].limit > 1U) add([](TestStep& step) { step.limit = 1; });
+      add([](TestStep& step) {
         step.protocol.clear();
         step.port = 0;
         step.opened_by = {};
       });
-      add([](Step& step) { step.when.reset(); });
-      for (std::size_t place = 0; place < kMostNodes; ++place)
-        add([place, all = test_.nodes](Step& step) {
-          if (const std::vector<NodeId> some = single_nodes(step, all); place < some.size())
-            step.set("nodes", scenario::Selector::of_nodes({some[place]}));
+      add([](TestStep& step) { step.when.reset(); });
+      for (std::size_t index = 0; index < kMaxNodes; ++index)
+        add([index, all = test_.nodes](TestStep& step) {
+          if (const std::vector<NodeId> some = single_nodes(step, all); index < some.size())
+            step.set("nodes", scenario::Selector::of_nodes({some[index]}));
         });
     }
     candidates_.take_each(changes);
@@ -310,7 +310,7 @@ class Minimizer {
     constexpr Duration kSlower = 3;
     std::vector<TestCase> smaller;
     for (std::int64_t less = 1; less <= 3 && test_.versions > 3; ++less)
-      for (Step& step : smaller.emplace_back(publishing(test_, less, kSlower * test_.writes_end())).steps)
+      for (TestStep& step : smaller.emplace_back(publishing(test_, less, kSlower * test_.writes_end())).steps)
         for (Duration* const time : {&step.window.at, &step.window.every}) *time *= kSlower;
     candidates_.take_first(smaller);
   }
@@ -325,7 +325,7 @@ class Minimizer {
         keep_nodes(smaller.emplace_back(test_), less, limits_.program);
         smaller.back().seed += i;
         TestCase once = smaller.back();
-        for (Step& step : once.steps)
+        for (TestStep& step : once.steps)
           if (step.limit) step.limit = 1;
         if (once != smaller.back()) smaller.push_back(std::move(once));
       }
@@ -335,14 +335,14 @@ class Minimizer {
   Candidates candidates_;
   const TestCase& test_ = candidates_.test();
   Oracle& oracle_;
-  Limits limits_;
+  MinimizerLimits limits_;
   Thresholds thresholds_{candidates_, limits_};
   std::uint64_t too_few_versions_ = 0;
 };
 
 }  // namespace
 
-Minimal minimize(TestCase failing, Oracle& oracle, const Limits& limits) {
+MinimalTestCase minimize(TestCase failing, Oracle& oracle, const MinimizerLimits& limits) {
   return Minimizer(std::move(failing), oracle, limits).run();
 }
 

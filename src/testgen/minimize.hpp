@@ -37,9 +37,9 @@ class Oracle {
 
 /// How much of something the failure needs, with the seed of the test case.
 struct Threshold {
-  enum class Of : std::uint8_t { length, latency, nodes, writes, quiet, deltas, knob };
+  enum class Category : std::uint8_t { length, latency, nodes, writes, quiet, deltas, knob };
 
-  Of of;
+  Category of;
   std::int64_t fails = 0;                   ///< the least value that was seen to fail
   std::optional<std::int64_t> passes = {};  ///< the greatest value below it that was seen to pass
   bool is_least = false;                    ///< the least value that is worth a try fails, too
@@ -48,23 +48,23 @@ struct Threshold {
   std::optional<TestCase> passing = {};     ///< the test case of `passes`
 };
 
-struct Minimal {
+struct MinimalTestCase {
   TestCase test;
   std::vector<Threshold> thresholds = {};
-  std::vector<Step> steps = {};  ///< those that are left at these thresholds
+  std::vector<TestStep> steps = {};  ///< those that are left at these thresholds
 };
 
-struct Limits {
+struct MinimizerLimits {
   bool is_expensive = false;  ///< its nodes never rest, so a run costs much, and a few packets tell nothing
   bool keeps_nodes = false;   ///< while it finds the thresholds
   bool has_thresholds = true;
-  bool needs_all_nodes = false;     ///< they have different jobs, so fewer may fail for another reason
-  scenario::Programs program = {};  ///< for the names of nodes
+  bool needs_all_nodes = false;          ///< they have different jobs, so fewer may fail for another reason
+  scenario::ProgramConfig program = {};  ///< for the names of nodes
 };
 
 /// Cuts to the round that fails, and takes out steps, as delta debugging does. Then it makes one thing milder
 /// at a time, which gives the thresholds. Last it also tries other seeds and times. It never shortens the
 /// quiet time.
-Minimal minimize(TestCase failing, Oracle& oracle, const Limits& limits);
+MinimalTestCase minimize(TestCase failing, Oracle& oracle, const MinimizerLimits& limits);
 
 }  // namespace hearsay::testgen

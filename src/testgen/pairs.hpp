@@ -6,20 +6,22 @@
 #include <cstdint>
 #include <vector>
 
-#include "testgen/sketch.hpp"
+#include "testgen/test_case_builder.hpp"
 
 namespace hearsay::testgen {
 
-/// Returns all pairs that the ways of the menu allow: in both orders, on one node and on two peers, at each
-/// moment.
-std::vector<Pair> pairs_of(const Menu& menu);
+/// Returns all pairs that the ways of the catalog allow: in both orders, on one node and on two peers, at
+/// each moment.
+std::vector<StepPair> pairs_of(const FaultCatalog& catalog);
 
 /// Returns the places in `menu.pairs` for the run of pairs with this number. No pair comes twice before all
 /// have come. The order follows from `of_search` alone.
-std::vector<std::size_t> pairs_of_turn(const Menu& menu, const faults::Draw& of_search, std::uint64_t turn);
+std::vector<std::size_t> pairs_of_turn(const FaultCatalog& catalog, const faults::RandomSource& of_search,
+                                       std::uint64_t turn);
 
 /// Adds one round for each of those pairs, on the same focus. After each, a change must spread although its
 /// first messages are lost. Clients must write at each multiple of `test.interval`. Returns the focus.
-NodeId draw_pairs(Sketch& sketch, const std::vector<std::size_t>& places, const faults::Draw& draw);
+NodeId draw_pairs(TestCaseBuilder& builder, const std::vector<std::size_t>& indices,
+                  const faults::RandomSource& random);
 
 }  // namespace hearsay::testgen

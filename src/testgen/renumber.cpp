@@ -30,7 +30,7 @@ void visit_selector(scenario::Selector& selector, const Visit& visit) {
 }
 
 /// A name becomes the same sort of name of the new node. Names of no single node stay.
-void visit_names(std::vector<std::string>& names, NodeId nodes, const scenario::Programs& program,
+void visit_names(std::vector<std::string>& names, NodeId nodes, const scenario::ProgramConfig& program,
                  const Visit& visit) {
   for (std::string& name : names)
     for (NodeId node = 0; node < nodes; ++node) {
@@ -45,7 +45,7 @@ void visit_names(std::vector<std::string>& names, NodeId nodes, const scenario::
     }
 }
 
-void visit_step(Step& step, NodeId nodes, const scenario::Programs& program, const Visit& visit) {
+void visit_step(TestStep& step, NodeId nodes, const scenario::ProgramConfig& program, const Visit& visit) {
   for (scenario::Selector* selector : scenario::selectors_in(step)) visit_selector(*selector, visit);
   if (step.when) visit_selector(step.when->on, visit);
   for (auto& [parameter, value] : step.parameters)
@@ -58,11 +58,11 @@ void visit_groups(TestCase& test, const Visit& visit) {
   const scenario::Node* const written = test.find("nodes", "group");
   if (written == nullptr) return;
   scenario::Array groups = *written->as<scenario::Array>();
-  const scenario::Members any;
+  const scenario::ClusterNames any;
   for (scenario::Node& group : groups) {
     scenario::Node& nodes = std::get<scenario::Table>(group.value).find("nodes")->node;
     std::optional<scenario::Selector> selector =
-        scenario::selector(scenario::Selects::nodes, any).read(nodes).value;
+        scenario::selector(scenario::SelectorContext::nodes, any).read(nodes).value;
     if (!selector) continue;  // it names a group of the cluster
     visit_selector(*selector, visit);
     nodes = scenario::node_of(*selector);
@@ -71,17 +71,17 @@ void visit_groups(TestCase& test, const Visit& visit) {
 }
 
 /// Visits the sets of [cluster.groups], and drops those that have no node left. A random set gets at most
-/// `most` nodes.
-void visit_sets(TestCase& test, NodeId most, const Visit& visit) {
+/// `max` nodes.
+void visit_sets(TestCase& test, NodeId max, const Visit& visit) {
   const scenario::Node* const written = test.find("cluster", "groups");
   if (written == nullptr) return;
   scenario::Table sets;
-  const scenario::Members any;
+  const scenario::ClusterNames any;
   for (scenario::Member set : written->as<scenario::Table>()->members) {
     if (std::optional<scenario::Selector> selector =
-            scenario::selector(scenario::Selects::group, any).read(set.node).value) {
+            scenario::selector(scenario::SelectorContext::group, any).read(set.node).value) {
       visit_selector(*selector, visit);
-      selector->count = std::min(selector->count, most);
+      selector->count = std::min(selector->count, max);
       if (selector->kind == scenario::Selector::Kind::ids && selector->ranges.empty()) continue;
       set.node = scenario::node_of(*selector);
     }
@@ -93,7 +93,7 @@ void visit_sets(TestCase& test, NodeId most, const Visit& visit) {
 /// The nodes that matter most come first: the first that each value names, and one that each step leaves
 /// alone. Steps name the nodes of a set themselves, so the sets come last, and only if another key may name
 /// them.
-std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Programs& program) {
+std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::ProgramConfig& program) {
   Nodes wanted;
   Nodes others;
   std::set<NodeId> named;
@@ -108,7 +108,7 @@ std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Prog
     if (!named.empty() && other < test.nodes) others.push_back(other);
     named.clear();
   };
-  for (Step& step : test.steps) visit_step(step, test.nodes, program, note), note_other();
+  for (TestStep& step : test.steps) visit_step(step, test.nodes, program, note), note_other();
   visit_groups(test, note), note_other();
   wanted.insert(wanted.end(), others.begin(), others.end());
   if (test.find("network", "group") != nullptr || test.find("nodes", "group") != nullptr ||
@@ -123,7 +123,7 @@ std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Prog
 
 }  // namespace
 
-void keep_nodes(TestCase& test, NodeId count, const scenario::Programs& program) {
+void keep_nodes(TestCase& test, NodeId count, const scenario::ProgramConfig& program) {
   if (const std::uint32_t each = test.clients.value_or(0) / test.nodes; each > 0 && test.interval > 0)
     test.clients = each * count;
   const std::set<NodeId> kept = nodes_to_keep(test, count, program);
@@ -134,7 +134,7 @@ void keep_nodes(TestCase& test, NodeId count, const scenario::Programs& program)
         after.push_back(static_cast<NodeId>(std::distance(kept.begin(), place)));
     return after;
   };
-  for (Step& step : test.steps) visit_step(step, test.nodes, program, renumber);
+  for (TestStep& step : test.steps) visit_step(step, test.nodes, program, renumber);
   visit_groups(test, renumber);
   visit_sets(test, count, renumber);
   test.nodes = count;

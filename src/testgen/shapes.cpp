@@ -5,15 +5,15 @@
 namespace hearsay::testgen {
 namespace {
 
-using Steps = Shape::Steps;
-using Load = Shape::Load;
+using Steps = RunShape::Steps;
+using Load = RunShape::Load;
 
 /// The shapes in the order in which they come, spread evenly by their weights: a smooth weighted round robin.
-std::vector<const Shape*> cycle_of(const Scale& scale, std::uint64_t Shape::*weight) {
+std::vector<const RunShape*> cycle_of(const SearchScale& scale, std::uint64_t RunShape::*weight) {
   std::int64_t total = 0;
-  for (const Shape& shape : scale.shapes) total += static_cast<std::int64_t>(shape.*weight);
+  for (const RunShape& shape : scale.shapes) total += static_cast<std::int64_t>(shape.*weight);
   std::vector<std::int64_t> credits(scale.shapes.size());
-  std::vector<const Shape*> cycle;
+  std::vector<const RunShape*> cycle;
   while (std::ssize(cycle) < total) {
     for (std::size_t i = 0; i < credits.size(); ++i)
       credits[i] += static_cast<std::int64_t>(scale.shapes[i].*weight);
@@ -25,15 +25,15 @@ std::vector<const Shape*> cycle_of(const Scale& scale, std::uint64_t Shape::*wei
 }
 
 /// How many of the first runs of an endless cycle have these steps.
-std::uint64_t count_in(const std::vector<const Shape*>& cycle, std::uint64_t runs, Steps steps) {
+std::uint64_t count_in(const std::vector<const RunShape*>& cycle, std::uint64_t runs, Steps steps) {
   std::uint64_t count = 0;
   for (std::size_t i = 0; i < cycle.size(); ++i)
     if (cycle[i]->steps == steps) count += runs / cycle.size() + (i < runs % cycle.size() ? 1 : 0);
   return count;
 }
 
-DurationModel milliseconds_from(Duration least, Duration most) {
-  return {.low = least * kMillisecond, .high = most * kMillisecond};
+DurationModel milliseconds_from(Duration min, Duration max) {
+  return {.low = min * kMillisecond, .high = max * kMillisecond};
 }
 
 }  // namespace
@@ -42,126 +42,126 @@ DurationModel milliseconds_from(Duration least, Duration most) {
 // steps make more bursts in a second, and long ones let timeouts expire. A burst with few kinds, or a short
 // one, finds what a later restart would hide. A dense one finds what needs many steps. A slow server gets
 // only the first dozen runs, so those have every cheap shape.
-const Scale& scale_of_servers() {
+const SearchScale& scale_of_servers() {
   constexpr Duration kQuiet = 90 * kSecond;
   static const std::vector<Duration> tempos = {2 * kSecond, 6 * kSecond, 12 * kSecond, 24 * kSecond};
   static const std::vector<Duration> dense_tempos = {kSecond, 3 * kSecond, 7 * kSecond, 14 * kSecond};
-  static const Scale scale = {.shapes = {{.name = "joins",
-                                          .weight = 5,
-                                          .early_weight = 15,
-                                          .steps = Steps::chains,
-                                          .load = Load::steady,
-                                          .full_ending = {8},
-                                          .nodes = {6},
-                                          .late = 3,
-                                          .rounds = {3},
-                                          .chains = {2},
-                                          .steps_of_chain = {2, 3},
-                                          .ending = {4},
-                                          .short_round = {1}},
-                                         {.name = "pairs",
-                                          .weight = 28,
-                                          .early_weight = 15,
-                                          .steps = Steps::pairs,
-                                          .load = Load::steady,
-                                          .full_ending = {16},
-                                          .nodes = {3}},
-                                         {.name = "few kinds",
-                                          .weight = 28,
-                                          .early_weight = 13,
-                                          .steps = Steps::bursts,
-                                          .load = Load::steady,
-                                          .full_ending = {16},
-                                          .nodes = {3, 5},
-                                          .small = {2},
-                                          .large = {8},
-                                          .steps_of_burst = {6, 20},
-                                          .variety = {1, 3},
-                                          .turns = {2, 6},
-                                          .tempos = tempos},
-                                         {.name = "dense bursts",
-                                          .weight = 30,
-                                          .early_weight = 13,
-                                          .steps = Steps::bursts,
-                                          .load = Load::steady,
-                                          .full_ending = {16},
-                                          .nodes = {3, 5},
-                                          .small = {3},
-                                          .steps_of_burst = {12, 30},
-                                          .variety = {4, 8},
-                                          .turns = {2, 6},
-                                          .tempos = dense_tempos},
-                                         {.name = "broad",
-                                          .weight = 6,
-                                          .early_weight = 7,
-                                          .steps = Steps::chains,
-                                          .load = Load::steady,
-                                          .full_ending = {3},
-                                          .nodes = {3, 5},
-                                          .large = {4},
-                                          .rounds = {2, 3},
-                                          .chains = {2, 4},
-                                          .steps_of_chain = {2, 3},
-                                          .short_round = {2}},
-                                         {.name = "short bursts",
-                                          .weight = 22,
-                                          .early_weight = 8,
-                                          .steps = Steps::bursts,
-                                          .load = Load::steady,
-                                          .full_ending = {16},
-                                          .nodes = {3, 5},
-                                          .small = {2},
-                                          .large = {8},
-                                          .steps_of_burst = {2, 6},
-                                          .variety = {1, 4},
-                                          .turns = {2, 6},
-                                          .tempos = tempos},
-                                         {.name = "bursts with joins",
-                                          .weight = 7,
-                                          .early_weight = 4,
-                                          .steps = Steps::bursts,
-                                          .load = Load::steady,
-                                          .full_ending = {16},
-                                          .nodes = {4, 6},
-                                          .small = {2},
-                                          .large = {8},
-                                          .late = 2,
-                                          .steps_of_burst = {2, 12},
-                                          .variety = {1, 6},
-                                          .turns = {2, 6},
-                                          .tempos = tempos},
-                                         {.name = "backlog",
-                                          .weight = 1,
-                                          .steps = Steps::long_fault,
-                                          .load = Load::many,
-                                          .nodes = {3},
-                                          .seconds = {60},
-                                          .writes = {2'000, 4'000}},
-                                         {.name = "long outage",
-                                          .weight = 1,
-                                          .steps = Steps::long_fault,
-                                          .load = Load::few,
-                                          .nodes = {3},
-                                          .seconds = {1'080, 1'320},
-                                          .writes = {10}}},
-                              .early_runs = 77,
-                              .laps = {{40 * kSecond, kQuiet, 40, 5},
-                                       {40 * kSecond, kQuiet, 80, 7},
-                                       {120 * kSecond, kQuiet, 80, 7},
-                                       {40 * kSecond, kQuiet, 120, 9},
-                                       {300 * kSecond, kQuiet, 120, 5}},
-                              .turn = 10 * kSecond,
-                              .recheck = 500 * kMillisecond,
-                              .pause_before = kSecond,
-                              .pause_after = kSecond,
-                              .short_part = 5,
-                              .start_part = 4};
+  static const SearchScale scale = {.shapes = {{.name = "joins",
+                                                .weight = 5,
+                                                .early_weight = 15,
+                                                .steps = Steps::chains,
+                                                .load = Load::steady,
+                                                .full_ending = {8},
+                                                .nodes = {6},
+                                                .late = 3,
+                                                .rounds = {3},
+                                                .chains = {2},
+                                                .steps_of_chain = {2, 3},
+                                                .ending = {4},
+                                                .short_round = {1}},
+                                               {.name = "pairs",
+                                                .weight = 28,
+                                                .early_weight = 15,
+                                                .steps = Steps::pairs,
+                                                .load = Load::steady,
+                                                .full_ending = {16},
+                                                .nodes = {3}},
+                                               {.name = "few kinds",
+                                                .weight = 28,
+                                                .early_weight = 13,
+                                                .steps = Steps::bursts,
+                                                .load = Load::steady,
+                                                .full_ending = {16},
+                                                .nodes = {3, 5},
+                                                .small = {2},
+                                                .large = {8},
+                                                .steps_of_burst = {6, 20},
+                                                .variety = {1, 3},
+                                                .turns = {2, 6},
+                                                .tempos = tempos},
+                                               {.name = "dense bursts",
+                                                .weight = 30,
+                                                .early_weight = 13,
+                                                .steps = Steps::bursts,
+                                                .load = Load::steady,
+                                                .full_ending = {16},
+                                                .nodes = {3, 5},
+                                                .small = {3},
+                                                .steps_of_burst = {12, 30},
+                                                .variety = {4, 8},
+                                                .turns = {2, 6},
+                                                .tempos = dense_tempos},
+                                               {.name = "broad",
+                                                .weight = 6,
+                                                .early_weight = 7,
+                                                .steps = Steps::chains,
+                                                .load = Load::steady,
+                                                .full_ending = {3},
+                                                .nodes = {3, 5},
+                                                .large = {4},
+                                                .rounds = {2, 3},
+                                                .chains = {2, 4},
+                                                .steps_of_chain = {2, 3},
+                                                .short_round = {2}},
+                                               {.name = "short bursts",
+                                                .weight = 22,
+                                                .early_weight = 8,
+                                                .steps = Steps::bursts,
+                                                .load = Load::steady,
+                                                .full_ending = {16},
+                                                .nodes = {3, 5},
+                                                .small = {2},
+                                                .large = {8},
+                                                .steps_of_burst = {2, 6},
+                                                .variety = {1, 4},
+                                                .turns = {2, 6},
+                                                .tempos = tempos},
+                                               {.name = "bursts with joins",
+                                                .weight = 7,
+                                                .early_weight = 4,
+                                                .steps = Steps::bursts,
+                                                .load = Load::steady,
+                                                .full_ending = {16},
+                                                .nodes = {4, 6},
+                                                .small = {2},
+                                                .large = {8},
+                                                .late = 2,
+                                                .steps_of_burst = {2, 12},
+                                                .variety = {1, 6},
+                                                .turns = {2, 6},
+                                                .tempos = tempos},
+                                               {.name = "backlog",
+                                                .weight = 1,
+                                                .steps = Steps::long_fault,
+                                                .load = Load::many,
+                                                .nodes = {3},
+                                                .seconds = {60},
+                                                .writes = {2'000, 4'000}},
+                                               {.name = "long outage",
+                                                .weight = 1,
+                                                .steps = Steps::long_fault,
+                                                .load = Load::few,
+                                                .nodes = {3},
+                                                .seconds = {1'080, 1'320},
+                                                .writes = {10}}},
+                                    .early_runs = 77,
+                                    .laps = {{40 * kSecond, kQuiet, 40, 5},
+                                             {40 * kSecond, kQuiet, 80, 7},
+                                             {120 * kSecond, kQuiet, 80, 7},
+                                             {40 * kSecond, kQuiet, 120, 9},
+                                             {300 * kSecond, kQuiet, 120, 5}},
+                                    .turn = 10 * kSecond,
+                                    .recheck = 500 * kMillisecond,
+                                    .pause_before = kSecond,
+                                    .pause_after = kSecond,
+                                    .short_part = 5,
+                                    .start_part = 4};
   return scale;
 }
 
 // A Maelstrom program rests without work, so its runs can go far in nodes or in writes.
-const Scale& scale_of_maelstrom() {
-  static const Scale scale = {
+const SearchScale& scale_of_maelstrom() {
+  static const SearchScale scale = {
       .shapes =
           {{.name = "plain",
             .weight = 37,
@@ -217,9 +217,9 @@ const Scale& scale_of_maelstrom() {
   return scale;
 }
 
-const Odds& odds() {
+const SharedOdds& odds() {
   using scenario::Effect;
-  static const Odds all = {
+  static const SharedOdds all = {
       .latencies = {milliseconds_from(1, 5), milliseconds_from(1, 5), milliseconds_from(1, 1),
                     milliseconds_from(20, 20), milliseconds_from(1, 100), milliseconds_from(100, 100)},
       .effects = {{Effect::asks, 4},
@@ -232,13 +232,13 @@ const Odds& odds() {
   return all;
 }
 
-Turn turn_of(const Scale& scale, std::uint64_t number_of_run) {
+ShapeTurn turn_of(const SearchScale& scale, std::uint64_t number_of_run) {
   constexpr std::uint64_t kRunsOfLap = 12;
   const std::uint64_t early = std::min(number_of_run, scale.early_runs);
   const std::uint64_t later = number_of_run - early;
-  const std::vector<const Shape*> first = cycle_of(scale, &Shape::early_weight);
-  const std::vector<const Shape*> usual = cycle_of(scale, &Shape::weight);
-  const Shape* const shape =
+  const std::vector<const RunShape*> first = cycle_of(scale, &RunShape::early_weight);
+  const std::vector<const RunShape*> usual = cycle_of(scale, &RunShape::weight);
+  const RunShape* const shape =
       early < scale.early_runs ? first[early % first.size()] : usual[later % usual.size()];
   const std::uint64_t count = count_in(first, early, shape->steps) + count_in(usual, later, shape->steps);
   const std::uint64_t lap = (shape->steps == Steps::none ? number_of_run : count) / kRunsOfLap;

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view kLengthOfWindow = "for";
 
 /// Nothing if the step lacks the parameter, or its value is drawn from a range.
-std::optional<Duration> fixed_time(const Step& step, std::string_view parameter) {
+std::optional<Duration> fixed_time(const TestStep& step, std::string_view parameter) {
   const auto found = step.parameters.find(parameter);
   if (found == step.parameters.end()) return {};
   if (const auto* time = std::get_if<Duration>(&found->second)) return *time;
@@ -24,26 +24,26 @@ std::optional<Duration> fixed_time(const Step& step, std::string_view parameter)
 
 }  // namespace
 
-Step Step::of(scenario::Fault fault) {
+TestStep TestStep::of(scenario::Fault fault) {
   const faults::Kind& kind = faults::kind_of(fault);
-  const std::vector<faults::Drawing>& all = kind.drawings;
+  const std::vector<faults::FaultGenerator>& all = kind.generators;
   const auto named = std::ranges::find_if(
-      all, [&](const faults::Drawing& each) { return fault.name.starts_with(each.name); });
+      all, [&](const faults::FaultGenerator& each) { return fault.name.starts_with(each.name); });
   fault.written = {};
   return {std::move(fault), &kind, named != all.end() ? &*named : all.empty() ? nullptr : &all.front()};
 }
 
-Step& Step::set_at(Duration at) {
+TestStep& TestStep::set_at(Duration at) {
   window.at = at;
   return *this;
 }
 
-std::optional<Duration> Step::length() const {
+std::optional<Duration> TestStep::length() const {
   if (declaration->length_key != kLengthOfWindow) return fixed_time(*this, declaration->length_key);
   return window.length == kNever ? std::nullopt : std::optional(window.length);
 }
 
-Step& Step::set_length(Duration length) {
+TestStep& TestStep::set_length(Duration length) {
   if (declaration->length_key == kLengthOfWindow && faults::is_lasting(*this)) window.length = length;
   for (const Parameter& parameter : declaration->known.declaration.parameters)
     if (parameter.name == declaration->length_key)
@@ -53,19 +53,19 @@ Step& Step::set_length(Duration length) {
   return *this;
 }
 
-Duration Step::end(NodeId nodes) const {
+Duration TestStep::end(NodeId nodes) const {
   const Duration repeats = static_cast<Duration>(limit.value_or(1) - 1) * window.every;
   const Duration cue = when ? when->after + (when->within == kNever ? 0 : when->within) : 0;
   return at() + cue + repeats + length().value_or(0) +
          (declaration->outlasts == nullptr ? 0 : declaration->outlasts(*this, nodes));
 }
 
-Step& Step::set(std::string_view parameter, scenario::Value value) {
+TestStep& TestStep::set(std::string_view parameter, scenario::Value value) {
   parameters.insert_or_assign(std::string(parameter), std::move(value));
   return *this;
 }
 
-scenario::Table Step::table(Tick opens) const {
+scenario::Table TestStep::table(Tick opens) const {
   scenario::Table table = scenario::table_of(*this, declaration->known, opens);
   if (longer_by > 0)
     table.put({"for",
@@ -75,8 +75,8 @@ scenario::Table Step::table(Tick opens) const {
   return table;
 }
 
-Step step_of(std::string name, std::string_view kind, std::string_view lines, Duration at,
-             std::optional<Duration> length, const scenario::Programs& program) {
+TestStep step_of(std::string name, std::string_view kind, std::string_view lines, Duration at,
+                 std::optional<Duration> length, const scenario::ProgramConfig& program) {
   const faults::Kind& declared = faults::kind_named(kind);
   scenario::Table table = scenario::parse_toml(lines, name);
   table.put({"name", {}, scenario::node_of(std::move(name))});
@@ -84,12 +84,12 @@ Step step_of(std::string name, std::string_view kind, std::string_view lines, Du
   if (length && !declared.length_key.empty())
     table.put({std::string(declared.length_key), {}, scenario::node_of(format_duration(*length))});
   scenario::Node node = {{}, std::move(table)};
-  const scenario::Known known = {.faults = {declared.known}, .protocols = {}, .worlds = {}};
-  std::vector<Problem> problems;
+  const scenario::Registry known = {.faults = {declared.known}, .protocols = {}, .worlds = {}};
+  std::vector<InputProblem> problems;
   std::vector<scenario::Fault> read =
       scenario::read_faults({&node, 1}, {known, {.roles = scenario::roles_of(program)}, {}}, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
-  return Step::of(std::move(read.front())).set_at(at);
+  return TestStep::of(std::move(read.front())).set_at(at);
 }
 
 }  // namespace hearsay::testgen

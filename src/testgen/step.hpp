@@ -12,22 +12,23 @@
 
 namespace hearsay::testgen {
 
-struct Step : scenario::Fault {
+struct TestStep : scenario::Fault {
   const faults::Kind* declaration = nullptr;
-  const faults::Drawing* drawing =
+  const faults::FaultGenerator* generator =
       nullptr;  ///< the way in which a search draws such a step; null: it draws none
 
   Duration longer_by = 0;  ///< Each run draws a length that is up to so much longer.
 
-  /// A fault of a scenario. Its drawing is the one that its name begins with, or else the first of its kind.
-  static Step of(scenario::Fault fault);
+  /// A fault of a scenario. Its generator is the one that its name begins with, or else the first of its
+  /// kind.
+  static TestStep of(scenario::Fault fault);
 
   Duration at() const { return window.at; }
-  Step& set_at(Duration at);
+  TestStep& set_at(Duration at);
 
   /// How long it lasts, or keeps its nodes down. Nothing if its kind has no length, or it has no fixed end.
   std::optional<Duration> length() const;
-  Step& set_length(Duration length);
+  TestStep& set_length(Duration length);
 
   /// About when it has done all that it does in a cluster of this size.
   Duration end(NodeId nodes) const;
@@ -35,13 +36,13 @@ struct Step : scenario::Fault {
   /// Whether its nodes stay down.
   bool is_death() const { return effect == scenario::Effect::stops && !scenario::longest_downtime(*this); }
 
-  Step& set(std::string_view parameter, scenario::Value value);
+  TestStep& set(std::string_view parameter, scenario::Value value);
   scenario::Table table(Tick opens = 0) const;
 };
 
 /// Reads a step whose parameters are these lines of TOML. `program` has the roles that they may name. Throws
 /// InputError.
-Step step_of(std::string name, std::string_view kind, std::string_view lines, Duration at = 0,
-             std::optional<Duration> length = {}, const scenario::Programs& program = {});
+TestStep step_of(std::string name, std::string_view kind, std::string_view lines, Duration at = 0,
+                 std::optional<Duration> length = {}, const scenario::ProgramConfig& program = {});
 
 }  // namespace hearsay::testgen

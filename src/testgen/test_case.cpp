@@ -19,7 +19,7 @@ Value as_text(std::string text) { return scenario::Text{std::move(text), {}}; }
 
 scenario::Table table_of_expectation(const scenario::Expectation& expectation) {
   scenario::Table table;
-  if (expectation.condition.metric == scenario::Metric::signature)
+  if (expectation.condition.metric == scenario::MetricId::signature)
     put_key(table, "absent", as_text(expectation.condition.field));
   else
     put_key(table, "that", as_text(expectation.that));
@@ -49,7 +49,7 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
                    .is_durable = scenario.programs.durable,
                    .rest = *scenario.written,
                    .warmup = scenario.run.warmup};
-  for (const scenario::Fault& fault : scenario.faults) test.steps.push_back(Step::of(fault));
+  for (const scenario::Fault& fault : scenario.faults) test.steps.push_back(TestStep::of(fault));
   for (const scenario::Expectation& each : scenario.expectations)
     if (each.source == scenario::Expectation::Source::written) test.expectations.push_back(each);
   if (test.find("network", "latency") != nullptr) test.latency = scenario.network.latency;
@@ -98,7 +98,7 @@ std::string TestCase::toml() const {
   if (!is_durable) file.set("nodes", "durable", false);
 
   scenario::Array faults;
-  for (const Step& step : steps) faults.push_back({{}, step.table(warmup)});
+  for (const TestStep& step : steps) faults.push_back({{}, step.table(warmup)});
   if (!faults.empty()) file.set("", "fault", std::move(faults));
   scenario::Array expected;
   for (const scenario::Expectation& each : expectations) expected.push_back({{}, table_of_expectation(each)});
@@ -169,12 +169,12 @@ TestCase& TestCase::pin(const Knob& knob, const scenario::Node& choice) {
 
 Duration TestCase::steps_end() const {
   Duration end = 0;
-  for (const Step& step : steps) end = std::max(end, step.end(nodes));
+  for (const TestStep& step : steps) end = std::max(end, step.end(nodes));
   return end;
 }
 
 bool TestCase::has(scenario::Effect effect) const {
-  return std::ranges::count(steps, effect, &Step::effect) > 0;
+  return std::ranges::count(steps, effect, &TestStep::effect) > 0;
 }
 
 }  // namespace hearsay::testgen

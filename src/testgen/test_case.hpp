@@ -25,7 +25,7 @@ struct Knob {
   std::optional<std::size_t> group = {};  ///< the place of its group; nothing: it is one of all nodes
 };
 
-/// A pair of the menu, with the names of its two steps in a test case.
+/// A pair of the catalog, with the names of its two steps in a test case.
 struct DrawnPair {
   std::size_t place;
   std::string first;
@@ -37,7 +37,7 @@ struct TestCase {
   NodeId nodes = 5;
   std::uint64_t versions = 0;
   Duration interval = 0;
-  std::vector<Step> steps = {};
+  std::vector<TestStep> steps = {};
   // Keys that the file has only if they are set here.
   std::optional<DurationModel> latency = {};
   std::optional<Duration> deadline = {};  ///< of a version
@@ -49,10 +49,10 @@ struct TestCase {
   bool is_durable = true;
   std::vector<scenario::Expectation> expectations = {};  ///< those that it writes
 
-  scenario::Table rest = {};     ///< all other keys of the file
-  Tick warmup = 0;               ///< as `rest` has it
-  const Shape* shape = nullptr;  ///< in which a search has drawn it
-  bool has_full_ending = true;   ///< in the search. Its file always has
+  scenario::Table rest = {};        ///< all other keys of the file
+  Tick warmup = 0;                  ///< as `rest` has it
+  const RunShape* shape = nullptr;  ///< in which a search has drawn it
+  bool has_full_ending = true;      ///< in the search. Its file always has
   std::vector<DrawnPair> pairs = {};
 
   /// A model gets the world "sim".

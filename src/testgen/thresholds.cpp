@@ -8,7 +8,7 @@
 namespace hearsay::testgen {
 namespace {
 
-using Of = Threshold::Of;
+using Category = Threshold::Category;
 
 /// A round number between two, if they are more than a fifth apart.
 std::optional<std::int64_t> round_between(std::int64_t low, std::int64_t high, std::int64_t unit) {
@@ -58,11 +58,11 @@ void Thresholds::try_defaults() {
   std::vector<Candidates::Change> changes;
   for (const Knob& knob : test_.knobs())
     if (test_.choice_of(knob) != nullptr) {
-      each.push_back({.of = Of::knob, .passes = 0, .knob = knob});
+      each.push_back({.of = Category::knob, .passes = 0, .knob = knob});
       changes.emplace_back([knob](TestCase& test) { test.pin(knob, knob.choices.front()); });
     }
   if (const Duration slowest = test_.latency.value_or(DurationModel()).high; slowest > kFastLinks.high) {
-    each.push_back({.of = Of::latency, .fails = slowest, .passes = kFastLinks.high});
+    each.push_back({.of = Category::latency, .fails = slowest, .passes = kFastLinks.high});
     changes.emplace_back([](TestCase& test) { test.latency = kFastLinks; });
   }
   candidates_.take_each(changes, [&](std::size_t i, const TestCase& passing) {
@@ -75,7 +75,7 @@ void Thresholds::find_nodes() {
   std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
   if (limits_.is_expensive) values.erase(values.begin());
   if (!limits_.keeps_nodes && !limits_.needs_all_nodes)
-    find({Of::nodes, test_.nodes}, values, 1, [this](TestCase& test, std::int64_t nodes) {
+    find({Category::nodes, test_.nodes}, values, 1, [this](TestCase& test, std::int64_t nodes) {
       keep_nodes(test, static_cast<NodeId>(nodes), limits_.program);
     });
 }
@@ -87,7 +87,7 @@ void Thresholds::shorten_steps() {
   std::erase_if(values, [unit](Duration value) { return value < unit; });
   for (std::size_t i = 0; i < test_.steps.size(); ++i)
     if (const std::optional<Duration> length = test_.steps[i].length())
-      find({.of = Of::length, .fails = *length, .step = test_.steps[i].name}, values, unit,
+      find({.of = Category::length, .fails = *length, .step = test_.steps[i].name}, values, unit,
            [i](TestCase& test, Duration less) { test.steps[i].set_length(less); });
 }
 
@@ -95,9 +95,10 @@ void Thresholds::shorten_steps() {
 void Thresholds::write_less() {
   constexpr std::int64_t kFew = 50;
   if (std::cmp_less_equal(test_.versions, kFew)) return;
-  find({Of::writes, static_cast<std::int64_t>(test_.versions)}, {20, kFew, 150, 400}, 1,
+  find({Category::writes, static_cast<std::int64_t>(test_.versions)}, {20, kFew, 150, 400}, 1,
        [end = test_.writes_end()](TestCase& test, std::int64_t less) { test = publishing(test, less, end); });
-  std::erase_if(found_, [&](const Threshold& each) { return each.of == Of::writes && each.passes < kFew; });
+  std::erase_if(found_,
+                [&](const Threshold& each) { return each.of == Category::writes && each.passes < kFew; });
 }
 
 /// Some programs lose versions when they are left alone. A slow program needs the long time, so a shorter
@@ -109,7 +110,7 @@ void Thresholds::find_quiet() {
   usual.quiet = kUsual;
   if (const Duration quiet = test_.quiet.value_or(0);
       quiet > kUsual && candidates_.take(usual) == Oracle::Result::passes)
-    find({.of = Of::quiet, .fails = quiet, .passes = kUsual, .passing = usual}, {quiet}, kSecond,
+    find({.of = Category::quiet, .fails = quiet, .passes = kUsual, .passing = usual}, {quiet}, kSecond,
          [](TestCase& test, Duration less) { test.quiet = less; });
   candidates_.restore(before);
 }
@@ -118,13 +119,13 @@ void Thresholds::find_quiet() {
 void Thresholds::make_deltas_distinct() {
   const TestCase distinct = TestCase(test_).set_text("clients", "deltas", "distinct");
   if (test_.versions <= 50 && candidates_.take(distinct) == Oracle::Result::passes)
-    found_.push_back({.of = Of::deltas, .passes = 0, .passing = distinct});
+    found_.push_back({.of = Category::deltas, .passes = 0, .passing = distinct});
 }
 
 void Thresholds::find_again() {
   std::erase_if(found_, [&](const Threshold& each) {
-    if (each.of == Of::nodes) return each.fails != test_.nodes;
-    return each.of != Of::writes || std::cmp_not_equal(each.fails, test_.versions);
+    if (each.of == Category::nodes) return each.fails != test_.nodes;
+    return each.of != Category::writes || std::cmp_not_equal(each.fails, test_.versions);
   });
   try_defaults();
   shorten_steps();

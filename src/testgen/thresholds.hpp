@@ -13,7 +13,8 @@ namespace hearsay::testgen {
 class Thresholds {
  public:
   /// Both must outlive this object.
-  Thresholds(Candidates& candidates, const Limits& limits) : candidates_(candidates), limits_(limits) {}
+  Thresholds(Candidates& candidates, const MinimizerLimits& limits)
+      : candidates_(candidates), limits_(limits) {}
 
   void find_nodes();
   void shorten_steps();
@@ -38,7 +39,7 @@ class Thresholds {
 
   Candidates& candidates_;
   const TestCase& test_ = candidates_.test();
-  const Limits& limits_;
+  const MinimizerLimits& limits_;
   std::vector<Threshold> found_;
 };
 

@@ -7,8 +7,8 @@
 #include <map>
 #include <set>
 
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "faults/played.hpp"
 #include "report/markdown.hpp"
@@ -16,12 +16,12 @@
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
-#include "triage/evidence.hpp"
+#include "triage/report_excerpts.hpp"
 
 namespace hearsay::triage {
 namespace {
 
-using metrics::Journal;
+using metrics::RunLog;
 
 /// The first clause of what a failure says.
 std::string title_of(const std::string& text) {
@@ -30,18 +30,18 @@ std::string title_of(const std::string& text) {
 
 class BugReport {
  public:
-  BugReport(const report::Result& result, const verdict::Failure& failure, const Examined& examined)
+  BugReport(const report::Result& result, const verdict::Failure& failure, const FailureDetails& examined)
       : result_(result),
         examined_(examined),
         scenario_(result.scenario),
         failure_(failure),
         finding_(failure.finding),
-        journal_(*result.outcome.programs.value().journal),
-        end_(finding_.ending ? finding_.at : result.outcome.duration),
-        steps_(faults::instructions_for(journal_, scenario_, end_)),
+        run_log_(*result.outcome.programs.value().run_log),
+        end_(finding_.exit ? finding_.at : result.outcome.duration),
+        steps_(faults::instructions_for(run_log_, scenario_, end_)),
         evidence_{quoter_,
                   scenario_,
-                  journal_,
+                  run_log_,
                   finding_,
                   examined.passing,
                   steps_.empty() ? kNever : steps_.front().at,
@@ -54,7 +54,7 @@ class BugReport {
                     quoter_.text(failure_.signature()), quoter_.text(hearsay), scenario_.seed);
     text += fmt::format(
         "\n## Expected\n\n{}.\n\n## Seen\n\n{}.\n",
-        quoter_.text(capitalized(!finding_.flaw.should.empty()       ? finding_.flaw.should
+        quoter_.text(capitalized(!finding_.kind.should.empty()       ? finding_.kind.should
                                  : failure_.expectation.that.empty() ? "no warning"
                                                                      : "that " + failure_.expectation.that)),
         quoter_.text(capitalized(quoter_.masked(failure_.text()))));
@@ -62,13 +62,13 @@ class BugReport {
       if (other.signature() != failure_.signature())
         text += fmt::format("\nThe same run also shows {}: {}.\n", quoter_.text(other.signature()),
                             quoter_.text(other.text()));
-    if (const std::vector<Frame> stack = finding_.ending ? finding_.ending->stack : std::vector<Frame>();
+    if (const std::vector<Frame> stack = finding_.exit ? finding_.exit->stack : std::vector<Frame>();
         !stack.empty()) {
       std::string frames;
       for (std::size_t i = 0; i < stack.size(); ++i) frames += fmt::format("#{} {}\n", i, stack[i].text());
       text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, quoter_.block(frames));
     }
-    if (finding_.figure == checks::kReports)
+    if (finding_.metric == checks::kReports)
       text +=
           "\nThe report of the detector:\n" + quoter_.block(fmt::format("{}", fmt::join(finding_.log, "\n")));
     text += other_races() + stacks() + steps() + evidence_.operations() + thresholds() + evidence_.answers() +
@@ -92,11 +92,11 @@ class BugReport {
 
   /// An empty line ends the stack of a thread. Those that wait for a lock come first.
   std::string stacks() const {
-    constexpr std::size_t kMostThreads = 40;
+    constexpr std::size_t kMaxThreads = 40;
     static const scenario::Pattern locks(
         R"(semacquire|sync\.(?:RW)?Mutex|chan send|mutex_lock|rwlock|BLOCKED|acquire_lock)");
     std::string text;
-    for (const auto& [node, lines] : journal_.stacks) {
+    for (const auto& [node, lines] : run_log_.stacks) {
       std::vector<std::string> threads(1);
       for (const std::string& line : lines)
         line.empty() ? threads.emplace_back() : threads.back().append(line) += '\n';
@@ -104,8 +104,8 @@ class BugReport {
       if (threads.empty()) continue;
       std::ranges::stable_partition(threads, [](const std::string& each) { return locks.is_in(each); });
       const std::string which =
-          threads.size() > kMostThreads ? fmt::format("{} of its {}", kMostThreads, threads.size()) : "its";
-      threads.resize(std::min(threads.size(), kMostThreads));
+          threads.size() > kMaxThreads ? fmt::format("{} of its {}", kMaxThreads, threads.size()) : "its";
+      threads.resize(std::min(threads.size(), kMaxThreads));
       text += fmt::format("\nNode {} runs, but no longer answers at the end. The stacks of {} threads:\n{}",
                           node, which, quoter_.block(fmt::format("{}", fmt::join(threads, "\n"))));
     }
@@ -114,18 +114,19 @@ class BugReport {
 
   std::string cluster() const {
     std::string commands;
-    for (const Journal::Start& start : journal_.starts)
+    for (const RunLog::Start& start : run_log_.starts)
       commands += fmt::format("# node {}\n{}\n", start.node, start.command);
     const DurationModel latency = scenario_.network.latency.value_or(DurationModel{});
-    std::string text = fmt::format("\n## The cluster\n\nIt has {}. A message between two takes {}{}.\n{}",
-                                   shown_count(scenario_.cluster.nodes, "node"), format_duration(latency.low),
-                                   latency.high == latency.low ? ""
-                                   : latency.high == kNever    ? " or more"
-                                                               : " to " + format_duration(latency.high),
-                                   quoter_.block(commands));
-    if (!scenario_.programs.server || journal_.starts.empty()) return text;
+    std::string text =
+        fmt::format("\n## The cluster\n\nIt has {}. A message between two takes {}{}.\n{}",
+                    format_count(scenario_.cluster.nodes, "node"), format_duration(latency.low),
+                    latency.high == latency.low ? ""
+                    : latency.high == kNever    ? " or more"
+                                                : " to " + format_duration(latency.high),
+                    quoter_.block(commands));
+    if (!scenario_.programs.server || run_log_.starts.empty()) return text;
     std::set<std::pair<const scenario::Server*, std::string>> shown;  // each file of each group
-    for (const Journal::Start& start : journal_.starts)
+    for (const RunLog::Start& start : run_log_.starts)
       for (const auto& [name, content] : start.files)
         if ((name.starts_with('/') || start.command.find(name) != std::string::npos) &&
             shown.emplace(&scenario::server_of(scenario_.programs, start.node), name).second)
@@ -138,9 +139,10 @@ class BugReport {
     std::string text = examined_.thresholds.empty() ? "" : "\n## Failure threshold\n\n";
     for (const std::string& line : examined_.thresholds)
       text += fmt::format("- {}.\n", quoter_.text(capitalized(line)));
-    return examined_.story.empty() ? text
-                                   : text + "\n## Timeline\n" +
-                                         quoter_.block(fmt::format("{}", fmt::join(examined_.story, "\n")));
+    return examined_.timeline.empty()
+               ? text
+               : text + "\n## Timeline\n" +
+                     quoter_.block(fmt::format("{}", fmt::join(examined_.timeline, "\n")));
   }
 
   std::string steps() const {
@@ -150,15 +152,15 @@ class BugReport {
         report::markdown_rule({report::Align::right, report::Align::left, report::Align::left});
     std::multimap<Tick, std::pair<std::string, std::string>> rows;
     for (const faults::Instruction& step : steps_) rows.insert({step.at, {step.text, step.name}});
-    if (const scenario::Publish& publish = scenario_.publish; publish.versions > 0)
+    if (const scenario::PublishConfig& publish = scenario_.publish; publish.versions > 0)
       rows.insert({publish.interval,
-                   {fmt::format("Make {}, one every {}.", shown_count(publish.versions, "write"),
+                   {fmt::format("Make {}, one every {}.", format_count(publish.versions, "write"),
                                 format_duration(publish.interval)),
                     ""}});
     rows.insert({evidence_.shows, {"The failure shows.", ""}});
 
     for (const auto& [at, row] : rows)
-      text += report::markdown_line({shown_time(at), quoter_.masked(row.first), row.second});
+      text += report::markdown_line({format_time(at), quoter_.masked(row.first), row.second});
     return text;
   }
 
@@ -171,21 +173,21 @@ class BugReport {
   }
 
   const report::Result& result_;
-  const Examined& examined_;
+  const FailureDetails& examined_;
   const scenario::Scenario& scenario_;
   const verdict::Failure& failure_;
   const metrics::Finding& finding_;
-  const Journal& journal_;
+  const RunLog& run_log_;
   Tick end_;
   std::vector<faults::Instruction> steps_;
-  Quoter quoter_{scenario_};
-  Evidence evidence_;
+  MarkdownQuoter quoter_{scenario_};
+  ReportExcerpts evidence_;
 };
 
 }  // namespace
 
-std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
-                      const std::string& hearsay) {
+std::string report_on(const report::Result& result, const verdict::Failure& failure,
+                      const FailureDetails& examined, const std::string& hearsay) {
   return BugReport(result, failure, examined).text(hearsay);
 }
 

@@ -14,15 +14,15 @@
 namespace hearsay::triage {
 
 /// What is known of a failure besides its run.
-struct Examined {
+struct FailureDetails {
   std::vector<std::string> thresholds = {};  ///< in words
-  std::vector<std::string> story = {};
+  std::vector<std::string> timeline = {};
   std::optional<PassingRun> passing = {};
   std::set<std::string> races = {};  ///< The places of the races with its signature in other runs.
 };
 
-/// The outcome must have a journal. `hearsay` names this release.
-std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
-                      const std::string& hearsay);
+/// The outcome must have a run log. `hearsay` names this release.
+std::string report_on(const report::Result& result, const verdict::Failure& failure,
+                      const FailureDetails& examined, const std::string& hearsay);
 
 }  // namespace hearsay::triage

@@ -17,30 +17,30 @@
 namespace hearsay::triage {
 namespace {
 
-constexpr std::size_t kMostOfAKind = 3;
+constexpr std::size_t kMaxOfAKind = 3;
 
 /// One thing that a node did.
 struct Deed {
-  enum class Of : std::uint8_t { restart, log, connection, end };
+  enum class Category : std::uint8_t { restart, log, connection, end };
 
   Tick at;
-  Of of;
-  std::string_view line = {};  // It lies in the journal.
+  Category of;
+  std::string_view line = {};  // It lies in the run log.
   std::string words = {};      // Hearsay says these in place of a line.
 
   std::string_view text() const { return words.empty() ? line : words; }
-  Happened shown(char sign = ' ') const { return {at, history::readable_line(text()), sign}; }
+  LogEvent shown(char sign = ' ') const { return {at, history::readable_line(text()), sign}; }
 };
 
-std::vector<Deed> deeds_of(const metrics::Journal& journal, NodeId node, Tick since) {
+std::vector<Deed> deeds_of(const metrics::RunLog& run_log, NodeId node, Tick since) {
   std::vector<Deed> all;
-  for (const metrics::Journal::Line& line : journal.lines)
+  for (const metrics::RunLog::Line& line : run_log.lines)
     if (line.node == node && line.at >= since && !trimmed(line.text).empty())
-      all.push_back({line.at, Deed::Of::log, line.text});
+      all.push_back({line.at, Deed::Category::log, line.text});
   const auto logged = std::ssize(all);
-  for (const metrics::Journal::Message* message : journal.connection_events())
+  for (const metrics::RunLog::Message* message : run_log.connection_events())
     if (message->sent >= since && message->from == scenario::name_of_node(node))
-      all.push_back({message->sent, Deed::Of::connection, "",
+      all.push_back({message->sent, Deed::Category::connection, "",
                      fmt::format("({} {}, port {})", message->from, message->connection.words(message->to),
                                  message->connection.port)});
   std::ranges::inplace_merge(all, all.begin() + logged, {}, &Deed::at);
@@ -49,34 +49,34 @@ std::vector<Deed> deeds_of(const metrics::Journal& journal, NodeId node, Tick si
 
 /// Adds when the node went down and started, after the cluster had formed. A start comes before the lines of
 /// its instant, and an end after them.
-void add_lives(const metrics::Journal& journal, NodeId node, Tick since, std::vector<Deed>& all) {
+void add_lives(const metrics::RunLog& run_log, NodeId node, Tick since, std::vector<Deed>& all) {
   const auto add = [&](Deed deed) {
-    const auto place = deed.of == Deed::Of::end ? std::ranges::upper_bound(all, deed.at, {}, &Deed::at)
-                                                : std::ranges::lower_bound(all, deed.at, {}, &Deed::at);
+    const auto place = deed.of == Deed::Category::end ? std::ranges::upper_bound(all, deed.at, {}, &Deed::at)
+                                                      : std::ranges::lower_bound(all, deed.at, {}, &Deed::at);
     if (deed.at >= std::max<Tick>(since, 0) && deed.at != kNever) all.insert(place, std::move(deed));
   };
-  const metrics::Journal::Life* before = nullptr;
-  for (const metrics::Journal::Life& life : journal.lives) {
-    if (life.node != node) continue;
-    const bool is_at_once = before != nullptr && before->ends == life.starts;
-    if (before != nullptr && !is_at_once) add({before->ends, Deed::Of::end, "(the node goes down)"});
-    if (before != nullptr || life.starts > 0)
-      add({life.starts, Deed::Of::restart,
+  const metrics::RunLog::ProcessRun* before = nullptr;
+  for (const metrics::RunLog::ProcessRun& incarnation : run_log.processes) {
+    if (incarnation.node != node) continue;
+    const bool is_at_once = before != nullptr && before->ends == incarnation.starts;
+    if (before != nullptr && !is_at_once) add({before->ends, Deed::Category::end, "(the node goes down)"});
+    if (before != nullptr || incarnation.starts > 0)
+      add({incarnation.starts, Deed::Category::restart,
            is_at_once          ? "(the node goes down, and starts again)"
            : before != nullptr ? "(the node starts again)"
                                : "(the node starts)"});
-    before = &life;
+    before = &incarnation;
   }
-  if (before != nullptr) add({before->ends, Deed::Of::end, "(the node goes down)"});
+  if (before != nullptr) add({before->ends, Deed::Category::end, "(the node goes down)"});
 }
 
 /// Returns the messages that all nodes printed as they first started, unless they tell of a peer.
-std::set<std::size_t> banner_in(const metrics::Journal& journal, LineKinds& kinds) {
+std::set<std::size_t> banner_in(const metrics::RunLog& run_log, LineKinds& kinds) {
   constexpr Duration kToStart = 100 * kMillisecond;
   std::map<NodeId, Tick> started;
   std::map<std::size_t, std::set<NodeId>> printers;
   std::map<std::pair<std::size_t, NodeId>, std::set<std::size_t>> named;
-  for (const metrics::Journal::Line& line : journal.lines) {
+  for (const metrics::RunLog::Line& line : run_log.lines) {
     if (line.at > 0) break;
     const LineKind kind = kinds.of(line.text);
     if (line.at < started.try_emplace(line.node, line.at).first->second + kToStart)
@@ -109,20 +109,20 @@ void add_surplus(const std::vector<const Deed*>& own, const std::vector<const De
   };
   const std::size_t shared = count(other);
   const std::size_t more = other.empty() ? own.size() : count(own) - std::min(count(own), shared);
-  if (shared > kMostOfAKind && more < 2 * shared) return;
-  for (std::size_t i = 0; i < std::min(more, kMostOfAKind); ++i) found.push_back({own[shared + i], sign});
-  if (more > kMostOfAKind) found.back().more = more - kMostOfAKind;
+  if (shared > kMaxOfAKind && more < 2 * shared) return;
+  for (std::size_t i = 0; i < std::min(more, kMaxOfAKind); ++i) found.push_back({own[shared + i], sign});
+  if (more > kMaxOfAKind) found.back().more = more - kMaxOfAKind;
 }
 
 }  // namespace
 
-Contrast::Contrast(const metrics::Journal& failing, Tick since, Tick until)
+Contrast::Contrast(const metrics::RunLog& failing, Tick since, Tick until)
     : failing_(failing), since_(since), until_(until), banner_(banner_in(failing, kinds_)) {}
 
-std::vector<Happened> Contrast::differences(const PassingRun& passing, NodeId node) {
-  constexpr std::size_t kMostEvents = 12;
+std::vector<LogEvent> Contrast::differences(const PassingRun& passing, NodeId node) {
+  constexpr std::size_t kMaxEvents = 12;
   const std::vector<Deed> failed = deeds_of(failing_, node, since_);
-  const std::vector<Deed> passed = deeds_of(*passing.journal, node, since_);
+  const std::vector<Deed> passed = deeds_of(*passing.run_log, node, since_);
   std::map<LineKind, std::pair<std::vector<const Deed*>, std::vector<const Deed*>>> by_kind;
   for (const Deed& each : failed) by_kind[kinds_.of(each.text())].first.push_back(&each);
   for (const Deed& each : passed) by_kind[kinds_.of(each.text())].second.push_back(&each);
@@ -135,48 +135,49 @@ std::vector<Happened> Contrast::differences(const PassingRun& passing, NodeId no
   // The deeds of one run lie in one vector, so their addresses have their order.
   std::ranges::sort(found, {},
                     [](const Surplus& each) { return std::tuple(each.deed->at, each.sign, each.deed); });
-  std::vector<Happened> kept;
+  std::vector<LogEvent> kept;
   for (std::size_t events = 0; const auto& [deed, sign, more] : found) {
-    if (deed->at > until_ || (deed->of == Deed::Of::connection && ++events > kMostEvents)) continue;
+    if (deed->at > until_ || (deed->of == Deed::Category::connection && ++events > kMaxEvents)) continue;
     kept.push_back(deed->shown(sign));
     if (more > 0) kept.back().text += fmt::format("  (and {} more like this)", more);
   }
   return kept;
 }
 
-std::vector<Happened> Contrast::last_lines(NodeId node) {
-  constexpr std::size_t kMostLast = 20;
-  constexpr std::size_t kMostAfterStart = 16;
+std::vector<LogEvent> Contrast::last_lines(NodeId node) {
+  constexpr std::size_t kMaxLast = 20;
+  constexpr std::size_t kMaxAfterStart = 16;
   std::vector<Deed> all = deeds_of(failing_, node, since_);
   add_lives(failing_, node, since_, all);
   all.erase(std::ranges::upper_bound(all, until_, {}, &Deed::at), all.end());
   std::set<std::size_t> chosen;
   std::map<std::size_t, std::size_t> times;
-  const auto choose = [&](std::size_t place) {
-    const std::size_t message = kinds_.of(all[place].text()).message;
-    const bool is_first_banner = all[place].at <= 0 && banner_.contains(message);
-    if (!is_first_banner && ++times[message] <= kMostOfAKind) chosen.insert(place);
+  const auto choose = [&](std::size_t index) {
+    const std::size_t message = kinds_.of(all[index].text()).message;
+    const bool is_first_banner = all[index].at <= 0 && banner_.contains(message);
+    if (!is_first_banner && ++times[message] <= kMaxOfAKind) chosen.insert(index);
   };
-  const auto restart = std::ranges::find(all.rbegin(), all.rend(), Deed::Of::restart, &Deed::of);
+  const auto restart = std::ranges::find(all.rbegin(), all.rend(), Deed::Category::restart, &Deed::of);
   if (restart != all.rend()) {
     const auto first = static_cast<std::size_t>(all.rend() - restart - 1);
-    for (std::size_t place = first;
-         place < all.size() && all[place].at < restart->at + kSecond && chosen.size() < kMostAfterStart;
-         ++place)
-      choose(place);
+    for (std::size_t index = first;
+         index < all.size() && all[index].at < restart->at + kSecond && chosen.size() < kMaxAfterStart;
+         ++index)
+      choose(index);
     times.clear();
   }
-  const std::size_t most = chosen.size() + kMostLast;
-  for (std::size_t place = all.size(); place > 0 && chosen.size() < most; --place) choose(place - 1);
-  std::vector<Happened> last;
+  const std::size_t max = chosen.size() + kMaxLast;
+  for (std::size_t index = all.size(); index > 0 && chosen.size() < max; --index) choose(index - 1);
+  std::vector<LogEvent> last;
   last.reserve(chosen.size());
-  for (const std::size_t place : chosen) last.push_back(all[place].shown());
+  for (const std::size_t index : chosen) last.push_back(all[index].shown());
   return last;
 }
 
 bool Contrast::has_started(NodeId node) const {
-  return std::ranges::any_of(failing_.lives, [&](const metrics::Journal::Life& life) {
-    return life.node == node && life.starts > 0 && life.starts >= since_ && life.starts <= until_;
+  return std::ranges::any_of(failing_.processes, [&](const metrics::RunLog::ProcessRun& incarnation) {
+    return incarnation.node == node && incarnation.starts > 0 && incarnation.starts >= since_ &&
+           incarnation.starts <= until_;
   });
 }
 

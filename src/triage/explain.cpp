@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "checks/judge.hpp"
+#include "triage/failure_timeline.hpp"
 #include "triage/remedies.hpp"
 #include "triage/shrink.hpp"
-#include "triage/story.hpp"
 
 namespace hearsay::triage {
 namespace {
@@ -38,22 +38,23 @@ class Witness final : public metrics::EventSink {
   void happened(const Event& event) override {
     if (event.kind == Event::Kind::up || event.kind == Event::Kind::down) {
       const auto holder = holders_.find(event.to);
-      if (holder != holders_.end() && holder->second != event.life) holders_.erase(holder);  // it was wiped
+      if (holder != holders_.end() && holder->second != event.incarnation)
+        holders_.erase(holder);  // it was wiped
     }
     if (!is_about_it(event)) return;
     if (event.kind == Event::Kind::learn) {
-      holders_[event.to] = event.life;
+      holders_[event.to] = event.incarnation;
       last_ = event;
     }
-    const bool garbled = event.kind == Event::Kind::send && (event.marks & kGarbled) != 0;
-    const bool taken = event.kind == Event::Kind::send && event.fate != kGoesOn;
+    const bool garbled = event.kind == Event::Kind::send && (event.marks & kCorrupted) != 0;
+    const bool taken = event.kind == Event::Kind::send && event.fault != kNoFault;
     if (taken || garbled || event.kind == Event::Kind::fail)
-      missed_.push_back({event.at, event.from, event.to, event.fate, garbled});
+      missed_.push_back({event.at, event.from, event.to, event.fault, garbled});
   }
   void reached(Tick) override {}
 
   Version version_;
-  std::map<NodeId, Life> holders_;
+  std::map<NodeId, Incarnation> holders_;
   std::optional<Event> last_;
   std::vector<MissedMessage> missed_;
 };
@@ -66,22 +67,22 @@ std::string wrong_with(Version version, const metrics::Outcome& outcome) {
   return "";
 }
 
-std::optional<Followed> follow(runner::Runner& runner, Scenario scenario, Version version) {
+std::optional<VersionSpread> follow(runner::Runner& runner, Scenario scenario, Version version) {
   scenario.programs.logs.clear();
   Witness witness(version);
   const metrics::Outcome outcome = run_again(runner, scenario, &witness);
   if (runner.interrupted()) return {};
   const auto record = std::ranges::find(outcome.versions, version, &metrics::VersionRecord::version);
-  if (record == outcome.versions.end()) return Followed{version};
-  return Followed{version, *record, witness.last(), wrong_with(version, outcome), witness.missed()};
+  if (record == outcome.versions.end()) return VersionSpread{version};
+  return VersionSpread{version, *record, witness.last(), wrong_with(version, outcome), witness.missed()};
 }
 
 OtherSeeds look_in_simulation(runner::Runner& runner, Scenario scenario) {
-  constexpr std::uint64_t kMostSeeds = 1'000;
-  constexpr std::uint64_t kMostMessages = 20'000'000;
+  constexpr std::uint64_t kMaxSeeds = 1'000;
+  constexpr std::uint64_t kMaxMessages = 20'000'000;
   OtherSeeds looked;
   std::uint64_t messages = 0;
-  while (looked.seeds + 1 < kMostSeeds && messages < kMostMessages && !runner.interrupted()) {
+  while (looked.seeds + 1 < kMaxSeeds && messages < kMaxMessages && !runner.interrupted()) {
     ++scenario.seed;
     const metrics::Outcome outcome = run_again(runner, scenario);
     messages += outcome.messages.sent;
@@ -97,7 +98,8 @@ OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
   ++scenario.seed;
   const auto outcome = runner::run_merged(runner, scenario, kSeeds);
   if (!outcome) return {};
-  const auto lost = std::ranges::find(outcome->versions, metrics::End::lost, &metrics::VersionRecord::end);
+  const auto lost =
+      std::ranges::find(outcome->versions, metrics::VersionEnd::lost, &metrics::VersionRecord::end);
   if (lost != outcome->versions.end()) return {lost->run, scenario.seed + lost->run};
   const std::vector<metrics::Finding> mistakes = checks::mistakes_in(outcome->programs.value());
   if (mistakes.empty()) return {kSeeds};
@@ -108,15 +110,15 @@ std::vector<verdict::Failure> failures_to_tell(const Scenario& scenario, const m
   std::vector<verdict::Failure> all = verdict::failures_of(scenario, outcome);
   const bool loses = !lost_in(outcome).empty();
   std::erase_if(all, [&](const verdict::Failure& each) {
-    return loses && each.figure == nullptr && (each.is_loss || !outcome.programs);
+    return loses && each.spec == nullptr && (each.is_loss || !outcome.programs);
   });
   return all;
 }
 
-Cause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::Failure& failure) {
+FailureCause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::Failure& failure) {
   testgen::TestCase test = testgen::TestCase::of(scenario);
   test.expectations = {failure.expectation};
-  Cause cause;
+  FailureCause cause;
   std::vector<Scenario> fewer;
   std::vector<std::string> left_out;
   for (std::size_t i = 0; i < test.steps.size(); ++i) {
@@ -135,12 +137,12 @@ Cause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::
     (fails ? cause.spares : cause.needs).push_back(left_out[i]);
     return true;
   };
-  runner::Watch watch;
+  runner::RunWatcher watch;
   runner.run_each(fewer, take, watch);
   if (scenario.programs.command.empty() || failure.finding.node == kInitiator) return cause;
-  Story story;
-  runner::run_once(runner, variant_of(scenario, test).value(), &story);
-  cause.story = story.lines(scenario, failure.finding);
+  FailureTimeline timeline;
+  runner::run_once(runner, variant_of(scenario, test).value(), &timeline);
+  cause.timeline = timeline.lines(scenario, failure.finding);
   return cause;
 }
 

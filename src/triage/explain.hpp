@@ -22,12 +22,12 @@ struct MissedMessage {
   Tick at;
   NodeId from;
   NodeId to;
-  Fate fate;     ///< kGoesOn: its receiver was down, or its connection broke
-  bool garbled;  ///< it arrived, and its receiver rejected it
+  FaultId dropped_by;  ///< kNoFault: its receiver was down, or its connection broke
+  bool garbled;        ///< it arrived, and its receiver rejected it
 };
 
 /// How one version spread.
-struct Followed {
+struct VersionSpread {
   Version version;
   std::optional<metrics::VersionRecord> record = {};  ///< nothing: no node acknowledged it
   std::optional<metrics::Event> last = {};            ///< the event in which the last node learned it
@@ -42,10 +42,10 @@ struct OtherSeeds {
 };
 
 /// What a failure needs, and how it comes about.
-struct Cause {
-  std::vector<std::string> needs = {};   ///< the run does not fail without any one of these faults
-  std::vector<std::string> spares = {};  ///< it still fails without any one of these
-  std::vector<std::string> story = {};   ///< only for programs
+struct FailureCause {
+  std::vector<std::string> needs = {};     ///< the run does not fail without any one of these faults
+  std::vector<std::string> spares = {};    ///< it still fails without any one of these
+  std::vector<std::string> timeline = {};  ///< only for programs
 };
 
 struct Explanation {
@@ -56,10 +56,10 @@ struct Explanation {
 
   /// Broken expectations, the gravest first. Of those on lost versions, it has only a mistake of a program.
   std::vector<verdict::Failure> failures = {};
-  std::optional<Cause> cause = {};             ///< of the first of these, if no version is lost
+  std::optional<FailureCause> cause = {};      ///< of the first of these, if no version is lost
   std::optional<OtherSeeds> other_seeds = {};  ///< if nothing is lost, and nothing fails
 
-  std::optional<Followed> followed = {};
+  std::optional<VersionSpread> followed = {};
   std::vector<page::Remedy> remedies = {};
   std::optional<double> usual = {};  ///< with remedies: the share of versions that commit under other seeds
 };

@@ -57,14 +57,14 @@ void LineKinds::scan(std::string_view line) {
 /// Masking a line is dear, so each form is masked once. If a log has very many forms, the later ones stand
 /// for themselves.
 LineKind LineKinds::of(std::string_view line) {
-  constexpr std::size_t kMostMasked = 2'000;
-  constexpr std::size_t kMostRead = 2'000;
+  constexpr std::size_t kMaxMasked = 2'000;
+  constexpr std::size_t kMaxRead = 2'000;
   const auto number_in = [](Numbers& numbers, const std::string& text) {
     return numbers.try_emplace(text, numbers.size()).first->second;
   };
-  scan(line.substr(0, kMostRead));
-  const auto [form, is_new] = forms_.try_emplace(form_, kMostMasked + forms_.size());
-  if (is_new && forms_.size() <= kMostMasked)
+  scan(line.substr(0, kMaxRead));
+  const auto [form, is_new] = forms_.try_emplace(form_, kMaxMasked + forms_.size());
+  if (is_new && forms_.size() <= kMaxMasked)
     form->second = number_in(messages_, checks::masked(history::readable_line(form_)));
   std::ranges::sort(named_);
   std::string names;

@@ -14,8 +14,8 @@
 #include <utility>
 
 #include "checks/kinds.hpp"
+#include "triage/failure_timeline.hpp"
 #include "triage/passage.hpp"
-#include "triage/story.hpp"
 
 namespace hearsay::triage {
 namespace {
@@ -24,16 +24,16 @@ using metrics::Event;
 
 /// Whether a fault did something to a message.
 bool is_hit_by_fault(const Event& sent) {
-  return sent.fate != kGoesOn || (sent.marks & (kCut | kGarbled | kHeldBack)) != 0;
+  return sent.fault != kNoFault || (sent.marks & (kCut | kCorrupted | kHeldBack)) != 0;
 }
 
 /// What the events of a passage have in common.
 struct Likeness {
   Event::Kind kind;
-  Weight weight;
-  std::string fate = {};  // of messages; empty: they arrive
-  Fate fault = kGoesOn;   // whose window opens
-  bool tells = false;     // the version of the story
+  EventWeight weight;
+  std::string fate = {};     // of messages; empty: they arrive
+  FaultId fault = kNoFault;  // whose window opens
+  bool tells = false;        // the version of the timeline
   NodeId from = 0;
   NodeId to = 0;
   std::string type = {};
@@ -45,11 +45,11 @@ struct Likeness {
 class Narration {
  public:
   Narration(const scenario::Scenario& scenario, const std::vector<Event>& events,
-            const metrics::Finding& flaw)
-      : scenario_(scenario), events_(events), version_(flaw.version), node_(flaw.node) {
-    const checks::Figure* const figure = checks::figure_named(flaw.figure);
-    const bool lasts = figure != nullptr && figure->story == checks::Figure::Story::members;
-    if (version_ == 0 && !lasts) end_ = flaw.at;
+            const metrics::Finding& finding_kind)
+      : scenario_(scenario), events_(events), version_(finding_kind.version), node_(finding_kind.node) {
+    const checks::MetricSpec* const metric = checks::metric_named(finding_kind.metric);
+    const bool lasts = metric != nullptr && metric->timeline == checks::MetricSpec::TimelineKind::members;
+    if (version_ == 0 && !lasts) end_ = finding_kind.at;
     if (scenario.programs.command.empty()) find_who_lacks();
     for (const Event& event : events)
       if (is_write(event) && event.version == version_) key_ = event.key;
@@ -68,11 +68,11 @@ class Narration {
   }
 
   std::vector<std::string> lines() const {
-    std::vector<Passage> all = passages(false);
+    std::vector<TimelinePassage> all = passages(false);
     std::size_t essential = 0;
-    for (const Passage& passage : all)
-      essential += passage.weight == Weight::essential ? wording().lines_of(passage).size() : 0;
-    if (essential >= Story::kMostLines) all = passages(true);
+    for (const TimelinePassage& passage : all)
+      essential += passage.weight == EventWeight::essential ? wording().lines_of(passage).size() : 0;
+    if (essential >= FailureTimeline::kMaxLines) all = passages(true);
     const std::vector<bool> is_kept = choose(all);
     std::vector<std::string> lines;
     std::size_t left_out = 0;
@@ -85,7 +85,8 @@ class Narration {
   }
 
  private:
-  /// The flaw of a model names no node. The story is about the first version that a node never learned.
+  /// The kind of finding of a model names no node. The timeline is about the first version that a node never
+  /// learned.
   void find_who_lacks() {
     std::map<Version, std::set<NodeId>> holders;
     for (const Event& event : events_)
@@ -98,17 +99,17 @@ class Narration {
     }
   }
 
-  Wording wording() const { return {scenario_, version_, key_}; }
+  TimelineWording wording() const { return {scenario_, version_, key_}; }
   bool tells(const Event& event) const { return wording().tells(event); }
 
   /// What became of a message that did not simply arrive. Empty if it did.
   std::string mishap_of(const Event& sent) const {
-    if (sent.fate != kGoesOn)
-      return scenario_.faults.at(sent.fate - 1U).effect == scenario::Effect::separates
+    if (sent.fault != kNoFault)
+      return scenario_.faults.at(sent.fault - 1U).effect == scenario::Effect::separates
                  ? "the partition drops it"
                  : "the network drops it";
     if ((sent.marks & kCut) != 0) return "its connection breaks";
-    if ((sent.marks & kGarbled) != 0) return "it is corrupted";
+    if ((sent.marks & kCorrupted) != 0) return "it is corrupted";
     if ((sent.marks & kHeldBack) != 0) return "the network holds it back";
     if (sent.is_packet) return "";  // a server takes packets before it is ready
     bool is_down = false;
@@ -128,34 +129,36 @@ class Narration {
 
   /// Hearsay does not see versions in all messages. If it saw none on the way to the node, any message to it
   /// may have had the version.
-  Weight weight_of(const Event& event, bool is_hit) const {
-    if (is_write(event)) return tells(event) ? Weight::essential : Weight::cause;
-    if (is_window(event)) return Weight::essential;
+  EventWeight weight_of(const Event& event, bool is_hit) const {
+    if (is_write(event)) return tells(event) ? EventWeight::essential : EventWeight::cause;
+    if (is_window(event)) return EventWeight::essential;
     if (event.connection.is_event())
-      return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
-    if (is_belief(event)) return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
+      return event.from == node_ || event.to == node_ ? EventWeight::cause : EventWeight::context;
+    if (is_belief(event))
+      return event.from == node_ || event.to == node_ ? EventWeight::cause : EventWeight::context;
     if (!is_send(event) && event.kind != Event::Kind::up && scenario_.programs.server)
-      return Weight::essential;  // It is a step.
-    if (!is_send(event)) return event.to == node_ || event.to == writer_ ? Weight::essential : Weight::cause;
-    if (event.to == node_ && tells(event)) return Weight::essential;
+      return EventWeight::essential;  // It is a step.
+    if (!is_send(event))
+      return event.to == node_ || event.to == writer_ ? EventWeight::essential : EventWeight::cause;
+    if (event.to == node_ && tells(event)) return EventWeight::essential;
     const bool is_since = event.at >= written_;
-    if (is_hit && is_since && event.to == node_ && !is_told_) return Weight::essential;
+    if (is_hit && is_since && event.to == node_ && !is_told_) return EventWeight::essential;
     const bool is_near = event.to == node_ || event.from == node_;
     const bool is_of_others = version_ != 0 && event.version != 0 && !tells(event);
-    if (is_hit) return tells(event) || (is_near && !is_of_others) ? Weight::cause : Weight::context;
-    return tells(event) || is_near ? Weight::context : Weight::none;
+    if (is_hit) return tells(event) || (is_near && !is_of_others) ? EventWeight::cause : EventWeight::context;
+    return tells(event) || is_near ? EventWeight::context : EventWeight::none;
   }
 
   /// Events of different periods never share a passage. Many writes share one, and so does what a node comes
   /// to believe in one instant. If `is_coarse`, so do all essential messages of one fate, and the restarts of
   /// a node.
   Likeness likeness_of(const Event& event, std::size_t period, bool is_coarse) const {
-    constexpr std::size_t kMostWrites = 5;
+    constexpr std::size_t kMaxWrites = 5;
     const std::string fate = is_send(event) ? mishap_of(event) : "";
     Likeness like = {event.kind, weight_of(event, !fate.empty()), fate};
-    if (is_window(event)) like.fault = event.fate;
+    if (is_window(event)) like.fault = event.fault;
     if (is_window(event)) like.type = event.type;
-    if (is_window(event) || (is_write(event) && !tells(event) && writes_ > kMostWrites)) return like;
+    if (is_window(event) || (is_write(event) && !tells(event) && writes_ > kMaxWrites)) return like;
     if (is_belief(event)) {
       like.from = event.from;
       like.type = event.is_outdated ? "outdated" : "";
@@ -165,7 +168,7 @@ class Narration {
     like.tells = tells(event);
     like.to = event.to;
     if (event.kind == Event::Kind::change) like.type = event.type;
-    if (is_coarse && like.weight == Weight::essential) return like;
+    if (is_coarse && like.weight == EventWeight::essential) return like;
     like.from = event.from;
     like.type = event.connection.is_event() ? event.connection.words("") : event.is_packet ? "" : event.type;
     like.period = period;
@@ -174,17 +177,17 @@ class Narration {
 
   /// A passage has the messages of one type and fate between two nodes, until one of the two goes down or
   /// comes up.
-  std::vector<Passage> passages(bool is_coarse) const {
-    std::map<Likeness, std::size_t> places;
+  std::vector<TimelinePassage> passages(bool is_coarse) const {
+    std::map<Likeness, std::size_t> indices;
     std::map<NodeId, std::size_t> changes;
-    std::vector<Passage> all;
+    std::vector<TimelinePassage> all;
     for (const Event* event : in_order()) {
       const std::size_t period = is_send(*event) ? changes[event->from] + changes[event->to] : all.size();
       const Likeness like = likeness_of(*event, period, is_coarse);
       if (event->kind == Event::Kind::down || event->kind == Event::Kind::up) ++changes[event->to];
-      const auto [place, is_new] = places.emplace(like, all.size());
+      const auto [place, is_new] = indices.emplace(like, all.size());
       if (is_new) all.push_back({like.weight, event, like.fate});
-      Passage& passage = all[place->second];
+      TimelinePassage& passage = all[place->second];
       passage.last = event->at;
       ++passage.times;
       passage.senders.insert(event->from);
@@ -196,7 +199,7 @@ class Narration {
     return all;
   }
 
-  /// The events that a story may tell. A write causes what is sent in its instant. If a node acts and goes
+  /// The events that a timeline may tell. A write causes what is sent in its instant. If a node acts and goes
   /// down in one instant, it acted first. That a new node knows nobody yet is no news, and neither is the
   /// ordinary traffic of servers.
   std::vector<const Event*> in_order() const {
@@ -240,11 +243,11 @@ class Narration {
 
   /// Keeps what matters most. Of equal passages, it keeps those nearest to the write, or to the moment of a
   /// mistake.
-  std::vector<bool> choose(const std::vector<Passage>& all) const {
+  std::vector<bool> choose(const std::vector<TimelinePassage>& all) const {
     std::vector<std::size_t> order(all.size());
     std::iota(order.begin(), order.end(), 0);
     std::ranges::stable_sort(order, {}, [&](std::size_t i) {
-      const Passage& passage = all[i];
+      const TimelinePassage& passage = all[i];
       return std::pair(passage.weight,
                        end_ == kNever ? std::abs(passage.first->at - written_) : end_ - passage.last);
     });
@@ -252,9 +255,10 @@ class Narration {
     std::size_t lines = 0;
     for (const std::size_t i : order) {
       lines += wording().lines_of(all[i]).size();
-      const Weight weight = all[i].weight;
-      const bool is_aside = weight == Weight::none && node_ != kInitiator && all.size() >= Story::kMostLines;
-      if (weight != Weight::essential && (lines >= Story::kMostLines || is_aside)) break;
+      const EventWeight weight = all[i].weight;
+      const bool is_aside =
+          weight == EventWeight::none && node_ != kInitiator && all.size() >= FailureTimeline::kMaxLines;
+      if (weight != EventWeight::essential && (lines >= FailureTimeline::kMaxLines || is_aside)) break;
       is_kept[i] = true;
     }
     return is_kept;
@@ -262,20 +266,20 @@ class Narration {
 
   const scenario::Scenario& scenario_;
   const std::vector<Event>& events_;
-  Version version_;             // 0: the flaw is about no version
+  Version version_;             // 0: the kind of finding is about no version
   std::uint32_t key_ = 0;       // In a map, that version writes this key.
   NodeId node_;                 // kInitiator: about no node
   NodeId writer_ = kInitiator;  // got the version from a client
   Tick written_ = kNever;
   std::size_t writes_ = 0;
-  Tick end_ = kNever;                                    // of the story
+  Tick end_ = kNever;                                    // of the timeline
   bool is_told_ = false;                                 // some message to the node had the version
   std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up
 };
 
 }  // namespace
 
-bool is_for_stories(const Event& event) {
+bool is_for_timelines(const Event& event) {
   if (is_send(event))
     return event.from != kInitiator && !event.is_of_machine &&
            (!event.is_packet || event.connection.is_event() || is_hit_by_fault(event));
@@ -285,8 +289,8 @@ bool is_for_stories(const Event& event) {
 }
 
 std::vector<std::string> narrate(const scenario::Scenario& scenario, const std::vector<Event>& events,
-                                 const metrics::Finding& flaw) {
-  return Narration(scenario, events, flaw).lines();
+                                 const metrics::Finding& kind) {
+  return Narration(scenario, events, kind).lines();
 }
 
 }  // namespace hearsay::triage

@@ -1,6 +1,6 @@
 #pragma once
 
-// Chooses the events that a story tells, and groups them into passages.
+// Chooses the events that a timeline tells, and groups them into passages.
 
 #include <string>
 #include <vector>
@@ -11,11 +11,11 @@
 
 namespace hearsay::triage {
 
-/// Whether any story may tell the event.
-bool is_for_stories(const metrics::Event& event);
+/// Whether any timeline may tell the event.
+bool is_for_timelines(const metrics::Event& event);
 
-/// The lines of Story::lines, from such events.
+/// The lines of Timeline::lines, from such events.
 std::vector<std::string> narrate(const scenario::Scenario& scenario,
-                                 const std::vector<metrics::Event>& events, const metrics::Finding& flaw);
+                                 const std::vector<metrics::Event>& events, const metrics::Finding& kind);
 
 }  // namespace hearsay::triage

@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <sstream>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "faults/played.hpp"
 #include "report/table.hpp"
 #include "scenario/groups.hpp"
-#include "triage/story.hpp"
+#include "triage/failure_timeline.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::triage {
@@ -20,42 +20,42 @@ namespace {
 
 using metrics::Event;
 
-std::string time_in_story(Tick at) {
+std::string time_in_timeline(Tick at) {
   return format_duration(std::max<Tick>(at, 0) / kMillisecond * kMillisecond);
 }
 
 std::string named(const scenario::Scenario& scenario, const std::set<NodeId>& nodes) {
-  constexpr std::size_t kMostNamed = 5;
-  if (nodes.size() > kMostNamed) return fmt::format("{} nodes", nodes.size());
+  constexpr std::size_t kMaxNamed = 5;
+  if (nodes.size() > kMaxNamed) return fmt::format("{} nodes", nodes.size());
   return scenario::nodes_in_words(scenario.programs, nodes);
 }
 
 }  // namespace
 
-bool Wording::tells(const Event& event) const {
+bool TimelineWording::tells(const Event& event) const {
   if (scenario::is_map(scenario_) && version_ != 0 && is_write(event)) return event.key == key_;
   return version_ != 0 && (event.version == version_ || std::ranges::count(event.more, version_) > 0);
 }
 
-std::vector<std::string> Wording::lines_of(const Passage& passage) const {
+std::vector<std::string> TimelineWording::lines_of(const TimelinePassage& passage) const {
   constexpr std::size_t kIndent = 9;
   std::string text = sentence(passage);
   if (passage.times > 1 && !is_belief(*passage.first)) text += fmt::format(", {} times", passage.times);
-  if (time_in_story(passage.last) != time_in_story(passage.first->at))
-    text += " until " + time_in_story(passage.last);
-  std::istringstream wrapped(fmt::format("{:>7}  {}", time_in_story(passage.first->at),
-                                         report::wrapped(text, kIndent, Story::kWidth)));
+  if (time_in_timeline(passage.last) != time_in_timeline(passage.first->at))
+    text += " until " + time_in_timeline(passage.last);
+  std::istringstream wrapped(fmt::format("{:>7}  {}", time_in_timeline(passage.first->at),
+                                         report::wrapped(text, kIndent, FailureTimeline::kWidth)));
   std::vector<std::string> lines;
   for (std::string line; std::getline(wrapped, line);) lines.push_back(line);
   return lines;
 }
 
-std::string Wording::words_of_window(const Event& event) const {
-  const scenario::Fault& rule = scenario_.faults.at(event.fate - 1U);
+std::string TimelineWording::words_of_window(const Event& event) const {
+  const scenario::Fault& rule = scenario_.faults.at(event.fault - 1U);
   return scenario::is_cued(rule) ? event.type : faults::narration_of(rule, scenario_);
 }
 
-std::string Wording::sentence(const Passage& passage) const {
+std::string TimelineWording::sentence(const TimelinePassage& passage) const {
   const Event& event = *passage.first;
   if (is_window(event)) return words_of_window(event);
   if (event.connection.is_event())
@@ -96,12 +96,12 @@ std::string Wording::sentence(const Passage& passage) const {
 }
 
 /// "gossip" with versions 1, 2
-std::string Wording::what_is_sent(const Passage& passage) const {
-  constexpr std::size_t kMostNamed = 4;
+std::string TimelineWording::what_is_sent(const TimelinePassage& passage) const {
+  constexpr std::size_t kMaxNamed = 4;
   const Event& event = *passage.first;
   if (event.is_packet) return "a packet";
   std::string versions;
-  if (passage.has_same_versions && event.version != 0 && event.more.size() < kMostNamed)
+  if (passage.has_same_versions && event.version != 0 && event.more.size() < kMaxNamed)
     versions = event.more.empty()
                    ? fmt::format("version {}", event.version)
                    : fmt::format("versions {}, {}", event.version, fmt::join(event.more, ", "));

@@ -1,6 +1,6 @@
 #pragma once
 
-// Puts the events that a story has chosen into sentences.
+// Puts the events that a timeline has chosen into sentences.
 
 #include <cstdint>
 #include <set>
@@ -22,12 +22,12 @@ inline bool is_belief(const metrics::Event& event) {
 }
 inline bool is_window(const metrics::Event& event) { return event.kind == metrics::Event::Kind::open; }
 
-/// How much an event matters to the story.
-enum class Weight : std::uint8_t { essential, cause, context, none };
+/// How much an event matters to the timeline.
+enum class EventWeight : std::uint8_t { essential, cause, context, none };
 
 /// Events that share a sentence.
-struct Passage {
-  Weight weight;
+struct TimelinePassage {
+  EventWeight weight;
   const metrics::Event* first;
   std::string fate;  // of messages
   Tick last = 0;
@@ -38,25 +38,25 @@ struct Passage {
   bool has_same_versions = true;
 };
 
-/// The words of a story about one version. 0: it is about none.
-class Wording {
+/// The words of a timeline about one version. 0: it is about none.
+class TimelineWording {
  public:
   /// In a map, the version has written `key`.
-  Wording(const scenario::Scenario& scenario, Version version, std::uint32_t key)
+  TimelineWording(const scenario::Scenario& scenario, Version version, std::uint32_t key)
       : scenario_(scenario), version_(version), key_(key) {}
 
-  /// Whether the event has that version. The story of a map is that of one key.
+  /// Whether the event has that version. The timeline of a map is that of one key.
   bool tells(const metrics::Event& event) const;
 
   /// A fault that waits for a cue gets its nodes only in the run, so its event has the words.
   std::string words_of_window(const metrics::Event& event) const;
 
   /// The time and the sentence, wrapped.
-  std::vector<std::string> lines_of(const Passage& passage) const;
+  std::vector<std::string> lines_of(const TimelinePassage& passage) const;
 
  private:
-  std::string sentence(const Passage& passage) const;
-  std::string what_is_sent(const Passage& passage) const;
+  std::string sentence(const TimelinePassage& passage) const;
+  std::string what_is_sent(const TimelinePassage& passage) const;
 
   const scenario::Scenario& scenario_;
   Version version_;

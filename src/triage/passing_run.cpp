@@ -30,7 +30,7 @@ class MilderRuns {
   MilderRuns(runner::Runner& runner, const scenario::Scenario& failing, const metrics::Outcome& outcome,
              const verdict::Failure& failure, std::uint64_t work)
       : runner_(runner), failing_(failing), outcome_(outcome), failure_(failure), work_left_(work) {
-    for (const testgen::Step& step : test_.steps)
+    for (const testgen::TestStep& step : test_.steps)
       if (step.effect != scenario::Effect::settles) faults_.push_back(step.name);
     // A run of servers would otherwise end sooner without its last step, and could miss a failure.
     if (failing.programs.server) test_.length = std::max(test_.length.value_or(0), test_.steps_end());
@@ -39,8 +39,8 @@ class MilderRuns {
   std::optional<PassingRun> with_shorter_step(const std::vector<testgen::Threshold>& thresholds) {
     for (const testgen::Threshold& each : thresholds) {
       testgen::TestCase shorter = test_;
-      const auto step = std::ranges::find(shorter.steps, each.step, &testgen::Step::name);
-      if (each.of != testgen::Threshold::Of::length || !each.passes || step == shorter.steps.end() ||
+      const auto step = std::ranges::find(shorter.steps, each.step, &testgen::TestStep::name);
+      if (each.of != testgen::Threshold::Category::length || !each.passes || step == shorter.steps.end() ||
           step->length() <= each.passes || work_left_ == 0)
         continue;
       step->set_length(*each.passes);
@@ -55,8 +55,8 @@ class MilderRuns {
   /// Begins with the last step. A step that had nothing to hit cannot matter.
   std::optional<PassingRun> without_one_step() {
     for (auto name = faults_.rbegin(); name != faults_.rend() && work_left_ > 0; ++name) {
-      const auto evidence = std::ranges::find(outcome_.faults, *name, &metrics::Evidence::name);
-      if (evidence != outcome_.faults.end() && evidence->eligible == 0) continue;
+      const auto hits = std::ranges::find(outcome_.faults, *name, &metrics::FaultHits::name);
+      if (hits != outcome_.faults.end() && hits->eligible == 0) continue;
       if (std::optional<PassingRun> passing = without({*name})) return passing;
     }
     return {};
@@ -84,7 +84,7 @@ class MilderRuns {
   std::optional<PassingRun> without(const Names& lacking) {
     if (lacking.empty() || !tried_.insert(lacking).second) return {};
     testgen::TestCase fewer = test_;
-    std::erase_if(fewer.steps, [&](const testgen::Step& step) { return lacking.contains(step.name); });
+    std::erase_if(fewer.steps, [&](const testgen::TestStep& step) { return lacking.contains(step.name); });
     std::vector<std::string_view> names(faults_.begin(), faults_.end());
     std::erase_if(names, [&](std::string_view name) { return !lacking.contains(std::string(name)); });
     return run(fewer,
@@ -96,26 +96,26 @@ class MilderRuns {
   std::optional<PassingRun> run(const testgen::TestCase& test, const std::string& change) {
     std::optional<scenario::Scenario> scenario = variant_of(failing_, test);
     if (!scenario || runner_.interrupted()) return {};
-    const Schedule& schedule = outcome_.programs.value().journal->schedule;
+    const Schedule& schedule = outcome_.programs.value().run_log->schedule;
     scenario = harness::prepare(*std::move(scenario), {.purpose = scenario::Purpose::nearest_pass,
                                                        .has_short_hangs = failure_.is_hang()});
-    scenario->programs.keeps_journal = true;
+    scenario->programs.keeps_run_log = true;
     scenario->programs.follows = schedule;
-    runner::Watch watch;
+    runner::RunWatcher watch;
     const runner::Runs runs = runner_.run({*scenario}, watch);
     const metrics::Outcome* const outcome = runner::outcome_unless_refused(runs);
-    constexpr std::uint64_t kLeastOfRun = 2'000;
+    constexpr std::uint64_t kMinOfRun = 2'000;
     work_left_ -=
-        std::min(work_left_, std::max(kLeastOfRun, outcome == nullptr ? 0 : outcome->programs.value().work));
+        std::min(work_left_, std::max(kMinOfRun, outcome == nullptr ? 0 : outcome->programs.value().work));
     if (outcome == nullptr || outcome->interrupted || !passes(*scenario, *outcome) ||
-        !has_same_writes(schedule, outcome->programs.value().journal->schedule))
+        !has_same_writes(schedule, outcome->programs.value().run_log->schedule))
       return {};
-    return PassingRun{change, outcome->programs->journal, outcome->duration};
+    return PassingRun{change, outcome->programs->run_log, outcome->duration};
   }
 
   /// A known failure counts, too. The report may be about a warning, which the run must then lack.
   bool passes(const scenario::Scenario& scenario, const metrics::Outcome& outcome) const {
-    const metrics::Programs& found = outcome.programs.value();
+    const metrics::ProgramResult& found = outcome.programs.value();
     const std::string signature = failure_.signature();
     const auto is_same = [&](const metrics::Finding& each) {
       return signature.starts_with(checks::stem_of(each)) || checks::has_signature(each, signature);
@@ -124,7 +124,7 @@ class MilderRuns {
       return !each.warns() || each.signature() == signature;
     };
     return !found.cut_short && found.unjudged_steps == 0 &&
-           !found.unjudged.contains(failure_.finding.figure) &&
+           !found.unjudged.contains(failure_.finding.metric) &&
            std::ranges::none_of(found.findings, is_same) &&
            std::ranges::none_of(verdict::failures_of(scenario, outcome), fails);
   }

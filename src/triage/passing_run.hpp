@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "metrics/journal.hpp"
+#include "metrics/run_log.hpp"
 #include "runner/runner.hpp"
 #include "testgen/minimize.hpp"
 #include "verdict/failure.hpp"
@@ -16,13 +16,13 @@ namespace hearsay::triage {
 
 struct PassingRun {
   std::string change;  ///< how it differs: "without any fault"
-  std::shared_ptr<const metrics::Journal> journal;
+  std::shared_ptr<const metrics::RunLog> run_log;
   Tick end;
 };
 
 /// Returns a run that has the same writes at the same times as the failing one, and no failure at all. It
 /// tries a step as short as a threshold allows, and then leaves out each single step. If none of these
-/// passes, it leaves out all steps, and puts back as many as it can. The outcome must have a journal. After
+/// passes, it leaves out all steps, and puts back as many as it can. The outcome must have a run log. After
 /// `work` steps, it only tries the run without any fault.
 std::optional<PassingRun> nearest_passing(runner::Runner& runner, const scenario::Scenario& failing,
                                           const metrics::Outcome& outcome, const verdict::Failure& failure,

@@ -28,18 +28,18 @@ std::string text_of_test(const testgen::TestCase& file, const scenario::Scenario
 }
 
 bool is_on_findings(const scenario::Expectation& each) {
-  return each.condition.metric == scenario::Metric::signature ||
-         (each.condition.figure != nullptr && each.condition.figure->counts_findings());
+  return each.condition.metric == scenario::MetricId::signature ||
+         (each.condition.spec != nullptr && each.condition.spec->counts_findings());
 }
 
 /// The minimizer has dropped what the description demands beyond the defaults.
 void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug, testgen::TestCase& test) {
   for (const scenario::Expectation& each : description.expectations)
-    if (const checks::Figure* const figure = each.condition.figure;
-        figure != nullptr && figure->zero == checks::Figure::Zero::wished &&
-        std::ranges::count(bug.judged, figure) > 0 &&
+    if (const checks::MetricSpec* const metric = each.condition.spec;
+        metric != nullptr && metric->zero == checks::MetricSpec::Zero::wished &&
+        std::ranges::count(bug.judged, metric) > 0 &&
         std::ranges::none_of(test.expectations,
-                             [&](const auto& own) { return own.condition.figure == figure; }))
+                             [&](const auto& own) { return own.condition.spec == metric; }))
       test.expectations.push_back(each);
 }
 
@@ -51,14 +51,14 @@ void guard(const GuardedBug& bug, const scenario::Scenario& failure, testgen::Te
     test.expectations.push_back(scenario::expectation_of_absence(
         scenario::without_secrets(bug.signature, scenario::secrets_of(failure))));
   // A written expectation does not pass if its check has not run.
-  if (const checks::Figure* const own = bug.shown ? checks::figure_named(bug.shown->finding.figure) : nullptr;
+  if (const checks::MetricSpec* const own =
+          bug.shown ? checks::metric_named(bug.shown->finding.metric) : nullptr;
       own != nullptr && own->counts_findings() &&
-      std::ranges::none_of(test.expectations,
-                           [own](const auto& each) { return each.condition.figure == own; }))
+      std::ranges::none_of(test.expectations, [own](const auto& each) { return each.condition.spec == own; }))
     test.expectations.push_back(scenario::expectation_of_none(*own));
   test.budget.reset();
   // A fixed program may need longer to recover from the longer faults.
-  if (failure.programs.server && bug.shown && bug.shown->finding.ending)
+  if (failure.programs.server && bug.shown && bug.shown->finding.exit)
     test.quiet = std::max(test.quiet.value_or(0), kPatienceOfTry);
 }
 
@@ -71,10 +71,10 @@ GuardedBug guarded_bug(const scenario::Scenario& failure, const metrics::Outcome
       !bug.shown && !bugs.empty() && (signature.empty() || bugs.front().is_new()))
     bug.shown = bugs.front();
   if (bug.shown) bug.signature = bug.shown->signature();
-  for (const checks::Figure* figure : checks::figures())
-    if (run.programs && run.programs->tally_of(figure->name)) bug.judged.push_back(figure);
+  for (const checks::MetricSpec* metric : checks::metric_specs())
+    if (run.programs && run.programs->stats_of(metric->name)) bug.judged.push_back(metric);
   bug.longest_fault = failure.programs.server ? kMinute : kSecond;
-  for (const testgen::Step& step : testgen::TestCase::of(original != nullptr ? *original : failure).steps)
+  for (const testgen::TestStep& step : testgen::TestCase::of(original != nullptr ? *original : failure).steps)
     bug.longest_fault = std::max(bug.longest_fault, step.length().value_or(0));
   return bug;
 }
@@ -99,18 +99,18 @@ std::string unshrunk_test(const scenario::Scenario& original, const GuardedBug& 
   testgen::TestCase exact = testgen::TestCase::of(original);
   guard(bug, original, exact);
   for (scenario::Expectation& each : exact.expectations)
-    each.others_warn = each.condition.metric == scenario::Metric::signature;
+    each.others_warn = each.condition.metric == scenario::MetricId::signature;
   testgen::TestCase test = {.rest = scenario::parse_toml(exact.toml(), original.file)};
   return text_of_test(test.erase("", "name").set("run", "repeat", std::int64_t{1}), original, description);
 }
 
-std::optional<Strength> strength_of(runner::Runner& runner, const scenario::Scenario& test,
-                                    const std::string& signature, runner::Listener& listener) {
+std::optional<ReproductionRate> strength_of(runner::Runner& runner, const scenario::Scenario& test,
+                                            const std::string& signature, runner::Listener& listener) {
   constexpr std::uint32_t kEnough = 5;  // Another build then misses the bug in fewer than 1 of 100 cases.
-  constexpr std::uint32_t kMostRuns = 160;
-  Strength found;
-  runner::WorkPlan plan(listener, 1, runner::Estimate::at_least);
-  for (std::uint32_t wanted = kLeastRunsOfTest; wanted <= kMostRuns && found.showing < kEnough; wanted *= 2) {
+  constexpr std::uint32_t kMaxRuns = 160;
+  ReproductionRate found;
+  runner::WorkPlan plan(listener, 1, runner::EstimateKind::at_least);
+  for (std::uint32_t wanted = kMinRunsOfTest; wanted <= kMaxRuns && found.showing < kEnough; wanted *= 2) {
     std::vector<scenario::Scenario> runs(wanted - found.runs, test);
     for (std::size_t i = 0; i < runs.size(); ++i) scenario::set_seed(runs[i], test.seed + found.runs + i);
     const auto take = [&](std::size_t i, const runner::Runs& run) {

@@ -14,14 +14,14 @@
 namespace hearsay::triage {
 
 /// A test has at least so many runs.
-inline constexpr std::uint32_t kLeastRunsOfTest = 10;
+inline constexpr std::uint32_t kMinRunsOfTest = 10;
 
 /// The bug that a test guards.
 struct GuardedBug {
   std::string signature = {};  ///< It is empty if it is not known.
   std::optional<verdict::Failure> shown =
       {};  ///< It is empty if the run of the failure no longer shows the bug.
-  std::vector<const scenario::Figure*> judged = {};  ///< That run has judged these figures.
+  std::vector<const scenario::MetricSpec*> judged = {};  ///< That run has judged these metrics.
   Duration longest_fault = 0;  ///< The longest fault of the run that found the bug, before it was shrunk.
 };
 
@@ -40,7 +40,7 @@ std::string regression_test(const scenario::Scenario& failure, const GuardedBug&
 std::string unshrunk_test(const scenario::Scenario& original, const GuardedBug& bug,
                           const scenario::Scenario* description);
 
-struct Strength {
+struct ReproductionRate {
   std::uint32_t runs = 0;
   std::uint32_t showing = 0;  ///< So many runs show the bug.
   std::map<std::string, std::uint32_t> others =
@@ -49,8 +49,8 @@ struct Strength {
 
 /// Runs a test with more and more seeds, until several runs have shown the bug with this signature, or until
 /// it has become too long. Returns nothing if it is interrupted. Throws what a run threw.
-std::optional<Strength> strength_of(runner::Runner& runner, const scenario::Scenario& test,
-                                    const std::string& signature,
-                                    runner::Listener& listener = runner::nobody());
+std::optional<ReproductionRate> strength_of(runner::Runner& runner, const scenario::Scenario& test,
+                                            const std::string& signature,
+                                            runner::Listener& listener = runner::nobody());
 
 }  // namespace hearsay::triage

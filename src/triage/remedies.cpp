@@ -11,7 +11,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "gossip/protocol/protocols.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
@@ -44,7 +44,7 @@ bool goes_on(const Scenario& scenario) {
 
 bool any_lost(const Outcome& outcome, bool (*how)(const VersionRecord&)) {
   return std::ranges::any_of(outcome.versions, [how](const VersionRecord& version) {
-    return version.end == metrics::End::lost && how(version);
+    return version.end == metrics::VersionEnd::lost && how(version);
   });
 }
 
@@ -154,7 +154,7 @@ Scenario repeatable(Scenario scenario) {
 
 /// Nothing if the scenario does not fit in memory, or if the user interrupts.
 std::optional<Outcome> run_if_possible(Runner& runner, const Scenario& scenario) {
-  runner::Watch watch;
+  runner::RunWatcher watch;
   runner::Runs run = runner.run({repeatable(scenario)}, watch);
   return runner::outcome_unless_refused(run) == nullptr ? std::nullopt : std::move(run.outcome);
 }
@@ -183,7 +183,7 @@ std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed
     return true;
   };
   tell_progress(0);
-  runner::Watch watch;
+  runner::RunWatcher watch;
   runner.run_each(scenarios, take, watch);
   std::vector<Remedy> all;
   for (auto& [change, remedy] : found) {
@@ -213,12 +213,12 @@ std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scen
   std::vector<std::string_view> names;
   names.reserve(scenario.faults.size());
   for (const scenario::Fault& fault : scenario.faults) names.emplace_back(fault.name);
-  const std::ptrdiff_t most = saved_without(names);
-  if (most == 0) return {};
+  const std::ptrdiff_t max = saved_without(names);
+  if (max == 0) return {};
   for (const scenario::Fault& fault : scenario.faults) {
     std::vector<std::string_view> fewer = names;
     std::erase(fewer, fault.name);
-    if (fewer.size() > 1 && saved_without(fewer) >= most) names = std::move(fewer);
+    if (fewer.size() > 1 && saved_without(fewer) >= max) names = std::move(fewer);
   }
   return {without(names, scenario)};
 }
@@ -227,11 +227,11 @@ std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scen
 /// even some more are not.
 std::optional<Remedy> enough_of(Runner& runner, const char* parameter, const Scenario& scenario,
                                 const Outcome& before) {
-  constexpr int kMostSteps = 8;
-  constexpr std::uint64_t kMostMessages = 10'000'000;
-  if (!scenario.programs.command.empty() || before.messages.sent > kMostMessages) return {};
+  constexpr int kMaxSteps = 8;
+  constexpr std::uint64_t kMaxMessages = 10'000'000;
+  if (!scenario.programs.command.empty() || before.messages.sent > kMaxMessages) return {};
   std::optional<Scenario> more = scenario;
-  for (int step = 1; step <= kMostSteps; ++step) {
+  for (int step = 1; step <= kMaxSteps; ++step) {
     more = with_one_more(parameter, *more);
     const std::optional<Outcome> after = more ? run_if_possible(runner, *more) : std::nullopt;
     if (!after) return {};
@@ -266,7 +266,7 @@ std::optional<Scenario> with_one_more(const char* parameter, const Scenario& sce
 std::vector<Version> lost_in(const Outcome& outcome) {
   std::vector<Version> lost;
   for (const VersionRecord& version : outcome.versions)
-    if (version.end == metrics::End::lost) lost.push_back(version.version);
+    if (version.end == metrics::VersionEnd::lost) lost.push_back(version.version);
   return lost;
 }
 
@@ -275,13 +275,13 @@ Outcome run_again(Runner& runner, const Scenario& scenario, metrics::EventSink* 
 }
 
 std::optional<double> usual_rate(Runner& runner, Scenario scenario) {
-  constexpr int kMostSeeds = 100;
-  constexpr std::uint64_t kMostMessages = 1'000'000;
+  constexpr int kMaxSeeds = 100;
+  constexpr std::uint64_t kMaxMessages = 1'000'000;
   if (!scenario.programs.command.empty()) return {};
   std::uint64_t committed = 0;
   std::uint64_t published = 0;
   std::uint64_t messages = 0;
-  for (int run = 0; run < kMostSeeds && messages < kMostMessages && !runner.interrupted(); ++run) {
+  for (int run = 0; run < kMaxSeeds && messages < kMaxMessages && !runner.interrupted(); ++run) {
     ++scenario.seed;
     const Outcome outcome = run_again(runner, scenario);
     messages += outcome.messages.sent;

@@ -7,21 +7,21 @@
 #include <utility>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "checks/same_failure.hpp"
 #include "checks/signature.hpp"
 #include "harness/purpose.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "scenario/secrets.hpp"
-#include "triage/story.hpp"
+#include "triage/failure_timeline.hpp"
 #include "triage/target.hpp"
 
 namespace hearsay::triage {
 namespace {
 
 /// Runs the test cases of the minimizer, several at the same time.
-class Runs final : public testgen::Oracle, private runner::Watch {
+class Runs final : public testgen::Oracle, private runner::RunWatcher {
  public:
   /// All arguments but `target` must outlive it.
   Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
@@ -61,19 +61,19 @@ class Runs final : public testgen::Oracle, private runner::Watch {
   }
 
   std::optional<std::uint64_t> work_left() const {
-    return plan_.most ? std::optional(*plan_.most - std::min(*plan_.most, work_)) : std::nullopt;
+    return plan_.max ? std::optional(*plan_.max - std::min(*plan_.max, work_)) : std::nullopt;
   }
 
   std::uint32_t count() const { return count_; }
   bool is_spent() const override {
-    return runner_.interrupted() || (plan_.most && work_ >= *plan_.most && count_ > plan_.least_runs);
+    return runner_.interrupted() || (plan_.max && work_ >= *plan_.max && count_ > plan_.min_runs);
   }
   Version version() const override { return target_.finding.version; }
 
   void advanced(double share) override {
     if (plan_.advanced)
-      plan_.advanced(plan_.most
-                         ? std::max(share, static_cast<double>(work_) / static_cast<double>(*plan_.most + 1))
+      plan_.advanced(plan_.max
+                         ? std::max(share, static_cast<double>(work_) / static_cast<double>(*plan_.max + 1))
                          : share);
   }
 
@@ -83,7 +83,7 @@ class Runs final : public testgen::Oracle, private runner::Watch {
     return {.purpose = scenario::Purpose::smallest_hang,
             .wanted = request_.wanted,
             .hung_node = target_.finding.node,
-            .has_short_hangs = !plan_.lessons.computes_long};
+            .has_short_hangs = !plan_.hints.computes_long};
   }
 
   /// Returns the failure in the run of the result. That run tests the blame, which may change the kind.
@@ -114,8 +114,7 @@ class Runs final : public testgen::Oracle, private runner::Watch {
   std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
                                           const metrics::Outcome& outcome) const {
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
-      if (each.signature() == request_.wanted ||
-          (each.is_loss && target_.is_loss && target_.figure == nullptr))
+      if (each.signature() == request_.wanted || (each.is_loss && target_.is_loss && target_.spec == nullptr))
         return each;
 
     return {};
@@ -125,50 +124,50 @@ class Runs final : public testgen::Oracle, private runner::Watch {
     constexpr std::uint64_t kWorkOfStart = 300;  // of a node
     constexpr std::uint64_t kWorkOfHang = 15'000;
     std::vector<scenario::Scenario> scenarios;
-    std::vector<std::size_t> places;
+    std::vector<std::size_t> indices;
     for (std::size_t i = 0; i < tests.size() && !is_spent(); ++i)
       if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
         scenarios.push_back(harness::prepare(*std::move(valid), request_));
-        places.push_back(i);
+        indices.push_back(i);
       }
     std::vector<Result> results(tests.size(), Result::unknown);
     const auto take = [&](std::size_t i, const runner::Runs& run) {
       progress_.say(fmt::format("shrinking, run {}: {}, {} and {}", ++count_,
-                                shown_count(scenarios[i].cluster.nodes, "node"),
-                                shown_count(scenarios[i].publish.versions, "version"),
-                                shown_count(scenarios[i].faults.size(), "step")));
+                                format_count(scenarios[i].cluster.nodes, "node"),
+                                format_count(scenarios[i].publish.versions, "version"),
+                                format_count(scenarios[i].faults.size(), "step")));
       const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
       std::uint64_t work = kWorkOfStart * scenarios[i].cluster.nodes;
-      if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
+      if (outcome != nullptr) results[indices[i]] = judge(scenarios[i], *outcome);
       if (outcome != nullptr && outcome->programs) {
         const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenarios[i], *outcome);
-        note_others(tests[places[i]], bugs, request_.wanted, results[places[i]] == Result::fails);
+        note_others(tests[indices[i]], bugs, request_.wanted, results[indices[i]] == Result::fails);
         for (const verdict::Failure& bug : bugs)
-          if (plan_.notes != nullptr && results[places[i]] != Result::fails)
+          if (plan_.notes != nullptr && results[indices[i]] != Result::fails)
             plan_.notes->without_target.insert(bug.signature());
         work += outcome->programs->work +
                 (std::ranges::any_of(bugs, &verdict::Failure::is_hang) ? kWorkOfHang : 0);
       }
       spend(work);
       advanced(0);
-      return results[places[i]] != Result::fails && !is_spent();
+      return results[indices[i]] != Result::fails && !is_spent();
     };
     runner_.run_each(scenarios, take, *this);
     return results;
   }
 
  private:
-  std::optional<Duration> recall(const metrics::Lesson& lesson) override {
-    if (lesson.of != metrics::Lesson::Of::failure) return {};
-    if (lesson.signature == request_.wanted) return plan_.lessons.to_show;
-    return plan_.lessons.seen.contains(lesson.signature) ? std::optional(kToShowAgain) : std::nullopt;
+  std::optional<Duration> recall(const metrics::SearchHint& hint) override {
+    if (hint.of != metrics::SearchHint::Category::failure) return {};
+    if (hint.signature == request_.wanted) return plan_.hints.to_show;
+    return plan_.hints.seen.contains(hint.signature) ? std::optional(kToShowAgain) : std::nullopt;
   }
 
   /// Whether versions are lost in another way than before. All losses share one signature, but not one
   /// advice.
   bool has_another_cause(const verdict::Failure& same) const {
-    return same.is_loss && target_.is_loss && target_.figure != nullptr &&
-           same.finding.flaw.kind != target_.finding.flaw.kind;
+    return same.is_loss && target_.is_loss && target_.spec != nullptr &&
+           same.finding.kind.name != target_.finding.kind.name;
   }
 
   Result judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
@@ -182,11 +181,11 @@ class Runs final : public testgen::Oracle, private runner::Watch {
 
   /// Whether a run has judged the expectation of the target, and shows neither that bug nor a new one.
   bool passes_in(const scenario::Scenario& scenario, const metrics::Outcome& outcome) const {
-    const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+    const verdict::ScenarioResult judgement = verdict::judge(scenario, outcome);
     const std::vector<verdict::Failure> bugs =
         verdict::bugs_among(verdict::failures_in(judgement, scenario, outcome), scenario, outcome);
-    const auto own =
-        std::ranges::find(judgement.expectations, target_.expectation.that, &verdict::Judged::that);
+    const auto own = std::ranges::find(judgement.expectations, target_.expectation.that,
+                                       &verdict::ExpectationResult::that);
     const bool is_judged = own != judgement.expectations.end() &&
                            own->verdict != verdict::Verdict::inconclusive &&
                            (!outcome.programs || outcome.programs->unjudged_steps == 0);
@@ -197,10 +196,10 @@ class Runs final : public testgen::Oracle, private runner::Watch {
   const scenario::Scenario& original_;
   verdict::Failure target_;
   const ShrinkPlan& plan_;
-  harness::RunRequest request_ = {.purpose = scenario::Purpose::candidate,
-                                  .wanted = target_.signature(),
-                                  .has_short_hangs = plan_.lessons.has_short_hangs ||
-                                                     (target_.is_hang() && !plan_.lessons.computes_long)};
+  harness::RunRequest request_ = {
+      .purpose = scenario::Purpose::candidate,
+      .wanted = target_.signature(),
+      .has_short_hangs = plan_.hints.has_short_hangs || (target_.is_hang() && !plan_.hints.computes_long)};
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;
@@ -210,8 +209,8 @@ class Runs final : public testgen::Oracle, private runner::Watch {
 /// so. Even an idle step can shift the timing of a run, so the second try drops only those at the end.
 testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metrics::Outcome& outcome,
                                      Runs& runs) {
-  const auto is_idle = [&](const testgen::Step& step) {
-    return std::ranges::find(outcome.faults, step.name, &metrics::Evidence::name)->eligible == 0;
+  const auto is_idle = [&](const testgen::TestStep& step) {
+    return std::ranges::find(outcome.faults, step.name, &metrics::FaultHits::name)->eligible == 0;
   };
   const auto fails = [&](const testgen::TestCase& fewer) {
     return fewer != test && runs.run({fewer}).front() == testgen::Oracle::Result::fails;
@@ -226,7 +225,8 @@ testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metric
 
 /// How long candidates must show the target, now that time has mended the result of the minimizer. kNever:
 /// for their whole quiet time.
-Duration longer_to_show(Duration before, const verdict::Failure& target, const metrics::Waits& waits) {
+Duration longer_to_show(Duration before, const verdict::Failure& target,
+                        const metrics::RecoveryWaits& waits) {
   const auto mended = waits.mended_after.find(checks::stem_of(target.finding));
   return mended == waits.mended_after.end() ? kNever : std::max(2 * before, to_show_again(mended->second));
 }
@@ -243,8 +243,8 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
   return {};
 }
 
-std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
-                               runner::Listener& listener, const ShrinkPlan& plan) {
+std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
+                                   runner::Listener& listener, const ShrinkPlan& plan) {
   testgen::TestCase test = testgen::TestCase::of(scenario);
   const scenario::Scenario first =
       harness::prepare(variant_of(scenario, test).value(), {scenario::Purpose::original});
@@ -261,13 +261,13 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   test.expectations = expectations_for(*target, first);
   Runs runs(runner, listener, scenario, *target, plan);
   if (scenario.programs.server) runs.shorten_endings(test, outcome.programs.value().waits.has_settled);
-  testgen::Minimal minimal =
+  testgen::MinimalTestCase minimal =
       testgen::minimize(without_idle_steps(test, outcome, runs), runs,
                         {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
                          first.programs.groups_differ, first.programs});
   const bool is_spent = runs.is_spent();
   runs.confirm(minimal.thresholds);
-  Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
+  ShrinkResult found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
   const bool is_interrupted = runner.interrupted();
   std::shared_ptr<void> undisturbed = plan.undisturbed ? plan.undisturbed() : nullptr;
 
@@ -279,8 +279,8 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   minimal.test = be_patient(minimal.test);
   const scenario::Scenario smallest =
       harness::prepare(variant_of(scenario, minimal.test).value(), runs.request_for_result());
-  Story story;
-  runner::WithSink watch(&story);
+  FailureTimeline timeline;
+  runner::WithSink watch(&timeline);
   const runner::Runs played =
       runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
   if (runner.interrupted()) return {};
@@ -289,27 +289,28 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   if (const auto& programs = played.outcome.value().programs) runs.spend(programs->work);
   const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
   if (!failure && (plan.patience || scenario.programs.server) &&
-      (plan.most != 0U || plan.least_runs > 0)) {  // what is left is only slow
+      (plan.max != 0U || plan.min_runs > 0)) {  // what is left is only slow
     ShrinkPlan patient = plan;
     patient.failed = &outcome;
-    const bool gives_up = plan.lessons.to_show == kNever;  // The result is then the run as it was.
-    patient.most = gives_up ? 0 : runs.work_left();
-    patient.least_runs = gives_up ? 0 : plan.least_runs - std::min(plan.least_runs, runs.count());
+    const bool gives_up = plan.hints.to_show == kNever;  // The result is then the run as it was.
+    patient.max = gives_up ? 0 : runs.work_left();
+    patient.min_runs = gives_up ? 0 : plan.min_runs - std::min(plan.min_runs, runs.count());
     patient.signature = target->signature();
     if (!gives_up)
-      patient.lessons.to_show =
-          longer_to_show(plan.lessons.to_show, *target, played.outcome->programs.value().waits);
+      patient.hints.to_show =
+          longer_to_show(plan.hints.to_show, *target, played.outcome->programs.value().waits);
     return shrink(runner, variant_of(scenario, be_patient(testgen::TestCase::of(scenario))).value(), listener,
                   patient);
   }
   if (!failure) return {};
   found.toml = minimal.test.toml();
-  found.story = story.of(smallest, *failure);
+  found.timeline = timeline.of(smallest, *failure);
   found.runs = runs.count() + 1;
   found.may_shrink = is_spent;
   if (found.may_shrink)
-    found.story.push_back(fmt::format("{}. `hearsay shrink` may find a smaller run.",
-                                      is_interrupted ? "Shrinking was interrupted" : "The budget ran out"));
+    found.timeline.push_back(
+        fmt::format("{}. `hearsay shrink` may find a smaller run.",
+                    is_interrupted ? "Shrinking was interrupted" : "The budget ran out"));
   found.bugs = verdict::bugs_of(smallest, *played.outcome);
   runs.note_others(minimal.test, found.bugs, failure->signature(), false);
   found.test = std::move(minimal.test);

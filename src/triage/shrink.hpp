@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds the smallest scenario that still fails, and tells its story. testgen/minimize.hpp chooses what to
+// Finds the smallest scenario that still fails, and tells its timeline. testgen/minimize.hpp chooses what to
 // try.
 
 #include <algorithm>
@@ -25,21 +25,21 @@ struct OtherFailure {
   testgen::TestCase test;
 };
 
-struct Smallest {
-  std::string toml = {};                ///< the scenario
-  std::vector<std::string> story = {};  ///< what happens in it, in lines of at most 76 characters
-  std::uint32_t runs = 0;               ///< how many runs it took to find it
+struct ShrinkResult {
+  std::string toml = {};                   ///< the scenario
+  std::vector<std::string> timeline = {};  ///< what happens in it, in lines of at most 76 characters
+  std::uint32_t runs = 0;                  ///< how many runs it took to find it
 
   bool may_shrink = false;                  ///< The budget ran out before the minimizer came to its end.
   testgen::TestCase test = {};              ///< It is the scenario as a value.
   verdict::Failure failure = {};            ///< The run of the scenario has shown it.
   std::vector<verdict::Failure> bugs = {};  ///< That run has these.
   std::shared_ptr<const metrics::Outcome> outcome =
-      {};  ///< It is that of this run, without a journal and facts.
+      {};  ///< It is that of this run, without a run log and facts.
 
   // Only for programs.
   std::vector<testgen::Threshold> thresholds = {};
-  std::vector<testgen::Step> steps = {};  ///< those that are left at these thresholds
+  std::vector<testgen::TestStep> steps = {};  ///< those that are left at these thresholds
 };
 
 /// How long a failure must last to count as one that was seen before, unless runs have shown how soon time
@@ -60,7 +60,7 @@ struct ShrinkNotes {
 };
 
 /// What a search has learned of the program. It lets candidates end sooner.
-struct ShrinkLessons {
+struct ShrinkHints {
   /// A candidate with servers fails once the failure has lasted for so long. The result must outlast its
   /// whole quiet time.
   Duration to_show = kToShowAgain;
@@ -73,10 +73,10 @@ struct ShrinkLessons {
 };
 
 struct ShrinkPlan {
-  std::optional<std::uint64_t> most =
-      {};  ///< The steps of work of all candidates. The result is played even after that.
-  std::uint32_t least_runs = 0;  ///< So many candidates run even if they exceed that.
-  bool keeps_nodes = false;      ///< while it finds the thresholds
+  std::optional<std::uint64_t> max =
+      {};                      ///< The steps of work of all candidates. The result is played even after that.
+  std::uint32_t min_runs = 0;  ///< So many candidates run even if they exceed that.
+  bool keeps_nodes = false;    ///< while it finds the thresholds
 
   std::string signature = {};  ///< of the failure that must remain; empty: of the first new one
 
@@ -88,7 +88,7 @@ struct ShrinkPlan {
   /// runner ignores the interruption while the returned object lives.
   std::function<std::shared_ptr<void>()> undisturbed = {};
 
-  ShrinkLessons lessons = {};
+  ShrinkHints hints = {};
 
   /// If it is not null, the call adds its notes there.
   ShrinkNotes* notes = nullptr;
@@ -110,7 +110,8 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 
 /// Makes a scenario smaller as long as it breaks the same expectation with the same signature: see
 /// target.hpp. Returns nothing if the scenario does not fail, or if interrupted without `undisturbed`.
-std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
-                               runner::Listener& listener = runner::nobody(), const ShrinkPlan& plan = {});
+std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
+                                   runner::Listener& listener = runner::nobody(),
+                                   const ShrinkPlan& plan = {});
 
 }  // namespace hearsay::triage

@@ -21,8 +21,8 @@ void add_as_facts(Expectation expectation, std::vector<Expectation>& all) {
   all.push_back(scenario::expectation_that("lost == 0"));
   if (!is_quantile && !condition.within) return;
   all.push_back(scenario::expectation_that(
-      (condition.comparison == verdict::Comparison::below ? "commit_latency.max < "
-                                                          : "commit_latency.max <= ") +
+      (condition.comparison == verdict::CompareOp::below ? "commit_latency.max < "
+                                                         : "commit_latency.max <= ") +
       format_duration(condition.within.value_or(static_cast<Duration>(condition.bound)))));
   all.back().during = expectation.during;
 }
@@ -31,17 +31,17 @@ void add_as_facts(Expectation expectation, std::vector<Expectation>& all) {
 
 std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                                           const std::string& signature) {
-  const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+  const verdict::ScenarioResult judgement = verdict::judge(scenario, outcome);
   const std::vector<verdict::Failure> failures = verdict::failures_in(judgement, scenario, outcome);
   const std::vector<verdict::Failure> bugs = verdict::bugs_among(failures, scenario, outcome);
   for (const verdict::Failure& bug : bugs)
     if (scenario::is_masked_form(signature, bug.signature())) return bug;
-  if (!bugs.empty() && bugs.front().is_mistake() && bugs.front().figure != nullptr) return bugs.front();
+  if (!bugs.empty() && bugs.front().is_mistake() && bugs.front().spec != nullptr) return bugs.front();
   std::vector<Expectation> candidates;
   for (const verdict::Failure& failure : failures) add_as_facts(failure.expectation, candidates);
   if (outcome.programs)
     for (const metrics::Finding& finding : checks::mistakes_in(*outcome.programs))
-      candidates.push_back(scenario::expectation_of_none(*checks::figure_named(finding.figure)));
+      candidates.push_back(scenario::expectation_of_none(*checks::metric_named(finding.metric)));
   else
     candidates.push_back(scenario::expectation_that("lost == 0"));
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
@@ -51,7 +51,7 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
 
   scenario::Scenario single = scenario;
   metrics::Outcome bare = outcome;
-  bare.facts.clear();  // they belong to the old expectations
+  bare.run_values.clear();  // they belong to the old expectations
   for (const Expectation& candidate : candidates) {
     single.expectations = {candidate};
     if (const auto own = verdict::failures_of(single, bare); !own.empty()) return own.front();
@@ -60,26 +60,26 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
 }
 
 std::shared_ptr<const metrics::Outcome> bare_copy_of(metrics::Outcome outcome) {
-  outcome.facts.clear();
-  if (outcome.programs) outcome.programs->journal.reset();
+  outcome.run_values.clear();
+  if (outcome.programs) outcome.programs->run_log.reset();
   return std::make_shared<const metrics::Outcome>(std::move(outcome));
 }
 
 std::vector<Expectation> expectations_for(const verdict::Failure& target,
                                           const scenario::Scenario& scenario) {
   std::vector<Expectation> all;
-  const auto add = [&](const Expectation& each, const checks::Figure* figure) {
-    const bool is_default = figure != nullptr && figure->zero == checks::Figure::Zero::always &&
-                            each.that == figure->expectation() && each.severity == scenario::Severity::fail &&
-                            !(figure->is_optional && each.source == Expectation::Source::written);
+  const auto add = [&](const Expectation& each, const checks::MetricSpec* metric) {
+    const bool is_default = metric != nullptr && metric->zero == checks::MetricSpec::Zero::always &&
+                            each.that == metric->expectation() && each.severity == scenario::Severity::fail &&
+                            !(metric->is_optional && each.source == Expectation::Source::written);
     if (!is_default) all.push_back(each);
   };
-  add(target.expectation, target.figure);
+  add(target.expectation, target.spec);
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
-    if (const checks::Figure* const figure = scenario.expectations[i].condition.figure;
-        figure != nullptr && figure->zero == checks::Figure::Zero::always && figure != target.figure &&
-        !(figure->is_loss && target.is_loss))
-      add(scenario.expectations[i], figure);
+    if (const checks::MetricSpec* const metric = scenario.expectations[i].condition.spec;
+        metric != nullptr && metric->zero == checks::MetricSpec::Zero::always && metric != target.spec &&
+        !(metric->is_loss && target.is_loss))
+      add(scenario.expectations[i], metric);
   return all;
 }
 

@@ -53,10 +53,10 @@ double BettedMean::evidence_above(double bound) const {
     for (const auto& [value, times] : values_)
       logs[i] += static_cast<double>(times) * std::log1p(kStakes[i].share * (value / bound - 1));
   }
-  const double most = *std::ranges::max_element(logs);
+  const double max = *std::ranges::max_element(logs);
   double sum = 0;
-  for (const double log : logs) sum += std::exp(log - most);
-  return most + std::log(sum);
+  for (const double log : logs) sum += std::exp(log - max);
+  return max + std::log(sum);
 }
 
 bool BettedMean::shows_above(double bound, double error) const {

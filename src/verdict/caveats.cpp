@@ -14,12 +14,12 @@ namespace {
 constexpr std::string_view kOnPublishedWrites =
     "A write to Redis is a published message, and no key. So a lost write does not mean a lost key";
 
-bool lacks_members_and_data(const scenario::Programs& programs) {
+bool lacks_members_and_data(const scenario::ProgramConfig& programs) {
   return programs.server && programs.server->container && !programs.server->members &&
          !programs.server->read && !programs.server->agree;
 }
 
-bool writes_by_publishing(const scenario::Programs& programs) {
+bool writes_by_publishing(const scenario::ProgramConfig& programs) {
   return programs.server && programs.server->write && programs.server->write->text.starts_with("PUBLISH ");
 }
 
@@ -39,14 +39,14 @@ std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
 
 std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   std::vector<std::string> all = caveats_of_nodes(scenario);
-  const scenario::Publish& publish = scenario.publish;
+  const scenario::PublishConfig& publish = scenario.publish;
   if (!publish.has_default_versions || publish.versions == 0) return all;
   const Tick last_write = static_cast<Tick>(publish.versions) * publish.interval;
   std::vector<std::string> late;
   Tick end = 0;
   for (const scenario::Fault& fault : scenario.faults) {
-    const scenario::Spread times = fault.spread.value_or(scenario::Spread{fault.window});
-    const auto seen = std::ranges::find(outcome.faults, fault.name, &metrics::Evidence::name);
+    const scenario::RandomTimes times = fault.spread.value_or(scenario::RandomTimes{fault.window});
+    const auto seen = std::ranges::find(outcome.faults, fault.name, &metrics::FaultHits::name);
     const bool is_cued = scenario::is_cued(fault) && seen != outcome.faults.end();
     const Tick latest = is_cued ? seen->began : times.earliest.at + times.at;
     const bool varies = times.earliest.at <= last_write && (!is_cued || outcome.runs > 1);

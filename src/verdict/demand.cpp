@@ -11,13 +11,13 @@ namespace hearsay::verdict {
 namespace {
 
 /// The time limit, as explanations say it.
-std::string in_time(const Goal& goal) {
+std::string in_time(const RateGoal& goal) {
   if (goal.within == kNever - 1) return "";
   return goal.less_than ? " in less than " + format_duration(goal.within + 1)
                         : " within " + format_duration(goal.within);
 }
 
-Verdict judge(const CommitRate& rate, const Goal& goal, double wrong_fail) {
+Verdict judge(const CommitRate& rate, const RateGoal& goal, double wrong_fail) {
   const bool at_least = goal.at_least;
   if (goal.is_measured && rate.versions() > 0)
     return goal.looks_high(rate) == at_least ? Verdict::pass : Verdict::fail;
@@ -29,7 +29,7 @@ Verdict judge(const CommitRate& rate, const Goal& goal, double wrong_fail) {
   return Verdict::inconclusive;
 }
 
-std::string how_to_decide(const Demand& demand, double wrong_fail, const metrics::Outcome& outcome) {
+std::string how_to_decide(const RateEvidence& demand, double wrong_fail, const metrics::Outcome& outcome) {
   const std::uint64_t runs = runs_to_decide(demand, wrong_fail, outcome.runs);
   if (runs == 0) return fmt::format("too close to {} to tell", format_share(demand.goal.bound));
   const std::uint64_t more = runs - outcome.runs;
@@ -44,52 +44,52 @@ std::string how_to_decide(const Demand& demand, double wrong_fail, const metrics
 
 }  // namespace
 
-bool Goal::is_shown_high(const CommitRate& rate, double error) const {
+bool RateGoal::is_shown_high(const CommitRate& rate, double error) const {
   return rate.shows_at_least(bound, error) && (!excludes_bound || looks_high(rate));
 }
 
-bool Goal::looks_high(const CommitRate& rate) const {
+bool RateGoal::looks_high(const CommitRate& rate) const {
   constexpr double kRounding = 1e-12;  // 999 of 1000 must equal 99.9%.
   const double excess = rate.value().value_or(bound) - bound;
   return excess > (excludes_bound ? kRounding : -kRounding);
 }
 
-Goal goal_of(const Condition& condition) {
+RateGoal goal_of(const Condition& condition) {
   if (condition.quantile == 0)
     return {.within = condition.within.value_or(kNever - 1),
             .at_least = condition.is_lower_bound(),
             .bound = condition.bound,
             .excludes_bound =
-                condition.comparison == Comparison::above || condition.comparison == Comparison::at_most};
+                condition.comparison == CompareOp::above || condition.comparison == CompareOp::at_most};
   // pNN <= T: at least NN % commit within T; pNN > T is its opposite.
   // pNN < T: at least NN % commit in less than T; pNN >= T is its opposite.
   const bool less_than =
-      condition.comparison == Comparison::below || condition.comparison == Comparison::at_least;
+      condition.comparison == CompareOp::below || condition.comparison == CompareOp::at_least;
   const auto span = static_cast<Duration>(condition.bound);
   return {less_than ? span - 1 : span, condition.is_upper_bound(), condition.quantile, less_than};
 }
 
-Demand demand(const Condition& condition, const metrics::Outcome& outcome) {
-  const Goal goal = goal_of(condition);
+RateEvidence demand(const Condition& condition, const metrics::Outcome& outcome) {
+  const RateGoal goal = goal_of(condition);
   const CommitRate rate(outcome, goal.within);
   if (!in_doubt(outcome)) return {rate, rate, rate, goal};
   return {rate, CommitRate(at_worst(outcome), goal.within), CommitRate(at_best(outcome), goal.within), goal};
 }
 
-Verdict judge(const Demand& demand, double wrong_fail) {
+Verdict judge(const RateEvidence& demand, double wrong_fail) {
   const Verdict at_worst = judge(demand.at_worst, demand.goal, wrong_fail);
   const Verdict at_best = judge(demand.at_best, demand.goal, wrong_fail);
   return at_worst == at_best ? at_worst : Verdict::inconclusive;
 }
 
-std::uint64_t runs_to_decide(const Demand& demand, double wrong_fail, std::uint32_t runs) {
-  constexpr std::uint64_t kMost = 1'000'000;
+std::uint64_t runs_to_decide(const RateEvidence& demand, double wrong_fail, std::uint32_t runs) {
+  constexpr std::uint64_t kMax = 1'000'000;
   const auto decided = [&](std::uint64_t factor) {
     return judge(demand.rate.times(factor), demand.goal, wrong_fail) != Verdict::inconclusive;
   };
   std::uint64_t enough = 1;
-  while (enough * runs <= kMost && !decided(enough)) enough *= 2;
-  if (enough * runs > kMost) return 0;
+  while (enough * runs <= kMax && !decided(enough)) enough *= 2;
+  if (enough * runs > kMax) return 0;
   std::uint64_t few = enough / 2;
   while (enough - few > 1) {
     const std::uint64_t middle = few + (enough - few) / 2;
@@ -103,7 +103,7 @@ Interval interval_of_pass(const CommitRate& rate, bool is_lower_bound) {
   return is_lower_bound ? Interval{both.low, 1} : Interval{0, both.high};
 }
 
-std::string explain(const Demand& demand, double wrong_fail, const scenario::Scenario& scenario,
+std::string explain(const RateEvidence& demand, double wrong_fail, const scenario::Scenario& scenario,
                     const metrics::Outcome& outcome, Verdict verdict) {
   const CommitRate& rate = demand.rate;
   const std::string_view noun = outcome.programs ? "write" : "version";
@@ -111,7 +111,7 @@ std::string explain(const Demand& demand, double wrong_fail, const scenario::Sce
   std::string seen = fmt::format("{} of {} {}s committed{}: {}", rate.committed(), rate.versions(), noun,
                                  in_time(demand.goal), rounded_share(*rate.value()));
   const auto lost = std::ranges::count_if(outcome.versions, [](const metrics::VersionRecord& version) {
-    return version.end == metrics::End::lost && version.never_entered();
+    return version.end == metrics::VersionEnd::lost && version.never_entered();
   });
   if (demand.goal.is_measured) seen += ", as measured";
   if (demand.goal.within != kNever - 1 && demand.goal.within > scenario.publish.deadline &&
@@ -129,7 +129,7 @@ std::string explain(const Demand& demand, double wrong_fail, const scenario::Sce
 
 metrics::Outcome with_all_committed(metrics::Outcome outcome) {
   for (metrics::VersionRecord& version : outcome.versions) {
-    version.end = metrics::End::committed;
+    version.end = metrics::VersionEnd::committed;
     version.committed = version.published;
   }
   return outcome;

@@ -15,7 +15,7 @@ namespace hearsay::verdict {
 inline constexpr double kWrongPass = 1.0 / 20;
 
 /// What a condition on a rate demands: at least, or at most, a share of versions commits within a time.
-struct Goal {
+struct RateGoal {
   Duration within = kNever - 1;
   bool at_least = true;  ///< the rate must be at least `bound`; else at most
   double bound = 0;
@@ -32,30 +32,30 @@ struct Goal {
 };
 
 /// `condition` must be on a rate.
-Goal goal_of(const Condition& condition);
+RateGoal goal_of(const Condition& condition);
 
-struct Demand {
+struct RateEvidence {
   CommitRate rate;      ///< as it was seen
   CommitRate at_worst;  ///< the rate if everything in doubt (doubt.hpp) went badly
   CommitRate at_best;   ///< the rate if it went well
-  Goal goal;
+  RateGoal goal;
 };
 
 /// `condition` must be on a rate.
-Demand demand(const Condition& condition, const metrics::Outcome& outcome);
+RateEvidence demand(const Condition& condition, const metrics::Outcome& outcome);
 
 /// A good rate fails with probability at most `wrong_fail`, a bad one passes with probability at most
 /// kWrongPass. Inconclusive if the doubts decide it.
-Verdict judge(const Demand& demand, double wrong_fail);
+Verdict judge(const RateEvidence& demand, double wrong_fail);
 
 /// How many runs in all would decide it, if further runs are like these `runs`. 0: no number would.
-std::uint64_t runs_to_decide(const Demand& demand, double wrong_fail, std::uint32_t runs);
+std::uint64_t runs_to_decide(const RateEvidence& demand, double wrong_fail, std::uint32_t runs);
 
 /// The one-sided interval with which a rate passes.
 Interval interval_of_pass(const CommitRate& rate, bool is_lower_bound);
 
 /// One sentence that explains the verdict. If that is inconclusive, it says what would decide it.
-std::string explain(const Demand& demand, double wrong_fail, const scenario::Scenario& scenario,
+std::string explain(const RateEvidence& demand, double wrong_fail, const scenario::Scenario& scenario,
                     const metrics::Outcome& outcome, Verdict verdict);
 
 /// The same outcome if all of its versions had committed at once.

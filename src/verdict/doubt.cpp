@@ -4,29 +4,29 @@
 
 #include <algorithm>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/units.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::verdict {
 namespace {
 
-using metrics::End;
-using metrics::Evidence;
-using metrics::Messages;
+using metrics::FaultHits;
+using metrics::MessageCounts;
 using metrics::Outcome;
 using metrics::PhaseMessages;
+using metrics::VersionEnd;
 using metrics::VersionRecord;
 
 void commit(VersionRecord& version, Tick at) {
-  if (version.end != End::committed) version.coverage = 1;
-  version.end = End::committed;
+  if (version.end != VersionEnd::committed) version.coverage = 1;
+  version.end = VersionEnd::committed;
   version.committed = at;
   version.holding = version.required;
 }
 
 void lose(VersionRecord& version) {
-  version.end = End::lost;
+  version.end = VersionEnd::lost;
   version.committed = kNever;
   version.holding = std::min(version.holding, version.sure);
   if (version.coverage && version.sure < version.required)
@@ -36,10 +36,10 @@ void lose(VersionRecord& version) {
 
 /// An upper bound on the messages that foreign clients caused by helping to spread versions.
 std::uint64_t helped(const Outcome& outcome) {
-  if (outcome.meddled == 0) return 0;
-  std::uint64_t most = 0;
-  for (const VersionRecord& version : outcome.versions) most = std::max(most, version.sent);
-  return most * static_cast<std::uint64_t>(std::ranges::count_if(outcome.versions, &VersionRecord::in_doubt));
+  if (outcome.told_externally == 0) return 0;
+  std::uint64_t max = 0;
+  for (const VersionRecord& version : outcome.versions) max = std::max(max, version.sent);
+  return max * static_cast<std::uint64_t>(std::ranges::count_if(outcome.versions, &VersionRecord::in_doubt));
 }
 
 /// Subtracts `messages` from the messages of the versions, in order. It does not matter of which versions.
@@ -55,17 +55,17 @@ void untell(std::vector<VersionRecord>& versions, std::uint64_t messages) {
 /// hit.
 template <typename Change>
 void change_counts(Outcome& outcome, Change sent, Change hit) {
-  for (const auto count : {&Messages::delivered, &Messages::failed, &Messages::in_flight})
+  for (const auto count : {&MessageCounts::delivered, &MessageCounts::failed, &MessageCounts::in_flight})
     sent(outcome.messages.*count);
-  for (const auto count :
-       {&Messages::dropped, &Messages::duplicated, &Messages::delayed, &Messages::rejected})
+  for (const auto count : {&MessageCounts::dropped, &MessageCounts::duplicated, &MessageCounts::delayed,
+                           &MessageCounts::rejected})
     hit(outcome.messages.*count);
   for (PhaseMessages& phase : outcome.phases) {
     sent(phase.sent);
     for (const auto count : {&PhaseMessages::dropped, &PhaseMessages::duplicated, &PhaseMessages::delayed})
       hit(phase.*count);
   }
-  for (Evidence& fault : outcome.faults) {
+  for (FaultHits& fault : outcome.faults) {
     if (fault.on_nodes) continue;
     sent(fault.eligible);
     hit(fault.hit);
@@ -97,7 +97,7 @@ bool in_doubt(const Outcome& outcome) {
 /// If some versions may have spread further, assumes that all nodes served the same values.
 void converge(Outcome& outcome) {
   if (!outcome.served) return;
-  metrics::Served& served = *outcome.served;
+  metrics::ServedValues& served = *outcome.served;
   const bool is_sure =
       !outcome.interrupted && std::ranges::none_of(outcome.versions, &VersionRecord::in_doubt);
   for (Duration* const stale : {&served.staleness.p50, &served.staleness.p99, &served.staleness.max}) {
@@ -112,10 +112,10 @@ void converge(Outcome& outcome) {
 /// If programs had no time to read all messages, assumes that they hold all versions.
 void take_in(Outcome& outcome) {
   if (!outcome.programs || !outcome.programs->busy) return;
-  for (metrics::Tallies& run : outcome.programs->figures)
-    for (auto& [name, tally] : run)
-      if (const checks::Figure* figure = checks::figure_named(name); figure != nullptr && figure->is_loss)
-        tally.sum = 0;
+  for (metrics::StatsByMetric& run : outcome.programs->stats)
+    for (auto& [name, stats] : run)
+      if (const checks::MetricSpec* metric = checks::metric_named(name); metric != nullptr && metric->is_loss)
+        stats.sum = 0;
 }
 
 Outcome at_best(const Outcome& outcome) {
@@ -126,7 +126,7 @@ Outcome at_best(const Outcome& outcome) {
     best.recovery->longest = std::max<Duration>(best.recovery->longest - best.recovery->late, 0);
   recover(best, 0);
   for (VersionRecord& version : best.versions) {
-    if (version.unsure || version.end == End::open)
+    if (version.unsure || version.end == VersionEnd::open)
       commit(version, version.published);
     else if (version.earliest != kNever)
       commit(version, version.earliest);
@@ -147,14 +147,14 @@ Outcome at_worst(const Outcome& outcome) {
   Outcome worst = outcome;
   recover(worst, kNever);
   for (VersionRecord& version : worst.versions) {
-    if (version.latest == kNever || version.end == End::open)
+    if (version.latest == kNever || version.end == VersionEnd::open)
       lose(version);
-    else if (version.end == End::committed)
+    else if (version.end == VersionEnd::committed)
       version.committed = std::max(version.committed, version.latest);
   }
   // If every fault hit something, a count of 0 means that no fault does such a thing.
   const bool may_do_more = std::ranges::any_of(
-      outcome.faults, [](const Evidence& fault) { return fault.hit == 0 && !fault.off && !fault.on_nodes; });
+      outcome.faults, [](const FaultHits& fault) { return fault.hit == 0 && !fault.off && !fault.on_nodes; });
   const std::uint64_t more = helped(outcome) + outcome.near_windows.sent;
   const auto add = [=](std::uint64_t& count) { count += count > 0 || may_do_more ? more : 0; };
   change_counts(worst, add, add);
@@ -165,10 +165,10 @@ Outcome at_worst(const Outcome& outcome) {
 }
 
 std::string interference(const Outcome& outcome) {
-  const std::uint64_t told = outcome.meddled + outcome.foreign.size();
-  if (told > 0 && outcome.meddled == 0 && outcome.messages.foreign == 0)
-    return fmt::format("nodes received {} that nobody had published", shown_count(told, "foreign version"));
-  return told == 0 ? "" : "external clients sent nodes " + shown_count(told, "version");
+  const std::uint64_t told = outcome.told_externally + outcome.foreign.size();
+  if (told > 0 && outcome.told_externally == 0 && outcome.messages.foreign == 0)
+    return fmt::format("nodes received {} that nobody had published", format_count(told, "foreign version"));
+  return told == 0 ? "" : "external clients sent nodes " + format_count(told, "version");
 }
 
 bool has_lagged(const Outcome& outcome) {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "scenario/phase.hpp"
-#include "verdict/facts.hpp"
+#include "verdict/run_values.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -17,24 +17,24 @@ using metrics::VersionRecord;
 }  // namespace
 
 bool counts_messages(const Condition& condition) {
-  return condition.metric == Metric::messages && !condition.is_ratio();
+  return condition.metric == MetricId::messages && !condition.is_ratio();
 }
 
 std::optional<std::string> not_of_a_phase(const Condition& condition) {
   switch (condition.metric) {
-    case Metric::fault:
+    case MetricId::fault:
       return "\"during\" does not work with faults: they count only while they last";
-    case Metric::recovery:
+    case MetricId::recovery:
       return "\"during\" does not work with recovery, which begins when all faults have ended";
-    case Metric::signature:
+    case MetricId::signature:
       return "\"during\" does not work with \"absent\"";
-    case Metric::figure:
+    case MetricId::of_check:
       return fmt::format("\"during\" does not work with {}: it is measured over the whole run",
-                         condition.figure->name);
-    case Metric::converged:
-    case Metric::staleness:
+                         condition.spec->name);
+    case MetricId::converged:
+    case MetricId::staleness:
       return "\"during\" does not work with converged and staleness: they are measured over the whole run";
-    case Metric::messages:
+    case MetricId::messages:
       if (message_field(condition.field).by_phase) return {};
       return fmt::format(
           "\"during\" does not work with messages.{}, only with messages.sent, dropped, duplicated, delayed, "
@@ -45,7 +45,8 @@ std::optional<std::string> not_of_a_phase(const Condition& condition) {
   }
 }
 
-Part part_during(const std::string& name, const scenario::Scenario& scenario, const Outcome& outcome) {
+PhaseOutcome part_during(const std::string& name, const scenario::Scenario& scenario,
+                         const Outcome& outcome) {
   std::vector<scenario::Window> windows;  // by run
   scenario::Scenario of_run = scenario;
   for (std::uint32_t run = 0; run < outcome.runs; ++run) {

@@ -20,14 +20,14 @@ bool counts_messages(const Condition& condition);
 std::optional<std::string> not_of_a_phase(const Condition& condition);
 
 /// The part of an outcome that belongs to a phase.
-struct Part {
+struct PhaseOutcome {
   metrics::Outcome outcome;  ///< the versions published in the phase, and its messages; only sent, dropped,
                              ///< duplicated and delayed are known by phase
   metrics::Summary summary;  ///< the summary of those versions, with all of their messages
 };
 
 /// Returns the part of `outcome` that belongs to the phase `name`.
-Part part_during(const std::string& name, const scenario::Scenario& scenario,
-                 const metrics::Outcome& outcome);
+PhaseOutcome part_during(const std::string& name, const scenario::Scenario& scenario,
+                         const metrics::Outcome& outcome);
 
 }  // namespace hearsay::verdict

@@ -3,27 +3,27 @@
 #include <fmt/format.h>
 
 #include "base/check.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 
 namespace hearsay::verdict {
 namespace {
 
-using metrics::Evidence;
+using metrics::FaultHits;
 
-std::string cause_on_nodes(const Evidence& fault, Duration first_publish) {
+std::string cause_on_nodes(const FaultHits& fault, Duration first_publish) {
   if (fault.eligible == 0) return "it acted on no node";
   if (!fault.times.empty() && fault.times.front() > first_publish)
     return fmt::format(
         "it acted on {}, but no version was on its way then, so the commit rate cannot show its effect. "
         "Let it last longer, or give it optional = true",
-        shown_count(fault.eligible, "node"));
+        format_count(fault.eligible, "node"));
   return fmt::format("it acted on {}, but no version was on its way then; the first is published at {}",
-                     shown_count(fault.eligible, "node"), format_duration(first_publish));
+                     format_count(fault.eligible, "node"), format_duration(first_publish));
 }
 
-std::string cause(const Evidence& fault, const scenario::Fault& rule, Duration first_publish) {
+std::string cause(const FaultHits& fault, const scenario::Fault& rule, Duration first_publish) {
   const Tick opens = rule.window.at;
   if (!fault.opened && scenario::is_cued(rule)) {
     const bool has_roles = !scenario::roles_in(rule).empty();
@@ -46,10 +46,10 @@ std::string cause(const Evidence& fault, const scenario::Fault& rule, Duration f
 }  // namespace
 
 void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                            Judgement& judgement) {
+                            ScenarioResult& judgement) {
   HEARSAY_CHECK(scenario.faults.size() == outcome.faults.size(), "an outcome has evidence of every fault");
   for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
-    const Evidence& fault = outcome.faults[i];
+    const FaultHits& fault = outcome.faults[i];
     if (fault.off || scenario.faults[i].is_optional || fault.hit > fault.added) continue;
     judgement.missed_faults[judgement.reasons.size()] = fault.name;
     judgement.reasons.push_back(fmt::format(
@@ -62,7 +62,7 @@ void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::O
 std::vector<std::string> faults_off_their_chance(const metrics::Outcome& outcome) {
   constexpr double kRarest = 1e-9;
   std::vector<std::string> bugs;
-  for (const Evidence& fault : outcome.faults) {
+  for (const FaultHits& fault : outcome.faults) {
     if (!fault.independent) continue;
     const double rarity = two_sided_chance(fault.hit, fault.eligible, fault.chance.value());
     if (rarity >= kRarest) continue;

@@ -7,7 +7,7 @@
 #include <set>
 #include <tuple>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "checks/same_failure.hpp"
@@ -18,19 +18,20 @@ namespace hearsay::verdict {
 namespace {
 
 bool is_about_loss(const Condition& condition) {
-  if (condition.figure != nullptr) return condition.figure->is_loss;
+  if (condition.spec != nullptr) return condition.spec->is_loss;
   const bool wants_few = !condition.is_lower_bound();
-  return condition.metric == Metric::lost
+  return condition.metric == MetricId::lost
              ? wants_few
-             : condition.metric == Metric::commit_rate && !condition.within && !wants_few;
+             : condition.metric == MetricId::commit_rate && !condition.within && !wants_few;
 }
 
 /// A check of programs may know why a version is lost.
 metrics::Finding first_loss(const metrics::Outcome& outcome) {
   if (outcome.programs)
     for (const metrics::Finding& finding : checks::mistakes_in(*outcome.programs))
-      if (checks::figure_named(finding.figure)->is_loss) return finding;
-  const auto lost = std::ranges::find(outcome.versions, metrics::End::lost, &metrics::VersionRecord::end);
+      if (checks::metric_named(finding.metric)->is_loss) return finding;
+  const auto lost =
+      std::ranges::find(outcome.versions, metrics::VersionEnd::lost, &metrics::VersionRecord::end);
   if (lost == outcome.versions.end()) return {};
   return {
       .run = lost->run,
@@ -38,15 +39,15 @@ metrics::Finding first_loss(const metrics::Outcome& outcome) {
 }
 
 metrics::Finding finding_for(const Condition& condition, const metrics::Outcome& outcome) {
-  if (condition.figure != nullptr && outcome.programs) {
-    const std::vector<metrics::Finding> all = outcome.programs->findings_of(condition.figure->name);
+  if (condition.spec != nullptr && outcome.programs) {
+    const std::vector<metrics::Finding> all = outcome.programs->findings_of(condition.spec->name);
     return all.empty() ? metrics::Finding() : all.front();
   }
-  if (condition.metric == Metric::signature && outcome.programs)
+  if (condition.metric == MetricId::signature && outcome.programs)
     if (const metrics::Finding* const own = checks::finding_with(condition.field, outcome.programs->findings))
       return *own;
   if (is_about_loss(condition)) return first_loss(outcome);
-  if (condition.metric != Metric::commit_latency || outcome.versions.empty()) return {};
+  if (condition.metric != MetricId::commit_latency || outcome.versions.empty()) return {};
   const auto slowest =
       std::ranges::max_element(outcome.versions, {}, [](const metrics::VersionRecord& version) {
         return version.committed == kNever ? kNever : version.committed - version.published;
@@ -56,15 +57,15 @@ metrics::Finding finding_for(const Condition& condition, const metrics::Outcome&
 
 }  // namespace
 
-bool Failure::is_hang() const { return finding.flaw.kind == checks::kHang.kind; }
+bool Failure::is_hang() const { return finding.kind.name == checks::kHang.name; }
 
 bool Failure::is_mistake() const {
-  return !finding.text.empty() && (figure == nullptr || figure->counts_findings());
+  return !finding.text.empty() && (spec == nullptr || spec->counts_findings());
 }
 
 std::string Failure::signature() const {
-  return (figure != nullptr || expectation.that.empty() ||
-          expectation.condition.metric == Metric::signature) &&
+  return (spec != nullptr || expectation.that.empty() ||
+          expectation.condition.metric == MetricId::signature) &&
                  is_mistake()
              ? checks::signature_of(finding)
              : expectation.that;
@@ -74,17 +75,17 @@ std::string Failure::text() const {
   return is_mistake() ? finding.text : fmt::format("{} fails: {}", expectation.that, why);
 }
 
-std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Scenario& scenario,
+std::vector<Failure> failures_in(const ScenarioResult& judgement, const scenario::Scenario& scenario,
                                  const metrics::Outcome& outcome) {
   std::vector<Failure> all;
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
     if (judgement.expectations[i].verdict == Verdict::fail)
       all.push_back({scenario.expectations[i],
-                     outcome.programs ? scenario.expectations[i].condition.figure : nullptr,
+                     outcome.programs ? scenario.expectations[i].condition.spec : nullptr,
                      is_about_loss(scenario.expectations[i].condition), judgement.expectations[i].why,
                      finding_for(scenario.expectations[i].condition, outcome)});
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
-    return std::tuple(each.warns(), each.figure == nullptr ? 0 : -each.figure->gravity, !each.is_loss);
+    return std::tuple(each.warns(), each.spec == nullptr ? 0 : -each.spec->gravity, !each.is_loss);
   });
   return all;
 }
@@ -92,23 +93,24 @@ std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Sce
 /// A bound on lost versions adds nothing to a finding that tells of one.
 std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const scenario::Scenario& scenario,
                                 const metrics::Outcome& outcome) {
-  const checks::Rulings rulings = checks::judge(scenario, outcome);
-  const bool has_loss = std::ranges::any_of(rulings.all, [](const checks::Ruling& each) {
-    return each.figure->is_loss && each.standing <= checks::Standing::follows;
+  const checks::JudgedFindings judged_findings = checks::judge(scenario, outcome);
+  const bool has_loss = std::ranges::any_of(judged_findings.all, [](const checks::JudgedFinding& each) {
+    return each.spec->is_loss && each.status <= checks::FindingStatus::follows;
   });
   std::vector<Failure> bugs;
   std::set<std::string> signatures;
   for (Failure failure : failures) {
-    if (failure.warns() || (failure.figure == nullptr && failure.is_loss && has_loss)) continue;
+    if (failure.warns() || (failure.spec == nullptr && failure.is_loss && has_loss)) continue;
     bool has_findings = false;
-    for (const checks::Ruling& ruling : rulings.all) {
-      if (ruling.figure != failure.figure || ruling.standing > checks::Standing::follows) continue;
-      has_findings = true;
-      if (ruling.standing == checks::Standing::follows ||
-          !signatures.insert(checks::signature_of(ruling.finding)).second)
+    for (const checks::JudgedFinding& judged_finding : judged_findings.all) {
+      if (judged_finding.spec != failure.spec || judged_finding.status > checks::FindingStatus::follows)
         continue;
-      failure.finding = ruling.finding;
-      failure.entry = ruling.entry;
+      has_findings = true;
+      if (judged_finding.status == checks::FindingStatus::follows ||
+          !signatures.insert(checks::signature_of(judged_finding.finding)).second)
+        continue;
+      failure.finding = judged_finding.finding;
+      failure.entry = judged_finding.entry;
       bugs.push_back(failure);
     }
     if (has_findings || !signatures.insert(failure.signature()).second) continue;

@@ -15,11 +15,11 @@ namespace hearsay::verdict {
 /// An expectation that a run broke, and what went wrong.
 struct Failure {
   scenario::Expectation expectation;
-  const checks::Figure* figure = nullptr;  ///< that the expectation is about; null: it is about none
-  bool is_loss = false;                    ///< it is about versions that did not arrive
-  std::string why = {};                    ///< as the judgement says
+  const checks::MetricSpec* spec = nullptr;  ///< that the expectation is about; null: it is about none
+  bool is_loss = false;                      ///< it is about versions that did not arrive
+  std::string why = {};                      ///< as the judgement says
 
-  /// The first finding that the expectation counts, or the worst case of its figure. It may have no text.
+  /// The first finding that the expectation counts, or the worst case of its metric. It may have no text.
   metrics::Finding finding = {};
 
   std::string entry = {};  ///< the signature of the entry of [[known]] that accepts it; empty: it is new
@@ -30,12 +30,12 @@ struct Failure {
   bool is_hang() const;
 
   /// Whether more time might mend it.
-  bool may_mend() const { return figure != nullptr && figure->may_mend; }
+  bool may_mend() const { return spec != nullptr && spec->may_mend; }
 
-  /// Whether the finding is a mistake by itself, and not only a figure beyond a bound.
+  /// Whether the finding is a mistake by itself, and not only a metric beyond a bound.
   bool is_mistake() const;
 
-  /// Names the bug: see checks/signature.hpp. A figure beyond its bound has the expectation as its
+  /// Names the bug: see checks/signature.hpp. A metric beyond its bound has the expectation as its
   /// name.
   std::string signature() const;
 
@@ -44,7 +44,7 @@ struct Failure {
 };
 
 /// The failures in a judgement, the gravest first. Those that only warn come last.
-std::vector<Failure> failures_in(const Judgement& judgement, const scenario::Scenario& scenario,
+std::vector<Failure> failures_in(const ScenarioResult& judgement, const scenario::Scenario& scenario,
                                  const metrics::Outcome& outcome);
 
 /// The bugs that these failures show, once for each signature. New ones come first, and the gravest of them

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/units.hpp"
 #include "verdict/caveats.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/during.hpp"
 #include "verdict/evidence.hpp"
-#include "verdict/judge_facts.hpp"
+#include "verdict/per_run_bounds.hpp"
 #include "verdict/regression_test.hpp"
 #include "verdict/verdict.hpp"
 
@@ -23,8 +23,8 @@ using scenario::Expectation;
 using scenario::Scenario;
 
 void judge_rate(const Scenario& scenario, const Condition& condition, const Outcome& outcome,
-                double wrong_fail, Judged& judged) {
-  Demand demanded = demand(condition, outcome);
+                double wrong_fail, ExpectationResult& judged) {
+  RateEvidence demanded = demand(condition, outcome);
   demanded.goal.is_measured = scenario.run.judges_measured;
   judged.verdict = judge(demanded, wrong_fail);
   if (condition.quantile > 0) {
@@ -52,18 +52,19 @@ void judge_rate(const Scenario& scenario, const Condition& condition, const Outc
   judged.why += explain(demanded, wrong_fail, scenario, outcome, judged.verdict);
 }
 
-Judged judge_one(const Scenario& scenario, std::size_t index, const Outcome& outcome, std::size_t rates) {
+ExpectationResult judge_one(const Scenario& scenario, std::size_t index, const Outcome& outcome,
+                            std::size_t rates) {
   const Expectation& expectation = scenario.expectations[index];
   const Condition& condition = expectation.condition;
-  Judged judged{.that = expectation.that,
-                .observed = {},
-                .interval = {},
-                .why = {},
-                .during = expectation.during,
-                .severity = expectation.severity};
+  ExpectationResult judged{.that = expectation.that,
+                           .observed = {},
+                           .interval = {},
+                           .why = {},
+                           .during = expectation.during,
+                           .severity = expectation.severity};
   const double wrong_fail = kWrongFail / static_cast<double>(rates);
   if (!condition.is_rate())
-    judge_fact(scenario, index, outcome, judged);
+    judge_per_run_bound(scenario, index, outcome, judged);
   else if (expectation.during.empty())
     judge_rate(scenario, condition, outcome, wrong_fail, judged);
   else if (const Outcome part = part_during(expectation.during, scenario, outcome).outcome;
@@ -80,10 +81,10 @@ std::string interruption(const Summary& summary) {
                      summary.published);
 }
 
-Verdict worst(const Judgement& judgement) {
+Verdict worst(const ScenarioResult& judgement) {
   const bool sound = judgement.reasons.empty() && judgement.bugs.empty();
   Verdict verdict = sound ? Verdict::pass : Verdict::inconclusive;
-  for (const Judged& judged : judgement.expectations)
+  for (const ExpectationResult& judged : judgement.expectations)
     if (judged.severity == scenario::Severity::fail) verdict = std::min(verdict, judged.verdict);
   return verdict;
 }
@@ -106,8 +107,8 @@ bool rates_decided(const Scenario& scenario, const Outcome& outcome, std::size_t
   return true;
 }
 
-Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
-  Judgement judgement;
+ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
+  ScenarioResult judgement;
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
     judgement.expectations.push_back(judge_one(scenario, i, outcome, rates));
   if (outcome.interrupted)
@@ -126,7 +127,7 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
   if (outcome.programs && outcome.programs->unjudged_steps > 0 && !has_whole_run)
     judgement.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
-                    shown_count(outcome.programs->unjudged_steps, "step")));
+                    format_count(outcome.programs->unjudged_steps, "step")));
   // A scenario that was never shrunk has faults that its bug does not need.
   if (std::ranges::none_of(scenario.expectations, &Expectation::others_warn))
     add_faults_without_hit(scenario, outcome, judgement);
@@ -138,12 +139,12 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
 }
 
 std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome, std::size_t rates,
-                               std::uint64_t most) {
-  const Judgement judgement = judge(scenario, outcome, rates);
-  if (most <= outcome.runs || judgement.verdict != Verdict::inconclusive || !judgement.reasons.empty())
+                               std::uint64_t max) {
+  const ScenarioResult judgement = judge(scenario, outcome, rates);
+  if (max <= outcome.runs || judgement.verdict != Verdict::inconclusive || !judgement.reasons.empty())
     return 0;
   // An estimate is a multiple of the runs so far.
-  const auto fits = [&](std::uint64_t runs) { return runs > 0 && runs < most + outcome.runs; };
+  const auto fits = [&](std::uint64_t runs) { return runs > 0 && runs < max + outcome.runs; };
   bool may_pass = true;
   std::uint64_t to_pass = 0;
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
@@ -155,8 +156,8 @@ std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome,
     if (!each.condition.is_rate()) continue;
     const Outcome part = each.during.empty() ? outcome : part_during(each.during, scenario, outcome).outcome;
     std::uint64_t runs = judgement.expectations[i].runs_to_decide;
-    const Demand seen = demand(each.condition, part);
-    if (fits(runs) && seen.goal.looks_high(seen.rate) != seen.goal.at_least) return std::min(runs, most);
+    const RateEvidence seen = demand(each.condition, part);
+    if (fits(runs) && seen.goal.looks_high(seen.rate) != seen.goal.at_least) return std::min(runs, max);
     // The runs so far may have been unlucky.
     if (!fits(runs) && !part.versions.empty())
       runs = runs_to_decide(demand(each.condition, with_all_committed(part)),
@@ -164,12 +165,12 @@ std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome,
     may_pass &= fits(runs);
     to_pass = std::max(to_pass, runs);
   }
-  return may_pass && to_pass > 0 ? std::clamp<std::uint64_t>(to_pass, outcome.runs + 1, most) : 0;
+  return may_pass && to_pass > 0 ? std::clamp<std::uint64_t>(to_pass, outcome.runs + 1, max) : 0;
 }
 
 /// A bound on the commits within a time also bounds all commits from below, but not from above.
 ShownInterval interval_of_commit_rate(const Scenario& scenario, const Outcome& outcome,
-                                      const Judgement& judgement) {
+                                      const ScenarioResult& judgement) {
   bool has_lower = false;
   bool has_upper = false;
   for (std::size_t i = 0; i < std::min(scenario.expectations.size(), judgement.expectations.size()); ++i) {
@@ -177,7 +178,7 @@ ShownInterval interval_of_commit_rate(const Scenario& scenario, const Outcome& o
     if (!each.condition.is_rate() || !each.during.empty() || scenario.run.judges_measured ||
         judgement.expectations[i].verdict != Verdict::pass)
       continue;
-    const Goal goal = goal_of(each.condition);
+    const RateGoal goal = goal_of(each.condition);
     has_lower |= goal.at_least;
     has_upper |= !goal.at_least && goal.within == kNever - 1;
   }

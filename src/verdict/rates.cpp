@@ -7,7 +7,7 @@
 namespace hearsay::verdict {
 namespace {
 
-struct Tally {
+struct Stats {
   std::uint64_t versions = 0;
   std::uint64_t committed = 0;
 
@@ -17,28 +17,28 @@ struct Tally {
 }  // namespace
 
 CommitRate::CommitRate(const metrics::Outcome& outcome, Duration within)
-    : bets_(outcome.unit == metrics::Unit::run || outcome.sequential) {
-  std::vector<Tally> runs(outcome.runs);
+    : bets_(outcome.unit == metrics::SamplingUnit::run || outcome.sequential) {
+  std::vector<Stats> runs(outcome.runs);
   for (const metrics::VersionRecord& version : outcome.versions) {
-    if (version.end == metrics::End::open) {
+    if (version.end == metrics::VersionEnd::open) {
       ++open_;
       continue;
     }
     ++runs.at(version.run).versions;
     if (version.latency() <= within) ++runs[version.run].committed;
   }
-  for (const Tally& run : runs) {
+  for (const Stats& run : runs) {
     versions_ += run.versions;
     committed_ += run.committed;
-    if (outcome.unit == metrics::Unit::run && run.versions > 0) shares_.add(run.share());
+    if (outcome.unit == metrics::SamplingUnit::run && run.versions > 0) shares_.add(run.share());
   }
-  if (outcome.unit == metrics::Unit::run) return;
+  if (outcome.unit == metrics::SamplingUnit::run) return;
   shares_.add(1, committed_);
   shares_.add(0, versions_ - committed_);
 }
 
 std::optional<double> CommitRate::value() const {
-  return versions_ > 0 ? std::optional(Tally{versions_, committed_}.share()) : std::nullopt;
+  return versions_ > 0 ? std::optional(Stats{versions_, committed_}.share()) : std::nullopt;
 }
 
 Interval CommitRate::interval(double confidence) const {

@@ -9,7 +9,7 @@ namespace hearsay::verdict {
 /// Turns each expectation that only known failures break into a warning. If they have left no run that could
 /// show the test's own bug, this adds a reason for an inconclusive verdict. Returns whether some run could.
 bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                           Judgement& judgement);
+                           ScenarioResult& judgement);
 
 /// Whether crashes have left too few nodes for the cluster to go on, also if they only warn.
 bool is_ended_by_crashes(scenario::Scenario scenario, const metrics::Outcome& outcome);

@@ -12,11 +12,11 @@
 namespace hearsay::verdict {
 namespace {
 
-constexpr NodeId kMostCheckedNodes = 30;
-constexpr double kMostCheckedLoss = 0.45;
-constexpr double kMostCheckedUdpLoss = 0.6;
-constexpr Duration kMostCheckedLatency = 100 * kMillisecond;
-constexpr std::uint64_t kMostCheckedSize = 400;
+constexpr NodeId kMaxCheckedNodes = 30;
+constexpr double kMaxCheckedLoss = 0.45;
+constexpr double kMaxCheckedUdpLoss = 0.6;
+constexpr Duration kMaxCheckedLatency = 100 * kMillisecond;
+constexpr std::uint64_t kMaxCheckedSize = 400;
 
 /// The share of the messages of "udp" or "tcp" that get lost if all faults that drop are at their worst.
 double worst_loss(const scenario::Scenario& scenario, std::string_view protocol) {
@@ -36,15 +36,15 @@ bool is_plain_partition(const scenario::Fault& fault, NodeId nodes) {
     for (const scenario::NodeRange& range : side.ranges) count += range.last - range.first + 1;
     return count;
   };
-  const auto& pairs = fault.get<std::vector<scenario::Sides>>("between");
+  const auto& pairs = fault.get<std::vector<scenario::PartitionSides>>("between");
   const auto& [a, b] = pairs.front();
   const bool covers_all = b.kind == scenario::Selector::Kind::all || named(a) + named(b) == nodes;
   return fault.is("direction", "both") && pairs.size() == 1 && covers_all;
 }
 
-bool has_slow_links(const scenario::Network& network) {
+bool has_slow_links(const scenario::NetworkConfig& network) {
   const auto is_slow = [](const DurationModel& latency) {
-    return RandomDuration(latency).of(std::uint32_t{1} << 31) > kMostCheckedLatency;  // the median
+    return RandomDuration(latency).of(std::uint32_t{1} << 31) > kMaxCheckedLatency;  // the median
   };
   return (network.latency && is_slow(*network.latency)) ||
          std::ranges::any_of(network.groups, is_slow, &scenario::LatencyGroup::latency);
@@ -52,16 +52,16 @@ bool has_slow_links(const scenario::Network& network) {
 
 }  // namespace
 
-void Unchecked::add(const scenario::Scenario& scenario) {
+void SimulationCaveats::add(const scenario::Scenario& scenario) {
   if (scenario.gossip.protocol != "memberlist" || !scenario.programs.command.empty()) return;
   const auto because = [this](bool holds, const std::string& reason) {
     if (holds && std::ranges::find(reasons, reason) == reasons.end()) reasons.push_back(reason);
   };
   because(
-      worst_loss(scenario, "tcp") > kMostCheckedLoss,
-      fmt::format("loss above {}, where real nodes declare each other dead", format_share(kMostCheckedLoss)));
-  because(worst_loss(scenario, "udp") > kMostCheckedUdpLoss,
-          fmt::format("loss of UDP above {}", format_share(kMostCheckedUdpLoss)));
+      worst_loss(scenario, "tcp") > kMaxCheckedLoss,
+      fmt::format("loss above {}, where real nodes declare each other dead", format_share(kMaxCheckedLoss)));
+  because(worst_loss(scenario, "udp") > kMaxCheckedUdpLoss,
+          fmt::format("loss of UDP above {}", format_share(kMaxCheckedUdpLoss)));
   for (const scenario::Fault& fault : scenario.faults)
     if (fault.effect == scenario::Effect::separates)
       because(!is_plain_partition(fault, scenario.cluster.nodes),
@@ -70,10 +70,10 @@ void Unchecked::add(const scenario::Scenario& scenario) {
       because(fault.has("restart_after"), "nodes that start again");
     else
       because(!fault.drops_uniformly(), "faults of kind " + fault.kind);
-  because(scenario.cluster.nodes > kMostCheckedNodes, fmt::format("more than {} nodes", kMostCheckedNodes));
-  because(has_slow_links(scenario.network), "latency above " + format_duration(kMostCheckedLatency));
-  because(scenario.gossip.get<std::uint64_t>("size") > kMostCheckedSize,
-          fmt::format("versions above {} bytes", kMostCheckedSize));
+  because(scenario.cluster.nodes > kMaxCheckedNodes, fmt::format("more than {} nodes", kMaxCheckedNodes));
+  because(has_slow_links(scenario.network), "latency above " + format_duration(kMaxCheckedLatency));
+  because(scenario.gossip.get<std::uint64_t>("size") > kMaxCheckedSize,
+          fmt::format("versions above {} bytes", kMaxCheckedSize));
   command = "hearsay try serf";
   if (!scenario.written) return;
   for (const auto& [key, value] : scenario::keys_of(*scenario.written)) {
@@ -87,15 +87,15 @@ void Unchecked::add(const scenario::Scenario& scenario) {
   }
 }
 
-std::string Unchecked::text() const {
+std::string SimulationCaveats::text() const {
   if (reasons.empty()) return "";
   return fmt::format(
       "This built-in protocol was not checked against the real program for: {}. To test the real one: {}",
       fmt::join(reasons, "; "), command);
 }
 
-Unchecked unchecked(const scenario::Scenario& scenario) {
-  Unchecked found;
+SimulationCaveats unchecked(const scenario::Scenario& scenario) {
+  SimulationCaveats found;
   found.add(scenario);
   return found;
 }

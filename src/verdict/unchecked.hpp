@@ -11,7 +11,7 @@
 namespace hearsay::verdict {
 
 /// Why results of a model may not hold for the program that it stands for.
-struct Unchecked {
+struct SimulationCaveats {
   std::vector<std::string> reasons = {};  ///< each once; empty: there is no such reason
   std::string command = {};               ///< tests the real program
 
@@ -22,6 +22,6 @@ struct Unchecked {
   std::string text() const;
 };
 
-Unchecked unchecked(const scenario::Scenario& scenario);
+SimulationCaveats unchecked(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::verdict

@@ -28,12 +28,12 @@ inline std::string_view word_for(Verdict verdict, std::string_view pass, std::st
 
 std::string_view to_string(Verdict verdict);
 
-using scenario::Comparison;
+using scenario::CompareOp;
 using scenario::Condition;
-using scenario::Metric;
+using scenario::MetricId;
 
 /// One expectation, judged.
-struct Judged {
+struct ExpectationResult {
   std::string that;
   std::optional<double> observed;  ///< in the unit of the JSON (rates 0..1, latencies in ms); nothing if not
                                    ///< observed, or infinite
@@ -49,9 +49,9 @@ struct Judged {
 };
 
 /// The verdict on one result.
-struct Judgement {
+struct ScenarioResult {
   Verdict verdict = Verdict::pass;
-  std::vector<Judged> expectations;
+  std::vector<ExpectationResult> expectations;
   std::vector<std::string> reasons;  ///< why the verdict is at best inconclusive, whatever the expectations
                                      ///< say: an interruption, no version to judge, faults without a hit
   std::vector<std::string> bugs;     ///< findings that only a bug in Hearsay explains; then the verdict is at
@@ -71,9 +71,9 @@ std::size_t count_rates(const scenario::Scenario& scenario);
 bool rates_decided(const scenario::Scenario& scenario, const metrics::Outcome& outcome, std::size_t rates);
 
 /// Returns about how many runs in all would give `outcome` a verdict: a failure of one rate, or a pass of
-/// all. Returns 0 if it has a verdict, or if `most` runs would not give it one.
+/// all. Returns 0 if it has a verdict, or if `max` runs would not give it one.
 std::uint64_t runs_for_verdict(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                               std::size_t rates, std::uint64_t most);
+                               std::size_t rates, std::uint64_t max);
 
 /// The confidence interval that a result shows for its commit rate.
 struct ShownInterval {
@@ -84,21 +84,22 @@ struct ShownInterval {
 
 /// If a bound on a rate has passed, this is the interval that proves it. Otherwise it is a two-sided one.
 ShownInterval interval_of_commit_rate(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                                      const Judgement& judgement);
+                                      const ScenarioResult& judgement);
 
 /// What one run shows for each expectation that is not on a rate. Call it for each run before runs are
 /// merged.
-std::vector<metrics::Fact> facts_of(const scenario::Scenario& scenario, const metrics::Outcome& run);
+std::vector<metrics::RunValue> run_values_of(const scenario::Scenario& scenario, const metrics::Outcome& run);
 
 /// For each run, 1 if the expectation held, else 0. Nothing if the expectation is on a rate, or if the
-/// outcome has no facts of single runs. `least` is the lowest verdict that counts as held.
+/// outcome has no facts of single runs. `min` is the lowest verdict that counts as held.
 std::optional<std::vector<std::uint64_t>> runs_that_hold(const scenario::Scenario& scenario,
                                                          std::size_t expectation,
                                                          const metrics::Outcome& outcome,
-                                                         Verdict least = Verdict::pass);
+                                                         Verdict min = Verdict::pass);
 
 /// Judges `outcome` by the expectations of `scenario` and its faults' evidence. `rates`: how many rates the
 /// command judges in all.
-Judgement judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome, std::size_t rates = 1);
+ScenarioResult judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
+                     std::size_t rates = 1);
 
 }  // namespace hearsay::verdict

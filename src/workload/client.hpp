@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 
 namespace hearsay::workload {
 

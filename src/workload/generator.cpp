@@ -27,7 +27,7 @@ bool aims_at_writes(const scenario::Scenario& scenario) {
 
 Duration idle_time(const scenario::Scenario& scenario) {
   constexpr Duration kUnit = 5 * kSecond;  // the periods of most timers divide it
-  constexpr Duration kMost = kMinute;
+  constexpr Duration kMax = kMinute;
   constexpr std::uint64_t kGoldenRatio = 0x9E3779B97F4A7C15;
   const auto within = [&](Duration range) {
     return static_cast<Duration>(
@@ -38,7 +38,7 @@ Duration idle_time(const scenario::Scenario& scenario) {
     return age->low + within(age->high - age->low);
   if (scenario.publish.versions == 0 || !is_timed(kind_of(scenario), scenario)) return 0;
   const Duration units = has_jitter(scenario) ? 1 : (scenario.publish.interval + kUnit - 1) / kUnit;
-  return within(std::clamp(units * kUnit, kUnit, kMost));
+  return within(std::clamp(units * kUnit, kUnit, kMax));
 }
 
 std::vector<NodeId> nodes_with_clients(const scenario::Scenario& scenario) {
@@ -72,7 +72,7 @@ bool Generator::races_next() const {
 
 /// After how many intervals the next write is due. One that races is due with the one before it.
 double Generator::place_of_write() const {
-  const Slot next = written_ + (races_next() ? 0 : 1);
+  const VersionIndex next = written_ + (races_next() ? 0 : 1);
   return next - (has_jitter_ ? key_.block(next, 3, 0, 0)[0] * 0x1p-32 : 0);
 }
 
@@ -88,8 +88,8 @@ const Schedule::Write* Generator::scheduled() const {
 Tick Generator::due() const {
   if (!history_.has_begun() || is_stopped_ || is_paused_ || written_ == scenario_.publish.versions)
     return kNever;
-  constexpr std::uint32_t kMostLag = 10 * kMillisecond;
-  const Duration lag = races_next() ? key_.block(written_ + 1, 3, 0, 0)[1] % kMostLag : 0;
+  constexpr std::uint32_t kMaxLag = 10 * kMillisecond;
+  const Duration lag = races_next() ? key_.block(written_ + 1, 3, 0, 0)[1] % kMaxLag : 0;
   const Tick own = static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
                                      static_cast<double>(scenario_.publish.interval)) +
                    std::min(lag, scenario_.publish.interval) + delay_;
@@ -123,8 +123,8 @@ std::optional<Operation> Generator::take(Tick now) {
   while (reads_next() && due() < now - kLatestRead) reads_.pop_back();
   if (due() > now) return {};
   const bool reads = reads_next();
-  const Block drawn = reads ? key_.block(static_cast<std::uint32_t>(reads_.size()), 2, 0, 0)
-                            : key_.block(written_ + 1, 0, 0, 0);
+  const RandomBlock drawn = reads ? key_.block(static_cast<std::uint32_t>(reads_.size()), 2, 0, 0)
+                                  : key_.block(written_ + 1, 0, 0, 0);
   const auto others = static_cast<NodeId>(std::max<std::size_t>(asked_.size(), 2) - 1);
   const std::optional<NodeId> place =
       free_place(scheduled() != nullptr
@@ -150,7 +150,7 @@ std::optional<Operation> Generator::take(Tick now) {
   return waiting_[operation.number] = operation;
 }
 
-void Generator::observe(const history::Record& record) {
+void Generator::observe(const history::HistoryEvent& record) {
   const auto* operation = std::get_if<Operation>(&record);
   if (operation != nullptr && operation->result != Operation::Result::open &&
       waiting_.erase(operation->number) > 0)

@@ -27,7 +27,7 @@ class Generator final : public history::Observer {
   /// Both must outlive it.
   Generator(const scenario::Scenario& scenario, const history::History& history);
 
-  void observe(const history::Record& record) override;
+  void observe(const history::HistoryEvent& record) override;
 
   /// When `take` next has something to do.
   Tick next() const;
@@ -60,7 +60,7 @@ class Generator final : public history::Observer {
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
-  Key key_;
+  RandomKey key_;
   bool has_jitter_;  // each write falls anywhere in its interval, and not at its end
   std::uint32_t next_client_;
   std::vector<NodeId> asked_;                            // the nodes that have clients
@@ -68,7 +68,7 @@ class Generator final : public history::Observer {
   std::map<std::uint64_t, history::Operation> waiting_;  // by number
   std::vector<double> reads_;  // each after how many writes, with a fraction; the next is last
   KeyChooser keys_{scenario_, asked_.size()};
-  Slot written_ = 0;
+  VersionIndex written_ = 0;
   NodeId last_place_ = 0;  // of the node that got a write
   bool is_stopped_ = false;
   bool is_paused_ = false;

@@ -9,7 +9,7 @@
 namespace hearsay::workload {
 namespace {
 
-constexpr std::uint64_t kMostDistinct = 52;  // numbers are exact up to 2^53 in every language
+constexpr std::uint64_t kMaxDistinct = 52;  // numbers are exact up to 2^53 in every language
 
 }  // namespace
 
@@ -43,12 +43,12 @@ std::vector<std::string> maelstrom_names() {
 std::vector<scenario::KnownWorkload> known_workloads() {
   std::vector<scenario::KnownWorkload> known;
   for (const Kind& kind : kinds())
-    if (!kind.words.write.empty()) known.push_back({kind.name, kind.is_sum() ? kMostDistinct : 0});
+    if (!kind.words.write.empty()) known.push_back({kind.name, kind.is_sum() ? kMaxDistinct : 0});
   return known;
 }
 
 bool has_distinct_deltas(const Kind& kind, const scenario::Scenario& scenario) {
-  if (!kind.is_sum() || scenario.publish.versions > kMostDistinct) return false;
+  if (!kind.is_sum() || scenario.publish.versions > kMaxDistinct) return false;
   return scenario.clients.deltas.empty() ? scenario.clients.timed : scenario.clients.deltas == "distinct";
 }
 
@@ -58,11 +58,12 @@ bool is_timed(const Kind& kind, const scenario::Scenario& scenario) {
 
 std::int64_t value_of(const Kind& kind, const scenario::Scenario& scenario, Version version) {
   if (!kind.deltas) return kind.first_value + version - 1;
-  const auto [least, most] = *kind.deltas;
+  const auto [min, max] = *kind.deltas;
   if (has_distinct_deltas(kind, scenario))
-    return (std::int64_t{1} << (version - 1)) * (least < 0 && version % 2 == 0 ? -1 : 1);
-  const std::uint32_t drawn = Key(scenario.seed, "deltas").block(static_cast<Slot>(version), 0, 0, 0)[0];
-  return least + drawn % (most - least + 1);
+    return (std::int64_t{1} << (version - 1)) * (min < 0 && version % 2 == 0 ? -1 : 1);
+  const std::uint32_t drawn =
+      RandomKey(scenario.seed, "deltas").block(static_cast<VersionIndex>(version), 0, 0, 0)[0];
+  return min + drawn % (max - min + 1);
 }
 
 }  // namespace hearsay::workload

@@ -15,7 +15,7 @@
 namespace hearsay::workload {
 
 /// The words of a workload in Maelstrom's protocol.
-struct Words {
+struct MaelstromNames {
   std::string_view write;   ///< the type of a write; its answer has this type and "_ok"
   std::string_view value;   ///< the key of the value in a write
   std::string_view result;  ///< the key of the result in the answer to a read
@@ -24,20 +24,20 @@ struct Words {
 
 /// The range of what clients add to a sum.
 struct Deltas {
-  std::int64_t least;
-  std::int64_t most;
+  std::int64_t min;
+  std::int64_t max;
 };
 
 struct Kind {
   std::string_view name;
-  Words words = {};                           ///< empty: Maelstrom has no such workload
+  MaelstromNames words = {};                  ///< empty: Maelstrom has no such workload
   Version usual_versions = 50;                ///< that a scenario of `try` publishes
   std::optional<Deltas> deltas = {};          ///< nothing: nodes hold the values themselves, not their sum
   std::int64_t first_value = 0;               ///< of a set: what clients write for version 1
   std::vector<std::string_view> checks = {};  ///< by name; besides those that apply to all programs
 
   bool is_sum() const { return deltas.has_value(); }
-  bool only_grows() const { return !deltas || deltas->least >= 0; }
+  bool only_grows() const { return !deltas || deltas->min >= 0; }
 };
 
 const std::vector<Kind>& kinds();

@@ -86,7 +86,7 @@ std::optional<Operation> LastWrites::take(Tick now) {
                    .key = key_of(node)};
 }
 
-void LastWrites::observe(const history::Record& record) {
+void LastWrites::observe(const history::HistoryEvent& record) {
   const auto* write = std::get_if<Operation>(&record);
   if (write == nullptr || write->purpose != history::Purpose::after ||
       write->result == Operation::Result::open)
@@ -107,10 +107,10 @@ void LastWrites::observe(const history::Record& record) {
 }
 
 std::uint32_t LastWrites::tries() const {
-  std::uint32_t least = std::numeric_limits<std::uint32_t>::max();
+  std::uint32_t min = std::numeric_limits<std::uint32_t>::max();
   for (const NodeId node : asked_)
-    if (!has_taken(node) && history_.is_up(node)) least = std::min(least, nodes_[node].tries);
-  return least;
+    if (!has_taken(node) && history_.is_up(node)) min = std::min(min, nodes_[node].tries);
+  return min;
 }
 
 }  // namespace hearsay::workload

@@ -19,7 +19,7 @@ class LastWrites final : public history::Observer {
   /// Both must outlive it.
   LastWrites(const scenario::Scenario& scenario, const history::History& history);
 
-  void observe(const history::Record& record) override;
+  void observe(const history::HistoryEvent& record) override;
 
   /// When `take` next has something to do.
   Tick next() const;

@@ -8,10 +8,10 @@ namespace hearsay::workload {
 Kind map() { return {.name = scenario::kWorkloadOfMaps, .usual_versions = 40, .first_value = 1}; }
 
 /// The first versions never delete: they show that the description is right.
-Access access_of(const scenario::Scenario& scenario, Version version) {
+MapOperation access_of(const scenario::Scenario& scenario, Version version) {
   constexpr Version kOnlyWrite = 4;
-  const auto drawn = [key = Key(scenario.seed, "keys")](Version of) {
-    return key.block(static_cast<Slot>(of), 0, 0, 0);
+  const auto drawn = [key = RandomKey(scenario.seed, "keys")](Version of) {
+    return key.block(static_cast<VersionIndex>(of), 0, 0, 0);
   };
   const bool is_usual = version > kOnlyWrite && version <= static_cast<Version>(scenario.publish.versions);
   const bool races = is_usual && version % 2 == 0 && drawn(version)[0] % 2 == 0;
@@ -25,7 +25,7 @@ Access access_of(const scenario::Scenario& scenario, Version version) {
 /// set, so that each delete leaves a tombstone.
 void KeyChooser::give_key(history::Operation& write, NodeId writer) {
   if (!scenario::is_map(scenario_)) return;
-  const Access access = access_of(scenario_, write.version);
+  const MapOperation access = access_of(scenario_, write.version);
   write.key = access.key;
   write.deletes = access.deletes;
   if (!scenario_.programs.owned) return;

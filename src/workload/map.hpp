@@ -7,20 +7,20 @@
 #include <set>
 #include <vector>
 
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::workload {
 
 /// What a version does to a map.
-struct Access {
+struct MapOperation {
   std::uint32_t key;
   bool deletes;
   bool races;  ///< it follows the version before it at once, with the same key; at another node, unless that
                ///< key has an owner
 };
 
-Access access_of(const scenario::Scenario& scenario, Version version);
+MapOperation access_of(const scenario::Scenario& scenario, Version version);
 
 class KeyChooser {
  public:

@@ -7,12 +7,12 @@ namespace {
 
 /// Whether some of the small deltas add up to `sum`. `counts` says how often each is there.
 bool is_sum_of_some(const std::map<std::int64_t, std::int64_t>& counts, std::int64_t sum) {
-  std::int64_t most = 0;
+  std::int64_t max = 0;
   for (const auto& [delta, count] : counts) {  // to take a negative delta is not to take its opposite
-    most += std::abs(delta) * count;
+    max += std::abs(delta) * count;
     if (delta < 0) sum -= delta * count;
   }
-  if (sum < 0 || sum > most) return false;
+  if (sum < 0 || sum > max) return false;
   std::vector<std::int64_t> left(static_cast<std::size_t>(sum) + 1, -1);  // of this delta; -1: no such sum
   left[0] = 0;
   for (const auto& [delta, count] : counts) {
@@ -29,12 +29,12 @@ bool is_sum_of_some(const std::map<std::int64_t, std::int64_t>& counts, std::int
 
 }  // namespace
 
-Totals totals_of(const history::Holdings& holdings) {
+Totals totals_of(const history::ObservedVersions& observed) {
   Totals totals;
-  for (Slot slot = 0; slot < holdings.versions(); ++slot) {
-    const std::int64_t delta = holdings.write(slot).value;
-    (delta < 0 ? totals.least : totals.most) += delta;
-    if (holdings.is_acknowledged(slot))
+  for (VersionIndex index = 0; index < observed.versions(); ++index) {
+    const std::int64_t delta = observed.write(index).value;
+    (delta < 0 ? totals.min : totals.max) += delta;
+    if (observed.is_acknowledged(index))
       totals.acknowledged += delta;
     else
       ++totals.unsure[delta];
@@ -42,28 +42,28 @@ Totals totals_of(const history::Holdings& holdings) {
   return totals;
 }
 
-std::vector<Slot> parts_of(std::int64_t sum, const history::Holdings& holdings) {
-  std::vector<Slot> parts;
-  for (Slot slot = 0; slot < holdings.versions(); ++slot) {
-    if ((sum >> slot & 1) == 0) continue;
-    parts.push_back(slot);
-    sum -= holdings.write(slot).value;
+std::vector<VersionIndex> parts_of(std::int64_t sum, const history::ObservedVersions& observed) {
+  std::vector<VersionIndex> parts;
+  for (VersionIndex index = 0; index < observed.versions(); ++index) {
+    if ((sum >> index & 1) == 0) continue;
+    parts.push_back(index);
+    sum -= observed.write(index).value;
   }
-  return sum == 0 ? parts : std::vector<Slot>();
+  return sum == 0 ? parts : std::vector<VersionIndex>();
 }
 
-std::vector<Slot> versions_in(const Reading& reading, const history::Holdings& holdings) {
-  const Totals all = totals_of(holdings);
-  if (reading.sum < static_cast<double>(all.least) || reading.sum > static_cast<double>(all.most) ||
+std::vector<VersionIndex> versions_in(const SumReading& reading, const history::ObservedVersions& observed) {
+  const Totals all = totals_of(observed);
+  if (reading.sum < static_cast<double>(all.min) || reading.sum > static_cast<double>(all.max) ||
       reading.sum != std::floor(reading.sum))
     return {};
   const auto sum = static_cast<std::int64_t>(reading.sum);
-  if (reading.has_distinct_deltas) return parts_of(sum, holdings);
-  const bool is_all = reading.only_grows && sum == all.most;
+  if (reading.has_distinct_deltas) return parts_of(sum, observed);
+  const bool is_all = reading.only_grows && sum == all.max;
   if (!is_all && !(reading.is_final && is_sum_of_some(all.unsure, sum - all.acknowledged))) return {};
-  std::vector<Slot> versions;
-  for (Slot slot = 0; slot < holdings.versions(); ++slot)
-    if (is_all || holdings.is_acknowledged(slot)) versions.push_back(slot);
+  std::vector<VersionIndex> versions;
+  for (VersionIndex index = 0; index < observed.versions(); ++index)
+    if (is_all || observed.is_acknowledged(index)) versions.push_back(index);
   return versions;
 }
 

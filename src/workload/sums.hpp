@@ -7,31 +7,31 @@
 #include <map>
 #include <vector>
 
-#include "history/holdings.hpp"
+#include "history/observed_versions.hpp"
 
 namespace hearsay::workload {
 
 /// What clients have added to a counter.
 struct Totals {
   std::int64_t acknowledged = 0;
-  std::int64_t least = 0;                            ///< all negative deltas
-  std::int64_t most = 0;                             ///< all positive ones
+  std::int64_t min = 0;                              ///< all negative deltas
+  std::int64_t max = 0;                              ///< all positive ones
   std::map<std::int64_t, std::int64_t> unsure = {};  ///< how many adds of each delta nobody acknowledged
 };
 
-Totals totals_of(const history::Holdings& holdings);
+Totals totals_of(const history::ObservedVersions& observed);
 
 /// The versions whose distinct deltas give this sum. None if no versions do.
-std::vector<Slot> parts_of(std::int64_t sum, const history::Holdings& holdings);
+std::vector<VersionIndex> parts_of(std::int64_t sum, const history::ObservedVersions& observed);
 
 /// What is known of a sum that a node answered.
-struct Reading {
+struct SumReading {
   double sum;
   bool has_distinct_deltas;
   bool only_grows;
   bool is_final;  ///< it will not change any more if it is right
 };
 
-std::vector<Slot> versions_in(const Reading& reading, const history::Holdings& holdings);
+std::vector<VersionIndex> versions_in(const SumReading& reading, const history::ObservedVersions& observed);
 
 }  // namespace hearsay::workload

@@ -11,12 +11,12 @@ namespace hearsay {
 namespace {
 
 TEST(Bits, AreEmptyAtFirst) {
-  const Bits bits(130);
+  const BitSet bits(130);
   for (std::size_t i = 0; i < 130; ++i) EXPECT_FALSE(bits.test(i));
 }
 
 TEST(Bits, AreTestedInColumns) {
-  Bits bits(200);
+  BitSet bits(200);
   for (std::size_t i = 0; i < 200; i += 3) bits.set(i);
   std::vector<std::uint32_t> numbers;
   for (std::uint32_t i = 0; i < 100; ++i) numbers.push_back(i * 7 % 200);
@@ -26,7 +26,7 @@ TEST(Bits, AreTestedInColumns) {
 }
 
 RC_GTEST_PROP(Bits, AreASet, (std::vector<std::pair<bool, std::uint8_t>> steps)) {
-  Bits bits(256);
+  BitSet bits(256);
   std::set<std::size_t> model;
   for (const auto& [sets, number] : steps)
     if (sets) {

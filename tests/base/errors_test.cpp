@@ -32,7 +32,7 @@ TEST(InputError, SortsByPlaceAndKeepsTheOrderOfWhatIsAtOnePlace) {
 }
 
 TEST(InputError, TellsTheFirstTwenty) {
-  std::vector<Problem> problems;
+  std::vector<InputProblem> problems;
   for (unsigned line = 30; line > 0; --line) problems.push_back({{"a.toml", line, 1}, "wrong"});
   const InputError error(problems);
   ASSERT_EQ(error.problems().size(), 21U);

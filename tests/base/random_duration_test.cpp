@@ -70,7 +70,7 @@ std::vector<Law> laws() {
 
 /// Random words, drawn in the same way as those of messages.
 std::vector<std::uint32_t> words(std::uint32_t count) {
-  const Key key(1, "durations");
+  const RandomKey key(1, "durations");
   std::vector<std::uint32_t> drawn;
   for (std::uint32_t i = 0; i < count; i += 4)
     for (const std::uint32_t word : key.block(i, 0, 0, 0)) drawn.push_back(word);
@@ -182,8 +182,8 @@ TEST(RandomDuration, TheLongestAreMetExactly) {
 // In a normal distribution, 2.5 % lie below mean - 1.96 jitters, and 2.5 % above mean + 1.96 jitters.
 TEST(RandomDuration, WhatIsBeyondTheBoundsIsAtThem) {
   const RandomDuration bounded(distributed(Shape::normal, 20'000, 5'000, 10'200, 29'800));
-  EXPECT_EQ(bounded.least(), 10'200);
-  EXPECT_EQ(bounded.most(), 29'800);
+  EXPECT_EQ(bounded.min(), 10'200);
+  EXPECT_EQ(bounded.max(), 29'800);
   const auto word = [](double probability) { return static_cast<std::uint32_t>(probability * 0x1p32); };
   EXPECT_EQ(bounded.of(word(0.0249)), 10'200);
   EXPECT_GT(bounded.of(word(0.0251)), 10'200);
@@ -192,12 +192,12 @@ TEST(RandomDuration, WhatIsBeyondTheBoundsIsAtThem) {
 }
 
 TEST(RandomDuration, WithoutBoundsReachesAsFarAsAWordCan) {
-  EXPECT_EQ(RandomDuration(distributed(Shape::normal, 20'000, 5'000)).least(), 0);
+  EXPECT_EQ(RandomDuration(distributed(Shape::normal, 20'000, 5'000)).min(), 0);
   const RandomDuration normal(distributed(Shape::normal, 50'000, 1'000));
-  EXPECT_NEAR(static_cast<double>(normal.least()), 50'000 - 6'338, 2);
-  EXPECT_NEAR(static_cast<double>(normal.most()), 50'000 + 6'338, 2);
+  EXPECT_NEAR(static_cast<double>(normal.min()), 50'000 - 6'338, 2);
+  EXPECT_NEAR(static_cast<double>(normal.max()), 50'000 + 6'338, 2);
   const RandomDuration exponential(distributed(Shape::exponential, kHour, 0));
-  EXPECT_EQ(exponential.most(), 2 * kHour) << "longer durations are given as two hours";
+  EXPECT_EQ(exponential.max(), 2 * kHour) << "longer durations are given as two hours";
 }
 
 TEST(RandomDuration, AddsOnTopAndOnlyWhereItIsMarked) {
@@ -234,10 +234,10 @@ RC_GTEST_PROP(RandomDurationProperty, StaysWithinItsBoundsAndGrowsWithTheWord, (
   const RandomDuration duration(model);
   const auto a = *rc::gen::arbitrary<std::uint32_t>();
   const auto b = *rc::gen::arbitrary<std::uint32_t>() >> *rc::gen::inRange(0, 32);
-  RC_ASSERT(duration.least() >= model.low);
-  RC_ASSERT(duration.most() <= model.high);
-  RC_ASSERT(duration.of(0) == duration.least());
-  RC_ASSERT(duration.of(~0U) == duration.most());
+  RC_ASSERT(duration.min() >= model.low);
+  RC_ASSERT(duration.max() <= model.high);
+  RC_ASSERT(duration.of(0) == duration.min());
+  RC_ASSERT(duration.of(~0U) == duration.max());
   RC_ASSERT(duration.of(std::min(a, b)) <= duration.of(std::max(a, b)));
   RC_ASSERT(duration.of(~b) >= duration.of(~std::max(a, b)));
 }

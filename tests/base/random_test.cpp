@@ -21,45 +21,48 @@ constexpr std::uint64_t kDraws = std::uint64_t{1} << 32;
 
 // From the kat_vectors of Random123.
 TEST(Philox, GivesItsKnownAnswers) {
-  EXPECT_EQ(philox(0, {0, 0, 0, 0}), (Block{0x6627e8d5, 0xe169c58d, 0xbc57ac4c, 0x9b00dbd8}));
-  EXPECT_EQ(philox(~0ULL, {~0U, ~0U, ~0U, ~0U}), (Block{0x408f276d, 0x41c83b0e, 0xa20bc7c6, 0x6d5451fd}));
+  EXPECT_EQ(philox(0, {0, 0, 0, 0}), (RandomBlock{0x6627e8d5, 0xe169c58d, 0xbc57ac4c, 0x9b00dbd8}));
+  EXPECT_EQ(philox(~0ULL, {~0U, ~0U, ~0U, ~0U}),
+            (RandomBlock{0x408f276d, 0x41c83b0e, 0xa20bc7c6, 0x6d5451fd}));
   EXPECT_EQ(philox(0x299f31d0a4093822, {0x243f6a88, 0x85a308d3, 0x13198a2e, 0x03707344}),
-            (Block{0xd16cfe09, 0x94fdcceb, 0x5001e420, 0x24126ea1}));
+            (RandomBlock{0xd16cfe09, 0x94fdcceb, 0x5001e420, 0x24126ea1}));
 }
 
-RC_GTEST_PROP(Philox, IsThatOfRandom123, (std::uint64_t key, const Block& counter)) {
+RC_GTEST_PROP(Philox, IsThatOfRandom123, (std::uint64_t key, const RandomBlock& counter)) {
   const philox4x32_ctr_t words = {{counter[0], counter[1], counter[2], counter[3]}};
   const philox4x32_key_t halves = {{static_cast<std::uint32_t>(key), static_cast<std::uint32_t>(key >> 32)}};
   const philox4x32_ctr_t drawn = philox4x32(words, halves);
-  RC_ASSERT(philox(key, counter) == (Block{drawn.v[0], drawn.v[1], drawn.v[2], drawn.v[3]}));
+  RC_ASSERT(philox(key, counter) == (RandomBlock{drawn.v[0], drawn.v[1], drawn.v[2], drawn.v[3]}));
 }
 
 // The published XXH64 of nothing under seed 0 is EF46DB3751D8E999.
 TEST(Key, IsPhiloxUnderTheHashOfSeedAndPurpose) {
-  EXPECT_EQ(Key(0, "").block(1, 2, 3, 4), philox(0xEF46DB3751D8E999, {1, 2, 3, 4}));
+  EXPECT_EQ(RandomKey(0, "").block(1, 2, 3, 4), philox(0xEF46DB3751D8E999, {1, 2, 3, 4}));
 }
 
 // Runs are repeated and compared across machines and versions of the program.
 TEST(Key, DrawsAreFixed) {
-  EXPECT_EQ(Key(1, "targets").block(0, 0, 0, 0), (Block{361393157, 3058832358, 1401123372, 11943778}));
-  EXPECT_EQ(Key(1, "targets").with(7).block(0, 0, 0, 0),
-            (Block{3707538948, 1060406504, 1788831384, 3343634561}));
+  EXPECT_EQ(RandomKey(1, "targets").block(0, 0, 0, 0),
+            (RandomBlock{361393157, 3058832358, 1401123372, 11943778}));
+  EXPECT_EQ(RandomKey(1, "targets").with(7).block(0, 0, 0, 0),
+            (RandomBlock{3707538948, 1060406504, 1788831384, 3343634561}));
 }
 
 TEST(Key, EveryPartOfAnIdentityCounts) {
-  const Key key(1, "targets");
-  const std::set<Block> blocks = {key.block(0, 0, 0, 0), key.block(1, 0, 0, 0), key.block(0, 1, 0, 0),
-                                  key.block(0, 0, 1, 0), key.block(0, 0, 0, 1), key.block(1, 1, 0, 0)};
+  const RandomKey key(1, "targets");
+  const std::set<RandomBlock> blocks = {key.block(0, 0, 0, 0), key.block(1, 0, 0, 0), key.block(0, 1, 0, 0),
+                                        key.block(0, 0, 1, 0), key.block(0, 0, 0, 1), key.block(1, 1, 0, 0)};
   EXPECT_EQ(blocks.size(), 6U);
 }
 
 TEST(Key, SeedsPurposesAndPartsDiffer) {
-  std::set<Block> blocks;
+  std::set<RandomBlock> blocks;
   std::size_t keys = 0;
   for (const std::uint64_t seed : {0ULL, 1ULL, 2ULL, 1ULL << 32, ~0ULL})
     for (const char* purpose : {"", "targets", "latency", "fault a", "fault b", "fault ab"}) {
-      const Key key(seed, purpose);
-      for (const Key& made : {key, key.with(0), key.with(1), key.with(1ULL << 32), key.with(0).with(0)}) {
+      const RandomKey key(seed, purpose);
+      for (const RandomKey& made :
+           {key, key.with(0), key.with(1), key.with(1ULL << 32), key.with(0).with(0)}) {
         blocks.insert(made.block(0, 0, 0, 0));
         ++keys;
       }
@@ -75,7 +78,7 @@ double p_value_of_pairs(const std::vector<std::uint32_t>& left, const std::vecto
   return uniform_p_value(counts);
 }
 
-std::vector<std::uint32_t> draws(const Key& key) {
+std::vector<std::uint32_t> draws(const RandomKey& key) {
   std::vector<std::uint32_t> drawn;
   for (std::uint32_t node = 0; node < 200; ++node)
     for (std::uint32_t round = 0; round < 1000; ++round) drawn.push_back(key.block(node, 0, round, 0)[0]);
@@ -83,15 +86,15 @@ std::vector<std::uint32_t> draws(const Key& key) {
 }
 
 TEST(Key, OfOtherPurposesSeedsAndPartsDrawsIndependently) {
-  const std::vector<std::uint32_t> these = draws(Key(1, "targets"));
-  for (const Key& other :
-       {Key(1, "fault wifi"), Key(1, "targets "), Key(2, "targets"), Key(1, "targets").with(1)})
+  const std::vector<std::uint32_t> these = draws(RandomKey(1, "targets"));
+  for (const RandomKey& other : {RandomKey(1, "fault wifi"), RandomKey(1, "targets "),
+                                 RandomKey(2, "targets"), RandomKey(1, "targets").with(1)})
     EXPECT_GT(p_value_of_pairs(these, draws(other)), kFalseAlarm);
   EXPECT_LT(p_value_of_pairs(these, these), kFalseAlarm);
 }
 
 TEST(Key, TheFourDrawsOfABlockAreUniformAndIndependent) {
-  const Key key(3, "targets");
+  const RandomKey key(3, "targets");
   std::vector<std::uint32_t> columns[4];
   for (std::uint32_t i = 0; i < 200'000; ++i)
     for (std::size_t word = 0; word < 4; ++word) columns[word].push_back(key.block(i, 0, 0, 0)[word]);
@@ -157,7 +160,7 @@ TEST(UniformBelow, GivesEveryValueOfAHugeRangeTheSameNumberOfDraws) {
 // In some of these ranges few draws are repeated, in others many. Some columns do not fill whole SIMD
 // vectors.
 TEST(UniformBelow, MapsColumnsAsEachAlone) {
-  const Key key(1, "column");
+  const RandomKey key(1, "column");
   for (const std::uint32_t range : {1U, 2U, 1'000U, 0x80000001U, 0xFFFFFFFFU})
     for (std::uint32_t count : {0U, 1U, 7U, 8U, 9U, 100U}) {
       const UniformBelow uniform(range);
@@ -175,7 +178,7 @@ TEST(UniformBelow, MapsColumnsAsEachAlone) {
 }
 
 TEST(Key, DrawsNoWordsThatNobodyWants) {
-  const Key key(1, "some words");
+  const RandomKey key(1, "some words");
   for (std::uint32_t count : {1U, 7U, 8U, 30U}) {
     std::vector<std::uint32_t> a(32, 5);
     std::vector<std::uint32_t> b(32, 6);

@@ -9,7 +9,7 @@ namespace hearsay {
 namespace {
 
 TEST(Sparse, AtFirstNobodyHasAValue) {
-  const Sparse<std::uint32_t> values(100);
+  const SparseNodeMap<std::uint32_t> values(100);
   EXPECT_TRUE(values.empty());
   EXPECT_FALSE(values.has(7));
   EXPECT_EQ(values[7], 0U);
@@ -18,7 +18,7 @@ TEST(Sparse, AtFirstNobodyHasAValue) {
 TEST(Sparse, IsWhatAPlainMapIs) {
   constexpr NodeId kNodes = 3'000;
   std::mt19937 random(1);
-  Sparse<std::uint32_t> values(kNodes);
+  SparseNodeMap<std::uint32_t> values(kNodes);
   std::map<NodeId, std::uint32_t> plain;
   for (std::uint32_t step = 1; step <= 4'000; ++step) {
     const auto node = static_cast<NodeId>(random() % kNodes);

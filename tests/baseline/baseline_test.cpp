@@ -50,13 +50,13 @@ TEST(Baseline, IsSortedJsonWithALineOfEachKind) { EXPECT_EQ(to_text(small_baseli
 TEST(Baseline, IsReadBack) {
   const Baseline read = read_text(kText, "it.json");
   ASSERT_EQ(read.size(), 1U);
-  const Block& block = read.at("lossy");
+  const BaselineEntry& block = read.at("lossy");
   EXPECT_EQ(block.program, "hearsay 1.2.3 (abc)");
   EXPECT_EQ(block.world, "sim");
   EXPECT_EQ(block.keys.at("gossip.fanout"), "3");
-  EXPECT_EQ(block.figures.nodes, 4U);
-  EXPECT_EQ(block.figures.runs(), 3U);
-  EXPECT_EQ(block.figures.pace.at("p50").latency, 3'020'000);
+  EXPECT_EQ(block.samples.nodes, 4U);
+  EXPECT_EQ(block.samples.runs(), 3U);
+  EXPECT_EQ(block.samples.pace.at("p50").latency, 3'020'000);
   EXPECT_EQ(to_text(read), kText);
 }
 

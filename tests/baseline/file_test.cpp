@@ -165,7 +165,7 @@ TEST_F(BaselineFile, ThatCannotBeReadOrWrittenIsRefused) {
 
 TEST_F(BaselineFile, ThatIsTooLargeIsRefusedUnread) {
   const std::string file = put("it.json", "{}");
-  fs::resize_file(file, kMostBytes + 1);  // sparse
+  fs::resize_file(file, kMaxBytes + 1);  // sparse
   EXPECT_THAT(refusal([&] { read(file); }), HasSubstr("it.json: is larger than 64 MiB"));
 }
 

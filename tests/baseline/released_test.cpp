@@ -22,10 +22,10 @@ std::string released_text(const std::string& name) {
 
 // The file says "56 1 1 1 38 1 57 1 93 1 50": versions 57, 59, 98, 156 and 250 were lost.
 TEST(ReleasedBaseline, OfSchema1HasTheCommitsOfEachRun) {
-  const Block block = read_text(released_text("baseline-1.json"), "it.json").at("lossy");
-  EXPECT_EQ(block.method, metrics::Method::first);
-  EXPECT_EQ(coded(block.figures.committed), "5*10 8 3*10 9 5*10 9 8*10 9 5*10");
-  EXPECT_EQ(coded(block.figures.sent), "5*3030 2430 3*3030 2730 5*3030 2730 8*3030 2730 5*3030");
+  const BaselineEntry block = read_text(released_text("baseline-1.json"), "it.json").at("lossy");
+  EXPECT_EQ(block.method, metrics::MeasurementMethod::first);
+  EXPECT_EQ(coded(block.samples.committed), "5*10 8 3*10 9 5*10 9 8*10 9 5*10");
+  EXPECT_EQ(coded(block.samples.sent), "5*3030 2430 3*3030 2730 5*3030 2730 8*3030 2730 5*3030");
   EXPECT_EQ(block.keys.at("fault.loss.probability"), "0.3");
 }
 
@@ -47,13 +47,13 @@ TEST(ReleasedBaseline, OfSchema1IsRefusedIfALineWasChanged) {
 TEST(ReleasedBaseline, KeepsItsBlocksWhenOthersAreAdded) {
   for (const char* name : {"baseline-1.json", "baseline-2.json"}) {
     Baseline all = read_text(released_text(name), name);
-    const Block old = all.at("lossy");
+    const BaselineEntry old = all.at("lossy");
     all.merge(small_baseline("new"));
     const Baseline again = read_text(to_text(all), name);
     EXPECT_EQ(again.at("lossy").earlier, old.earlier);
     EXPECT_EQ(again.at("lossy").method, old.method);
-    EXPECT_EQ(again.at("lossy").figures.committed, old.figures.committed);
-    EXPECT_EQ(again.at("new").method, metrics::Method::present);
+    EXPECT_EQ(again.at("lossy").samples.committed, old.samples.committed);
+    EXPECT_EQ(again.at("new").method, metrics::MeasurementMethod::present);
   }
 }
 
@@ -70,16 +70,16 @@ TEST(ReleasedBaseline, HasSignaturesOnlyFromSchema6On) {
   const std::string old = all.begin()->first;
   all.merge(read_text(released_text("baseline-6.json"), "new.json"));
   const Baseline again = read_text(to_text(all), "both.json");
-  EXPECT_FALSE(again.at(old).figures.signatures);
-  EXPECT_THAT(again.at("crashing").figures.signatures, ::testing::Optional(::testing::SizeIs(1)));
+  EXPECT_FALSE(again.at(old).samples.signatures);
+  EXPECT_THAT(again.at("crashing").samples.signatures, ::testing::Optional(::testing::SizeIs(1)));
 }
 
 TEST(ReleasedBaseline, OfSchema4KeepsTheFiguresOfMembers) {
   const Baseline again =
       read_text(to_text(read_text(released_text("baseline-4.json"), "old.json")), "new.json");
-  EXPECT_EQ(again.at("members").figures.named.at("detection"),
+  EXPECT_EQ(again.at("members").samples.named.at("detection"),
             (std::vector<std::uint64_t>{5615650, 5938021, 5034120}));
-  EXPECT_EQ(again.at("members").figures.named.at("false_deaths"), std::vector<std::uint64_t>(3));
+  EXPECT_EQ(again.at("members").samples.named.at("false_deaths"), std::vector<std::uint64_t>(3));
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-metrics::Programs asserting(const std::vector<std::string>& objects) {
+metrics::ProgramResult asserting(const std::vector<std::string>& objects) {
   scenario::Scenario scenario = written_scenario();
   scenario.publish.versions = 0;
   Written run(scenario);
@@ -49,7 +49,7 @@ TEST(Assertions, OnlyAHitCounts) {
 }
 
 TEST(Assertions, OneThatShouldHoldSomeTimeNeverFails) {
-  const metrics::Programs found =
+  const metrics::ProgramResult found =
       asserting({R"("message": "a", "assert_type": "sometimes", "condition": true)",
                  R"("message": "a", "assert_type": "sometimes", "condition": false)",
                  R"("message": "b", "assert_type": "sometimes", "condition": false)",
@@ -61,7 +61,7 @@ TEST(Assertions, OneThatShouldHoldSomeTimeNeverFails) {
 TEST(Assertions, ALineThatIsNoneOnlyWarns) {
   for (const std::string& object :
        {std::string("cut off"), std::string(R"("message": 3)"), R"("x": )" + std::string(100'000, '[')}) {
-    const metrics::Programs found = asserting({object});
+    const metrics::ProgramResult found = asserting({object});
     EXPECT_TRUE(mistakes_in(found).empty());
     EXPECT_THAT(found.findings_of(kWarning).at(0).text,
                 HasSubstr("not checked: node 1 wrote an assertion that is none"));

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
@@ -33,14 +33,14 @@ class BeliefsOfThree : public ::testing::Test {
     beliefs_.look(at * kSecond);
   }
 
-  metrics::Tally figure(std::string_view name) {
+  metrics::MetricStats figure(std::string_view name) {
     found_ = {};
     beliefs_.conclude(history::Outages(3, {}), {}, 500 * kSecond, found_);
     return found_.measure(name);
   }
 
   Beliefs beliefs_{3};
-  metrics::Programs found_;
+  metrics::ProgramResult found_;
 };
 
 TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
@@ -52,7 +52,7 @@ TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
   believes(0, 2, true, 61);
   believes(0, 2, false, 66);
   EXPECT_EQ(figure(kReturns).sum, 1);
-  EXPECT_EQ(found_.findings_of(kWarning).at(0).flaw.kind, kComesBack.kind);
+  EXPECT_EQ(found_.findings_of(kWarning).at(0).kind.name, kComesBack.name);
   EXPECT_EQ(found_.count_of(kMistaken), 0U);
 }
 
@@ -65,7 +65,7 @@ TEST_F(BeliefsOfThree, APollJustAfterTheDeathShowsNoReturn) {
 }
 
 TEST_F(BeliefsOfThree, LateNewsOfAnUnknownLifeIsNoReturn) {
-  beliefs_.lacks_new_life(0, 2, 10 * kSecond);
+  beliefs_.lacks_new_incarnation(0, 2, 10 * kSecond);
   beliefs_.went_down(2, 11 * kSecond);
   believes(0, 2, true, 12);
   EXPECT_EQ(figure(kReturns).sum, 0);
@@ -74,10 +74,10 @@ TEST_F(BeliefsOfThree, LateNewsOfAnUnknownLifeIsNoReturn) {
 TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
   beliefs_.went_down(2, 10 * kSecond);
   believes(0, 2, false, 12);
-  EXPECT_EQ(figure(kDetection).greatest, kNever);
+  EXPECT_EQ(figure(kDetection).max, kNever);
   EXPECT_EQ(found_.count_of(kMistaken), 1U);
   believes(1, 2, false, 17);
-  EXPECT_EQ(figure(kDetection).greatest, 7 * kSecond);
+  EXPECT_EQ(figure(kDetection).max, 7 * kSecond);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
   EXPECT_TRUE(mistakes_in(found_).empty());
 }
@@ -88,16 +88,16 @@ TEST_F(BeliefsOfThree, APausedNodeMustStillSeeADeathButItsPauseDoesNotCount) {
   believes(0, 2, false, 12);
   beliefs_.set_paused(1, false, 111 * kSecond);
   beliefs_.look(111 * kSecond);
-  EXPECT_EQ(figure(kDetection).greatest, kNever);
+  EXPECT_EQ(figure(kDetection).max, kNever);
   believes(1, 2, false, 115);
-  EXPECT_EQ(figure(kDetection), (metrics::Tally{1, 5 * kSecond, 5 * kSecond, 5 * kSecond}));
+  EXPECT_EQ(figure(kDetection), (metrics::MetricStats{1, 5 * kSecond, 5 * kSecond, 5 * kSecond}));
 }
 
 TEST_F(BeliefsOfThree, NobodyIsBlamedForAnExitThatHasJustCome) {
   for (const auto& [at, mistakes] : {std::pair(480, 0U), {100, 1U}}) {
     beliefs_.went_down(2, at * kSecond);
     beliefs_.ended_by_itself(2, at * kSecond);
-    EXPECT_EQ(figure(kDetection).greatest == kNever, mistakes > 0);
+    EXPECT_EQ(figure(kDetection).max == kNever, mistakes > 0);
     EXPECT_EQ(found_.count_of(kMistaken), mistakes);
   }
 }
@@ -107,7 +107,7 @@ TEST_F(BeliefsOfThree, ANodeThatIsUpMustListItselfAgain) {
   beliefs_.look(10 * kSecond);
   EXPECT_EQ(beliefs_.settles(), kNever);
   figure(kDetection);
-  EXPECT_EQ(mistakes_in(found_).at(0).flaw.kind, "evicts-itself");
+  EXPECT_EQ(mistakes_in(found_).at(0).kind.name, "evicts-itself");
   beliefs_.believes_itself(1, true, 20 * kSecond);
   figure(kDetection);
   EXPECT_TRUE(mistakes_in(found_).empty());
@@ -120,10 +120,10 @@ TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
   beliefs_.went_down(2, 15 * kSecond);
   believes(1, 2, false, 17);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
-  EXPECT_EQ(figure(kDetection).greatest, 2 * kSecond);
+  EXPECT_EQ(figure(kDetection).max, 2 * kSecond);
   believes(0, 2, true, 20);
   EXPECT_EQ(figure(kReturns).sum, 1);
-  EXPECT_EQ(found_.findings_of(kMistaken).at(0).flaw.kind, kComesBack.kind);
+  EXPECT_EQ(found_.findings_of(kMistaken).at(0).kind.name, kComesBack.name);
 }
 
 TEST_F(BeliefsOfThree, ADeathRightAfterAStepOfAClockWarns) {
@@ -131,22 +131,23 @@ TEST_F(BeliefsOfThree, ADeathRightAfterAStepOfAClockWarns) {
   believes(0, 1, false, 101);
   believes(0, 1, true, 102);
   EXPECT_EQ(figure(kFalseDeaths).sum, 1);
-  EXPECT_EQ(found_.findings_of(kWarning).at(0).flaw.kind, kWallClock.kind);
+  EXPECT_EQ(found_.findings_of(kWarning).at(0).kind.name, kWallClock.name);
 }
 
 TEST(AStepOfAClock, IsNotBlamedForADeathThatAnotherFaultMayHaveCaused) {
   for (const Tick delays_begin : {kSecond, kMinute}) {
-    scenario::Scenario scenario = written_server(
-        "versions", [](scenario::Server& server) { server.members = scenario::Ask{.every = kSecond}; });
+    scenario::Scenario scenario = written_server("versions", [](scenario::Server& server) {
+      server.members = scenario::RequestSpec{.every = kSecond};
+    });
     scenario.faults.resize(2);
     scenario.faults[0].effect = scenario::Effect::steps;
     scenario.faults[1].effect = scenario::Effect::delays;
     scenario.faults[1].window.at = delays_begin;
     Written run(scenario);
     for (NodeId pair = 0; pair < 9; ++pair) run.add(history::Belief{0, pair / 3, pair % 3, true});
-    run.add(history::NodeChange{20 * kSecond, 0, history::NodeChange::What::stepped});
+    run.add(history::NodeChange{20 * kSecond, 0, history::NodeChange::Type::stepped});
     run.add(history::Belief{21 * kSecond, 0, 1, false});
-    const auto blames_clock = [](const metrics::Finding& each) { return each.flaw.kind == kWallClock.kind; };
+    const auto blames_clock = [](const metrics::Finding& each) { return each.kind.name == kWallClock.name; };
     EXPECT_EQ(std::ranges::any_of(run.end().findings, blames_clock), delays_begin == kMinute);
   }
 }
@@ -167,23 +168,23 @@ TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {
   believes(2, 0, true, 15);
   believes(2, 1, true, 18);
   EXPECT_EQ(figure(kDetection).count, 0U);
-  EXPECT_EQ(figure(kDetection).greatest_censored, 3 * kSecond);
-  EXPECT_EQ(figure(kMerge).greatest, 5 * kSecond);
+  EXPECT_EQ(figure(kDetection).max_censored, 3 * kSecond);
+  EXPECT_EQ(figure(kMerge).max, 5 * kSecond);
 }
 
 TEST_F(BeliefsOfThree, AnOldSuspicionIsNoFalseDeathButDelaysTheMerge) {
   cut_off(2, true, 10);
   cut_off(2, false, 14);
-  EXPECT_EQ(figure(kMerge).greatest, 0);
+  EXPECT_EQ(figure(kMerge).max, 0);
   EXPECT_EQ(beliefs_.settles(), 44 * kSecond);
   believes(0, 2, false, 16);
-  EXPECT_EQ(figure(kMerge).greatest, kNever);
+  EXPECT_EQ(figure(kMerge).max, kNever);
   believes(0, 2, true, 20);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
   believes(0, 2, false, 44);
   believes(0, 2, true, 50);
   EXPECT_EQ(figure(kFalseDeaths).sum, 1);
-  EXPECT_EQ(figure(kMerge).greatest, 6 * kSecond);
+  EXPECT_EQ(figure(kMerge).max, 6 * kSecond);
   EXPECT_EQ(figure(kMerge).count, 1U);
 }
 
@@ -205,7 +206,7 @@ TEST_F(BeliefsOfThree, APausedNodeIsNotReachableAndItsWaitBeginsWhenItResumes) {
   beliefs_.set_paused(1, false, 20 * kSecond);
   beliefs_.look(20 * kSecond);
   believes(1, 2, false, 23);
-  EXPECT_EQ(figure(kDetection).greatest, 3 * kSecond);
+  EXPECT_EQ(figure(kDetection).max, 3 * kSecond);
 }
 
 TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {
@@ -215,7 +216,7 @@ TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {
   cut_off(1, true, 24);
   EXPECT_EQ(figure(kMerge).count, 0U);
   EXPECT_EQ(figure(kMerge).censored, 1U);
-  EXPECT_EQ(figure(kMerge).greatest_censored, 4 * kSecond);
+  EXPECT_EQ(figure(kMerge).max_censored, 4 * kSecond);
 }
 
 TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
@@ -226,7 +227,7 @@ TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
     believes(0, 2, true, at);
     believes(0, 2, false, at + 1);
     EXPECT_EQ(figure(kReturns).sum, at == 40 ? 1 : 2);
-    EXPECT_EQ(found_.findings_of(at == 40 ? kWarning : kMistaken).at(0).flaw.kind, "comes-back");
+    EXPECT_EQ(found_.findings_of(at == 40 ? kWarning : kMistaken).at(0).kind.name, "comes-back");
     EXPECT_EQ(mistakes_in(found_).empty(), at == 40);
   }
 }
@@ -234,7 +235,7 @@ TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
 TEST_F(BeliefsOfThree, AYoungMistakeIsNotSaidToStay) {
   believes(0, 1, false, 499);
   figure(kMistaken);
-  EXPECT_EQ(found_.findings_of(kMistaken).at(0).flaw.kind, "hasty");
+  EXPECT_EQ(found_.findings_of(kMistaken).at(0).kind.name, "hasty");
 }
 
 TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {

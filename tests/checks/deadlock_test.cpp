@@ -58,29 +58,30 @@ TEST(Deadlocks, AreNotSeenInAProgramThatWaitsForInput) {
 }
 
 /// The signatures of this standing in a run in which node 1 is blocked, and one node lacks a version.
-std::vector<std::string> with_blocked_node(NodeId lacking, Standing standing, const std::string& entry = "") {
+std::vector<std::string> with_blocked_node(NodeId lacking, FindingStatus standing,
+                                           const std::string& entry = "") {
   scenario::Scenario scenario = written_server();
   if (!entry.empty()) scenario.search.known = {{entry, "reported"}};
   Written run(scenario);
   run.read_all(4 * kSecond, {run.write(3 * kSecond, 0)});
   run.read(5 * kSecond, lacking, {});
-  metrics::Programs found = run.end();
+  metrics::ProgramResult found = run.end();
   name_deadlocks(scenario, {silent_with({waiting_in("pthread_mutex_lock", {"compact"}, 0)})}, found);
   std::vector<std::string> signatures;
-  for (const Ruling& ruling : judge(scenario, found.findings).all)
-    if (ruling.standing == standing) signatures.push_back(signature_of(ruling.finding));
+  for (const JudgedFinding& ruling : judge(scenario, found.findings).all)
+    if (ruling.status == standing) signatures.push_back(signature_of(ruling.finding));
   return signatures;
 }
 
 TEST(Deadlocks, AreOneFailureThatExplainsOnlyTheirOwnNode) {
-  EXPECT_THAT(with_blocked_node(1, Standing::fails), ElementsAre("deadlock in compact"));
-  EXPECT_THAT(with_blocked_node(2, Standing::fails), ElementsAre(::testing::StartsWith("lost-version")));
+  EXPECT_THAT(with_blocked_node(1, FindingStatus::fails), ElementsAre("deadlock in compact"));
+  EXPECT_THAT(with_blocked_node(2, FindingStatus::fails), ElementsAre(::testing::StartsWith("lost-version")));
 }
 
 TEST(Deadlocks, AreAcceptedByAnEntryForTheirSymptoms) {
-  const std::string entry = with_blocked_node(1, Standing::follows).at(0);
-  EXPECT_THAT(with_blocked_node(1, Standing::fails, entry), IsEmpty());
-  EXPECT_THAT(with_blocked_node(1, Standing::fails, "deadlock in rebalance"),
+  const std::string entry = with_blocked_node(1, FindingStatus::follows).at(0);
+  EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, entry), IsEmpty());
+  EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, "deadlock in rebalance"),
               ElementsAre("deadlock in compact"));
 }
 

@@ -46,21 +46,21 @@ class Debts : public ::testing::Test {
   }
 
   void come_back(NodeId node, Tick at) {
-    for (const auto what : {NodeChange::What::starts, NodeChange::What::ready})
+    for (const auto what : {NodeChange::Type::starts, NodeChange::Type::ready})
       run_->add(NodeChange{at * kSecond, node, what});
   }
 
-  /// The figures that have findings, if the nodes show these versions in the end.
-  std::set<std::string> found_with(const std::map<NodeId, std::vector<Slot>>& shown) {
+  /// The metrics that have findings, if the nodes show these versions in the end.
+  std::set<std::string> found_with(const std::map<NodeId, std::vector<VersionIndex>>& shown) {
     for (const auto& [node, versions] : shown) run_->add(history::Sample{50 * kSecond, node, versions, true});
     std::set<std::string> figures;
     for (const metrics::Finding& finding : run_->end().findings)
-      if (!finding.figure.empty() && finding.figure != kRefused) figures.insert(finding.figure);
+      if (!finding.metric.empty() && finding.metric != kRefused) figures.insert(finding.metric);
     return figures;
   }
 
   /// Node 2 is down from 2 s to 4 s. Clients write before that, and three times afterwards.
-  std::set<std::string> found_after(const NodeChange& end, const std::vector<Slot>& at_node_2,
+  std::set<std::string> found_after(const NodeChange& end, const std::vector<VersionIndex>& at_node_2,
                                     bool is_durable = true) {
     run_ = std::make_unique<Written>(changing(is_durable));
     versions_ = 0;
@@ -71,9 +71,11 @@ class Debts : public ::testing::Test {
     return found_with({{0, {0, 1, 2, 3}}, {1, {0, 1, 2, 3}}, {2, at_node_2}});
   }
 
-  static NodeChange end(NodeChange::Way way, bool wipes = false) {
-    return {
-        .at = 0, .node = 0, .what = wipes ? NodeChange::What::wiped : NodeChange::What::killed, .way = way};
+  static NodeChange end(NodeChange::StopMode way, bool wipes = false) {
+    return {.at = 0,
+            .node = 0,
+            .what = wipes ? NodeChange::Type::wiped : NodeChange::Type::killed,
+            .stop_mode = way};
   }
 
   using Figures = std::set<std::string>;
@@ -82,19 +84,19 @@ class Debts : public ::testing::Test {
 };
 
 TEST_F(Debts, APlainKillExcusesNothingEvenIfItWipes) {
-  EXPECT_EQ(found_after(end(NodeChange::Way::kill, true), {1, 2, 3}), Figures{"missing"});
-  EXPECT_EQ(found_after(end(NodeChange::Way::stop), {1, 2, 3}), Figures{"missing"});
+  EXPECT_EQ(found_after(end(NodeChange::StopMode::kill, true), {1, 2, 3}), Figures{"missing"});
+  EXPECT_EQ(found_after(end(NodeChange::StopMode::stop), {1, 2, 3}), Figures{"missing"});
 }
 
 TEST_F(Debts, AnEmptiedNodeMayLackThePastOrStayOutside) {
-  const NodeChange emptied = end(NodeChange::Way::stop, true);
+  const NodeChange emptied = end(NodeChange::StopMode::stop, true);
   EXPECT_EQ(found_after(emptied, {0, 1, 2, 3}), Figures());
   EXPECT_EQ(found_after(emptied, {2, 3}), Figures{"behind"});
   EXPECT_EQ(found_after(emptied, {}), (Figures{"behind", "outside"}));
 }
 
 TEST_F(Debts, AProgramThatIsNotDurableOwesWhatIsWrittenAfterwards) {
-  const NodeChange killed = end(NodeChange::Way::kill);
+  const NodeChange killed = end(NodeChange::StopMode::kill);
   EXPECT_EQ(found_after(killed, {1, 2, 3}, false), Figures());
   EXPECT_EQ(found_after(killed, {2, 3}, false), Figures{"behind"})
       << "the others may need a moment to take it back";
@@ -107,7 +109,7 @@ TEST_F(Debts, ALossOfPowerExcusesOnlyWhatItTook) {
     run_ = std::make_unique<Written>(changing(true));
     versions_ = 0;
     write(1, 2);
-    NodeChange off = end(NodeChange::Way::power_off);
+    NodeChange off = end(NodeChange::StopMode::power_off);
     off.lost = takes_data ? "a file" : "";
     go_down(2, 2, off);
     come_back(2, 4);
@@ -117,13 +119,13 @@ TEST_F(Debts, ALossOfPowerExcusesOnlyWhatItTook) {
 
 TEST_F(Debts, AVersionThatOnlyDeadNodesHadIsNotJudged) {
   write(1, 2);
-  go_down(2, 2, end(NodeChange::Way::power_off));
+  go_down(2, 2, end(NodeChange::StopMode::power_off));
   EXPECT_EQ(found_with({{0, {}}, {1, {}}}), Figures());
 }
 
 TEST_F(Debts, AVersionThatASurvivorHasIsOwed) {
   write(1, 2);
-  go_down(2, 2, end(NodeChange::Way::power_off));
+  go_down(2, 2, end(NodeChange::StopMode::power_off));
   EXPECT_EQ(found_with({{0, {0}}, {1, {}}}), Figures{"missing"});
 }
 

@@ -57,16 +57,16 @@ void log(Written& run, NodeId node, const std::string& text, Tick at = kSecond) 
 
 void exit_with(Written& run, NodeId node, int status) {
   run.add(history::NodeChange{
-      kSecond, node, history::NodeChange::What::crashed, kGoesOn, true,
-      Ending{Ending::By::status, "exited with status " + std::to_string(status), status}});
+      kSecond, node, history::NodeChange::Type::crashed, kNoFault, true,
+      ProcessExit{ProcessExit::Cause::status, "exited with status " + std::to_string(status), status}});
 }
 
 /// Those of the findings that have this standing.
-std::vector<std::string> signatures(const scenario::Scenario& scenario, const metrics::Programs& found,
-                                    Standing standing = Standing::fails) {
+std::vector<std::string> signatures(const scenario::Scenario& scenario, const metrics::ProgramResult& found,
+                                    FindingStatus standing = FindingStatus::fails) {
   std::vector<std::string> all;
-  for (const Ruling& ruling : judge(scenario, found.findings).all)
-    if (ruling.standing == standing) all.push_back(signature_of(ruling.finding));
+  for (const JudgedFinding& ruling : judge(scenario, found.findings).all)
+    if (ruling.status == standing) all.push_back(signature_of(ruling.finding));
   return all;
 }
 
@@ -97,8 +97,8 @@ TEST(Detectors, CountEachReportOnceAndKeepItsLines) {
   Written run;
   log(run, 0, race_of_go(kWrite, kRead) + race_of_go(kWrite, kWrite));
   log(run, 2, race_of_go(kRead, kWrite));
-  const metrics::Programs found = run.end();
-  EXPECT_EQ(found.tally_of("reports").value().sum, 2);
+  const metrics::ProgramResult found = run.end();
+  EXPECT_EQ(found.stats_of("reports").value().sum, 2);
   EXPECT_THAT(found.findings.at(0).text,
               HasSubstr("table.(*Table).Put at table.go:31 and main.report.func1 at main.go:12"));
   EXPECT_THAT(found.findings.at(0).log, ::testing::Contains("  main.serve()"));
@@ -137,10 +137,10 @@ TEST(Detectors, PassOverLinesThatOnlyLookAlike) {
 }
 
 TEST(Detectors, AreJudgedOnlyInABuildThatHasOne) {
-  EXPECT_FALSE(Written().end().tally_of("reports"));
+  EXPECT_FALSE(Written().end().stats_of("reports"));
   Written run;
-  run.found().builds = {Build::with_detector};
-  EXPECT_EQ(run.end().tally_of("reports").value().sum, 0);
+  run.found().builds = {SanitizerBuild::with_detector};
+  EXPECT_EQ(run.end().stats_of("reports").value().sum, 0);
 }
 
 TEST(Detectors, TakeInTheEndThatAReportCausesButNoLaterOne) {
@@ -162,9 +162,9 @@ TEST(Detectors, AreAcceptedByTheEntriesOfTheLastRelease) {
   log(run, 0, kAfterFree);
   exit_with(run, 0, 1);
   log(run, 1, race_of_go(kWrite, kRead));
-  const metrics::Programs found = run.end();
+  const metrics::ProgramResult found = run.end();
   EXPECT_THAT(signatures(scenario, found), IsEmpty());
-  EXPECT_THAT(signatures(scenario, found, Standing::known),
+  EXPECT_THAT(signatures(scenario, found, FindingStatus::known),
               ElementsAre(HasSubstr("memory-error"), HasSubstr("data-race")));
 }
 

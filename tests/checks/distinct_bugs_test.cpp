@@ -26,8 +26,8 @@ class DistinctBugs : public ::testing::Test {
     Written run(scenario_);
     for (const Bug& bug : bugs) bug(run);
     std::vector<std::string> all;
-    for (const Ruling& ruling : judge(scenario_, run.end().findings).all)
-      if (ruling.standing == Standing::fails) all.push_back(signature_of(ruling.finding));
+    for (const JudgedFinding& ruling : judge(scenario_, run.end().findings).all)
+      if (ruling.status == FindingStatus::fails) all.push_back(signature_of(ruling.finding));
     return all;
   }
 
@@ -52,9 +52,9 @@ class DistinctBugs : public ::testing::Test {
       for (const std::string& line : lines) run.add(history::LogLine{kSecond, 1, line});
       run.add(history::NodeChange{.at = kSecond,
                                   .node = 1,
-                                  .what = history::NodeChange::What::crashed,
+                                  .what = history::NodeChange::Type::crashed,
                                   .was_up = true,
-                                  .ending = Ending::of_wait(status << 8)});
+                                  .exit = ProcessExit::of_wait(status << 8)});
     };
   }
 
@@ -66,18 +66,18 @@ TEST_F(DistinctBugs, AKnownAssertionHidesNoLaterCrashOfItsNode) {
   const Bug crash = [](Written& run) {
     run.add(history::NodeChange{.at = 9 * kSecond,
                                 .node = 1,
-                                .what = history::NodeChange::What::crashed,
+                                .what = history::NodeChange::Type::crashed,
                                 .was_up = true,
-                                .ending = Ending::of_wait(SIGSEGV)});
+                                .exit = ProcessExit::of_wait(SIGSEGV)});
   };
   accept(assertion);
   EXPECT_THAT(new_failures({assertion, crash}), ::testing::ElementsAre(::testing::StartsWith("crash")));
 }
 
 TEST_F(DistinctBugs, AKnownAssertionHidesNoBrokenInvariant) {
-  scenario_.programs.server.value().invariants["whole"].form = scenario::Ask::Form::run;
+  scenario_.programs.server.value().invariants["whole"].form = scenario::RequestSpec::Form::run;
   const Bug assertion = false_assertion("the ring is sorted");
-  const Bug breach = [](Written& run) { run.add(history::Inquiry{9 * kSecond, 1, "whole", false}); };
+  const Bug breach = [](Written& run) { run.add(history::InvariantReply{9 * kSecond, 1, "whole", false}); };
   accept(assertion);
   EXPECT_THAT(new_failures({assertion, breach}), ::testing::ElementsAre("invariant: whole"));
 }
@@ -92,8 +92,8 @@ TEST_F(DistinctBugs, AKnownDisagreementHidesNoneOnAnotherTopic) {
   const auto answering = [](const std::string& shards) -> Bug {
     return [=](Written& run) {
       for (const NodeId node : {0U, 2U})
-        run.add(history::Statement{kSecond, node, {"owner east", "shards all"}});
-      run.add(history::Statement{kSecond, 1, {"owner west", "shards " + shards}});
+        run.add(history::AgreementReply{kSecond, node, {"owner east", "shards all"}});
+      run.add(history::AgreementReply{kSecond, 1, {"owner west", "shards " + shards}});
     };
   };
   accept(answering("all"));
@@ -103,7 +103,7 @@ TEST_F(DistinctBugs, AKnownDisagreementHidesNoneOnAnotherTopic) {
 
 TEST_F(DistinctBugs, AKnownLossAfterAFaultIsNoLossWithoutFaults) {
   const Bug loss = [](Written& run) {
-    const Slot version = run.write(kSecond, 0);
+    const VersionIndex version = run.write(kSecond, 0);
     run.read(2 * kSecond, 0, {version});
     run.read(2 * kSecond, 1, {version});
     run.read(2 * kSecond, 2, {});

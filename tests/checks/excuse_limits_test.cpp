@@ -31,20 +31,20 @@ class ExcuseLimits : public ::testing::Test {
     end.by = 1;
     end.was_up = true;
     run.add(end);
-    for (const auto what : {Change::What::starts, Change::What::ready})
+    for (const auto what : {Change::Type::starts, Change::Type::ready})
       run.add(Change{end.at, end.node, what});
   }
 
   /// Node 4 is down for good. Only `takers` take the last writes, which all five nodes take without faults.
-  static metrics::Programs writes_beside_a_death(const std::set<NodeId>& takers, bool expects_writers) {
+  static metrics::ProgramResult writes_beside_a_death(const std::set<NodeId>& takers, bool expects_writers) {
     using history::Operation;
     scenario::Scenario scenario = changing("versions");
     scenario.publish.versions = 1;
     if (expects_writers)
-      scenario.expectations.push_back(scenario::expectation_that("read_only == 0", {}, {}, figures()));
+      scenario.expectations.push_back(scenario::expectation_that("read_only == 0", {}, {}, metric_specs()));
     Written run(scenario);
     run.read_all(2 * kSecond, {run.write(kSecond, 0)});
-    run.add(Change{.at = 5 * kSecond, .node = 4, .what = Change::What::killed, .by = 1, .was_up = true});
+    run.add(Change{.at = 5 * kSecond, .node = 4, .what = Change::Type::killed, .by = 1, .was_up = true});
     run.conclude();
     run.add(history::PhaseChange{.at = kMinute, .phase = history::Phase::after, .writers = 5});
     for (NodeId node = 0; node < 4; ++node)
@@ -63,10 +63,10 @@ TEST_F(ExcuseLimits, ANewAddressExcusesOnlyTheDissentOfItsOwnNode) {
     scenario::Scenario scenario = changing("versions");
     scenario.programs.server.value().agree.emplace();
     Written run(scenario);
-    restart(run, {.at = kSecond, .node = 4, .what = Change::What::killed, .moves = true});
+    restart(run, {.at = kSecond, .node = 4, .what = Change::Type::killed, .moves = true});
     for (NodeId node = 0; node < 5; ++node)
-      run.add(history::Statement{9 * kSecond, node, {node == dissenter ? "east" : "west"}});
-    const metrics::Programs found = run.end();
+      run.add(history::AgreementReply{9 * kSecond, node, {node == dissenter ? "east" : "west"}});
+    const metrics::ProgramResult found = run.end();
     EXPECT_EQ(found.count_of(kDisagreements), dissenter == 1 ? 1U : 0U);
     EXPECT_EQ(found.count_of(kOutsiders), dissenter == 4 ? 1U : 0U);
   }
@@ -74,9 +74,10 @@ TEST_F(ExcuseLimits, ANewAddressExcusesOnlyTheDissentOfItsOwnNode) {
 
 TEST_F(ExcuseLimits, AnEmptyFolderExcusesNoDifferenceAmongTheOtherNodes) {
   Written run(changing("map"));
-  const Slot one = run.write(kSecond, 0, 1);
-  const Slot other = run.write(kSecond, 1, 1);
-  restart(run, {.at = 5 * kSecond, .node = 4, .what = Change::What::wiped, .way = Change::Way::stop});
+  const VersionIndex one = run.write(kSecond, 0, 1);
+  const VersionIndex other = run.write(kSecond, 1, 1);
+  restart(run,
+          {.at = 5 * kSecond, .node = 4, .what = Change::Type::wiped, .stop_mode = Change::StopMode::stop});
   run.read_all(9 * kSecond, {one});
   run.read(9 * kSecond, 1, {other});
   EXPECT_EQ(run.end().count_of(kDiverged), 1U);
@@ -87,7 +88,7 @@ TEST_F(ExcuseLimits, AWrongClockExcusesNoDeletedKeyThatAlsoComesBackWithoutIt) {
     scenario::Scenario scenario = written_server("map");
     if (has_step) scenario.faults.emplace_back().effect = scenario::Effect::steps;
     Written run(scenario);
-    const Slot value = run.write(kSecond, 0, 1);
+    const VersionIndex value = run.write(kSecond, 0, 1);
     run.read_all(2 * kSecond, {value});
     run.write(5 * kSecond, 1, 1, true);
     run.read(6 * kSecond, 1, {});
@@ -107,8 +108,8 @@ TEST_F(ExcuseLimits, AWarningBlamesANewAddressOnlyIfItsControlRunShowsThat) {
     Written run(scenario);
     run.true_cause = cause;
     for (NodeId node = 0; cause && node < 5; ++node)
-      restart(run, {.at = kSecond, .node = node, .what = Change::What::killed, .moves = true});
-    const Slot value = run.write(2 * kSecond, 0, 1);
+      restart(run, {.at = kSecond, .node = node, .what = Change::Type::killed, .moves = true});
+    const VersionIndex value = run.write(2 * kSecond, 0, 1);
     run.read_all(3 * kSecond, {value});
     run.write(5 * kSecond, 1, 1, true);
     run.read(6 * kSecond, 1, {});
@@ -127,33 +128,33 @@ TEST_F(ExcuseLimits, ALossOfPowerExcusesNoCrashThatAlsoComesAfterAKill) {
     Written run(changing("versions"));
     restart(run, {.at = kSecond,
                   .node = 1,
-                  .what = Change::What::killed,
-                  .way = Change::Way::power_off,
+                  .what = Change::Type::killed,
+                  .stop_mode = Change::StopMode::power_off,
                   .lost = lost});
     run.add(Change{.at = 8 * kSecond,
                    .node = 1,
-                   .what = Change::What::crashed,
+                   .what = Change::Type::crashed,
                    .was_up = true,
-                   .ending = Ending::of_wait(SIGSEGV)});
+                   .exit = ProcessExit::of_wait(SIGSEGV)});
     run.conclude();
     return run.finish("", without);
   };
-  const metrics::Programs without_loss = with_a_crash("", {});
+  const metrics::ProgramResult without_loss = with_a_crash("", {});
   EXPECT_EQ(without_loss.count_of(kCrashes), 1U);
   EXPECT_EQ(with_a_crash("a file", {}).count_of(kCrashes), 0U);
   EXPECT_EQ(with_a_crash("a file", without_loss.findings).count_of(kCrashes), 1U);
 }
 
 TEST_F(ExcuseLimits, ADeadNodeIsNoLostWriter) {
-  const metrics::Programs found = writes_beside_a_death({0, 1, 2, 3}, true);
-  EXPECT_EQ(found.tally_of("read_only").value().sum, 0);
+  const metrics::ProgramResult found = writes_beside_a_death({0, 1, 2, 3}, true);
+  EXPECT_EQ(found.stats_of("read_only").value().sum, 0);
   EXPECT_THAT(found.findings, ::testing::IsEmpty());
 }
 
 TEST_F(ExcuseLimits, ADeathExcusesRefusedWritesUnlessTheUserExpectsThem) {
-  const metrics::Programs usual = writes_beside_a_death({}, false);
+  const metrics::ProgramResult usual = writes_beside_a_death({}, false);
   EXPECT_THAT(mistakes_in(usual), ::testing::IsEmpty());
-  EXPECT_EQ(usual.findings_of(kWarning).at(0).flaw.kind, kNeedsTheDead.kind);
+  EXPECT_EQ(usual.findings_of(kWarning).at(0).kind.name, kNeedsTheDead.name);
   EXPECT_EQ(writes_beside_a_death({}, true).count_of("read_only"), 4U);
 }
 

@@ -34,16 +34,16 @@ class Harmed {
   void harm() {
     if (harm_ == Harm::damage)
       run_.add(history::Message{
-          .at = at_, .from = 0, .to = node_, .what = history::Message::What::delivered, .damaged_by = 1});
+          .at = at_, .from = 0, .to = node_, .what = history::Message::Type::delivered, .damaged_by = 1});
     if (harm_ == Harm::damage || harm_ == Harm::clock) return;
     run_.add(NodeChange{.at = at_,
                         .node = node_,
-                        .what = harm_ == Harm::wipe ? NodeChange::What::wiped : NodeChange::What::killed,
+                        .what = harm_ == Harm::wipe ? NodeChange::Type::wiped : NodeChange::Type::killed,
                         .by = 1,
-                        .way = NodeChange::Way::power_off,
+                        .stop_mode = NodeChange::StopMode::power_off,
                         .moves = harm_ == Harm::move,
                         .lost = harm_ == Harm::power ? "a file" : ""});
-    for (const auto what : {NodeChange::What::starts, NodeChange::What::ready})
+    for (const auto what : {NodeChange::Type::starts, NodeChange::Type::ready})
       run_.add(NodeChange{at_, node_, what});
   }
 
@@ -53,14 +53,14 @@ class Harmed {
     if (bug == Bug::segfault || bug == Bug::exit)
       run_.add(NodeChange{.at = at,
                           .node = node,
-                          .what = NodeChange::What::crashed,
+                          .what = NodeChange::Type::crashed,
                           .was_up = true,
-                          .ending = Ending::of_wait(bug == Bug::segfault ? SIGSEGV : 1 << 8)});
+                          .exit = ProcessExit::of_wait(bug == Bug::segfault ? SIGSEGV : 1 << 8)});
   }
 
-  metrics::Programs end(const std::vector<metrics::Finding>& without = {}) {
+  metrics::ProgramResult end(const std::vector<metrics::Finding>& without = {}) {
     for (NodeId node = 0; node < 5; ++node)
-      run_.read(kOver, node, node == lacking_ ? std::vector<Slot>() : std::vector<Slot>{0});
+      run_.read(kOver, node, node == lacking_ ? std::vector<VersionIndex>() : std::vector<VersionIndex>{0});
     run_.conclude(kOver);
     return run_.finish("", without);
   }
@@ -76,7 +76,7 @@ class Harmed {
     fault.window.at = at;
     if (harm == Harm::clock) fault.effect = scenario::Effect::steps;
     for (const char* that : {"missing == 0", "crashes == 0", "forbidden == 0"})
-      scenario.expectations.push_back(scenario::expectation_that(that, {}, {}, figures()));
+      scenario.expectations.push_back(scenario::expectation_that(that, {}, {}, metric_specs()));
     return scenario;
   }
 
@@ -115,7 +115,7 @@ TEST(Excuses, EndWhenTheClusterHasBeenRightForAWhile) {
   for (const Tick right_since : {40 * kSecond, 60 * kSecond}) {
     Harmed run(Harm::move, 2, 5 * kSecond);
     run.harm();
-    run.run().add(history::FoundRight{80 * kSecond, right_since});
+    run.run().add(history::ClusterRecovered{80 * kSecond, right_since});
     run.show(Bug::exit, 2, 90 * kSecond);
     EXPECT_EQ(run.end().count_of(kCrashes), right_since == 40 * kSecond ? 1U : 0U);
   }
@@ -126,11 +126,11 @@ TEST(Excuses, ANodeMayWaitForAQuorumOnlyIfHalfOfTheNodesHaveMoved) {
     Harmed run(Harm::move, 0, 5 * kSecond);
     for (NodeId node = 0; node < moved; ++node) {
       run.run().add(
-          NodeChange{.at = kSecond, .node = node, .what = NodeChange::What::killed, .by = 1, .moves = true});
-      for (const auto what : {NodeChange::What::starts, NodeChange::What::ready})
+          NodeChange{.at = kSecond, .node = node, .what = NodeChange::Type::killed, .by = 1, .moves = true});
+      for (const auto what : {NodeChange::Type::starts, NodeChange::Type::ready})
         run.run().add(NodeChange{2 * kSecond, node, what});
     }
-    run.run().found().add(kCrashes, {.flaw = kNoRestart,
+    run.run().found().add(kCrashes, {.kind = kNoRestart,
                                      .node = 4,
                                      .at = kMinute,
                                      .scope = {{metrics::Symptom::silence, metrics::Symptom::not_ready}}});
@@ -145,7 +145,7 @@ TEST(Excuses, TheResultNamesTheFindingAndItsExcuse) {
   run.show(Bug::exit, 2, 6 * kSecond);
   const metrics::Finding finding = run.end().findings_of(kUnsynced).at(0);
   EXPECT_THAT(finding.text, HasSubstr("node 2 lost power at 5s, and with it a file. Node 2 "));
-  EXPECT_EQ(finding.excused.value().figure, "crashes");
+  EXPECT_EQ(finding.excused.value().metric, "crashes");
   EXPECT_THAT(finding.excused.value().faults, ElementsAre("harm"));
   EXPECT_EQ(run.run().second_runs, 1);
 }
@@ -154,7 +154,7 @@ TEST(Excuses, WhatAlsoShowsWithoutTheFaultIsNotExcused) {
   Harmed run(Harm::move, 2, 5 * kSecond);
   run.harm();
   run.show(Bug::lack, 2, 0);
-  EXPECT_EQ(run.end({{.figure = "gone"}}).count_of(kMissing), 1U);
+  EXPECT_EQ(run.end({{.metric = "gone"}}).count_of(kMissing), 1U);
 }
 
 TEST(Excuses, ARunWithoutFindingsNeedsNoSecondRun) {

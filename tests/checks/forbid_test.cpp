@@ -19,16 +19,16 @@ TEST(Forbid, CountsEachNodeOnceAndTellsTheFirstLineFirst) {
   run.add(history::LogLine{2 * kSecond, 2, "an ERROR"});
   run.add(history::LogLine{3 * kSecond, 2, "a panic"});
   run.add(history::LogLine{4 * kSecond, 1, "a panic"});
-  const metrics::Programs found = run.end();
-  EXPECT_EQ(found.tally_of("forbidden").value().sum, 2);
+  const metrics::ProgramResult found = run.end();
+  EXPECT_EQ(found.stats_of("forbidden").value().sum, 2);
   EXPECT_EQ(mistakes_in(found).at(0).text, "node 2 logged a forbidden line at 2s: \"an ERROR\"");
 }
 
 TEST(Forbid, IsZeroIfNoLineFitsAndAbsentWithoutAPattern) {
   Written run(forbidding("panic"));
   run.add(history::LogLine{kSecond, 0, "all is well"});
-  EXPECT_EQ(run.end().tally_of("forbidden").value().sum, 0);
-  EXPECT_FALSE(Written().end().tally_of("forbidden"));
+  EXPECT_EQ(run.end().stats_of("forbidden").value().sum, 0);
+  EXPECT_FALSE(Written().end().stats_of("forbidden"));
 }
 
 }  // namespace

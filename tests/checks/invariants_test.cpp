@@ -13,15 +13,15 @@ using ::testing::HasSubstr;
 
 scenario::Scenario with_invariant(bool is_always) {
   return written_server("versions", [&](scenario::Server& server) {
-    scenario::Ask& ask = server.invariants["slots"];
-    ask.form = scenario::Ask::Form::run;
+    scenario::RequestSpec& ask = server.invariants["slots"];
+    ask.form = scenario::RequestSpec::Form::run;
     ask.is_always = is_always;
   });
 }
 
 void answer_invariant(Written& run, Tick at, NodeId node, std::optional<bool> holds,
                       std::string_view answer = "") {
-  run.add(history::Inquiry{at, node, "slots", holds, answer, holds ? "" : "no answer in 5s"});
+  run.add(history::InvariantReply{at, node, "slots", holds, answer, holds ? "" : "no answer in 5s"});
 }
 
 TEST(Invariants, OnlyTheLastAnswerCountsInTheEnd) {
@@ -41,16 +41,16 @@ TEST(Invariants, ANodeWithoutAnAnswerNeitherBreaksNorPassesOne) {
   answer_invariant(run, kSecond, 0, true);
   answer_invariant(run, kSecond, 1, true);
   answer_invariant(run, kSecond, 2, std::nullopt);
-  const metrics::Programs found = run.end();
+  const metrics::ProgramResult found = run.end();
   EXPECT_TRUE(found.findings_of(kBroken).empty());
-  EXPECT_FALSE(found.tally_of(kBroken));
+  EXPECT_FALSE(found.stats_of(kBroken));
 }
 
 TEST(Invariants, TheAnswerOfADeadNodeDoesNotCount) {
   Written run(with_invariant(false));
   for (NodeId node = 0; node < 3; ++node) answer_invariant(run, kSecond, node, node != 2);
-  run.add(history::NodeChange{2 * kSecond, 2, history::NodeChange::What::killed, kGoesOn, true});
-  EXPECT_EQ(run.end().tally_of(kBroken).value().sum, 0);
+  run.add(history::NodeChange{2 * kSecond, 2, history::NodeChange::Type::killed, kNoFault, true});
+  EXPECT_EQ(run.end().stats_of(kBroken).value().sum, 0);
 }
 
 TEST(Invariants, OneWithAlwaysStaysBrokenAndCountsEachNodeOnce) {

@@ -29,13 +29,13 @@ scenario::Scenario five_servers(const std::vector<std::string>& expectations = {
   scenario.programs.checks.parameters["forbid"] = std::string("ERROR|^panic");
   scenario.faults.emplace_back().name = "nap";
   for (const std::string& that : expectations)
-    scenario.expectations.push_back(scenario::expectation_that(that, {}, {}, figures()));
+    scenario.expectations.push_back(scenario::expectation_that(that, {}, {}, metric_specs()));
   return scenario;
 }
 
-void crash(Written& run, NodeId node, Tick at, const Ending& ending = Ending::of_wait(SIGSEGV)) {
-  run.add(NodeChange{
-      .at = at, .node = node, .what = NodeChange::What::crashed, .was_up = true, .ending = ending});
+void crash(Written& run, NodeId node, Tick at, const ProcessExit& ending = ProcessExit::of_wait(SIGSEGV)) {
+  run.add(
+      NodeChange{.at = at, .node = node, .what = NodeChange::Type::crashed, .was_up = true, .exit = ending});
 }
 
 /// What goes wrong in a run with one write at node 0.
@@ -54,15 +54,15 @@ struct Troubles {
   }
 
   /// `slow` also log "ERROR the disk is slow", before all else.
-  metrics::Programs run(const scenario::Scenario& scenario, const std::vector<NodeId>& slow = {}) const {
+  metrics::ProgramResult run(const scenario::Scenario& scenario, const std::vector<NodeId>& slow = {}) const {
     Written written(scenario);
     for (const NodeId node : slow) written.add(history::LogLine{kSecond, node, "ERROR the disk is slow"});
     written.write(2 * kSecond, 0);
     if (has_kill) written.read(2 * kSecond, 1, {0});
     if (has_kill) {
       written.add(NodeChange{
-          .at = 3 * kSecond, .node = 1, .what = NodeChange::What::killed, .by = 1, .was_up = true});
-      for (const auto what : {NodeChange::What::starts, NodeChange::What::ready})
+          .at = 3 * kSecond, .node = 1, .what = NodeChange::Type::killed, .by = 1, .was_up = true});
+      for (const auto what : {NodeChange::Type::starts, NodeChange::Type::ready})
         written.add(NodeChange{4 * kSecond, 1, what});
     }
     for (const NodeId node : loggers)
@@ -71,26 +71,28 @@ struct Troubles {
     for (NodeId node = 0; node < kJudgedNodes; ++node)
       if (written.history().is_up(node))
         written.read(50 * kSecond, node,
-                     std::ranges::count(lackers, node) > 0 ? std::vector<Slot>() : std::vector<Slot>{0});
+                     std::ranges::count(lackers, node) > 0 ? std::vector<VersionIndex>()
+                                                           : std::vector<VersionIndex>{0});
     return written.end();
   }
 };
 
-using Ruled = std::tuple<std::string, NodeId, Standing, std::set<Fate>>;
+using Ruled = std::tuple<std::string, NodeId, FindingStatus, std::set<FaultId>>;
 
 std::vector<Ruled> ruled(const scenario::Scenario& scenario, const std::vector<Finding>& findings,
                          std::string_view without = "") {
   std::vector<Ruled> all;
-  for (const Ruling& each : judge(scenario, findings).all)
+  for (const JudgedFinding& each : judge(scenario, findings).all)
     if (const std::string signature = signature_of(each.finding);
         without.empty() || !signature.starts_with(without))
-      all.emplace_back(signature, each.finding.node, each.standing, each.finding.blamed);
+      all.emplace_back(signature, each.finding.node, each.status, each.finding.blamed);
   return all;
 }
 
-std::vector<Standing> standings(const scenario::Scenario& scenario, const metrics::Programs& found) {
-  std::vector<Standing> all;
-  for (const Ruling& each : judge(scenario, found.findings).all) all.push_back(each.standing);
+std::vector<FindingStatus> standings(const scenario::Scenario& scenario,
+                                     const metrics::ProgramResult& found) {
+  std::vector<FindingStatus> all;
+  for (const JudgedFinding& each : judge(scenario, found.findings).all) all.push_back(each.status);
   return all;
 }
 
@@ -109,13 +111,13 @@ RC_GTEST_PROP(Judge, AFindingThatIsAllowedOrWarnsChangesNoOtherFigure, ()) {
   scenario::Scenario scenario = five_servers({warns ? "forbidden == 0" : "forbidden <= 5"});
   if (warns) scenario.expectations[0].severity = scenario::Severity::warn;
   const Troubles troubles = Troubles::drawn();
-  const metrics::Programs with = troubles.run(scenario, {0, 1, 2});
-  const metrics::Programs without = troubles.run(scenario);
+  const metrics::ProgramResult with = troubles.run(scenario, {0, 1, 2});
+  const metrics::ProgramResult without = troubles.run(scenario);
   RC_ASSERT(ruled(scenario, with.findings, "forbidden") == ruled(scenario, without.findings, "forbidden"));
   RC_ASSERT(judge(scenario, with.findings).has_new_failure() ==
             !(troubles.crashers.empty() && troubles.lackers.empty()));
-  for (const Figure* figure : figures())
-    RC_ASSERT(figure->name == kForbidden || with.tally_of(figure->name) == without.tally_of(figure->name));
+  for (const MetricSpec* figure : metric_specs())
+    RC_ASSERT(figure->name == kForbidden || with.stats_of(figure->name) == without.stats_of(figure->name));
 }
 
 RC_GTEST_PROP(Judge, GarbledTextsChangeNoRulingAndNoBlame, ()) {
@@ -123,12 +125,12 @@ RC_GTEST_PROP(Judge, GarbledTextsChangeNoRulingAndNoBlame, ()) {
   const std::vector<Finding> findings = Troubles::drawn().run(scenario).findings;
   std::vector<Finding> garbled = findings;
   for (Finding& finding : garbled)
-    finding.text = finding.flaw.should = "\"nap\" " + *rc::gen::arbitrary<std::string>();
+    finding.text = finding.kind.should = "\"nap\" " + *rc::gen::arbitrary<std::string>();
   RC_ASSERT(ruled(scenario, garbled) == ruled(scenario, findings));
 }
 
 TEST(Judge, AFindingKnowsTheFaultThatItsTextNames) {
-  const metrics::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(five_servers());
+  const metrics::ProgramResult found = Troubles{.lackers = {1}, .has_kill = true}.run(five_servers());
   EXPECT_THAT(found.findings_of(kMissing).at(0).text, ::testing::HasSubstr("\"nap\" killed"));
   EXPECT_THAT(found.findings_of(kMissing).at(0).blamed, ElementsAre(1));
 }
@@ -141,15 +143,15 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
                                                 {false, Severity::warn},
                                                 {true, Severity::warn}}) {
     scenario.expectations.front().severity = severity;
-    metrics::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(scenario);
+    metrics::ProgramResult found = Troubles{.lackers = {1}, .has_kill = true}.run(scenario);
     const std::vector<Finding>& findings = found.findings;
     const std::vector<Finding> without =
         Troubles{.lackers = std::vector<NodeId>(shows_without ? 1 : 0, 1)}.run(scenario).findings;
-    metrics::Memory memory;
+    metrics::HintSource memory;
     const ControlResult control = {.has_run = true, .findings = without};
     verify_causes(
-        scenario, memory, [&](const std::set<Fate>&) -> const ControlResult& { return control; }, found);
-    EXPECT_EQ(findings.at(0).flaw.kind, shows_without ? without.at(0).flaw.kind : kForgetsAll.kind);
+        scenario, memory, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
+    EXPECT_EQ(findings.at(0).kind.name, shows_without ? without.at(0).kind.name : kForgetsAll.name);
     EXPECT_EQ(findings[0].blamed.empty(), shows_without);
     EXPECT_EQ(findings[0].text.find("nap") == std::string::npos, shows_without);
   }
@@ -158,47 +160,49 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
 TEST(Judge, AWarningKeepsItsCauseUnlessTheControlRunLosesTheSameVersion) {
   scenario::Scenario scenario = five_servers({"missing == 0"});
   scenario.expectations.front().severity = scenario::Severity::warn;
-  const auto loss = [](Version version, std::set<Fate> blamed) {
-    metrics::Finding finding = {.version = version, .node = 0, .figure = std::string(kMissing)};
+  const auto loss = [](Version version, std::set<FaultId> blamed) {
+    metrics::Finding finding = {.version = version, .node = 0, .metric = std::string(kMissing)};
     finding.blamed = std::move(blamed);
     return finding;
   };
-  metrics::Programs found;
+  metrics::ProgramResult found;
   found.findings = {loss(1, {1}), loss(2, {1})};
   const ControlResult control = {.has_run = true, .findings = {loss(2, {}), loss(3, {})}};
-  metrics::Memory memory;
+  metrics::HintSource memory;
   verify_causes(
-      scenario, memory, [&](const std::set<Fate>&) -> const ControlResult& { return control; }, found);
+      scenario, memory, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
   EXPECT_THAT(found.findings[0].blamed, ElementsAre(1));
   EXPECT_TRUE(found.findings[1].blamed.empty());
 }
 
 TEST(Judge, ABoundCountsNodesButARunKeepsEachLine) {
   const scenario::Scenario scenario = five_servers({"forbidden <= 1"});
-  const metrics::Programs found = Troubles{.loggers = {1}}.run(scenario, {1});
+  const metrics::ProgramResult found = Troubles{.loggers = {1}}.run(scenario, {1});
   EXPECT_EQ(found.count_of(kForbidden), 1U);
-  EXPECT_THAT(standings(scenario, found), ElementsAre(Standing::allowed, Standing::allowed));
+  EXPECT_THAT(standings(scenario, found), ElementsAre(FindingStatus::allowed, FindingStatus::allowed));
 }
 
 TEST(Judge, AKnownFindingHidesNoOther) {
   scenario::Scenario scenario = five_servers();
-  const metrics::Programs found = Troubles{.loggers = {1}}.run(scenario, {2});
-  const Rulings before = judge(scenario, found.findings);
+  const metrics::ProgramResult found = Troubles{.loggers = {1}}.run(scenario, {2});
+  const JudgedFindings before = judge(scenario, found.findings);
   ASSERT_EQ(before.failures().size(), 2U);
   scenario.search.known[signature_of(before.failures()[0])] = "reported";
-  const Rulings after = judge(scenario, found.findings);
-  EXPECT_EQ(std::ranges::count(after.all, Standing::known, &Ruling::standing), 1);
+  const JudgedFindings after = judge(scenario, found.findings);
+  EXPECT_EQ(std::ranges::count(after.all, FindingStatus::known, &JudgedFinding::status), 1);
   EXPECT_TRUE(after.has_new_failure());
   scenario.search.known[signature_of(before.failures()[1])] = "reported";
-  EXPECT_EQ(judge(scenario, found.findings).gravest(), Standing::known);
+  EXPECT_EQ(judge(scenario, found.findings).gravest(), FindingStatus::known);
 }
 
 TEST(Judge, ACrashExplainsOnlyWhatItsNodeTookWithIt) {
   for (const NodeId crasher : {0U, 3U}) {
     const scenario::Scenario scenario = five_servers();
-    const metrics::Programs found = Troubles{.crashers = {crasher}, .lackers = {1, 2, 3, 4}}.run(scenario);
-    EXPECT_THAT(standings(scenario, found),
-                ElementsAre(Standing::fails, crasher == 0 ? Standing::follows : Standing::fails));
+    const metrics::ProgramResult found =
+        Troubles{.crashers = {crasher}, .lackers = {1, 2, 3, 4}}.run(scenario);
+    EXPECT_THAT(
+        standings(scenario, found),
+        ElementsAre(FindingStatus::fails, crasher == 0 ? FindingStatus::follows : FindingStatus::fails));
   }
 }
 
@@ -215,9 +219,9 @@ TEST(Judge, TheReportOfACrashIsNoFailureOfItsOwn) {
   Written run(scenario);
   for (const char* line : {"ERROR the index is corrupt", "panic: no ring", "goroutine 1 [running]:"})
     run.add(history::LogLine{kSecond, 2, line});
-  crash(run, 2, kSecond, Ending::of_wait(2 << 8));
+  crash(run, 2, kSecond, ProcessExit::of_wait(2 << 8));
   EXPECT_THAT(standings(scenario, run.end()),
-              ElementsAre(Standing::fails, Standing::fails, Standing::follows));
+              ElementsAre(FindingStatus::fails, FindingStatus::fails, FindingStatus::follows));
 }
 
 TEST(Judge, AFailureOfARoundStaysThoughTheNextRoundMendsIt) {

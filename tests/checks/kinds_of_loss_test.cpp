@@ -12,7 +12,7 @@ namespace {
 
 class KindsOfLoss : public ::testing::Test {
  protected:
-  using What = history::NodeChange::What;
+  using What = history::NodeChange::Type;
 
   KindsOfLoss() { scenario_.faults.emplace_back().name = "fault"; }
 
@@ -20,34 +20,34 @@ class KindsOfLoss : public ::testing::Test {
 };
 
 TEST_F(KindsOfLoss, ASenderIsNotToldToRetryIfItsRetryArrived) {
-  using Fared = history::Message::What;
+  using Fared = history::Message::Type;
   for (const bool retries : {false, true}) {
     Written run(scenario_);
-    const std::vector<Slot> told = {run.write(kSecond, 0)};
-    const auto send = [&](Tick at, NodeId to, Fate fate) {
-      run.add(history::Message{at, 0, to, Fared::sent, kGoesOn, told});
-      run.add(history::Message{at, 0, to, fate == kGoesOn ? Fared::delivered : Fared::dropped, fate, told});
+    const std::vector<VersionIndex> told = {run.write(kSecond, 0)};
+    const auto send = [&](Tick at, NodeId to, FaultId fate) {
+      run.add(history::Message{at, 0, to, Fared::sent, kNoFault, told});
+      run.add(history::Message{at, 0, to, fate == kNoFault ? Fared::delivered : Fared::dropped, fate, told});
     };
-    send(kSecond, 1, kGoesOn);
+    send(kSecond, 1, kNoFault);
     send(kSecond, 2, 1);
-    if (retries) send(2 * kSecond, 2, kGoesOn);
+    if (retries) send(2 * kSecond, 2, kNoFault);
     for (const NodeId node : {0U, 1U}) run.read(9 * kSecond, node, told);
     run.read(9 * kSecond, 2, {});
-    EXPECT_EQ(run.end().findings_of(kMissing).at(0).flaw.kind, retries ? kNotReached.kind : kNotRetried.kind);
+    EXPECT_EQ(run.end().findings_of(kMissing).at(0).kind.name, retries ? kNotReached.name : kNotRetried.name);
   }
 }
 
 TEST_F(KindsOfLoss, ANodeIsToldToAskOthersOnlyIfOneOfThemHasTheVersion) {
   for (const bool has_spread : {false, true}) {
     Written run(scenario_);
-    const std::vector<Slot> written = {run.write(kSecond, 0)};
+    const std::vector<VersionIndex> written = {run.write(kSecond, 0)};
     run.read(kSecond, 0, written);
     for (const What what : {What::wiped, What::starts, What::ready})
       run.add(history::NodeChange{2 * kSecond, 0, what, 1});
     run.read(9 * kSecond, 0, {});
     for (const NodeId node : {1U, 2U})
-      run.read(9 * kSecond, node, has_spread ? written : std::vector<Slot>());
-    EXPECT_EQ(mistakes_in(run.end()).at(0).flaw.kind, has_spread ? kNotRecovered.kind : kNotReached.kind);
+      run.read(9 * kSecond, node, has_spread ? written : std::vector<VersionIndex>());
+    EXPECT_EQ(mistakes_in(run.end()).at(0).kind.name, has_spread ? kNotRecovered.name : kNotReached.name);
   }
 }
 
@@ -55,11 +55,11 @@ TEST_F(KindsOfLoss, PeersMustTakeBackWhatItsOwnerStillServes) {
   scenario_.programs.owned = true;
   for (const bool returns : {false, true}) {
     Written run(scenario_);
-    const Slot entry = run.write(kSecond, 2);
+    const VersionIndex entry = run.write(kSecond, 2);
     run.read_all(2 * kSecond, {entry});
     for (const NodeId node : {0U, 1U}) run.read(10 * kSecond, node, {});
     if (returns) run.read_all(30 * kSecond, {entry});
-    EXPECT_EQ(run.end().tally_of(kMissing).value().sum, returns ? 0 : 1);
+    EXPECT_EQ(run.end().stats_of(kMissing).value().sum, returns ? 0 : 1);
   }
 }
 
@@ -72,7 +72,7 @@ TEST_F(KindsOfLoss, AnExitUnderARestartPolicyMayTakeWhatOnlyMemoryHad) {
                                 .node = 0,
                                 .what = What::killed,
                                 .was_up = true,
-                                .ending = Ending::of_wait(1 << 8),
+                                .exit = ProcessExit::of_wait(1 << 8),
                                 .is_restarted = true});
     for (const What what : {What::starts, What::ready}) run.add(history::NodeChange{3 * kSecond, 0, what});
     run.read_all(30 * kSecond, {run.write(20 * kSecond, 1)});

@@ -26,14 +26,14 @@ TEST(KnownAssertion, HidesNoAbortInTheSameInstant) {
       run.add(history::LogLine{kSecond, 0, "check failed: the ring has an owner"});
       run.add(history::NodeChange{.at = kSecond,
                                   .node = 0,
-                                  .what = history::NodeChange::What::crashed,
+                                  .what = history::NodeChange::Type::crashed,
                                   .was_up = true,
-                                  .ending = Ending::of_wait(SIGABRT)});
+                                  .exit = ProcessExit::of_wait(SIGABRT)});
     }
-    const metrics::Programs found = run.end();
+    const metrics::ProgramResult found = run.end();
     std::vector<std::string> failures;
-    for (const Ruling& ruling : judge(scenario, found.findings).all)
-      if (ruling.standing == Standing::fails) failures.push_back(signature_of(ruling.finding));
+    for (const JudgedFinding& ruling : judge(scenario, found.findings).all)
+      if (ruling.status == FindingStatus::fails) failures.push_back(signature_of(ruling.finding));
     EXPECT_EQ(failures.size(), aborts ? 1U : 0U);
     EXPECT_THAT(failures, ::testing::Each(::testing::StartsWith("crash")));
   }

@@ -10,7 +10,7 @@ namespace hearsay::checks {
 namespace {
 
 /// `takers` take the last write, and `writers` nodes take one without faults.
-metrics::Programs after_last_writes(const std::set<NodeId>& takers, NodeId writers) {
+metrics::ProgramResult after_last_writes(const std::set<NodeId>& takers, NodeId writers) {
   using history::Operation;
   scenario::Scenario scenario = written_server();
   scenario.publish.versions = 1;
@@ -31,15 +31,15 @@ metrics::Programs after_last_writes(const std::set<NodeId>& takers, NodeId write
 }
 
 TEST(LastWrites, AsManyNodesMustTakeThemAsWithoutFaults) {
-  EXPECT_EQ(after_last_writes({0, 1, 2}, 3).tally_of("read_only").value().sum, 0);
+  EXPECT_EQ(after_last_writes({0, 1, 2}, 3).stats_of("read_only").value().sum, 0);
   const std::vector<metrics::Finding> refusals = after_last_writes({0, 2}, 3).findings_of("read_only");
   ASSERT_EQ(refusals.size(), 1U);
   EXPECT_EQ(refusals[0].node, 1U);
 }
 
 TEST(LastWrites, AnotherNodeMayHaveBecomeTheLeader) {
-  EXPECT_EQ(after_last_writes({2}, 1).tally_of("read_only").value().sum, 0);
-  EXPECT_EQ(after_last_writes({}, 1).tally_of("read_only").value().sum, 1);
+  EXPECT_EQ(after_last_writes({2}, 1).stats_of("read_only").value().sum, 0);
+  EXPECT_EQ(after_last_writes({}, 1).stats_of("read_only").value().sum, 1);
 }
 
 TEST(LastWrites, AreNotJudgedIfTheRunEndsBeforeThem) {
@@ -47,7 +47,7 @@ TEST(LastWrites, AreNotJudgedIfTheRunEndsBeforeThem) {
   scenario.publish.versions = 1;
   Written run(scenario);
   run.read_all(2 * kSecond, {run.write(kSecond, 0)});
-  EXPECT_FALSE(run.end().tally_of("read_only"));
+  EXPECT_FALSE(run.end().stats_of("read_only"));
 }
 
 }  // namespace

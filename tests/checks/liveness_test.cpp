@@ -50,7 +50,7 @@ void repeat_workload(Written& run, Delivers delivers, int writes) {
 
 scenario::Scenario best_effort() {
   scenario::Scenario scenario = with_a_cut();
-  scenario.expectations.emplace_back(scenario::expectation_of_none(*figure_named(kMissing))).severity =
+  scenario.expectations.emplace_back(scenario::expectation_of_none(*metric_named(kMissing))).severity =
       scenario::Severity::warn;
   return scenario;
 }
@@ -63,11 +63,11 @@ std::string result_of_new_writes(const scenario::Scenario& scenario, Delivers de
   const history::Arrivals& usual = control.history().arrivals();
   Written run(scenario);
   repeat_workload(run, delivers, writes);
-  run.add(history::CalmWrites{usual.shares(), !usual.misses().empty()});
-  const metrics::Programs found = run.finish();
+  run.add(history::FaultFreeWrites{usual.shares(), !usual.misses().empty()});
+  const metrics::ProgramResult found = run.finish();
   for (const metrics::Finding& each : found.findings)
-    if (each.flaw.kind == kNeverDelivers.kind || each.flaw.kind == kFewerArrive.kind) return each.flaw.kind;
-  return found.tally_of(kUndelivered) ? "held" : "not judged";
+    if (each.kind.name == kNeverDelivers.name || each.kind.name == kFewerArrive.name) return each.kind.name;
+  return found.stats_of(kUndelivered) ? "held" : "not judged";
 }
 
 TEST(NewWrites, AllMustArriveIfDeliveryIsPromised) {
@@ -106,12 +106,12 @@ TEST(NewWrites, AMissCountsAtOnceIfClientsDoNotRetry) {
   Written run(with_a_cut("map"));
   run.conclude();
   run.add(
-      history::ArrivalWait{.at = 0, .nodes = {0, 1}, .length = kMinute, .least_writes = 2, .retries = false});
+      history::ArrivalWait{.at = 0, .nodes = {0, 1}, .length = kMinute, .min_writes = 2, .retries = false});
   for (const Version version : {1, 2}) take_new_write(run, 0, version);
   run.add(history::Arrival{1, 1, kSecond});
   EXPECT_EQ(run.history().arrivals().wanted(0), 2U);
   EXPECT_EQ(run.history().arrivals().last_arrival(), kSecond);
-  run.add(history::CalmWrites{});
+  run.add(history::FaultFreeWrites{});
   EXPECT_EQ(run.finish().count_of(kUndelivered), 1U);
 }
 
@@ -129,8 +129,8 @@ TEST(NewWrites, AreSlowOnlyBesideBothYardsticks) {
     run.add(history::ArrivalWait{0, {0, 1}, kMinute});
     take_new_write(run, 0, 1);
     run.add(history::Arrival{1, 1, 2 * kMinute});
-    run.add(history::Calm{.has_writes = true, .spread = spread});
-    run.add(history::CalmWrites{{}, false, delay});
+    run.add(history::FaultFreeReference{.has_writes = true, .spread = spread});
+    run.add(history::FaultFreeWrites{{}, false, delay});
     return run.finish().count_of("slow_data");
   };
   EXPECT_EQ(warnings(kSecond, kSecond), 1U);
@@ -139,8 +139,8 @@ TEST(NewWrites, AreSlowOnlyBesideBothYardsticks) {
 }
 
 /// Node 1 drops a version in a partition, and has it again a minute after that.
-metrics::Programs after_a_gap(Duration of_members, Duration of_news, bool loses_writes = false,
-                              scenario::Scenario scenario = with_a_cut()) {
+metrics::ProgramResult after_a_gap(Duration of_members, Duration of_news, bool loses_writes = false,
+                                   scenario::Scenario scenario = with_a_cut()) {
   Written run(std::move(scenario));
   run.read_all(2 * kSecond, {run.write(kSecond, 0)});
   cut_until_20s(run);
@@ -148,28 +148,28 @@ metrics::Programs after_a_gap(Duration of_members, Duration of_news, bool loses_
   run.add(history::Belief{20 * kSecond + of_members, 1, 0, true});
   run.read(80 * kSecond, 1, {0});
   run.conclude(2 * kMinute);
-  run.add(history::Calm{.has_writes = true, .spread = of_news, .loses_writes = loses_writes});
+  run.add(history::FaultFreeReference{.has_writes = true, .spread = of_news, .loses_writes = loses_writes});
   return run.finish();
 }
 
 TEST(DataRecovery, IsHeldAgainstTheMembersAndTheSpeedOfNews) {
-  const metrics::Programs slow = after_a_gap(2 * kSecond, kSecond);
-  EXPECT_EQ(slow.tally_of("data_recovery").value().greatest, kMinute);
+  const metrics::ProgramResult slow = after_a_gap(2 * kSecond, kSecond);
+  EXPECT_EQ(slow.stats_of("data_recovery").value().max, kMinute);
   EXPECT_EQ(signature_of(slow.findings_of("slow_data").at(0)), "slow-recovery");
-  EXPECT_EQ(after_a_gap(40 * kSecond, kSecond).tally_of("slow_data").value().sum, 0);
-  EXPECT_EQ(after_a_gap(2 * kSecond, 30 * kSecond).tally_of("slow_data").value().sum, 0);
+  EXPECT_EQ(after_a_gap(40 * kSecond, kSecond).stats_of("slow_data").value().sum, 0);
+  EXPECT_EQ(after_a_gap(2 * kSecond, 30 * kSecond).stats_of("slow_data").value().sum, 0);
   EXPECT_EQ(after_a_gap(2 * kSecond, kSecond, true).count_of("slow_data"), 1U);
 }
 
 TEST(DataRecovery, IsNotJudgedIfAVersionStaysGone) {
   for (const bool had_it : {false, true}) {
     Written run(with_a_cut());
-    const Slot version = run.write(kSecond, 0);
+    const VersionIndex version = run.write(kSecond, 0);
     for (const NodeId node : {0U, 2U}) run.read(2 * kSecond, node, {version});
     if (had_it) run.read(2 * kSecond, 1, {version});
     cut_until_20s(run);
     run.read(20 * kSecond, 1, {});
-    EXPECT_EQ(run.end().tally_of("slow_data").has_value(), !had_it);
+    EXPECT_EQ(run.end().stats_of("slow_data").has_value(), !had_it);
   }
 }
 
@@ -187,11 +187,11 @@ TEST(DataRecovery, ADeletedValueMustNotBeBackForAWhile) {
 }
 
 TEST(DurableOwners, MustKeepTheirVersionsUnlessTheyAreWiped) {
-  using What = history::NodeChange::What;
+  using What = history::NodeChange::Type;
   for (const What end : {What::killed, What::wiped}) {
     scenario::Scenario scenario = with_a_cut();
     scenario.programs.owned = true;
-    scenario.expectations = {scenario::expectation_of_none(*figure_named(kForgotten))};
+    scenario.expectations = {scenario::expectation_of_none(*metric_named(kForgotten))};
     Written run(scenario);
     run.read_all(2 * kSecond, {run.write(kSecond, 0)});
     for (const What what : {end, What::starts, What::ready})
@@ -206,12 +206,12 @@ TEST(Islands, MayHealUntilTheRunIsOver) {
     Written run(with_a_cut());
     run.conclude();
     run.add(history::PhaseChange{kMinute, history::Phase::rest});
-    run.add(history::Step{7 * kMinute});
+    run.add(history::InstantEnd{7 * kMinute});
     run.add(history::PhaseChange{7 * kMinute, history::Phase::after});
     for (NodeId node = 1; heals && node < 3; ++node)
       for (const auto& [from, to] : {std::pair(node, 0U), std::pair(0U, node)})
-        run.add(history::Message{8 * kMinute, from, to, history::Message::What::delivered});
-    run.add(history::Step{8 * kMinute});
+        run.add(history::Message{8 * kMinute, from, to, history::Message::Type::delivered});
+    run.add(history::InstantEnd{8 * kMinute});
     EXPECT_EQ(run.finish().count_of("islands"), heals ? 0U : 1U);
   }
 }
@@ -219,13 +219,13 @@ TEST(Islands, MayHealUntilTheRunIsOver) {
 TEST(DataRecovery, CountsAValueThatArrivesAfterItsDelete) {
   Written run(with_a_cut("map"));
   run.read_all(kSecond, {});
-  const Slot value = run.write(19 * kSecond, 0, 1);
+  const VersionIndex value = run.write(19 * kSecond, 0, 1);
   cut_until_20s(run);
   run.write(22 * kSecond, 0, 1, true);
   run.read_all(23 * kSecond, {});
   run.read(25 * kSecond, 2, {value});
   run.read_all(50 * kSecond, {});
-  EXPECT_EQ(run.end().tally_of("data_recovery").value().greatest, 30 * kSecond);
+  EXPECT_EQ(run.end().stats_of("data_recovery").value().max, 30 * kSecond);
 }
 
 TEST(DataRecovery, IsNotHeldAgainstPartialViews) {

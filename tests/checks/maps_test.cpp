@@ -13,15 +13,15 @@ using ::testing::HasSubstr;
 
 class WrittenMap : public ::testing::Test {
  protected:
-  static std::string kinds_in(const metrics::Programs& found) {
+  static std::string kinds_in(const metrics::ProgramResult& found) {
     std::string kinds;
-    for (const metrics::Finding& finding : mistakes_in(found)) kinds += finding.flaw.kind;
+    for (const metrics::Finding& finding : mistakes_in(found)) kinds += finding.kind.name;
     return kinds;
   }
 
   /// Node 0 writes key 1, and all nodes serve that at 2 s.
-  static Slot spread(Written& run) {
-    const Slot first = run.write(kSecond, 0, 1);
+  static VersionIndex spread(Written& run) {
+    const VersionIndex first = run.write(kSecond, 0, 1);
     run.read_all(2 * kSecond, {first});
     return first;
   }
@@ -31,17 +31,17 @@ class WrittenMap : public ::testing::Test {
 
 TEST_F(WrittenMap, AnOverwrittenValueIsNotLost) {
   spread(run_);
-  const Slot second = run_.write(5 * kSecond, 1, 1);
+  const VersionIndex second = run_.write(5 * kSecond, 1, 1);
   EXPECT_EQ(run_.checks().settles(), kNever);
   run_.read_all(6 * kSecond, {second});
   EXPECT_EQ(run_.checks().settles(), 0);
-  const metrics::Programs found = run_.end();
+  const metrics::ProgramResult found = run_.end();
   EXPECT_EQ(kinds_in(found), "");
-  EXPECT_EQ(found.tally_of("diverged").value().sum, 0);
+  EXPECT_EQ(found.stats_of("diverged").value().sum, 0);
 }
 
 TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
-  const Slot first = spread(run_);
+  const VersionIndex first = spread(run_);
   run_.write(4 * kSecond, 1, 1, true);
   run_.read(5 * kSecond, 0, {});
   run_.read(5 * kSecond, 1, {});
@@ -52,7 +52,7 @@ TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
 }
 
 TEST_F(WrittenMap, AWriteThatIsCloseOrUnansweredMayLose) {
-  const Slot first = spread(run_);
+  const VersionIndex first = spread(run_);
   run_.write(4 * kSecond - 1, 1, 1);
   run_.write(8 * kSecond, 2, 1, true, history::Operation::Result::failed);
   run_.read_all(9 * kSecond, {first});
@@ -60,15 +60,15 @@ TEST_F(WrittenMap, AWriteThatIsCloseOrUnansweredMayLose) {
 }
 
 TEST_F(WrittenMap, AnOldValueMayStayBesideANewOne) {
-  const Slot first = spread(run_);
-  const Slot second = run_.write(8 * kSecond, 1, 1);
+  const VersionIndex first = spread(run_);
+  const VersionIndex second = run_.write(8 * kSecond, 1, 1);
   run_.read_all(9 * kSecond, {second, first});
   EXPECT_EQ(kinds_in(run_.end()), "");
 }
 
 TEST_F(WrittenMap, WhatAnEarlierLifeServedDoesNotCount) {
-  using What = history::NodeChange::What;
-  const Slot first = spread(run_);
+  using What = history::NodeChange::Type;
+  const VersionIndex first = spread(run_);
   for (const What what : {What::wiped, What::starts, What::ready})
     run_.add(history::NodeChange{3 * kSecond, 1, what});
   run_.write(8 * kSecond, 1, 1, true);
@@ -77,12 +77,12 @@ TEST_F(WrittenMap, WhatAnEarlierLifeServedDoesNotCount) {
 }
 
 TEST_F(WrittenMap, ADeleteThatOnlyADeadMachineHadIsNotJudged) {
-  const Slot first = spread(run_);
+  const VersionIndex first = spread(run_);
   run_.write(8 * kSecond, 1, 1, true);
   run_.add(history::NodeChange{.at = 8 * kSecond,
                                .node = 1,
-                               .what = history::NodeChange::What::killed,
-                               .way = history::NodeChange::Way::power_off});
+                               .what = history::NodeChange::Type::killed,
+                               .stop_mode = history::NodeChange::StopMode::power_off});
   run_.read(9 * kSecond, 0, {first});
   run_.read(9 * kSecond, 2, {first});
   EXPECT_EQ(kinds_in(run_.end()), "");
@@ -93,14 +93,14 @@ TEST_F(WrittenMap, AKeyVanishesOnlyByADelete) {
   run_.write(3 * kSecond, 2, 2, true);
   run_.write(4 * kSecond, 1, 2);
   run_.read_all(9 * kSecond, {});
-  const metrics::Programs found = run_.end();
+  const metrics::ProgramResult found = run_.end();
   EXPECT_EQ(kinds_in(found), "write-lost");
   EXPECT_THAT(mistakes_in(found).at(0).text, HasSubstr("no node serves key 1"));
 }
 
 TEST_F(WrittenMap, NodesMustChooseTheSameOfTwoWrites) {
-  const Slot one = run_.write(kSecond, 0, 1);
-  const Slot other = run_.write(kSecond, 1, 1);
+  const VersionIndex one = run_.write(kSecond, 0, 1);
+  const VersionIndex other = run_.write(kSecond, 1, 1);
   run_.read_all(9 * kSecond, {one});
   run_.read(9 * kSecond, 1, {other});
   EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
@@ -112,10 +112,10 @@ TEST_F(WrittenMap, AWrongClockOnlyWarns) {
   scenario::Scenario scenario = written_server("map");
   scenario.faults.emplace_back().effect = scenario::Effect::steps;
   Written run(scenario);
-  const Slot first = spread(run);
+  const VersionIndex first = spread(run);
   run.write(5 * kSecond, 1, 1);
   run.read_all(9 * kSecond, {first});
-  const metrics::Programs found = run.end();
+  const metrics::ProgramResult found = run.end();
   EXPECT_EQ(kinds_in(found), "");
   EXPECT_THAT(found.findings_of(kWarning).at(0).text,
               HasSubstr("made a clock wrong, an old value comes back"));
@@ -124,10 +124,10 @@ TEST_F(WrittenMap, AWrongClockOnlyWarns) {
 TEST(Agreement, NamesWhatDiffersAndForgetsDeadNodes) {
   for (const bool dies : {false, true}) {
     Written run(written_server("versions", [](scenario::Server& server) { server.agree.emplace(); }));
-    run.add(history::Statement{kSecond, 0, {"red", "blue"}});
-    run.add(history::Statement{kSecond, 1, {"red", "pink"}});
-    run.add(history::Statement{kSecond, 2, {"blue", "red"}});
-    if (dies) run.add(history::NodeChange{kSecond, 1, history::NodeChange::What::killed});
+    run.add(history::AgreementReply{kSecond, 0, {"red", "blue"}});
+    run.add(history::AgreementReply{kSecond, 1, {"red", "pink"}});
+    run.add(history::AgreementReply{kSecond, 2, {"blue", "red"}});
+    if (dies) run.add(history::NodeChange{kSecond, 1, history::NodeChange::Type::killed});
     const std::vector<metrics::Finding> found = run.end().findings_of("disagreements");
     ASSERT_EQ(found.size(), dies ? 0U : 1U);
     for (const metrics::Finding& finding : found)

@@ -13,19 +13,19 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
-using What = history::NodeChange::What;
-using Served = std::vector<Slot>;
+using What = history::NodeChange::Type;
+using Served = std::vector<VersionIndex>;
 
 /// Node 2 takes a version, which all serve. It is then killed, and perhaps started again. Nothing for
 /// `of_owner`: it stays down.
-metrics::Programs after_a_kill(const Served& of_others, const std::optional<Served>& of_owner,
-                               bool is_owned = true) {
+metrics::ProgramResult after_a_kill(const Served& of_others, const std::optional<Served>& of_owner,
+                                    bool is_owned = true) {
   scenario::Scenario scenario = written_server();
   scenario.programs.owned = is_owned;
   scenario.programs.durable = !is_owned;
   Written run(scenario);
   run.read_all(2 * kSecond, {run.write(kSecond, 2)});
-  run.add(history::NodeChange{3 * kSecond, 2, What::killed, kGoesOn, true});
+  run.add(history::NodeChange{3 * kSecond, 2, What::killed, kNoFault, true});
   if (of_owner) {
     for (const What what : {What::starts, What::ready}) run.add(history::NodeChange{4 * kSecond, 2, what});
     run.read(50 * kSecond, 2, *of_owner);
@@ -34,16 +34,16 @@ metrics::Programs after_a_kill(const Served& of_others, const std::optional<Serv
   return run.end();
 }
 
-std::vector<std::string> signatures(const metrics::Programs& found) {
+std::vector<std::string> signatures(const metrics::ProgramResult& found) {
   std::vector<std::string> all;
   for (const metrics::Finding& mistake : mistakes_in(found)) all.push_back(stem_of(mistake));
   return all;
 }
 
 TEST(Owners, TheVersionsOfADeadOwnerMustGo) {
-  const metrics::Programs dropped = after_a_kill({}, {});
+  const metrics::ProgramResult dropped = after_a_kill({}, {});
   EXPECT_THAT(signatures(dropped), IsEmpty());
-  EXPECT_EQ(dropped.tally_of("gone").value().sum, 0);
+  EXPECT_EQ(dropped.stats_of("gone").value().sum, 0);
   EXPECT_THAT(signatures(after_a_kill({0}, {})), ElementsAre("orphan: of a dead owner"));
 }
 
@@ -60,7 +60,7 @@ TEST(Owners, OneThatStaysUpMustKeepItsVersions) {
   Written run(scenario);
   run.read_all(2 * kSecond, {run.write(kSecond, 2)});
   run.read_all(50 * kSecond, {});
-  EXPECT_EQ(run.end().tally_of("gone").value().sum, 1);
+  EXPECT_EQ(run.end().stats_of("gone").value().sum, 1);
 }
 
 TEST(Owners, ALossThatLooksLikeItAdvisesTheKey) {

@@ -39,18 +39,19 @@ class Repairs : public ::testing::Test {
   static void restart(Written& run, const std::string& lost = "") {
     run.add(Change{.at = 3 * kSecond,
                    .node = 2,
-                   .what = Change::What::killed,
+                   .what = Change::Type::killed,
                    .by = 1,
                    .was_up = true,
-                   .way = Change::Way::power_off,
+                   .stop_mode = Change::StopMode::power_off,
                    .lost = lost,
                    .comes_back = true});
-    for (const auto what : {Change::What::starts, Change::What::ready}) run.add(Change{4 * kSecond, 2, what});
+    for (const auto what : {Change::Type::starts, Change::Type::ready}) run.add(Change{4 * kSecond, 2, what});
   }
 
   /// Node 2 loses a version with its power. The others serve `at_peers` in the end.
-  static metrics::Programs after_power_loss(const scenario::Scenario& scenario, NodeId writer,
-                                            const std::vector<Slot>& at_peers, bool rejoins = true) {
+  static metrics::ProgramResult after_power_loss(const scenario::Scenario& scenario, NodeId writer,
+                                                 const std::vector<VersionIndex>& at_peers,
+                                                 bool rejoins = true) {
     Written run(scenario);
     believe_all(run, 0);
     run.read(2 * kSecond, 2, {run.write(kSecond, writer)});
@@ -63,17 +64,17 @@ class Repairs : public ::testing::Test {
   }
 
   /// Node 2 never gets a write that comes a second after its restart. `between` comes before that write.
-  static metrics::Programs after_missed_write(const std::vector<history::Record>& between,
-                                              const std::string& workload = "versions") {
+  static metrics::ProgramResult after_missed_write(const std::vector<history::HistoryEvent>& between,
+                                                   const std::string& workload = "versions") {
     scenario::Scenario scenario = with_members(workload);
     scenario.programs.durable = false;
     Written run(scenario);
     believe_all(run, 0);
     restart(run);
-    for (const history::Record& record : between) run.add(record);
-    const Slot missed = run.write(5 * kSecond, 0, workload == "map" ? 1 : 0);
+    for (const history::HistoryEvent& record : between) run.add(record);
+    const VersionIndex missed = run.write(5 * kSecond, 0, workload == "map" ? 1 : 0);
     believe_all(run, 9 * kSecond);
-    const Slot later = run.write(10 * kSecond, 0, workload == "map" ? 2 : 0);
+    const VersionIndex later = run.write(10 * kSecond, 0, workload == "map" ? 2 : 0);
     for (const NodeId node : {0U, 1U}) run.read(50 * kSecond, node, {missed, later});
     run.read(50 * kSecond, 2, {later});
     return run.end();
@@ -82,20 +83,20 @@ class Repairs : public ::testing::Test {
 
 TEST_F(Repairs, APowerLossExcusesNoCopyThatPeersHave) {
   const metrics::Finding finding = mistakes_in(after_power_loss(with_members(), 0, {0})).at(0);
-  EXPECT_EQ(finding.figure, kMissing);
+  EXPECT_EQ(finding.metric, kMissing);
   EXPECT_THAT(finding.text, HasSubstr("Nodes 0 and 1 have it"));
 }
 
 TEST_F(Repairs, TheFormerWarningStillMatchesKnownAndAbsent) {
   const std::vector<metrics::Finding> findings = mistakes_in(after_power_loss(with_members(), 0, {0}));
-  scenario::Search search;
+  scenario::SearchConfig search;
   search.known["not-synced"] = "";
   EXPECT_EQ(entry_for(findings.at(0), search), "not-synced");
   EXPECT_EQ(finding_with("not-synced", findings), findings.data());
 }
 
 TEST_F(Repairs, APowerLossExcusesTheOnlyCopy) {
-  const metrics::Programs found = after_power_loss(with_members(), 2, {});
+  const metrics::ProgramResult found = after_power_loss(with_members(), 2, {});
   EXPECT_THAT(mistakes_in(found), IsEmpty());
   EXPECT_EQ(found.count_of(kUnsynced), 1U);
 }
@@ -112,7 +113,7 @@ TEST_F(Repairs, AKnownLossBringsNoExcuseBack) {
 
 TEST_F(Repairs, AProgramThatPromisesNoDeliveryKeepsItsWarning) {
   scenario::Scenario scenario = with_members();
-  scenario.expectations = {scenario::expectation_of_none(*figure_named(kMissing))};
+  scenario.expectations = {scenario::expectation_of_none(*metric_named(kMissing))};
   scenario.expectations[0].severity = scenario::Severity::warn;
   EXPECT_EQ(after_power_loss(scenario, 0, {0}).count_of(kUnsynced), 1U);
 }
@@ -142,14 +143,14 @@ TEST_F(Repairs, ItOwesNoWriteOfAPeerThatBelievedItDead_OrKnewOnlyItsEarlierIdent
 TEST_F(Repairs, AWriteThatARestartedNodeLogsAgainIsARepair) {
   for (const bool logs_again : {true, false}) {
     Written run(with_members());
-    const Slot version = run.write(kSecond, 0);
+    const VersionIndex version = run.write(kSecond, 0);
     for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{2 * kSecond, node, {version}, false});
     restart(run);
     for (const Tick at : {24 * kSecond, 44 * kSecond})
       if (logs_again) run.add(history::Sample{at, 2, {version}, false});
-    const metrics::Programs found = run.end();
-    EXPECT_EQ(found.tally_of(kDataRecovery).value().greatest, logs_again ? 20 * kSecond : 0);
-    EXPECT_EQ(found.tally_of(kNotRefilled).value().sum, logs_again ? 0 : 1);
+    const metrics::ProgramResult found = run.end();
+    EXPECT_EQ(found.stats_of(kDataRecovery).value().max, logs_again ? 20 * kSecond : 0);
+    EXPECT_EQ(found.stats_of(kNotRefilled).value().sum, logs_again ? 0 : 1);
   }
 }
 
@@ -160,13 +161,14 @@ class Registry : public Repairs {
     scenario::Scenario scenario = written_server("map");
     scenario.faults.emplace_back().name = "outage";
     scenario.programs.owned = true;
-    scenario.expectations = {scenario::expectation_of_none(*figure_named(kForgotten))};
+    scenario.expectations = {scenario::expectation_of_none(*metric_named(kForgotten))};
     return scenario;
   }
 
   Registry() { run_.read_all(2 * kSecond, {run_.write(kSecond, 2, 1)}); }
 
-  std::vector<std::string> findings_if(const std::vector<Slot>& at_owner, const std::vector<Slot>& at_peers) {
+  std::vector<std::string> findings_if(const std::vector<VersionIndex>& at_owner,
+                                       const std::vector<VersionIndex>& at_peers) {
     run_.read(50 * kSecond, 2, at_owner);
     for (const NodeId node : {0U, 1U}) run_.read(50 * kSecond, node, at_peers);
     std::vector<std::string> all;
@@ -192,7 +194,7 @@ TEST_F(Registry, AnOwnerThatStaysUpMustKeepItsKey) {
 }
 
 TEST_F(Registry, AnOwnerMustNotIgnoreAWriteThatFollowsAtOnce) {
-  const Slot second = run_.write(5 * kSecond, 2, 1);
+  const VersionIndex second = run_.write(5 * kSecond, 2, 1);
   run_.write(5 * kSecond + 1, 2, 1, true);
   EXPECT_THAT(findings_if({second}, {second}), ElementsAre("key-comes-back"));
 }

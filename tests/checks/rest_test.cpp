@@ -17,7 +17,7 @@ using ::testing::HasSubstr;
 
 /// The warnings of a run without writes in which a fault hits 24 times, and node 0 uses `amount` in each
 /// repeat. Without faults it uses that much, too, or else nothing.
-std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::Usage::*what,
+std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::ResourceUsage::*what,
                                             const std::function<std::uint64_t(std::uint64_t)>& amount,
                                             bool is_so_without_faults = false) {
   scenario::Scenario scenario = written_server();
@@ -26,13 +26,13 @@ std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::Usage::*what,
   flap.name = "flap";
   flap.window.every = 10 * kSecond;
   Written run(scenario);
-  history::Calm calm = {true};
+  history::FaultFreeReference calm = {true};
   for (std::uint64_t repeat = 0; repeat < 24; ++repeat) {
-    metrics::Usage usage = {static_cast<Tick>(10 * repeat + 1) * kSecond, 0};
+    metrics::ResourceUsage usage = {static_cast<Tick>(10 * repeat + 1) * kSecond, 0};
     usage.*what = amount(repeat);
-    run.add(history::Message{usage.at, 0, 1, history::Message::What::dropped, 1});
+    run.add(history::Message{usage.at, 0, 1, history::Message::Type::dropped, 1});
     run.add(usage);
-    calm.usage.push_back(is_so_without_faults ? usage : metrics::Usage{usage.at, 0});
+    calm.usage.push_back(is_so_without_faults ? usage : metrics::ResourceUsage{usage.at, 0});
   }
   run.conclude(240 * kSecond);
   run.add(calm);
@@ -40,56 +40,59 @@ std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::Usage::*what,
 }
 
 TEST(Growth, WhatGrowsWithEachRepeatIsTold) {
-  EXPECT_EQ(after_repeats(&metrics::Usage::sockets, [](auto i) { return 5 + i; }).at(0).text,
+  EXPECT_EQ(after_repeats(&metrics::ResourceUsage::sockets, [](auto i) { return 5 + i; }).at(0).text,
             "the open sockets of node 0 grow with each repeat of \"flap\": from 5 to 27 in 24 repeats");
-  EXPECT_EQ(after_repeats(&metrics::Usage::memory, [](auto i) { return (4 + i) << 20; }).at(0).flaw.kind,
-            "leaks-memory");
-  EXPECT_EQ(after_repeats(&metrics::Usage::largest, [](auto i) { return 200 + 20 * i; }).at(0).flaw.kind,
-            "packets-grow");
+  EXPECT_EQ(
+      after_repeats(&metrics::ResourceUsage::memory, [](auto i) { return (4 + i) << 20; }).at(0).kind.name,
+      "leaks-memory");
+  EXPECT_EQ(
+      after_repeats(&metrics::ResourceUsage::largest, [](auto i) { return 200 + 20 * i; }).at(0).kind.name,
+      "packets-grow");
 }
 
 TEST(Growth, WhatAlsoGrowsWithoutFaultsIsNotBlamedOnOne) {
   EXPECT_EQ(after_repeats(
-                &metrics::Usage::files, [](auto i) { return 5 + i; }, true)
+                &metrics::ResourceUsage::files, [](auto i) { return 5 + i; }, true)
                 .at(0)
                 .text,
             "the open files of node 0 grow from 5 to 27, and about as much without faults");
 }
 
 TEST(Growth, APoolOrALateCollectorIsNoLeak) {
-  EXPECT_TRUE(after_repeats(&metrics::Usage::sockets, [](std::uint64_t i) {
+  EXPECT_TRUE(after_repeats(&metrics::ResourceUsage::sockets, [](std::uint64_t i) {
                 return 4 * std::min<std::uint64_t>(i, 17);
               }).empty());
-  EXPECT_TRUE(after_repeats(&metrics::Usage::threads, [](auto i) { return 8 + i / 5; }).empty());
-  EXPECT_TRUE(after_repeats(&metrics::Usage::memory, [](auto i) { return (2 + i) << 18; }).empty());
-  EXPECT_TRUE(after_repeats(&metrics::Usage::memory, [](auto i) { return (100 + 2 * i) << 20; }).empty());
+  EXPECT_TRUE(after_repeats(&metrics::ResourceUsage::threads, [](auto i) { return 8 + i / 5; }).empty());
+  EXPECT_TRUE(after_repeats(&metrics::ResourceUsage::memory, [](auto i) { return (2 + i) << 18; }).empty());
+  EXPECT_TRUE(
+      after_repeats(&metrics::ResourceUsage::memory, [](auto i) { return (100 + 2 * i) << 20; }).empty());
 }
 
 /// Packets connect all nodes, so the cluster has no islands.
 void connect_all(Written& run, const scenario::Scenario& scenario, Tick at) {
   for (NodeId node = 1; node < scenario.cluster.nodes; ++node) {
-    run.add(history::Message{at, 0, node, history::Message::What::delivered});
-    run.add(history::Message{at, node, 0, history::Message::What::delivered});
+    run.add(history::Message{at, 0, node, history::Message::Type::delivered});
+    run.add(history::Message{at, node, 0, history::Message::Type::delivered});
   }
 }
 
-/// Node 0 sends a packet each second until `busy_until`, and a calm run sends so many in ten.
+/// Node 0 sends a packet each second until `busy_until`, and a fault-free run sends so many in ten.
 std::vector<metrics::Finding> after_traffic(Tick busy_until, std::uint64_t calm) {
   scenario::Scenario scenario = written_server();
   scenario.faults.emplace_back();
   Written run(scenario);
   for (Tick at = kSecond; at < 5 * kMinute; at += kSecond) {
-    if (at < busy_until) run.add(history::Message{at, 0, 1, history::Message::What::sent});
+    if (at < busy_until) run.add(history::Message{at, 0, 1, history::Message::Type::sent});
     connect_all(run, scenario, at);
-    run.add(history::Step{at});
+    run.add(history::InstantEnd{at});
     if (at != kMinute) continue;
     run.conclude(at);
-    run.add(history::Calm{true, calm});
+    run.add(history::FaultFreeReference{true, calm});
     run.add(history::PhaseChange{at, history::Phase::rest});
   }
   EXPECT_FALSE(run.checks().are_in_doubt());
-  const metrics::Programs found = run.finish();
-  EXPECT_EQ(found.tally_of("traffic").value().sum, 10);
+  const metrics::ProgramResult found = run.finish();
+  EXPECT_EQ(found.stats_of("traffic").value().sum, 10);
   return found.findings_of("restless");
 }
 
@@ -107,21 +110,21 @@ TEST(Rest, TrafficAsBeforeTheFaultsNeedsNoSecondRun) {
     Written run(scenario);
     for (Tick at = 0; at < kMinute; at += kSecond) {
       for (int i = 0; i < (at < 10 * kSecond ? 1 : packets); ++i)
-        run.add(history::Message{at, 0, 1, history::Message::What::sent});
+        run.add(history::Message{at, 0, 1, history::Message::Type::sent});
       connect_all(run, scenario, at);
-      run.add(history::Step{at});
+      run.add(history::InstantEnd{at});
     }
     run.conclude();
     EXPECT_EQ(run.checks().are_in_doubt(), packets == 2);
   }
 }
 
-std::uint64_t duplicates_in(const std::vector<std::vector<Slot>>& news, bool restarts) {
+std::uint64_t duplicates_in(const std::vector<std::vector<VersionIndex>>& news, bool restarts) {
   Written run(written_server());
   for (int i = 0; i < 2; ++i) run.write(kSecond, 0);
-  for (const std::vector<Slot>& versions : news) {
+  for (const std::vector<VersionIndex>& versions : news) {
     run.add(history::Sample{2 * kSecond, 1, versions, false});
-    if (restarts) run.add(history::NodeChange{2 * kSecond, 1, history::NodeChange::What::killed});
+    if (restarts) run.add(history::NodeChange{2 * kSecond, 1, history::NodeChange::Type::killed});
   }
   return run.end().count_of("duplicates");
 }
@@ -137,11 +140,11 @@ std::uint64_t stalls_if(Tick seen, Duration usual) {
   scenario::Scenario scenario = written_server();
   scenario.faults.emplace_back().effect = scenario::Effect::pauses;
   Written run(scenario);
-  run.add(history::NodeChange{kSecond, 2, history::NodeChange::What::paused});
+  run.add(history::NodeChange{kSecond, 2, history::NodeChange::Type::paused});
   run.add(history::Sample{seen, 1, {run.write(2 * kSecond, 0)}, false});
-  run.add(history::NodeChange{31 * kSecond, 2, history::NodeChange::What::resumed});
+  run.add(history::NodeChange{31 * kSecond, 2, history::NodeChange::Type::resumed});
   run.conclude();
-  run.add(history::Calm{true, 0, usual});
+  run.add(history::FaultFreeReference{true, 0, usual});
   return run.finish().count_of("stalled");
 }
 

@@ -16,8 +16,8 @@ using history::NodeChange;
 /// A server that all checks apply to. It writes versions, or keys.
 scenario::Scenario fully_checked(const std::string& workload) {
   scenario::Scenario scenario = written_server(workload, [](scenario::Server& server) {
-    server.members = scenario::Ask{.every = kSecond};
-    server.agree = scenario::Ask{};
+    server.members = scenario::RequestSpec{.every = kSecond};
+    server.agree = scenario::RequestSpec{};
   });
   scenario.programs.checks.parameters = {{"forbid", std::string("panic")}, {"check", std::string("true")}};
   scenario::Fault& fault = scenario.faults.emplace_back();
@@ -47,7 +47,7 @@ void write_again(Written& run, bool breaks) {
 }
 
 std::vector<Plot> plots() {
-  using Slots = std::vector<Slot>;
+  using Slots = std::vector<VersionIndex>;
   return {{"missing",
            [](Written& run, bool breaks) {
              run.read_all(2 * kSecond, {run.write(kSecond, 0)});
@@ -76,8 +76,8 @@ std::vector<Plot> plots() {
              if (breaks)
                run.add(NodeChange{.at = kMinute,
                                   .node = 1,
-                                  .what = NodeChange::What::crashed,
-                                  .ending = Ending::of_wait(1 << 8)});
+                                  .what = NodeChange::Type::crashed,
+                                  .exit = ProcessExit::of_wait(1 << 8)});
            }},
           {"forbidden", [](Written&, bool) {},
            [](Written& run, bool breaks) {
@@ -92,7 +92,7 @@ std::vector<Plot> plots() {
            }},
           {"objections",
            [](Written& run, bool breaks) {
-             if (breaks) run.add(metrics::Finding{.figure = "objections"});
+             if (breaks) run.add(metrics::Finding{.metric = "objections"});
            }},
           {"mistaken",
            [](Written& run, bool breaks) {
@@ -102,14 +102,14 @@ std::vector<Plot> plots() {
           {"disagreements",
            [](Written& run, bool breaks) {
              for (NodeId node = 0; node < 3; ++node)
-               run.add(history::Statement{kSecond, node, {breaks && node == 1 ? "b" : "a"}});
+               run.add(history::AgreementReply{kSecond, node, {breaks && node == 1 ? "b" : "a"}});
            }},
           {"read_only", [](Written&, bool) {}, write_again},
           {"overdue",
            [](Written& run, bool breaks) {
-             run.add(NodeChange{kSecond, 1, NodeChange::What::leaves});
+             run.add(NodeChange{kSecond, 1, NodeChange::Type::leaves});
              run.add(NodeChange{
-                 .at = 31 * kSecond, .node = 1, .what = NodeChange::What::killed, .is_overdue = breaks});
+                 .at = 31 * kSecond, .node = 1, .what = NodeChange::Type::killed, .is_overdue = breaks});
            }},
           {"duplicates",
            [](Written& run, bool breaks) {
@@ -118,12 +118,12 @@ std::vector<Plot> plots() {
            }},
           {"stalled",
            [](Written& run, bool breaks) {
-             run.add(NodeChange{kSecond, 2, NodeChange::What::paused});
+             run.add(NodeChange{kSecond, 2, NodeChange::Type::paused});
              run.add(history::Sample{(breaks ? 31 : 3) * kSecond, 1, {run.write(2 * kSecond, 0)}, false});
-             run.add(NodeChange{31 * kSecond, 2, NodeChange::What::resumed});
+             run.add(NodeChange{31 * kSecond, 2, NodeChange::Type::resumed});
            },
            [](Written& run, bool) {
-             run.add(history::Calm{true, 0, kSecond});
+             run.add(history::FaultFreeReference{true, 0, kSecond});
            }}};
 }
 
@@ -134,19 +134,19 @@ TEST(Results, AFigureIsZeroIfItHeldAndMoreIfItBroke) {
       plot.before_the_end(run, breaks);
       run.conclude();
       plot.after_the_end(run, breaks);
-      const metrics::Programs found = run.finish();
-      ASSERT_TRUE(found.tally_of(plot.figure)) << plot.figure;
-      EXPECT_EQ(found.tally_of(plot.figure).value().sum, breaks ? 1 : 0) << plot.figure;
+      const metrics::ProgramResult found = run.finish();
+      ASSERT_TRUE(found.stats_of(plot.figure)) << plot.figure;
+      EXPECT_EQ(found.stats_of(plot.figure).value().sum, breaks ? 1 : 0) << plot.figure;
     }
 }
 
 TEST(Results, ARunThatIsBrokenOffJudgesNothingAndSaysWhy) {
   for (const char* workload : {"versions", "map"}) {
     const scenario::Scenario scenario = fully_checked(workload);
-    const metrics::Programs found = Written(scenario).finish("the budget is spent");
+    const metrics::ProgramResult found = Written(scenario).finish("the budget is spent");
     for (const Kind& kind : kinds())
-      for (const Figure& figure : kind.figures) {
-        EXPECT_FALSE(found.tally_of(figure.name)) << figure.name;
+      for (const MetricSpec& figure : kind.metrics) {
+        EXPECT_FALSE(found.stats_of(figure.name)) << figure.name;
         EXPECT_EQ(found.unjudged.contains(figure.name), applies(kind, scenario)) << figure.name;
       }
   }
@@ -155,16 +155,16 @@ TEST(Results, ARunThatIsBrokenOffJudgesNothingAndSaysWhy) {
 TEST(Results, WhatWentWrongOnceCountsAlsoIfTheRunIsBrokenOff) {
   Written run(fully_checked("versions"));
   run.add(history::LogLine{kSecond, 0, "panic"});
-  EXPECT_EQ(run.finish("the budget is spent").tally_of("forbidden").value().sum, 1);
+  EXPECT_EQ(run.finish("the budget is spent").stats_of("forbidden").value().sum, 1);
 }
 
 TEST(Results, ACheckWithNothingToLookAtIsNotJudged) {
   Written run(fully_checked("versions"));
-  for (NodeId node = 0; node < 3; ++node) run.add(history::Statement{kSecond, node, {}});
-  const metrics::Programs found = run.end();
+  for (NodeId node = 0; node < 3; ++node) run.add(history::AgreementReply{kSecond, node, {}});
+  const metrics::ProgramResult found = run.end();
   for (const char* figure :
        {"gone", "missing", "disagreements", "violations", "read_only", "leaks", "bloat", "stalled"}) {
-    EXPECT_FALSE(found.tally_of(figure)) << figure;
+    EXPECT_FALSE(found.stats_of(figure)) << figure;
     EXPECT_TRUE(found.unjudged.contains(figure)) << figure;
   }
 }
@@ -190,8 +190,8 @@ TEST(Results, NoNodeNeedsAVersionThatHasExpired) {
     Written run(scenario);
     run.read_all(2 * kSecond, {run.write(kSecond, 0)});
     run.read_all(end, {});
-    run.add(history::Step{end});
-    EXPECT_EQ(run.end(end).tally_of("gone").value().sum, end < 21 * kSecond ? 1 : 0);
+    run.add(history::InstantEnd{end});
+    EXPECT_EQ(run.end(end).stats_of("gone").value().sum, end < 21 * kSecond ? 1 : 0);
   }
 }
 

@@ -16,7 +16,7 @@ TEST(EndlessRetries, AreToldFromHeartbeatsAndAntiEntropy) {
       run.add(history::Message{.at = 9 * kSecond,
                                .from = from,
                                .to = 1 - from,
-                               .what = history::Message::What::sent,
+                               .what = history::Message::Type::sent,
                                .body = &body});
     };
     for (int round = 0; round < 100; ++round) {

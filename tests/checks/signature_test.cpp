@@ -53,13 +53,14 @@ TEST(Signatures, OfLongLinesAreShortAndStillDiffer) {
 }
 
 TEST(Signatures, OfAMistakenMemberSayHowItWent) {
-  for (const auto way : {history::NodeChange::Way::kill, history::NodeChange::Way::power_off}) {
-    Written run(written_server(
-        "versions", [](scenario::Server& server) { server.members = scenario::Ask{.every = kSecond}; }));
+  for (const auto way : {history::NodeChange::StopMode::kill, history::NodeChange::StopMode::power_off}) {
+    Written run(written_server("versions", [](scenario::Server& server) {
+      server.members = scenario::RequestSpec{.every = kSecond};
+    }));
     for (NodeId pair = 0; pair < 9; ++pair) run.add(history::Belief{0, pair / 3, pair % 3, true});
-    run.add(
-        history::NodeChange{.at = kSecond, .node = 2, .what = history::NodeChange::What::killed, .way = way});
-    EXPECT_EQ(signature_of(mistakes_in(run.end()).at(0)), way == history::NodeChange::Way::kill
+    run.add(history::NodeChange{
+        .at = kSecond, .node = 2, .what = history::NodeChange::Type::killed, .stop_mode = way});
+    EXPECT_EQ(signature_of(mistakes_in(run.end()).at(0)), way == history::NodeChange::StopMode::kill
                                                               ? "never-seen-dead: after a kill"
                                                               : "never-seen-dead: after a loss of power");
   }

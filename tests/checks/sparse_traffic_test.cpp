@@ -17,16 +17,16 @@ class SparseTraffic : public ::testing::Test {
   }
 
   static void talk(Written& run, Tick at, NodeId one, NodeId other) {
-    run.add(history::Message{at, one, other, history::Message::What::delivered});
-    run.add(history::Message{at, other, one, history::Message::What::delivered});
+    run.add(history::Message{at, one, other, history::Message::Type::delivered});
+    run.add(history::Message{at, other, one, history::Message::Type::delivered});
   }
 
   /// The run watches the cluster for six more minutes, in which no packet passes.
   static std::uint64_t islands_in(Written& run, bool is_connected_without_faults) {
     run.conclude();
-    run.add(history::Calm{.has_writes = false, .is_connected = is_connected_without_faults});
+    run.add(history::FaultFreeReference{.has_writes = false, .is_connected = is_connected_without_faults});
     run.add(history::PhaseChange{kMinute, history::Phase::rest});
-    run.add(history::Step{7 * kMinute});
+    run.add(history::InstantEnd{7 * kMinute});
     return run.finish().count_of("islands");
   }
 };
@@ -45,7 +45,7 @@ TEST_F(SparseTraffic, AStarIsConnectedIfEachClientThatIsUpTalksToItsCentre) {
     Written run(with_a_fault(5));
     talk(run, kSecond, 0, 4);
     if (last == LastClient::dies)
-      run.add(history::NodeChange{2 * kSecond, 4, history::NodeChange::What::killed, 1, true});
+      run.add(history::NodeChange{2 * kSecond, 4, history::NodeChange::Type::killed, 1, true});
     for (NodeId client = 1; client < (last == LastClient::talks ? 5U : 4U); ++client)
       talk(run, 55 * kSecond, 0, client);
     EXPECT_EQ(islands_in(run, true), last == LastClient::falls_silent ? 1U : 0U);

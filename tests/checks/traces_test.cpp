@@ -45,30 +45,30 @@ std::vector<Output> forms_of(const Output& plain) {
   return forms;
 }
 
-metrics::Finding crash_after(const Output& lines, Ending ending) {
+metrics::Finding crash_after(const Output& lines, ProcessExit ending) {
   Written run(written_server());
   run.add(history::LogLine{0, 1, "an old ValueError"});
   for (const std::string& line : lines) run.add(history::LogLine{9 * kSecond, 1, line});
   run.add(history::NodeChange{
-      .at = 9 * kSecond, .node = 1, .what = history::NodeChange::What::crashed, .ending = std::move(ending)});
+      .at = 9 * kSecond, .node = 1, .what = history::NodeChange::Type::crashed, .exit = std::move(ending)});
   return mistakes_in(run.end()).at(0);
 }
 metrics::Finding crash_after(const Output& lines, int status) {
-  return crash_after(lines, Ending::of_wait(status));
+  return crash_after(lines, ProcessExit::of_wait(status));
 }
 
-bool is_panic_after(const Output& lines, const Ending& ending) {
+bool is_panic_after(const Output& lines, const ProcessExit& ending) {
   const auto report = crash_report_of(ending, std::vector<std::string_view>(lines.begin(), lines.end()));
   return report && report->is_panic;
 }
 
-/// The signatures of a figure in a run whose node prints these lines, and goes on.
+/// The signatures of a metric in a run whose node prints these lines, and goes on.
 std::vector<std::string> signatures_after(const Output& lines, std::string_view figure) {
   Written run;
   for (const std::string& line : lines) run.add(history::LogLine{kSecond, 0, line});
   std::vector<std::string> signatures;
   for (const metrics::Finding& finding : run.end().findings)
-    if (finding.figure == figure) signatures.push_back(signature_of(finding));
+    if (finding.metric == figure) signatures.push_back(signature_of(finding));
   return signatures;
 }
 
@@ -102,8 +102,8 @@ TEST(Traces, NameACrashByItsKindAndTheFirstFrameOfTheProgram) {
     for (const Output& lines : forms_of(printed("crashes/" + name))) {
       SCOPED_TRACE(fmt::format("{}", fmt::join(lines, "\n")));
       EXPECT_EQ(signature_of(crash_after(lines, status * kStatus)), "crash: " + mark);
-      EXPECT_TRUE(is_panic_after(lines, Ending::of_wait(status * kStatus)));
-      EXPECT_FALSE(is_panic_after(lines, Ending::of_wait(3 * kStatus)));
+      EXPECT_TRUE(is_panic_after(lines, ProcessExit::of_wait(status * kStatus)));
+      EXPECT_FALSE(is_panic_after(lines, ProcessExit::of_wait(3 * kStatus)));
     }
 }
 
@@ -126,14 +126,14 @@ TEST(Traces, ThatWereCaughtAreNoPanic) {
                                                                              {"node-caught", 1},
                                                                              {"ruby-caught", 1}})
     for (const Output& lines : forms_of(printed("crashes/" + name))) {
-      EXPECT_FALSE(is_panic_after(lines, Ending::of_wait(status * kStatus))) << name;
+      EXPECT_FALSE(is_panic_after(lines, ProcessExit::of_wait(status * kStatus))) << name;
       EXPECT_THAT(signatures_after(lines, kReports), IsEmpty()) << name;
       EXPECT_THAT(signatures_after(lines, kCrashes), IsEmpty()) << name;
     }
 }
 
 TEST(Traces, InASharedLogAreNotThoseOfATool) {
-  Ending ending = Ending::of_wait(kStatus);
+  ProcessExit ending = ProcessExit::of_wait(kStatus);
   ending.program = "/usr/bin/grep";
   EXPECT_FALSE(is_panic_after(printed("crashes/python-key"), ending));
   ending.program = "/usr/bin/python3.11";
@@ -191,11 +191,11 @@ TEST(Traces, NameACrashOnlyIfTheyAnnounceItsEnd) {
 
 /// An abort with these functions on its stack, right after the line.
 metrics::Finding abort_in(const std::vector<std::string>& functions, const std::string& line) {
-  Ending ending = Ending::of_wait(SIGABRT);
+  ProcessExit ending = ProcessExit::of_wait(SIGABRT);
   ending.output = std::make_shared<LastOutput>(LastOutput{{{line}}, 0});
   metrics::Finding crash = crash_after({line}, ending);
-  crash.ending->stack = {{"abort", "", "/usr/lib/libc.so.6"}};
-  for (const std::string& function : functions) crash.ending->stack.push_back({function, "", "/srv/ring"});
+  crash.exit->stack = {{"abort", "", "/usr/lib/libc.so.6"}};
+  for (const std::string& function : functions) crash.exit->stack.push_back({function, "", "/srv/ring"});
   name_by_stack(crash);
   return crash;
 }

@@ -14,7 +14,7 @@ namespace {
 
 class UnseenIsNoPass : public ::testing::Test {
  protected:
-  using What = history::NodeChange::What;
+  using What = history::NodeChange::Type;
 
   UnseenIsNoPass() { scenario_.faults.emplace_back().name = "fault"; }
 
@@ -24,7 +24,7 @@ class UnseenIsNoPass : public ::testing::Test {
   static void introduce(Written& run, NodeId nodes) {
     for (NodeId node = 0; node < nodes; ++node)
       for (NodeId about = 0; about < nodes; ++about) run.add(history::Belief{0, node, about, true});
-    run.add(history::Step{0});
+    run.add(history::InstantEnd{0});
   }
 
   scenario::Scenario scenario_ = written_server();
@@ -34,8 +34,8 @@ TEST_F(UnseenIsNoPass, TrafficBesideADeadNodeIsNotJudged) {
   for (const bool dies : {false, true}) {
     Written run(scenario_);
     if (dies) run.add(history::NodeChange{kSecond, 2, What::killed, 1, true});
-    const metrics::Programs found = run.end();
-    EXPECT_EQ(found.tally_of(kRestless).has_value(), !dies);
+    const metrics::ProgramResult found = run.end();
+    EXPECT_EQ(found.stats_of(kRestless).has_value(), !dies);
     EXPECT_EQ(found.unjudged.contains(kRestless), dies);
   }
 }
@@ -53,7 +53,7 @@ TEST_F(UnseenIsNoPass, LastWritesThatTheBudgetCutsShortAreNotJudged) {
                       .purpose = history::Purpose::after,
                       .result = Operation::Result::ok});
     run.found().cut_short = is_cut_short;
-    EXPECT_EQ(run.finish().tally_of("read_only").has_value(), !is_cut_short);
+    EXPECT_EQ(run.finish().stats_of("read_only").has_value(), !is_cut_short);
   }
 }
 
@@ -61,10 +61,10 @@ TEST_F(UnseenIsNoPass, AnInvariantWithAlwaysIsNotJudgedOnceANodeFallsSilent) {
   server().invariants["whole"].is_always = true;
   for (const bool answers_again : {false, true}) {
     Written run(scenario_);
-    for (NodeId node = 0; node < 3; ++node) run.add(history::Inquiry{kSecond, node, "whole", true});
-    run.add(history::Inquiry{9 * kSecond, 1, "whole", std::nullopt, "", "no answer"});
-    if (answers_again) run.add(history::Inquiry{20 * kSecond, 1, "whole", true});
-    EXPECT_EQ(run.end().tally_of(kBreaches).has_value(), answers_again);
+    for (NodeId node = 0; node < 3; ++node) run.add(history::InvariantReply{kSecond, node, "whole", true});
+    run.add(history::InvariantReply{9 * kSecond, 1, "whole", std::nullopt, "", "no answer"});
+    if (answers_again) run.add(history::InvariantReply{20 * kSecond, 1, "whole", true});
+    EXPECT_EQ(run.end().stats_of(kBreaches).has_value(), answers_again);
   }
 }
 
@@ -72,20 +72,20 @@ TEST_F(UnseenIsNoPass, WritesThatClientsNeverSentCountAsRefused) {
   scenario_.publish.versions = 1'000;
   Written run(scenario_);
   run.read_all(3 * kSecond, {run.write(kSecond, 0), run.write(2 * kSecond, 1)});
-  const metrics::Programs found = run.end();
-  EXPECT_EQ(found.tally_of(kRefused).value().count, 1'000U);
-  EXPECT_EQ(found.tally_of(kRefused).value().sum, 998);
+  const metrics::ProgramResult found = run.end();
+  EXPECT_EQ(found.stats_of(kRefused).value().count, 1'000U);
+  EXPECT_EQ(found.stats_of(kRefused).value().sum, 998);
   EXPECT_EQ(found.unanswered, 998U);
 }
 
 TEST_F(UnseenIsNoPass, OnlyALogLeavesTheBeliefsOfARestartedNodeUnknown) {
   for (const Duration every : {Duration{0}, kSecond}) {
-    server().members = scenario::Ask{.every = every};
+    server().members = scenario::RequestSpec{.every = every};
     Written run(scenario_);
     introduce(run, 3);
     for (const What what : {What::killed, What::starts, What::ready})
       run.add(history::NodeChange{kSecond, 2, what, 1});
-    run.add(history::Step{kSecond});
+    run.add(history::InstantEnd{kSecond});
     EXPECT_EQ(run.end().count_of(kMistaken) > 0, every > 0);
   }
 }
@@ -106,13 +106,13 @@ TEST_F(UnseenIsNoPass, AJoinThatAPausedNodeNeverSeesIsInfinitelyLong) {
   beliefs.look(2 * kSecond);
   beliefs.set_paused(0, false, 3 * kSecond);
   beliefs.look(3 * kSecond);
-  metrics::Programs found;
+  metrics::ProgramResult found;
   beliefs.conclude(history::Outages(3, {}), {}, kMinute, found);
-  EXPECT_EQ(found.measure(kJoining).greatest, kNever);
+  EXPECT_EQ(found.measure(kJoining).max, kNever);
 }
 
 TEST_F(UnseenIsNoPass, AMissedDeathShowsOnlyInTheEnd) {
-  server().members = scenario::Ask{.every = kSecond};
+  server().members = scenario::RequestSpec{.every = kSecond};
   Written run(scenario_);
   introduce(run, 3);
   run.add(history::NodeChange{5 * kSecond, 2, What::killed, 1, true});

@@ -9,7 +9,7 @@
 
 #include "checks/checks.hpp"
 #include "checks/excusing.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 
@@ -25,7 +25,7 @@ inline scenario::Scenario written_scenario(const std::string& workload = "broadc
 /// The same for a server. `change` completes its description.
 inline scenario::Scenario written_server(const std::string& workload, auto change) {
   scenario::Scenario scenario = written_scenario(workload);
-  scenario::Server server = {.write = scenario::Ask{}, .read = scenario::Ask{}};
+  scenario::Server server = {.write = scenario::RequestSpec{}, .read = scenario::RequestSpec{}};
   change(server);
   scenario.programs.server = server;
   return scenario;
@@ -39,18 +39,18 @@ class Written {
   /// All nodes are up at time 0.
   explicit Written(scenario::Scenario scenario = written_scenario()) : scenario_(std::move(scenario)) {
     for (NodeId node = 0; node < history_.nodes(); ++node) {
-      add(history::NodeChange{0, node, history::NodeChange::What::starts});
-      add(history::NodeChange{0, node, history::NodeChange::What::ready});
+      add(history::NodeChange{0, node, history::NodeChange::Type::starts});
+      add(history::NodeChange{0, node, history::NodeChange::Type::ready});
     }
     add(history::PhaseChange{0, history::Phase::load});
   }
 
-  void add(const history::Record& record) { history_.add(record); }
+  void add(const history::HistoryEvent& record) { history_.add(record); }
 
   /// The next version. Its answer comes at once.
-  Slot write(Tick at, NodeId node, std::uint32_t key = 0, bool deletes = false,
-             history::Operation::Result result = history::Operation::Result::ok) {
-    const Slot slot = history_.holdings().versions();
+  VersionIndex write(Tick at, NodeId node, std::uint32_t key = 0, bool deletes = false,
+                     history::Operation::Result result = history::Operation::Result::ok) {
+    const VersionIndex slot = history_.observed_versions().versions();
     history::Operation write = {.function = history::Operation::Function::write,
                                 .node = node,
                                 .number = slot + 1U,
@@ -66,15 +66,15 @@ class Written {
     return slot;
   }
 
-  void read(Tick at, NodeId node, std::vector<Slot> versions) {
+  void read(Tick at, NodeId node, std::vector<VersionIndex> versions) {
     add(history::Sample{at, node, std::move(versions), true});
   }
-  void read_all(Tick at, const std::vector<Slot>& versions) {
+  void read_all(Tick at, const std::vector<VersionIndex>& versions) {
     for (NodeId node = 0; node < history_.nodes(); ++node) read(at, node, versions);
   }
 
   Checks& checks() { return checks_; }
-  metrics::Programs& found() { return found_; }
+  metrics::ProgramResult& found() { return found_; }
   const history::History& history() const { return history_; }
 
   /// The end of the run. More records may follow before `finish`.
@@ -84,8 +84,8 @@ class Written {
   }
 
   /// `without` are the findings of the run without the excusing faults.
-  metrics::Programs finish(const std::string& why_broken_off = "",
-                           const std::vector<metrics::Finding>& without = {}) {
+  metrics::ProgramResult finish(const std::string& why_broken_off = "",
+                                const std::vector<metrics::Finding>& without = {}) {
     checks_.finish(why_broken_off);
     const ControlResult control = {.has_run = true, .findings = without};
     const ControlResult clean = {.has_run = true};
@@ -102,19 +102,19 @@ class Written {
     return found_;
   }
 
-  metrics::Programs end(Tick at = 60 * kSecond) {
+  metrics::ProgramResult end(Tick at = 60 * kSecond) {
     conclude(at);
     return finish();
   }
 
   int second_runs = 0;
   std::optional<history::Excuse::Cause> true_cause;  ///< A run without it has no findings.
-  std::shared_ptr<metrics::Memory> memory = std::make_shared<metrics::Memory>();
+  std::shared_ptr<metrics::HintSource> memory = std::make_shared<metrics::HintSource>();
 
  private:
   scenario::Scenario scenario_;
   history::History history_{scenario_, true};
-  metrics::Programs found_;
+  metrics::ProgramResult found_;
   Checks checks_{scenario_, history_, found_};
 };
 

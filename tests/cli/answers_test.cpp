@@ -1,4 +1,4 @@
-// A pass means something, and figures and causes are true.
+// A pass means something, and metrics and causes are true.
 
 #include <gmock/gmock.h>
 #include <sys/socket.h>

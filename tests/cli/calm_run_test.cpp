@@ -1,4 +1,4 @@
-#include "discovery/calm_run.hpp"
+#include "discovery/fault_free_run.hpp"
 
 #include <gtest/gtest.h>
 

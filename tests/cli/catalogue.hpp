@@ -42,7 +42,7 @@ class WithCatalogues : public WithServers {
     return all;
   }
 
-  /// Returns the key that a node had in its first life.
+  /// Returns the key that a node had in its first incarnation.
   std::string key_of(int node) const { return logged(node, R"( key (\w+))").at(0); }
 };
 

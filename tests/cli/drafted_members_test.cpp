@@ -15,11 +15,11 @@ namespace {
 using DraftedMembers = WithServers;
 
 TEST_F(DraftedMembers, StayIfTheyShowABug_ButNotIfTheirRunCannotStart) {
-  const scenario::Programs programs = runner::load_text(server(""), "it.toml", {}).programs;
+  const scenario::ProgramConfig programs = runner::load_text(server(""), "it.toml", {}).programs;
   for (const bool shows_a_bug : {false, true}) {
     const auto why_not = [shows_a_bug](const discovery::DraftedRequests&, std::string_view) {
-      discovery::Trouble trouble = {"it went wrong"};
-      if (shows_a_bug) trouble.bug = metrics::Flaw{"comes-back"};
+      discovery::StartupTrouble trouble = {"it went wrong"};
+      if (shows_a_bug) trouble.bug = metrics::FindingKind{"comes-back"};
       return trouble;
     };
     const std::string members =

@@ -49,7 +49,7 @@ files.start = "cat {dir}/conf; echo \"up $* A=$A B=$B\"; exec sleep infinity"
     const scenario::Table tree = scenario::load(file).tree;
     const scenario::Table& nodes = *tree.find("nodes")->node.as<scenario::Table>();
     std::vector<std::string> all;
-    for (const scenario::SingleAsk& each : scenario::kSingleAsks)
+    for (const scenario::SingleRequest& each : scenario::kSingleRequests)
       if (nodes.find(each.key) != nullptr) all.emplace_back(each.key);
     if (nodes.find("remove") != nullptr) all.emplace_back("remove");
     for (const std::string key : {"actions", "roles", "invariants"})

@@ -10,7 +10,7 @@ namespace {
 
 TEST(HeartbeatInALog, BreaksASilenceWithTheLineOfProgress) {
   ::testing::internal::CaptureStderr();
-  tell("begun\n");
+  print_notice("begun\n");
   const runner::Stopwatch since_output;
   Heartbeat quick(kMillisecond);
   quick.progress("loss: 3 of 50 runs done");

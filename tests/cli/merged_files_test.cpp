@@ -33,12 +33,12 @@ class MergedFiles : public ::testing::Test {
 
   /// Writes a part with ten runs, and returns its name.
   std::string write_part(std::uint32_t shard, std::uint32_t shards, bool fails = false) const {
-    record::Record search = {{"it.toml", "", 1, "build", shards}, "same"};
-    record::Part& part = search.parts[shard];
+    record::SearchRecord search = {{"it.toml", "", 1, "build", shards}, "same"};
+    record::ShardRecord& part = search.parts[shard];
     part.is_finished = true;
     part.generated = {.runs = 10, .passed = fails ? 9U : 10U, .clean = fails ? 9U : 10U};
     if (fails) {
-      const record::Item bug = {record::Item::Of::failure, "crash"};
+      const record::CoverageItem bug = {record::CoverageItem::Category::failure, "crash"};
       part.generated.bugs[bug] = {};
       search.examples[bug] = {.signature = "crash", .test = "search", .scenario = kIdleServer};
     }
@@ -73,7 +73,7 @@ TEST_F(MergedFiles, PartsMakeOneNightWithTheirFailureTogetherOrOneByOne) {
   for (const char* file : {"together.json", "in-turn.json"}) {
     const record::Nights nights = record::parse_nights(text_of(folder_.path(file)), file);
     EXPECT_EQ(nights.all.size(), 1U) << file;
-    EXPECT_EQ(record::histories_of(nights).at(0).trends.at(0).example.signature, "crash") << file;
+    EXPECT_EQ(record::histories_of(nights).at(0).trends.at(0).reproducer.signature, "crash") << file;
   }
 }
 

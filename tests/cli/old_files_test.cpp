@@ -45,7 +45,7 @@ class OldFiles : public ::testing::Test {
     return all;
   }
 
-  /// The figures of the rows, without their comparisons, which follow today's rule.
+  /// The metrics of the rows, without their comparisons, which follow today's rule.
   static Json figures(const Json& rows) {
     Json all = Json::array();
     for (Json row : rows) {

@@ -23,7 +23,7 @@
 namespace hearsay::discovery {
 namespace {
 
-using scenario::Ask;
+using scenario::RequestSpec;
 using scenario::Scenario;
 using scenario::Server;
 using ::testing::ElementsAre;
@@ -41,9 +41,9 @@ class Recognition : public ::testing::Test {
       metrics::Outcome outcome = outcome_with(run);
       for (NodeId node = 0; node < run.cluster.nodes; ++node) {
         auto& service = outcome.programs->traffic.services.emplace_back(
-            metrics::Programs::Service{.senders = senders_.at(node),
-                                       .program = node < servers_ ? program : other_program_,
-                                       .tcp = ports_.at(node)});
+            metrics::ProgramResult::Service{.senders = senders_.at(node),
+                                            .program = node < servers_ ? program : other_program_,
+                                            .tcp = ports_.at(node)});
         for (const auto& [name, ask] : scenario::server_of(run.programs, node).invariants)
           if (ask.text.starts_with("CONFIG GET") ? ask.text.starts_with("CONFIG GET " + bad_setting_)
                                                  : answers_(run, node, ask))
@@ -71,16 +71,16 @@ class Recognition : public ::testing::Test {
   NodeId servers_ = 3;
   std::vector<std::set<NodeId>> senders_ = {{1}, {0}, {0}, {0}};
   std::vector<std::set<std::uint16_t>> ports_ = {{6379}, {6379}, {6379}, {80}};
-  std::function<bool(const Scenario&, NodeId, const Ask&)> answers_ = [](const Scenario&, NodeId,
-                                                                         const Ask&) { return true; };
+  std::function<bool(const Scenario&, NodeId, const RequestSpec&)> answers_ =
+      [](const Scenario&, NodeId, const RequestSpec&) { return true; };
   std::function<void(const Server&, metrics::Outcome&)> judge_ = [](const Server&, metrics::Outcome&) {};
-  Completion done_;
+  CompletedDescription done_;
 };
 
 TEST_F(Recognition, FindsThePortAndThePasswordOfEachNode_AndFaultsAimAtThoseNodes) {
   keys_ = "command: redis-server --requirepass abc";
   ports_ = {{22, 7000}, {22, 7001}, {22, 7002}, {80}};
-  answers_ = [](const Scenario& run, NodeId node, const Ask& ask) {
+  answers_ = [](const Scenario& run, NodeId node, const RequestSpec& ask) {
     return ask.port >= 7000 && on(run, node).login &&
            scenario::values_of(run.programs, node).at("password") == "abc";
   };
@@ -96,7 +96,9 @@ TEST_F(Recognition, SavesThePasswordOfAMountedFileAsAReference) {
   const cli::Folder folder;
   keys_ = "command: serve, volumes: ['" +
           folder.write("it.conf", "# requirepass other\nrequirepass plum-and-pear\n") + ":/it.conf']";
-  answers_ = [](const Scenario& run, NodeId node, const Ask&) { return on(run, node).login.has_value(); };
+  answers_ = [](const Scenario& run, NodeId node, const RequestSpec&) {
+    return on(run, node).login.has_value();
+  };
   const Scenario it = completed("redis-server");
   EXPECT_EQ(scenario::values_of(it.programs, 2).at("password"), "plum-and-pear");
   EXPECT_THAT(scenario::to_toml(*it.written), ::testing::Not(HasSubstr("plum")));
@@ -105,7 +107,9 @@ TEST_F(Recognition, SavesThePasswordOfAMountedFileAsAReference) {
 TEST_F(Recognition, FindsAPasswordBehindAVariable_AndTheBuildOfAServiceThatDoesNotRun) {
   keys_ = "command: sh -c 'redis-server --requirepass $$PW', environment: [PW=abc]";
   networks_ = "  maker: { image: 'it:latest', build: app, profiles: [never] }";
-  answers_ = [](const Scenario& run, NodeId node, const Ask&) { return on(run, node).login.has_value(); };
+  answers_ = [](const Scenario& run, NodeId node, const RequestSpec&) {
+    return on(run, node).login.has_value();
+  };
   const Scenario it = completed("redis-server");
   EXPECT_EQ(scenario::values_of(it.programs, 0).at("password"), "abc");
   EXPECT_EQ(on(it, 0).container->build.value().context, "app");
@@ -113,7 +117,7 @@ TEST_F(Recognition, FindsAPasswordBehindAVariable_AndTheBuildOfAServiceThatDoesN
 
 TEST_F(Recognition, WaitsForAServerThatAcceptsItsPasswordOnlyLate) {
   keys_ = "command: redis-server --requirepass abc";
-  answers_ = [](const Scenario& run, NodeId node, const Ask&) {
+  answers_ = [](const Scenario& run, NodeId node, const RequestSpec&) {
     return on(run, node).login && run.run.length >= 30 * kSecond;
   };
   const Scenario it = completed("redis-server");
@@ -158,7 +162,7 @@ TEST_F(Recognition, BlamesTheMissingNodeIfAScenarioNeedsWrites) {
 TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
   judge_ = [](const Server& asked, metrics::Outcome& outcome) {
     if (asked.read) throw CannotRun("no read showed any write");
-    if (asked.agree) add_finding(outcome, "crashes", {.text = "no answer", .flaw = {"unanswered"}});
+    if (asked.agree) add_finding(outcome, "crashes", {.text = "no answer", .kind = {"unanswered"}});
   };
   const Scenario it = completed("redis-server");
   EXPECT_TRUE(on(it, 0).agree);
@@ -166,7 +170,7 @@ TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
 }
 
 TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneGetsACaveat) {
-  answers_ = [](const Scenario&, NodeId, const Ask&) { return false; };
+  answers_ = [](const Scenario&, NodeId, const RequestSpec&) { return false; };
   const Scenario known = completed("redis-server");
   EXPECT_EQ(verdict::judge(known, outcome_with(known)).reasons.size(), 1U);
   EXPECT_EQ(verdict_of(known), verdict::Verdict::inconclusive);
@@ -181,7 +185,7 @@ TEST_F(Recognition, OwnServicesThatGossipGetFaultsBesideAKnownServer) {
   const Scenario it = completed("redis-server");
   EXPECT_THAT(done_.caveats, ::testing::Contains(HasSubstr("of c, web")));
   const auto step_of = [&](const char* test, std::uint64_t seed) {
-    return search::test_named(test, search::subject_of(it), seed).test.toml();
+    return search::test_named(test, search::program_of(it), seed).test.toml();
   };
   EXPECT_THAT(step_of("dead machine", 1), HasSubstr("nodes = [1, 3]"));
   for (std::uint64_t seed = 1; seed < 9; ++seed)
@@ -191,14 +195,14 @@ TEST_F(Recognition, OwnServicesThatGossipGetFaultsBesideAKnownServer) {
 TEST_F(Recognition, TwoCachesThatNeverTalkAreNoCluster) {
   servers_ = 2;
   senders_ = {{2}, {3}, {3}, {2}};
-  answers_ = [](const Scenario&, NodeId, const Ask&) { return false; };
+  answers_ = [](const Scenario&, NodeId, const RequestSpec&) { return false; };
   const Scenario it = completed("redis-server");
   EXPECT_EQ(verdict::why_nothing_is_checked(it), "");
   EXPECT_THAT(scenario::targets_among(it.programs, 4), ElementsAre(2, 3));
 }
 
 TEST_F(Recognition, ConsulKeepsAWriteThatFails_AndNeedsAQuorumOfItsServers) {
-  answers_ = [](const Scenario&, NodeId node, const Ask& ask) { return node < 2 || ask.jq.empty(); };
+  answers_ = [](const Scenario&, NodeId node, const RequestSpec& ask) { return node < 2 || ask.jq.empty(); };
   judge_ = [](const Server& asked, metrics::Outcome&) {
     if (asked.write) throw WritesFail("no leader");
   };
@@ -209,7 +213,7 @@ TEST_F(Recognition, ConsulKeepsAWriteThatFails_AndNeedsAQuorumOfItsServers) {
 }
 
 TEST_F(Recognition, TellsSentinelsFromTheirRedis) {
-  answers_ = [](const Scenario&, NodeId node, const Ask& ask) {
+  answers_ = [](const Scenario&, NodeId node, const RequestSpec& ask) {
     return node > 0 && ask.text.starts_with("INFO sentinel");
   };
   const Scenario it = completed("redis-server");
@@ -221,8 +225,8 @@ TEST_F(Recognition, TellsSentinelsFromTheirRedis) {
 
 TEST_F(Recognition, AsksOnlyTheNodesOfNatsThatHaveMonitoring) {
   ports_ = {{4222, 8333}, {4222}, {4222}, {80}};
-  answers_ = [](const Scenario&, NodeId, const Ask& ask) {
-    return ask.port == (ask.form == Ask::Form::http ? 8333 : 4222);
+  answers_ = [](const Scenario&, NodeId, const RequestSpec& ask) {
+    return ask.port == (ask.form == RequestSpec::Form::http ? 8333 : 4222);
   };
   const Scenario it = completed("nats-server");
   EXPECT_EQ(on(it, 0).members.value().port, 8333);
@@ -278,7 +282,7 @@ TEST_F(Recognition, ASecondKnownServerGetsItsInvariants) {
 }
 
 TEST_F(Recognition, ADraftHasNoGuessThatFailed) {
-  const auto fails = [](const DraftedRequests&, std::string_view) { return Trouble{"refused"}; };
+  const auto fails = [](const DraftedRequests&, std::string_view) { return StartupTrouble{"refused"}; };
   const DraftedRequests drafted = tried_requests({}, {.tcp = {80}, .http = {80}}, 80, fails, false);
   const std::string draft = "[nodes]\ncommand = 'it'\nport = 80\n" + drafted.versions + drafted.members;
   EXPECT_THROW(runner::load_text(draft, "it", {}), InputError);

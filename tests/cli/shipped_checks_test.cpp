@@ -26,7 +26,7 @@ scenario::Scenario shipped_scenario(const std::string& name, const std::vector<s
 TEST(ShippedChecks, AClusterMustServe_AndItsFaultsDoNotWaitForThat) {
   for (const auto& [server, name] :
        {std::pair("consul", "leader"), std::pair("nomad", "leader"), std::pair("redis-server", "serves")}) {
-    const scenario::Ask ask = shipped_scenario(server).programs.server.value().invariants.at(name);
+    const scenario::RequestSpec ask = shipped_scenario(server).programs.server.value().invariants.at(name);
     EXPECT_TRUE(ask.needs_all && !ask.needs_any && !ask.needs_quorum) << server;
     scenario::Table of_image = asking_of(*servers_behind(server).front());
     const scenario::Table& own = of_image.table_at("nodes").table_at("invariants").table_at(name);
@@ -50,12 +50,12 @@ TEST(ShippedChecks, OnlyRedisClusterSaysThatItsWritesArePublished) {
 TEST(ShippedChecks, AnInvariantThatTheBaselineLacksIsLeftOut_UnlessTheUserAddedIt) {
   const auto work_with = [](const std::string& setting) {
     const scenario::Scenario it = shipped_scenario("nomad", {setting});
-    return compare::Comparison{it, scenario::keys_of(*it.written), 1};
+    return compare::CheckJob{it, scenario::keys_of(*it.written), 1};
   };
-  const compare::Comparison old = work_with("nodes.invariants.leader=false");
+  const compare::CheckJob old = work_with("nodes.invariants.leader=false");
   std::vector all = {work_with("nodes.invariants.own={ http = 'GET /' }")};
-  compare::attach_baseline({{old.scenario.name, compare::block_of(old, outcome_with(old.scenario), {})}}, {},
-                           all);
+  compare::attach_baseline(
+      {{old.scenario.name, compare::entry_of_baseline(old, outcome_with(old.scenario), {})}}, {}, all);
   EXPECT_THAT(all[0].scenario.programs.server.value().invariants,
               ::testing::ElementsAre(::testing::Key("alive"), ::testing::Key("own")));
   EXPECT_THAT(all[0].set, ::testing::ElementsAre("nodes.invariants.leader=false"));

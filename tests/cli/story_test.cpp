@@ -1,4 +1,4 @@
-// The story of a failure, and the logs that belong to it.
+// The timeline of a failure, and the logs that belong to it.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 
 #include "runner/load.hpp"
 #include "tests/cli/process.hpp"
-#include "triage/story.hpp"
+#include "triage/failure_timeline.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -28,11 +28,11 @@ class StoryOfAFailure : public ::testing::Test {
                      .version = version,
                      .from = from,
                      .to = to,
-                     .fate = is_dropped ? Fate{1} : kGoesOn,
+                     .fault = is_dropped ? FaultId{1} : kNoFault,
                      .type = "tell"});
   }
 
-  /// The story of node 9, which lacks version 1, in one line. It must fit the screen.
+  /// The timeline of node 9, which lacks version 1, in one line. It must fit the screen.
   std::string story() const {
     const scenario::Scenario scenario = runner::load_text(R"(
 cluster.nodes = 25
@@ -40,16 +40,16 @@ nodes.command = "./node"
 fault = [{ name = "cut", kind = "drop", probability = 0.5 }])",
                                                           "it", {});
     const std::vector<std::string> lines = story_.lines(scenario, {.version = 1, .node = 9});
-    EXPECT_LE(lines.size(), triage::Story::kMostLines);
+    EXPECT_LE(lines.size(), triage::FailureTimeline::kMaxLines);
     std::string text;
     for (const std::string& line : lines) {
-      EXPECT_LE(line.size(), triage::Story::kWidth) << line;
+      EXPECT_LE(line.size(), triage::FailureTimeline::kWidth) << line;
       text += line.substr(line.find_first_not_of(' ')) + ' ';
     }
     return text;
   }
 
-  triage::Story story_;
+  triage::FailureTimeline story_;
 };
 
 TEST_F(StoryOfAFailure, KeepsTheDroppedMessagesToTheNodeAmongThousandsOfOthers) {
@@ -102,7 +102,7 @@ TEST_F(StoryOfAFailure, DoesNotNeedToSeeVersionsInMessages) {
 
 TEST_F(StoryOfAFailure, SplitsALongLineOfALog) {
   const std::string json(100, '{');
-  EXPECT_THAT(triage::Story::paragraph("it logged " + json),
+  EXPECT_THAT(triage::FailureTimeline::paragraph("it logged " + json),
               ::testing::ElementsAre("it logged", json.substr(0, 76), json.substr(76)));
 }
 

@@ -47,7 +47,7 @@ TEST_F(TypedValue, KeepsItsSpelling_ButANumberInAFileDoesNot) {
 
 TEST_F(TypedValue, KeepsItsSpellingInASweep_UnlessAnEarlierReleaseBeganThat) {
   ASSERT_EQ(sweep("1.10", "new.db").exit_code, 0);
-  store::Plan plan = store::Store(folder_.path("new.db")).plan();
+  store::SweepPlan plan = store::Store(folder_.path("new.db")).plan();
   plan.scenario.erase(0, kMarkOfSpelling.size());
   { const store::Store unmarked(folder_.path("old.db"), plan); }
   const Ended continued = sweep("1.10", "old.db");

@@ -28,7 +28,7 @@ std::string refusal(const std::string& text) {
 bool parts_too(const Setting&) { return true; }
 bool whole_only(const Setting& setting) { return setting.value.find('.') == std::string::npos; }
 
-std::vector<std::string> search_values(const std::string& text, const Taken& taken) {
+std::vector<std::string> search_values(const std::string& text, const TakesValue& taken) {
   return parse_search_axis("key=" + text, taken).values;
 }
 

@@ -10,11 +10,11 @@ namespace {
 /// Notes the seeds that it gets, and is interrupted after two batches.
 class TwoBatches final : public runner::Runner {
  public:
-  runner::Runs run(const runner::Job&, runner::Watch&) override { return {}; }
-  void run_grid(const std::vector<const scenario::Scenario*>&, std::uint32_t, const runner::Keep&,
+  runner::Runs run(const runner::Job&, runner::RunWatcher&) override { return {}; }
+  void run_grid(const std::vector<const scenario::Scenario*>&, std::uint32_t, const runner::OutcomeCallback&,
                 runner::RowWatch&) override {}
-  void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::Take&,
-                runner::Watch&) override {
+  void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::RunsCallback&,
+                runner::RunWatcher&) override {
     for (const scenario::Scenario& each : scenarios) seeds.push_back(each.seed);
     ++batches;
   }
@@ -26,7 +26,7 @@ class TwoBatches final : public runner::Runner {
 
 TEST(CheckOfManyRuns, PreparesOnlyTheNextOnes) {
   TwoBatches two;
-  const Comparison work = {
+  const CheckJob work = {
       runner::load_text("seed = 1\ncluster.nodes = 2\nnodes.command = 'true'", "it", {}), {}, 20'000};
   EXPECT_FALSE(measure_baseline(two, {work}, {}, {}).at(0).check);
   EXPECT_EQ(two.batches, 2);

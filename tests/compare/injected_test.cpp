@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "faults/wording.hpp"
+#include "report/chart.hpp"
 #include "report/comparison.hpp"
 #include "report/loss_words.hpp"
-#include "report/slide.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "tests/report/formats.hpp"
@@ -124,7 +124,7 @@ TEST(Injected, ABoundOnLostVersionsThatHoldsSaysWhyOthersDoNotCount) {
 
 struct SendCounter final : metrics::EventSink {
   void happened(const metrics::Event& event) override {
-    if (event.kind == metrics::Event::Kind::send) ++(event.fate == kGoesOn ? passed : dropped);
+    if (event.kind == metrics::Event::Kind::send) ++(event.fault == kNoFault ? passed : dropped);
   }
   void reached(Tick /*now*/) override {}
 
@@ -153,7 +153,7 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
   RC_ASSERT(sends.dropped == result.outcome.messages.dropped);
   const double rate = static_cast<double>(sends.dropped) / static_cast<double>(sends.dropped + sends.passed);
 
-  const Comparison comparison = {.rows = {{.settings = {loss}, .result = result}}};
+  const ComparisonResult comparison = {.rows = {{.settings = {loss}, .result = result}}};
   RC_ASSERT(nlohmann::json::parse(to_json(comparison, {}))[0]["measured_loss"]["message_loss"]["rate"]
                 .get<double>() == rate);
   RC_ASSERT(to_csv(comparison).find(fmt::format(",{},,,", rate)) != std::string::npos);
@@ -169,9 +169,9 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
     RC_ASSERT(to_csv(comparison).ends_with(fmt::format(",{},0,0\r\n", uncut)));
     shown = fmt::format("{:.1f}%", 100 * uncut);
   }
-  RC_ASSERT(slide_of(comparison).ticks.at(0).text == shown);
+  RC_ASSERT(chart_of(comparison).ticks.at(0).text == shown);
   for (const std::string& text :
-       {on_terminal(comparison, {}), as_markdown(comparison), to_svg(slide_of(comparison))}) {
+       {on_terminal(comparison, {}), as_markdown(comparison), to_svg(chart_of(comparison))}) {
     RC_ASSERT(text.find(shown) != std::string::npos);
     RC_ASSERT(text.find("radio") != std::string::npos);
   }

@@ -28,23 +28,23 @@ class SequentialCheck : public ::testing::Test {
 
   static Build finding(const char* figure, std::uint64_t in_seed) {
     return [=](std::uint64_t seed, metrics::Outcome& run) {
-      if (seed == in_seed) add_finding(run, figure, {.text = "odd", .flaw = {"odd", ""}});
+      if (seed == in_seed) add_finding(run, figure, {.text = "odd", .kind = {"odd", ""}});
     };
   }
 
-  report::Check checked(const Build& before, const Build& now, std::uint32_t first) {
+  report::CheckResult checked(const Build& before, const Build& now, std::uint32_t first) {
     const Build* build = &before;
     ScriptedRunner runner([&](const scenario::Scenario& each) {
       metrics::Outcome run = outcome_with(each);
       (*build)(each.seed, run);
       return run;
     });
-    Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
-                       .keys = {},
-                       .runs = 5,
-                       .adds_runs = has_full_baseline_};
-    work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
-    EXPECT_EQ(work.before->figures.runs(), has_full_baseline_ ? 200U : 5U);
+    CheckJob work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+                     .keys = {},
+                     .runs = 5,
+                     .adds_runs = has_full_baseline_};
+    work.before = measure_baseline(runner, {work}, {}, {}).at(0).entry;
+    EXPECT_EQ(work.before->samples.runs(), has_full_baseline_ ? 200U : 5U);
     work.runs = first;
     build = &now;
     return check(runner, {work}, {}).at(0).check.value();
@@ -54,10 +54,10 @@ class SequentialCheck : public ::testing::Test {
 };
 
 TEST_F(SequentialCheck, AnUnchangedBuildPassesAtItsFirstLook_AndSaysWhatItCouldSee) {
-  const report::Check check = checked(detecting(kSecond), detecting(kSecond), 2);
+  const report::CheckResult check = checked(detecting(kSecond), detecting(kSecond), 2);
   EXPECT_EQ(check.verdict, Verdict::pass);
   EXPECT_EQ(check.result.outcome.runs, 2U);
-  EXPECT_THAT(conclude(report::Checks{{check}}).notes.back().text,
+  EXPECT_THAT(conclude(report::CheckResults{{check}}).notes.back().text,
               ::testing::HasSubstr("in fewer than 78% of them"));  // 0.22 * 0.22 < 5%
 }
 
@@ -66,20 +66,20 @@ TEST_F(SequentialCheck, ANaturallySlowRunIsNoAlarm) {
 }
 
 TEST_F(SequentialCheck, TwiceTheDetectionTimeFailsWithinFewRuns) {
-  const report::Check check = checked(detecting(kSecond), detecting(2 * kSecond), 2);
+  const report::CheckResult check = checked(detecting(kSecond), detecting(2 * kSecond), 2);
   EXPECT_EQ(check.verdict, Verdict::fail);
   EXPECT_EQ(check.result.outcome.runs, 4U);
 }
 
 TEST_F(SequentialCheck, AnOutlierOfTheBaselineHidesNoChangeInSomeRuns) {
-  const report::Check check = checked(
+  const report::CheckResult check = checked(
       detecting(kSecond),
       [](std::uint64_t seed, metrics::Outcome& run) {
         run.programs.value().measure("detection").add(seed % 3 == 0 ? 2 * kSecond : kSecond);
       },
       50);
   ASSERT_EQ(check.verdict, Verdict::fail);
-  EXPECT_THAT(report::change_text(*report::most_telling(check.changes)),
+  EXPECT_THAT(report::change_text(*report::most_informative(check.changes)),
               ::testing::ContainsRegex("p90 of the runs: 1.4.s before, 2s now"));
 }
 
@@ -91,19 +91,19 @@ TEST_F(SequentialCheck, OneNewFailureIsNoPass_ButOneNewWarningIs) {
 
 TEST_F(SequentialCheck, ABaselineThatIsTooSmallIsToldToGrow) {
   has_full_baseline_ = false;
-  const report::Check check = checked(detecting(6 * kSecond), detecting(26 * kSecond), 5);
+  const report::CheckResult check = checked(detecting(6 * kSecond), detecting(26 * kSecond), 5);
   EXPECT_EQ(check.verdict, Verdict::inconclusive);
   EXPECT_THAT(check.reasons, ::testing::ElementsAre(::testing::EndsWith("--update --repeat 50")));
 }
 
 TEST_F(SequentialCheck, AFixGetsTheRunsThatShowIt_AndAnOldFailureIsCalledOld) {
   const Build failing = [](std::uint64_t seed, metrics::Outcome& run) {
-    if (seed % 4 == 0) add_finding(run, "", {.text = "odd", .flaw = {"odd", ""}});
+    if (seed % 4 == 0) add_finding(run, "", {.text = "odd", .kind = {"odd", ""}});
   };
-  const auto text_of = [](const report::Check& check) {
-    return to_text(report::Checks{{check}}, {conclude(report::Checks{{check}})});
+  const auto text_of = [](const report::CheckResult& check) {
+    return to_text(report::CheckResults{{check}}, {conclude(report::CheckResults{{check}})});
   };
-  const report::Check fixed = checked(failing, finding("", 0), 6);
+  const report::CheckResult fixed = checked(failing, finding("", 0), 6);
   EXPECT_EQ(fixed.verdict, Verdict::pass);
   EXPECT_THAT(text_of(fixed), ::testing::ContainsRegex("odd +50 of 200 +0 of 24 +fixed"));
   EXPECT_THAT(text_of(checked(failing, failing, 6)),
@@ -119,23 +119,23 @@ TEST_F(SequentialCheck, MoreTrafficSkipsNoScenario_AndOnlyOneGetsFurtherRuns) {
     run.messages.sent = sent;
     return run;
   });
-  Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
-                     .keys = {},
-                     .runs = 6,
-                     .adds_runs = true};
-  work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
+  CheckJob work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+                   .keys = {},
+                   .runs = 6,
+                   .adds_runs = true};
+  work.before = measure_baseline(runner, {work}, {}, {}).at(0).entry;
   packets = 500;
-  const std::vector<Checked> both = check(runner, {work, work}, {});
+  const std::vector<CheckJobResult> both = check(runner, {work, work}, {});
   EXPECT_EQ(both[0].check.value().verdict, Verdict::fail);
   EXPECT_EQ(both[1].check.value().result.outcome.runs, 6U);
-  EXPECT_EQ(report::most_telling(both[1].check.value().changes)->reason, regression::Reason::cut_short);
+  EXPECT_EQ(report::most_informative(both[1].check.value().changes)->reason, regression::Reason::cut_short);
 
   // Even slow runs all take place, since any scenario may show the gain that pays for the traffic.
   sent = 500;
   EXPECT_EQ(check(runner, {work, work}, {})[1].check.value().result.outcome.runs, 6U);
   // No scenario has a gain that could pay for so much.
   packets = 900;
-  const std::vector<Checked> excessive = check(runner, {work, work}, {});
+  const std::vector<CheckJobResult> excessive = check(runner, {work, work}, {});
   EXPECT_EQ(excessive[0].check.value().verdict, Verdict::fail);
   EXPECT_EQ(excessive[1].check.value().result.outcome.runs, 1U);
   packets = 100;
@@ -150,14 +150,14 @@ TEST(Score, IsTheExactProbabilityOfFisher) {
 
 TEST_F(SequentialCheck, AnInterruptionKeepsWhatIsDecided_AndPassesNothingElse) {
   ScriptedRunner runner([](const scenario::Scenario& each) { return outcome_with(each); });
-  Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
-                     .keys = {},
-                     .runs = 6,
-                     .adds_runs = true};
-  work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
+  CheckJob work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+                   .keys = {},
+                   .runs = 6,
+                   .adds_runs = true};
+  work.before = measure_baseline(runner, {work}, {}, {}).at(0).entry;
   // Each scenario gets two runs, and then the first one gets its other four.
   runner.interrupt_after = runner.started.size() + 11;
-  const std::vector<Checked> all = check(runner, {work, work, work}, {});
+  const std::vector<CheckJobResult> all = check(runner, {work, work, work}, {});
   EXPECT_EQ(all[0].check.value().verdict, Verdict::pass);
   EXPECT_THAT(all[1].check.value().reasons, ::testing::Contains(::testing::HasSubstr("interrupted")));
   EXPECT_EQ(all[2].check.value().verdict, Verdict::inconclusive);
@@ -168,18 +168,19 @@ TEST_F(SequentialCheck, AFrequentNewFailureIsDecidedAlthoughAnotherScenarioHasFa
   ScriptedRunner runner([&](const scenario::Scenario& each) {
     metrics::Outcome run = outcome_with(each);
     run.programs.value().measure("detection").add(is_new && each.name == "slow" ? kMinute : kSecond);
-    if (is_new && each.name != "slow" && each.seed % 2 == 0) add_finding(run, "missing", {.flaw = {"odd"}});
+    if (is_new && each.name != "slow" && each.seed % 2 == 0) add_finding(run, "missing", {.kind = {"odd"}});
     return run;
   });
-  Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
-                     .keys = {},
-                     .runs = 6,
-                     .adds_runs = true};
-  work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
+  CheckJob work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+                   .keys = {},
+                   .runs = 6,
+                   .adds_runs = true};
+  work.before = measure_baseline(runner, {work}, {}, {}).at(0).entry;
   std::vector both = {work, work};
   both[0].scenario.name = "slow";
   is_new = true;
-  for (const Checked& each : check(runner, both, {})) EXPECT_EQ(each.check.value().verdict, Verdict::fail);
+  for (const CheckJobResult& each : check(runner, both, {}))
+    EXPECT_EQ(each.check.value().verdict, Verdict::fail);
 }
 
 }  // namespace

@@ -12,7 +12,7 @@
 
 #include "compare/check.hpp"
 #include "compare/compared_runs.hpp"
-#include "compare/standing.hpp"
+#include "compare/relative_result.hpp"
 #include "runner/load.hpp"
 #include "runner/runner.hpp"
 #include "tests/report/formats.hpp"
@@ -40,7 +40,7 @@ class ServerReleases : public ::testing::Test {
       metrics::Outcome outcome = outcome_with(scenario);
       for (metrics::VersionRecord& version : outcome.versions) version.committed = latency;
       outcome.messages.bytes = static_cast<std::uint64_t>(bytes);
-      metrics::Programs& found = outcome.programs.value();
+      metrics::ProgramResult& found = outcome.programs.value();
       found.precision = precision;
       found.measure("packets").add(packets +
                                    packets * static_cast<std::int64_t>(scenario.seed * noise % 21) / 100);
@@ -73,24 +73,24 @@ members = { log = 'up (.+)', gone = 'down (.+)' })",
                              "it.toml", settings);
   }
 
-  static report::Check checked(const Release& before, const Release& now,
-                               const std::vector<std::string>& settings = {}) {
+  static report::CheckResult checked(const Release& before, const Release& now,
+                                     const std::vector<std::string>& settings = {}) {
     ScriptedRunner runner([&](const scenario::Scenario& each) {
       return each.programs.command == "old" ? before(each) : now(each);
     });
     const scenario::Scenario scenario = described(settings);
-    std::vector<Comparison> all = {{.scenario = scenario,
-                                    .keys = regression::rules_of(scenario),
-                                    .runs = kRunsOfRelease,
-                                    .against = true,
-                                    .older = described({"nodes.command=old"})}};
+    std::vector<CheckJob> all = {{.scenario = scenario,
+                                  .keys = regression::rules_of(scenario),
+                                  .runs = kRunsOfRelease,
+                                  .against = true,
+                                  .older = described({"nodes.command=old"})}};
     return check(runner, all, {}).at(0).check.value();
   }
 
-  static std::vector<std::string> worse_in(const report::Check& check) {
+  static std::vector<std::string> worse_in(const report::CheckResult& check) {
     std::vector<std::string> subjects;
     for (const regression::Change& change : check.changes)
-      if (change.is_worse()) subjects.push_back(change.subject);
+      if (change.is_worse()) subjects.push_back(change.name);
     return subjects;
   }
 
@@ -101,8 +101,8 @@ members = { log = 'up (.+)', gone = 'down (.+)' })",
     return {scenario, outcome, verdict::judge(scenario, outcome)};
   }
 
-  static report::Comparison compared(const Release& first, const Release& second) {
-    report::Comparison comparison;
+  static report::ComparisonResult compared(const Release& first, const Release& second) {
+    report::ComparisonResult comparison;
     for (const Release* release : {&first, &second})
       comparison.rows.push_back({.settings = {{"nodes.values.release", release == &first ? "old" : "new"}},
                                  .result = result_of(described(), *release, kRunsOfRelease)});
@@ -145,10 +145,10 @@ TEST_F(ServerReleases, HalfTheLatencyExcusesALittleMoreTraffic) {
 }
 
 TEST_F(ServerReleases, ADeathThatNobodyNoticesIsWorse_WithALowerBound) {
-  const report::Check check = checked({}, {.detection = 0});
+  const report::CheckResult check = checked({}, {.detection = 0});
   EXPECT_EQ(check.verdict, Verdict::fail);
   EXPECT_THAT(check.changes, ::testing::Contains(::testing::AllOf(
-                                 ::testing::Field(&regression::Change::subject, "detection"),
+                                 ::testing::Field(&regression::Change::name, "detection"),
                                  ::testing::Field(&regression::Change::status, regression::Status::worse),
                                  ::testing::Field(&regression::Change::now, 8 * kSecond),
                                  ::testing::Field(&regression::Change::is_lower_bound, true))));
@@ -156,7 +156,7 @@ TEST_F(ServerReleases, ADeathThatNobodyNoticesIsWorse_WithALowerBound) {
 
 TEST_F(ServerReleases, ReadsThatAreTooCoarseAreNoPassAndTheirAdviceFindsTheChange) {
   const Release coarse = {.latency = 500 * kMillisecond, .precision = 500 * kMillisecond};
-  const report::Check unsure = checked(coarse, coarse, {"clients.timed=false"});
+  const report::CheckResult unsure = checked(coarse, coarse, {"clients.timed=false"});
   EXPECT_EQ(unsure.verdict, Verdict::inconclusive);
   EXPECT_THAT(unsure.reasons, ::testing::Contains(::testing::HasSubstr("timed")));
   EXPECT_THAT(worse_in(checked({.latency = 200 * kMillisecond}, {}, {"clients.timed=true"})),
@@ -169,7 +169,7 @@ TEST_F(ServerReleases, AGateFailsARowThatOnlySendsMoreBytes) {
 }
 
 TEST_F(ServerReleases, AComparisonShowsBytesDetectionAndFalseDeaths) {
-  const report::Comparison comparison =
+  const report::ComparisonResult comparison =
       compared({.bytes = 123}, {.bytes = 789, .detection = 7 * kSecond, .false_deaths = 2});
   const std::string csv = to_csv(comparison);
   EXPECT_THAT(column(csv, "bytes"), ::testing::ElementsAre("123", "789"));

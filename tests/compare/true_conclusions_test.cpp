@@ -22,7 +22,7 @@ class TrueConclusions : public Searching {
   using Outcome = metrics::Outcome;
   using Scenario = scenario::Scenario;
 
-  TrueConclusions() { plan_ = {.subject = search::subject_of(server_and("")), .rounds = 0}; }
+  TrueConclusions() { plan_ = {.program = search::program_of(server_and("")), .rounds = 0}; }
 
   /// `more` continues [nodes].
   static Scenario server_and(const std::string& more) {
@@ -39,12 +39,12 @@ class TrueConclusions : public Searching {
 };
 
 TEST_F(TrueConclusions, ASignatureWithoutAFrameNamesOnlyASymptom) {
-  plan_.subject = search::subject_of(server_and("members = { log = 'up (.+)', gone = 'down (.+)' }"));
+  plan_.program = search::program_of(server_and("members = { log = 'up (.+)', gone = 'down (.+)' }"));
   plan_.only = {"late join"};
   for (const bool has_frame : {false, true}) {
     const Searched searched = tried([has_frame](const Scenario& scenario) {
       Outcome outcome = outcome_with(scenario);
-      metrics::Finding finding = {.text = "it stays alone", .flaw = {has_frame ? "crash" : "never-joins"}};
+      metrics::Finding finding = {.text = "it stays alone", .kind = {has_frame ? "crash" : "never-joins"}};
       if (has_frame) finding.frame = "welcome";
       if (!scenario.faults.empty()) add_finding(outcome, has_frame ? "crashes" : "mistaken", finding);
       return outcome;
@@ -56,29 +56,30 @@ TEST_F(TrueConclusions, ASignatureWithoutAFrameNamesOnlyASymptom) {
 TEST_F(TrueConclusions, AKnownLossIsNotOneThatTheProgramAllows) {
   plan_.only = {"partition"};
   const std::string signature = tried(loses_under_faults).example().signature;
-  plan_.subject.file.search.known[signature] = "reported";
+  plan_.program.file.search.known[signature] = "reported";
   const Searched known = tried(loses_under_faults);
   EXPECT_EQ(known.summary.verdict, verdict::Verdict::pass);
-  EXPECT_EQ(known.failures.at(0).bug.of, record::Item::Of::known_failure);
+  EXPECT_EQ(known.failures.at(0).bug.of, record::CoverageItem::Category::known_failure);
 
-  plan_.subject = search::subject_of(server_and("[[expect]]\nthat = 'missing == 0'\nseverity = 'warn'"));
+  plan_.program = search::program_of(server_and("[[expect]]\nthat = 'missing == 0'\nseverity = 'warn'"));
   EXPECT_TRUE(tried(loses_under_faults).failures.empty());
 }
 
 TEST_F(TrueConclusions, TheTestsBehindAFailureAreListedAsNotRun) {
   const record::Summary summary = tried(loses_under_faults).summary;
   const auto end_of = [&summary](const std::string& test) {
-    const auto line = std::ranges::find(summary.lines, test, &record::Line::test);
+    const auto line = std::ranges::find(summary.lines, test, &record::TestSummary::test);
     return line == summary.lines.end() ? std::nullopt : std::optional(line->end);
   };
-  EXPECT_EQ(end_of("partition"), record::Line::End::failed);
-  for (const char* test : {"loss", "flapping"}) EXPECT_EQ(end_of(test), record::Line::End::not_run) << test;
+  EXPECT_EQ(end_of("partition"), record::TestSummary::End::failed);
+  for (const char* test : {"loss", "flapping"})
+    EXPECT_EQ(end_of(test), record::TestSummary::End::not_run) << test;
 }
 
 TEST_F(TrueConclusions, MergedShardsWarnOnlyOfAnAssertionThatHeldInNone) {
   plan_.only = {"calm", std::string(search::kSearch)};
   plan_.rounds = 2;
-  std::vector<record::Record> parts;
+  std::vector<record::SearchRecord> parts;
   for (const std::uint32_t shard : {1U, 2U}) {
     plan_.shard = Shard{shard, 2};
     const auto script = [shard](const Scenario& scenario) {
@@ -93,31 +94,31 @@ TEST_F(TrueConclusions, MergedShardsWarnOnlyOfAnAssertionThatHeldInNone) {
   const record::Summary summary = record::summarize(parts[0]);
   const record::Bug* const warning = summary.warning(record::kNeverHeld);
   ASSERT_NE(warning, nullptr);
-  EXPECT_THAT(warning->example.text, ::testing::HasSubstr("compacts"));
-  EXPECT_THAT(warning->example.text, ::testing::Not(::testing::HasSubstr("splits")));
+  EXPECT_THAT(warning->reproducer.text, ::testing::HasSubstr("compacts"));
+  EXPECT_THAT(warning->reproducer.text, ::testing::Not(::testing::HasSubstr("splits")));
 }
 
 TEST_F(TrueConclusions, TheWaitOfAControlRunIsNoRecovery_ButTheSavedScenarioHasIt) {
   ScriptedRunner runner([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    metrics::Programs& found = outcome.programs.value();
-    found.add("outside", {.flaw = {"stays-outside"}, .excused = metrics::Finding::Excused()});
+    metrics::ProgramResult& found = outcome.programs.value();
+    found.add("outside", {.kind = {"stays-outside"}, .excused = metrics::Finding::Excused()});
     found.waits.of_controls = 4 * kMinute;
     return outcome;
   });
-  search::Confirmer confirmer(runner, plan_.subject, runner::nobody(), true);
-  const search::Confirmed run =
-      confirmer.test(search::test_named("empty folder", plan_.subject, 1), Purpose::fixed_test).value();
-  EXPECT_EQ(run.end, search::Confirmed::End::passes);
+  search::Confirmer confirmer(runner, plan_.program, runner::nobody(), true);
+  const search::Confirmation run =
+      confirmer.test(search::test_named("empty folder", plan_.program, 1), Purpose::fixed_test).value();
+  EXPECT_EQ(run.end, search::Confirmation::End::passes);
   EXPECT_FALSE(run.waited);
-  EXPECT_EQ(run.row.quiet(), 4 * kMinute);
+  EXPECT_EQ(run.test.quiet(), 4 * kMinute);
 }
 
 TEST_F(TrueConclusions, ATestThatKeepsAWarningFailsUntilTheWarningIsGone) {
   const auto with_islands = [](const Scenario& scenario, bool is_split) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs.value().measure("islands").add(0);
-    if (is_split) add_finding(outcome, "islands", {.text = "it is split", .flaw = {"islands"}, .node = 0});
+    if (is_split) add_finding(outcome, "islands", {.text = "it is split", .kind = {"islands"}, .node = 0});
     return outcome;
   };
   const Scenario warned =

@@ -23,8 +23,8 @@ using ::testing::IsEmpty;
 using ::testing::Pair;
 using Json = nlohmann::json;
 
-scenario::Known known() {
-  scenario::Known known;
+scenario::Registry known() {
+  scenario::Registry known;
   known.worlds = {"live"};
   known.endless = true;
   for (const faults::Kind& kind : faults::kinds()) known.faults.push_back(kind.known);
@@ -182,15 +182,15 @@ TEST_F(ApiTest, HasNoLatencyBeforeTheFirstCommit) {
 }
 
 TEST_F(ApiTest, TellsTheCommitLatency) {
-  metrics::Ledger ledger(1, metrics::Required::every_node, 5 * kSecond);
+  metrics::CommitCounter ledger(1, metrics::RequiredNodes::every_node, 5 * kSecond);
   ledger.open(1, 0);  // misses its deadline
-  ledger.learned(ledger.open(2, 0), 0, kSecond);
+  ledger.record_learning(ledger.open(2, 0), 0, kSecond);
   ledger.settle(ledger.open(3, 0), kSecond);  // dies out
-  const Slot slow = ledger.open(4, kSecond);
+  const VersionIndex slow = ledger.open(4, kSecond);
   cluster_.measured.update(ledger, kSecond);
   EXPECT_EQ(cluster_.measured.lost(), 1U);
-  ledger.learned(ledger.open(5, kSecond), 0, kSecond + 2'500);
-  ledger.learned(slow, 0, kSecond + 2'501);
+  ledger.record_learning(ledger.open(5, kSecond), 0, kSecond + 2'500);
+  ledger.record_learning(slow, 0, kSecond + 2'501);
   ledger.open(6, 2 * kSecond);  // is still on its way
   cluster_.measured.update(ledger, 6 * kSecond);
 
@@ -443,8 +443,8 @@ TEST_F(ApiTest, HeadIsAnsweredAsGetIs) {
 }
 
 TEST_F(ApiTest, ABodyMayHaveItsLimitAndNoMore) {
-  EXPECT_EQ(ask("POST", "/nodes/3/pause", "{}" + std::string(kMostBody - 2, ' ')).status, 200);
-  const Response refused = ask("POST", "/nodes/3/resume", "{}" + std::string(kMostBody - 1, ' '));
+  EXPECT_EQ(ask("POST", "/nodes/3/pause", "{}" + std::string(kMaxBody - 2, ' ')).status, 200);
+  const Response refused = ask("POST", "/nodes/3/resume", "{}" + std::string(kMaxBody - 1, ' '));
   EXPECT_EQ(refused.status, 413);
   EXPECT_EQ(first_error(refused)["allowed"], "at most 1048576 bytes");
   EXPECT_THAT(cluster_.paused, ElementsAre(3));

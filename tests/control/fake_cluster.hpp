@@ -8,7 +8,7 @@
 namespace hearsay::control {
 
 /// A cluster that only remembers what was done to it.
-class FakeCluster final : public Controlled {
+class FakeCluster final : public ControlledCluster {
  public:
   explicit FakeCluster(NodeId nodes) : nodes_(nodes) {}
 
@@ -23,7 +23,7 @@ class FakeCluster final : public Controlled {
             .messages = {}};
   }
   const metrics::CommitLatencies& latencies() override { return measured; }
-  std::vector<metrics::Evidence> evidence() override { return seen; }
+  std::vector<metrics::FaultHits> fault_hits() override { return seen; }
   void replace_faults(const std::vector<scenario::Fault>& next, Tick) override {
     faults = next;
     ++replaced;
@@ -42,7 +42,7 @@ class FakeCluster final : public Controlled {
 
   Tick now = 0;
   std::vector<scenario::Fault> faults;
-  std::vector<metrics::Evidence> seen;
+  std::vector<metrics::FaultHits> seen;
   metrics::CommitLatencies measured;
   int replaced = 0;
   std::set<NodeId> down;

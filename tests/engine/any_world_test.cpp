@@ -27,7 +27,7 @@ class AnyWorld {
   /// Runs for some time, or to the end.
   void run() {
     constexpr int kSteps = 1'000;
-    for (int step = 0; step < kSteps && !engine_.done() && clock_ <= engine_.end(); ++step) {
+    for (int step = 0; step < kSteps && !engine_.is_done() && clock_ <= engine_.end(); ++step) {
       catch_up();
       deliver();
       if (chance(10)) hear_client();
@@ -40,8 +40,9 @@ class AnyWorld {
   }
 
   void expect_balanced() {
-    EXPECT_EQ(engine_.ledger().messages().in_flight, under_way_.size() + engine_.messages_here());
-    const metrics::Messages messages = engine_.finish(false).messages;
+    EXPECT_EQ(engine_.commit_counter().messages().in_flight,
+              under_way_.size() + engine_.count_queued_messages());
+    const metrics::MessageCounts messages = engine_.finish(false).messages;
     EXPECT_EQ(messages.sent, messages.delivered + messages.dropped + messages.failed + messages.in_flight);
   }
 
@@ -52,7 +53,7 @@ class AnyWorld {
 
   /// A message that is cut never arrives: the account already counts it as dropped.
   void catch_up() {
-    for (auto taken = engine_.take(clock_); !taken.empty(); taken = engine_.take(clock_)) {
+    for (auto taken = engine_.take_due(clock_); !taken.empty(); taken = engine_.take_due(clock_)) {
       std::vector<Event> due(taken.begin(), taken.end());
       const auto messages = std::partition(due.begin(), due.end(), [](const Event& event) {
         return event.kind != Event::Kind::message || event.is_answer;
@@ -72,7 +73,7 @@ class AnyWorld {
     under_way_.erase(arrived, under_way_.end());
     for (Event& message : messages) {
       message.cut = chance(20) || !engine_.nodes().is_up(message.node);
-      message.attended = true;
+      message.has_waited = true;
       if (message.cut) {
         engine_.apply_events(clock_, {&message, 1});
         continue;
@@ -85,10 +86,10 @@ class AnyWorld {
 
   /// Some bodies arrive damaged, or with another version.
   std::optional<protocol::Payload> body_of(const Event& message) {
-    if (message.garbled || chance(30)) return std::nullopt;
-    protocol::Payload body = engine_.payloads().read(message.what);
-    if (engine_.ledger().opened() > 0 && chance(20))
-      body.tells = Versions(static_cast<Slot>(below(engine_.ledger().opened())));
+    if (message.is_corrupted || chance(30)) return std::nullopt;
+    protocol::Payload body = engine_.payloads().read(message.content);
+    if (engine_.commit_counter().count_opened() > 0 && chance(20))
+      body.carries = Versions(static_cast<VersionIndex>(below(engine_.commit_counter().count_opened())));
     return body;
   }
 
@@ -96,11 +97,11 @@ class AnyWorld {
     const NodeId node = any_node();
     if (!engine_.nodes().is_up(node)) return;
     const Version number = 1 + below(20);
-    std::optional<Slot> version = engine_.ledger().find(number);
+    std::optional<VersionIndex> version = engine_.commit_counter().find(number);
     if (!version) version = engine_.open_foreign(number, clock_);
-    const Versions known(static_cast<Slot>(below(engine_.ledger().opened())));
+    const Versions known(static_cast<VersionIndex>(below(engine_.commit_counter().count_opened())));
     engine_.receive_external(clock_, node,
-                             {.tells = Versions(version.value()), .holds = known, .wants = known});
+                             {.carries = Versions(version.value()), .holds = known, .wants = known});
   }
 
   void kill_or_restart() {

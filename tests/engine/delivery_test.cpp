@@ -100,35 +100,35 @@ class Trouble {
 class Run {
  public:
   explicit Run(const std::string& toml)
-      : scenario_(testing::written(toml)), engine_(scenario_, {.least_latency = kMicrosecond}, observer_) {}
+      : scenario_(testing::written(toml)), engine_(scenario_, {.min_latency = kMicrosecond}, observer_) {}
 
   void go_on_until(Tick until) {
-    for (auto due = engine_.take(until); !due.empty(); due = engine_.take(until))
+    for (auto due = engine_.take_due(until); !due.empty(); due = engine_.take_due(until))
       engine_.apply_events(due.front().at, due);
   }
 
   /// The versions that at least one node holds that is up.
-  std::vector<Slot> held() const {
-    std::vector<Slot> held;
-    for (Slot version = 0; version < engine_.ledger().opened(); ++version)
+  std::vector<VersionIndex> held() const {
+    std::vector<VersionIndex> held;
+    for (VersionIndex version = 0; version < engine_.commit_counter().count_opened(); ++version)
       if (holders(version) > 0) held.push_back(version);
     return held;
   }
 
   /// Whether all nodes that are up hold these versions.
-  bool delivered(const std::vector<Slot>& versions) const {
-    return std::ranges::all_of(versions, [this](Slot version) { return holders(version) == up(); });
+  bool delivered(const std::vector<VersionIndex>& versions) const {
+    return std::ranges::all_of(versions, [this](VersionIndex version) { return holders(version) == up(); });
   }
 
-  bool published_all() const { return engine_.ledger().opened() == scenario_.publish.versions; }
+  bool published_all() const { return engine_.commit_counter().count_opened() == scenario_.publish.versions; }
   Tick end() const { return engine_.end(); }
 
  private:
   NodeId up() const {
     return count([](NodeId) { return true; });
   }
-  NodeId holders(Slot version) const {
-    return count([&](NodeId node) { return engine_.ledger().holds(version, node); });
+  NodeId holders(VersionIndex version) const {
+    return count([&](NodeId node) { return engine_.commit_counter().holds(version, node); });
   }
   template <typename Counts>
   NodeId count(Counts counts) const {
@@ -147,7 +147,7 @@ class Run {
 bool keeps_promise(const std::string& toml) {
   Run run(toml);
   run.go_on_until(kHealed);
-  const std::vector<Slot> held = run.held();
+  const std::vector<VersionIndex> held = run.held();
   for (Tick at = kHealed; at < run.end(); at += 2 * kSecond) {
     run.go_on_until(at);
     if (run.published_all() && run.delivered(held) && run.delivered(run.held())) return true;
@@ -179,8 +179,9 @@ TEST(Delivery, OnlyAVersionThatNobodyHoldsIsLost) {
     scenario.cluster.commit = scenario::CommitRule::alive;
     Observer observer;
     for (const metrics::VersionRecord& version : sim::run(scenario, observer).versions)
-      ASSERT_TRUE(version.end == metrics::End::committed || version.holding == 0) << version.version << '\n'
-                                                                                  << toml;
+      ASSERT_TRUE(version.end == metrics::VersionEnd::committed || version.holding == 0)
+          << version.version << '\n'
+          << toml;
   });
 }
 

@@ -31,13 +31,13 @@ TEST(Engine, WhatAllLearnedTookItsExactNumberOfMessages) {
   const metrics::Outcome outcome = VirtualWorld(kSix).run();
   ASSERT_EQ(outcome.versions.size(), 20U);
   for (const metrics::VersionRecord& version : outcome.versions) {
-    EXPECT_EQ(version.end, metrics::End::committed);
+    EXPECT_EQ(version.end, metrics::VersionEnd::committed);
     EXPECT_EQ(version.sent, 6U * 5 * 3 + 3);
   }
   EXPECT_EQ(outcome.messages.sent, 20U * 93);
   EXPECT_EQ(outcome.messages.delivered, 20U * 93);
   EXPECT_EQ(outcome.messages.in_flight, 0U);
-  EXPECT_EQ(outcome.unit, metrics::Unit::version);
+  EXPECT_EQ(outcome.unit, metrics::SamplingUnit::version);
 }
 
 TEST(Engine, ThePublishMayHaveAFanoutOfItsOwn) {
@@ -79,7 +79,8 @@ RC_GTEST_PROP(Engine, EveryNodeThatLearnedSentAllItsRounds, ()) {
       scenario.gossip.get<std::uint64_t>("fanout") * scenario.gossip.get<std::uint64_t>("rounds");
   for (const metrics::VersionRecord& version : outcome.versions) {
     RC_ASSERT(version.sent == scenario.publish.fanout + version.learnings * a_node);
-    RC_ASSERT((version.end == metrics::End::committed) == (version.learnings == scenario.cluster.nodes));
+    RC_ASSERT((version.end == metrics::VersionEnd::committed) ==
+              (version.learnings == scenario.cluster.nodes));
   }
   RC_ASSERT(outcome.messages.in_flight == 0U);
   RC_ASSERT(outcome.messages.sent == outcome.messages.delivered + outcome.messages.dropped);
@@ -92,7 +93,7 @@ using Arrivals = std::map<std::pair<Version, NodeId>, Tick>;
 Arrivals first_arrivals(const std::vector<metrics::Event>& sent) {
   Arrivals first;
   for (const metrics::Event& message : sent) {
-    if (message.fate != kGoesOn) continue;
+    if (message.fault != kNoFault) continue;
     const auto [entry, fresh] =
         first.try_emplace({message.version, message.to}, message.at + message.duration);
     if (!fresh) entry->second = std::min(entry->second, message.at + message.duration);
@@ -131,7 +132,7 @@ TEST(Engine, WhoLearnsDoesNotDependOnTiming) {
   const metrics::Outcome one = run("1ms", "interval = \"10ms\"");
   std::uint64_t lost = 0;
   for (const metrics::VersionRecord& version : one.versions)
-    lost += version.end == metrics::End::lost ? 1 : 0;
+    lost += version.end == metrics::VersionEnd::lost ? 1 : 0;
   ASSERT_GT(lost, 0U);
   ASSERT_LT(lost, 50U);
   for (const metrics::Outcome& other :
@@ -197,17 +198,17 @@ TEST(Engine, WhatHoldsBackIsCountedAndLatencyIsNot) {
 TEST(Engine, TheAccountIsWholeBeforeTheEndToo) {
   VirtualWorld world(kSix + "[[fault]]\nname = \"slow\"\nkind = \"delay\"\ndelay = \"5ms\"\n");
   world.pass(500 * kMillisecond);
-  EXPECT_EQ(world.engine().ledger().messages().delayed, world.sent().size());
-  EXPECT_EQ(world.engine().ledger().messages().sent, world.sent().size());
+  EXPECT_EQ(world.engine().commit_counter().messages().delayed, world.sent().size());
+  EXPECT_EQ(world.engine().commit_counter().messages().sent, world.sent().size());
 }
 
 TEST(Engine, TwoRandomChoicesMakeTheRunTheUnit) {
   const auto unit = [](const std::string& selectors) {
     return VirtualWorld(kSix + kLossy + selectors).run().unit;
   };
-  EXPECT_EQ(unit("from = [0, 1]"), metrics::Unit::version);
-  EXPECT_EQ(unit("from = { count = 2 }"), metrics::Unit::version);
-  EXPECT_EQ(unit("from = { count = 2 }\nto = { count = 2 }"), metrics::Unit::run);
+  EXPECT_EQ(unit("from = [0, 1]"), metrics::SamplingUnit::version);
+  EXPECT_EQ(unit("from = { count = 2 }"), metrics::SamplingUnit::version);
+  EXPECT_EQ(unit("from = { count = 2 }\nto = { count = 2 }"), metrics::SamplingUnit::run);
 }
 
 TEST(Engine, AnEndlessRunPublishesOnAndOn) {
@@ -217,7 +218,7 @@ TEST(Engine, AnEndlessRunPublishesOnAndOn) {
   VirtualWorld world(scenario);
   world.pass(50 * kSecond);
   EXPECT_EQ(world.publishes().size(), 50U);
-  EXPECT_FALSE(world.engine().done());
+  EXPECT_FALSE(world.engine().is_done());
   EXPECT_EQ(world.engine().end(), kNever);
 }
 

@@ -14,8 +14,8 @@ TEST(Example, SpreadsAVersion) {
       testing::written("cluster.nodes = 10\ngossip.fanout = 10\npublish.versions = 1\n");
   Observer observer;
   Engine engine(scenario, {}, observer, protocol::flood().make(scenario.gossip));
-  while (!engine.done()) {
-    const std::span<Event> due = engine.take(engine.end());
+  while (!engine.is_done()) {
+    const std::span<Event> due = engine.take_due(engine.end());
     engine.apply_events(due.front().at, due);
   }
   const metrics::Outcome outcome = engine.finish(false);

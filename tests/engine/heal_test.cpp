@@ -32,7 +32,7 @@ std::string any_node_fault(int name) {
 /// How many messages should have reached their receivers by now.
 std::size_t due_until_now(const VirtualWorld& world) {
   return static_cast<std::size_t>(std::ranges::count_if(world.sent(), [&](const metrics::Event& message) {
-    return message.fate == kGoesOn && message.at + message.duration <= world.now();
+    return message.fault == kNoFault && message.at + message.duration <= world.now();
   }));
 }
 
@@ -53,7 +53,7 @@ publish = {{ versions = 9, interval = "{}us", deadline = "1h" }}
   for (int faults = any_number(1, 5); faults > 0; --faults) toml += any_node_fault(faults);
   VirtualWorld world(toml);
   world.pass(200);
-  const Nodes& nodes = world.engine().nodes();
+  const NodeStates& nodes = world.engine().nodes();
   RC_ASSERT(nodes.all_attend());
   for (NodeId node = 0; node < 4; ++node) {
     RC_ASSERT(nodes.is_up(node));

@@ -1,4 +1,4 @@
-#include "gossip/engine/holdings.hpp"
+#include "gossip/engine/held_versions.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -10,28 +10,28 @@
 namespace hearsay::engine {
 namespace {
 
-// The first question comes at a random time, so the sets are built from any state of the ledger.
+// The first question comes at a random time, so the sets are built from any state of the commit counter.
 RC_GTEST_PROP(Holdings, AgreeWithTheLedger, ()) {
   constexpr NodeId kNodes = 2;
-  constexpr Slot kSlots = 6;
+  constexpr VersionIndex kSlots = 6;
   constexpr int kSteps = 80;
-  metrics::Ledger ledger(kNodes, metrics::Required::every_node, kSecond);
-  Holdings holdings(kNodes, ledger);
-  for (Slot slot = 0; slot < kSlots; ++slot) ledger.open(Version{slot} + 1, 0);
+  metrics::CommitCounter ledger(kNodes, metrics::RequiredNodes::every_node, kSecond);
+  HeldVersions holdings(kNodes, ledger);
+  for (VersionIndex slot = 0; slot < kSlots; ++slot) ledger.open(Version{slot} + 1, 0);
   std::uint32_t notes[kNodes][kSlots] = {};
   const int first_question = *rc::gen::inRange(0, kSteps);
   for (int step = 0; step < kSteps; ++step) {
     const NodeId node = *rc::gen::element<NodeId>(0U, 1U);
-    const Slot slot = *rc::gen::resize(rc::kNominalSize, rc::gen::inRange<Slot>(0, kSlots));
+    const VersionIndex slot = *rc::gen::resize(rc::kNominalSize, rc::gen::inRange<VersionIndex>(0, kSlots));
     const int what = *rc::gen::weightedElement<int>({{10, 0}, {10, 1}, {2, 2}, {1, 3}});
     if (what == 0 && !ledger.settled(slot) && !ledger.holds(slot, node)) {
-      ledger.learned(slot, node, 0);
+      ledger.record_learning(slot, node, 0);
       holdings.learned(slot, node);
     } else if (what == 1) {
       holdings.note(slot, node) = notes[node][slot] = *rc::gen::element(0U, 7U);
     } else if (what == 2) {
       const bool wipe = *rc::gen::element(false, true);
-      if (wipe) ledger.wiped(node);
+      if (wipe) ledger.record_wipe(node);
       holdings.went_down(node, wipe);
       for (std::uint32_t& note : notes[node]) note = 0;
     } else if (what == 3 && !ledger.settled(slot)) {
@@ -39,7 +39,7 @@ RC_GTEST_PROP(Holdings, AgreeWithTheLedger, ()) {
       ledger.release(slot, true);
       holdings.released(slot);
     }
-    for (Slot each = 0; step >= first_question && each < kSlots; ++each) {
+    for (VersionIndex each = 0; step >= first_question && each < kSlots; ++each) {
       RC_ASSERT(holdings.held(node).has(each) == ledger.holds(each, node));
       RC_ASSERT(holdings.noted(node).has(each) == (ledger.holds(each, node) && notes[node][each] != 0));
     }

@@ -57,7 +57,7 @@ class InboxTest : public ::testing::Test {
   }
 
   Steady steady_{10};
-  Nodes nodes_{4};
+  NodeStates nodes_{4};
   Inbox<std::string> inbox_{nodes_};
 };
 

@@ -28,10 +28,11 @@ std::string kill(const std::string& at, const std::string& more) {
 }
 
 /// When node 0 sent its batches, and in which life.
-std::vector<std::pair<Tick, Life>> batches_of_node_0(const VirtualWorld& world) {
-  std::vector<std::pair<Tick, Life>> batches;
+std::vector<std::pair<Tick, Incarnation>> batches_of_node_0(const VirtualWorld& world) {
+  std::vector<std::pair<Tick, Incarnation>> batches;
   for (const metrics::Event& message : world.sent())
-    if (message.from == 0 && message.to == 0) batches.emplace_back(message.at / kMillisecond, message.life);
+    if (message.from == 0 && message.to == 0)
+      batches.emplace_back(message.at / kMillisecond, message.incarnation);
   return batches;
 }
 
@@ -73,7 +74,7 @@ TEST(KillInARun, OneThatWasWipedLearnsAfreshInItsNextLife) {
   EXPECT_EQ(outcome.messages.failed, 2U);
   EXPECT_EQ(outcome.versions[0].learnings, 4U);
   EXPECT_EQ(outcome.versions[0].latency(), kMillisecond) << "a commit is final";
-  EXPECT_EQ(world.engine().ledger().life(0), 1U);
+  EXPECT_EQ(world.engine().commit_counter().incarnation(0), 1U);
 }
 
 // A wiped node gets the old version back, and would tell it in five rounds of 1 s. It is killed before that,
@@ -92,12 +93,13 @@ restart_after = "100ms"
 )");
   world.pass(80 * kSecond - 1);
   EXPECT_EQ(world.changes().size(), 2U * 400);
-  EXPECT_GE(world.engine().ledger().record(0).learnings, 380U) << "it lacked the version most of the time";
+  EXPECT_GE(world.engine().commit_counter().record(0).learnings, 380U)
+      << "it lacked the version most of the time";
 }
 
 TEST(KillInARun, AWipedOneThatNobodyTellsAgainHoldsNothing) {
   const metrics::Outcome outcome = VirtualWorld(kill("1021500us", "restart_after = \"10ms\"")).run();
-  EXPECT_EQ(outcome.versions[0].end, metrics::End::committed);
+  EXPECT_EQ(outcome.versions[0].end, metrics::VersionEnd::committed);
   EXPECT_EQ(outcome.versions[0].holding, 2U);
 }
 

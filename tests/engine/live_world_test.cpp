@@ -39,13 +39,13 @@ class FakeNetwork {
 /// A live world without its sockets. The engine hears of a message when it has really arrived, and of other
 /// events when the clock has reached them. The machine reads the clock at least every `most_late`.
 metrics::Outcome run_live(const scenario::Scenario& scenario, Observer& observer, Duration most_late = 300) {
-  const World live = {.has_sockets = true};
+  const WorldTraits live = {.has_sockets = true};
   Engine engine(scenario, live, observer);
   FakeNetwork network;
   std::mt19937 random(2);
   Tick clock = 0;
-  for (; !engine.done() && clock <= engine.end(); clock += 1 + Tick(random()) % most_late) {
-    for (std::span<Event> due = engine.take(clock); !due.empty(); due = engine.take(clock)) {
+  for (; !engine.is_done() && clock <= engine.end(); clock += 1 + Tick(random()) % most_late) {
+    for (std::span<Event> due = engine.take_due(clock); !due.empty(); due = engine.take_due(clock)) {
       const auto messages = std::partition(due.begin(), due.end(), [](const Event& event) {
         return event.kind != Event::Kind::message || event.is_answer;
       });
@@ -122,7 +122,7 @@ TEST(LiveWorld, ANodeThatIsBehindDoesOneRoundAtATime) {
       "publish.interval = \"1h\"");
   Engine engine(scenario, {.has_sockets = true}, nodes);
   const Tick now = 10 * kSecond;
-  for (std::span<Event> due = engine.take(now); !due.empty(); due = engine.take(now)) {
+  for (std::span<Event> due = engine.take_due(now); !due.empty(); due = engine.take_due(now)) {
     const auto messages = std::partition(
         due.begin(), due.end(), [](const Event& event) { return event.kind != Event::Kind::message; });
     const int before = nodes.sent;

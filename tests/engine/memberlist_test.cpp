@@ -65,7 +65,7 @@ TEST(Memberlist, OnlyExchangesCarryAVersionThatFitsInNoPacket) {
   const std::string publish = one_writer(1, "1s", "10m");
   EXPECT_EQ(like_serf(5, "size = 1400\nexchange = '0s'", publish).messages.sent, 0U);
   const metrics::VersionRecord version = like_serf(5, "size = 1400", publish).versions[0];
-  EXPECT_EQ(version.end, metrics::End::committed);
+  EXPECT_EQ(version.end, metrics::VersionEnd::committed);
   EXPECT_EQ(version.sent, 4U) << "once to each other node";
 }
 

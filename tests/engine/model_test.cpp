@@ -24,7 +24,7 @@ class Replay {
     for (const Change& change : world.changes()) instants[change.at].changes.push_back(change);
     for (const metrics::Event& message : world.sent()) {
       instants[message.at].sent.push_back(message);
-      if (message.fate == kGoesOn) instants[message.at + message.duration].arrivals.push_back(message);
+      if (message.fault == kNoFault) instants[message.at + message.duration].arrivals.push_back(message);
     }
     for (const auto& [at, instant] : instants)
       if (at <= world.now()) pass(at, instant);
@@ -95,13 +95,13 @@ class Replay {
     if (message.from == kInitiator) return;
     RC_ASSERT(up_.contains(message.from));
     RC_ASSERT(holders_[message.version].contains(message.from));
-    RC_ASSERT(message.life == lives_[message.from]);
+    RC_ASSERT(message.incarnation == lives_[message.from]);
   }
 
   const scenario::Scenario& scenario_;
   bool wipes_;
   std::set<NodeId> up_;
-  std::map<NodeId, Life> lives_;
+  std::map<NodeId, Incarnation> lives_;
   std::map<Version, std::set<NodeId>> holders_;
   std::map<Version, Tick> committed_;
   std::map<Version, std::uint64_t> learnings_;
@@ -175,7 +175,7 @@ RC_GTEST_PROP(Engine, AgreesWithAReplayOfWhatWasSent, ()) {
   const scenario::Scenario scenario = any_deadly_scenario();
   VirtualWorld world(scenario);
   const metrics::Outcome outcome = world.run();
-  const metrics::Messages& messages = outcome.messages;
+  const metrics::MessageCounts& messages = outcome.messages;
   RC_ASSERT(messages.sent == messages.delivered + messages.dropped + messages.failed + messages.in_flight);
   RC_ASSERT(messages.sent == world.sent().size());
   Replay(scenario, world).expect(outcome);

@@ -20,27 +20,27 @@ Network network_of(std::optional<DurationModel> latency, const std::string& toml
                    Duration least = 0) {
   const scenario::Scenario scenario =
       testing::written("seed = " + std::to_string(seed) + "\ncluster.nodes = 100\n" + toml);
-  return Network(scenario, {.latency = latency, .least_latency = least});
+  return Network(scenario, {.latency = latency, .min_latency = least});
 }
 
 /// Four messages of every node to node 0, judged.
-Batch judged(Network& network, Version version = 1) {
+MessageBatch judged(Network& network, Version version = 1) {
   std::vector<testing::Sender> senders;
   for (NodeId node = 0; node < kNodes; ++node) senders.push_back({.from = node});
-  Batch batch = testing::batch_of(senders, {.fanout = 4, .version = version});
+  MessageBatch batch = testing::batch_of(senders, {.fanout = 4, .version = version});
   network.judge(batch);
   return batch;
 }
 
 TEST(Network, WithoutLatencyMessagesAreThereAtOnce) {
   Network network = network_of({});
-  const Batch batch = judged(network);
+  const MessageBatch batch = judged(network);
   for (const std::uint32_t delay : batch.delay()) EXPECT_EQ(delay, 0U);
 }
 
 TEST(Network, AConstantLatencyIsThatOfEveryMessage) {
   Network network = network_of(DurationModel{.low = 7, .high = 7});
-  const Batch batch = judged(network);
+  const MessageBatch batch = judged(network);
   for (const std::uint32_t delay : batch.delay()) EXPECT_EQ(delay, 7U);
   EXPECT_EQ(batch.delayed(), 0U);
 }
@@ -50,14 +50,14 @@ TEST(NetworkStatistics, ARangeIsUniformEndsIncluded) {
   Network network = network_of(DurationModel{.low = 10, .high = 14});
   std::vector<std::uint64_t> counts(5);
   for (Version version = 1; version <= 1000; ++version) {
-    const Batch batch = judged(network, version);
+    const MessageBatch batch = judged(network, version);
     for (const std::uint32_t delay : batch.delay()) ++counts.at(delay - 10);
   }
   EXPECT_GT(testing::uniform_p_value(counts), testing::kFalseAlarm);
 }
 
 std::vector<std::uint32_t> delays(Network network) {
-  const Batch batch = judged(network);
+  const MessageBatch batch = judged(network);
   return {batch.delay().begin(), batch.delay().end()};
 }
 
@@ -69,42 +69,42 @@ TEST(Network, LatenciesAreDrawnByTheSeed) {
 
 TEST(Network, TheScenarioBeatsTheWorld) {
   Network network = network_of(DurationModel{.low = 7, .high = 7}, "network.latency = \"5us\"\n");
-  const Batch batch = judged(network);
+  const MessageBatch batch = judged(network);
   for (const std::uint32_t delay : batch.delay()) EXPECT_EQ(delay, 5U);
 }
 
 TEST(Network, NoMessageTakesLessThanTheWorldAllows) {
   for (const std::string latency : {"0us", "0us..3us"}) {
     Network network = network_of({}, "network.latency = \"" + latency + "\"\n", 1, 2);
-    EXPECT_EQ(network.least_latency(), 2);
-    const Batch batch = judged(network);
+    EXPECT_EQ(network.min_latency(), 2);
+    const MessageBatch batch = judged(network);
     for (const std::uint32_t delay : batch.delay()) EXPECT_GE(delay, 2U);
   }
 }
 
 TEST(Network, TellsTheLeastThatAnyMessageTakes) {
-  EXPECT_EQ(network_of({}).least_latency(), 0);
-  EXPECT_EQ(network_of(DurationModel{.low = 7, .high = 9}).least_latency(), 7);
+  EXPECT_EQ(network_of({}).min_latency(), 0);
+  EXPECT_EQ(network_of(DurationModel{.low = 7, .high = 9}).min_latency(), 7);
   const std::string group = "network.group = [{ nodes = 1, latency = \"5us\" }]\n";
-  EXPECT_EQ(network_of({}, group).least_latency(), 0);
-  EXPECT_EQ(network_of(DurationModel{.low = 7, .high = 9}, group).least_latency(), 5);
+  EXPECT_EQ(network_of({}, group).min_latency(), 0);
+  EXPECT_EQ(network_of(DurationModel{.low = 7, .high = 9}, group).min_latency(), 5);
   EXPECT_EQ(
-      network_of({}, "network.latency = { distribution = \"exponential\", mean = \"1s\" }\n").least_latency(),
+      network_of({}, "network.latency = { distribution = \"exponential\", mean = \"1s\" }\n").min_latency(),
       0);
 }
 
 /// Every node and the initiator (as number 100) send to nodes 0, 1, ... fanout - 1.
-Batch to_the_first(Network& network, std::uint32_t fanout) {
+MessageBatch to_the_first(Network& network, std::uint32_t fanout) {
   std::vector<testing::Sender> senders;
   for (NodeId node = 0; node < kNodes; ++node) senders.push_back({.from = node});
   senders.push_back({.from = kInitiator});
-  Batch batch = testing::batch_of(senders, {.fanout = fanout});
+  MessageBatch batch = testing::batch_of(senders, {.fanout = fanout});
   for (std::size_t i = 0; i < batch.size(); ++i) batch.to()[i] = batch.index(i);
   network.judge(batch);
   return batch;
 }
 
-std::uint32_t delay_between(const Batch& to_the_first, NodeId from, NodeId to) {
+std::uint32_t delay_between(const MessageBatch& to_the_first, NodeId from, NodeId to) {
   return to_the_first.delay()[to * (kNodes + 1) + from];
 }
 
@@ -116,7 +116,7 @@ TEST(Network, TheFirstGroupOfAMessageDecides) {
       "[[network.group]]\nnodes = [\"0..1\", \"50..51\"]\nlatency = \"20us\"\n"
       "[[network.group]]\nbetween = [1, [2, 60]]\nlatency = \"30us\"\n";
   Network network = network_of(DurationModel{.low = 7, .high = 7}, groups);
-  const Batch batch = to_the_first(network, 3);
+  const MessageBatch batch = to_the_first(network, 3);
   const auto delay = [&](NodeId from, NodeId to) { return delay_between(batch, from, to); };
   EXPECT_EQ(delay(0, 0), 10U) << "to itself";
   EXPECT_EQ(delay(50, 0), 10U) << "both groups contain this link";
@@ -134,7 +134,7 @@ TEST(Network, TheFirstGroupOfAMessageDecides) {
 TEST(Network, TheInitiatorBelongsToNoGroup) {
   Network network = network_of(DurationModel{.low = 7, .high = 7},
                                "network.group = [{ nodes = \"*\", latency = \"20us\" }]");
-  const Batch batch = to_the_first(network, 2);
+  const MessageBatch batch = to_the_first(network, 2);
   EXPECT_EQ(delay_between(batch, 99, 1), 20U);
   EXPECT_EQ(delay_between(batch, 100, 1), 7U);
 }
@@ -146,8 +146,8 @@ TEST(Network, GroupsDrawByTheSameKey) {
   Network plain = network_of({}, "[network]\n" + latency);
   Network grouped =
       network_of({}, "[network]\n" + latency + "[[network.group]]\nnodes = \"0..49\"\n" + latency);
-  const Batch by_itself = to_the_first(plain, 5);
-  const Batch by_group = to_the_first(grouped, 5);
+  const MessageBatch by_itself = to_the_first(plain, 5);
+  const MessageBatch by_group = to_the_first(grouped, 5);
   EXPECT_TRUE(std::ranges::equal(by_itself.delay(), by_group.delay()));
   EXPECT_GT(*std::ranges::min_element(by_itself.delay()), 1'000U);
 }
@@ -157,7 +157,7 @@ const std::string kCut = "[[fault]]\nname = \"cut\"\nkind = \"drop\"\nprobabilit
 
 TEST(Network, WhatAFaultHoldsBackComesOnTopAndIsCounted) {
   Network network = network_of(DurationModel{.low = 7, .high = 7}, kSlow);
-  const Batch batch = judged(network);
+  const MessageBatch batch = judged(network);
   for (NodeId node = 0; node < kNodes; ++node) EXPECT_EQ(batch.delay()[node], node < 10 ? 12U : 7U);
   EXPECT_EQ(batch.delayed(), 40U);
 }

@@ -6,16 +6,16 @@ namespace hearsay::engine {
 namespace {
 
 TEST(Nodes, AllAreUpAndAttendAtFirst) {
-  const Nodes nodes(3);
+  const NodeStates nodes(3);
   EXPECT_TRUE(nodes.is_up(2));
   EXPECT_TRUE(nodes.all_attend());
-  EXPECT_TRUE(nodes.attends(2));
+  EXPECT_TRUE(nodes.handles_at_once(2));
   EXPECT_FALSE(nodes.is_paused(2));
   EXPECT_FALSE(nodes.is_slow(2));
 }
 
 TEST(Nodes, GoDownAndComeUp) {
-  Nodes nodes(3);
+  NodeStates nodes(3);
   nodes.take_down(1);
   EXPECT_FALSE(nodes.is_up(1));
   EXPECT_TRUE(nodes.is_up(2));
@@ -24,23 +24,23 @@ TEST(Nodes, GoDownAndComeUp) {
 }
 
 TEST(Nodes, GoOnOnceAllTheirPausesHaveEnded) {
-  Nodes nodes(3);
+  NodeStates nodes(3);
   nodes.pause(1);
   nodes.pause(1);
   EXPECT_TRUE(nodes.is_up(1));
   EXPECT_FALSE(nodes.all_attend());
-  EXPECT_TRUE(nodes.attends(0));
+  EXPECT_TRUE(nodes.handles_at_once(0));
   nodes.resume(1);
   EXPECT_TRUE(nodes.is_paused(1));
-  EXPECT_FALSE(nodes.attends(1));
+  EXPECT_FALSE(nodes.handles_at_once(1));
   nodes.resume(1);
   EXPECT_FALSE(nodes.is_paused(1));
-  EXPECT_TRUE(nodes.attends(1));
+  EXPECT_TRUE(nodes.handles_at_once(1));
   EXPECT_TRUE(nodes.all_attend());
 }
 
 TEST(Nodes, APauseStaysOnANodeThatIsDown) {
-  Nodes nodes(3);
+  NodeStates nodes(3);
   nodes.pause(1);
   nodes.take_down(1);
   nodes.bring_up(1);
@@ -48,12 +48,12 @@ TEST(Nodes, APauseStaysOnANodeThatIsDown) {
 }
 
 /// How long a timer of 1 s takes if node 1 sets it at `at`.
-Duration second_of_node_1(const Nodes& nodes, Tick at) {
+Duration second_of_node_1(const NodeStates& nodes, Tick at) {
   return nodes.when(1, nodes.local_time(1, at) + static_cast<double>(kSecond)) - at;
 }
 
 TEST(Nodes, AClockRunsAtTheProductOfAllFactorsThatLieOnIt) {
-  Nodes nodes(3);
+  NodeStates nodes(3);
   EXPECT_EQ(second_of_node_1(nodes, 7), kSecond);
   nodes.skew(1, 0.5, 10);
   EXPECT_EQ(second_of_node_1(nodes, 10), 2 * kSecond);
@@ -68,14 +68,14 @@ TEST(Nodes, AClockRunsAtTheProductOfAllFactorsThatLieOnIt) {
 
 // With floating-point numbers, 0.1 * 3 * 0.7 and 0.7 * 3 * 0.1 differ.
 TEST(Nodes, TheOrderOfTheFactorsDoesNotMatter) {
-  Nodes nodes(3);
+  NodeStates nodes(3);
   for (const double factor : {0.1, 3.0, 0.7}) nodes.skew(1, factor, 0);
   for (const double factor : {0.7, 3.0, 0.1}) nodes.skew(2, factor, 0);
   EXPECT_EQ(nodes.local_time(1, kHour), nodes.local_time(2, kHour));
 }
 
 TEST(Nodes, AClockNeverJumps) {
-  Nodes nodes(3);
+  NodeStates nodes(3);
   nodes.skew(1, 2, 100);
   nodes.skew(1, 3, 200);
   nodes.unskew(1, 2, 300);
@@ -85,7 +85,7 @@ TEST(Nodes, AClockNeverJumps) {
 }
 
 TEST(Nodes, WhatAClockShowedTellsWhenItDid) {
-  Nodes nodes(3);
+  NodeStates nodes(3);
   nodes.skew(1, 2, 100);
   nodes.skew(1, 3, 200);
   nodes.unskew(1, 2, 300);
@@ -94,7 +94,7 @@ TEST(Nodes, WhatAClockShowedTellsWhenItDid) {
 }
 
 TEST(Nodes, ATimerThatRunsGoesOnAtTheNewSpeed) {
-  Nodes nodes(3);
+  NodeStates nodes(3);
   nodes.skew(1, 2, 100);
   EXPECT_EQ(nodes.retimed(1, 300), 200);
   nodes.unskew(1, 2, 150);

@@ -28,7 +28,7 @@ TEST(Outside, AVersionSpreadsAsAnyOther) {
   const metrics::VersionRecord& version = outcome.foreign[0];
   EXPECT_EQ(version.version, 777);
   EXPECT_EQ(version.published, 500 * kMillisecond);
-  EXPECT_EQ(version.end, metrics::End::committed);
+  EXPECT_EQ(version.end, metrics::VersionEnd::committed);
   EXPECT_EQ(version.latency(), 11 * kMillisecond);
   EXPECT_EQ(version.sent, 3U * 2 * 3);
 }
@@ -38,9 +38,9 @@ TEST(Outside, AVersionIsAdmittedOnce) {
   EXPECT_TRUE(world.tell(1, 777));
   EXPECT_FALSE(world.tell(1, 777));
   EXPECT_TRUE(world.tell(2, 777));
-  EXPECT_EQ(world.engine().ledger().opened(), 1U);
-  EXPECT_EQ(world.engine().ledger().find(777), 0U);
-  EXPECT_EQ(world.engine().ledger().find(778), std::nullopt);
+  EXPECT_EQ(world.engine().commit_counter().count_opened(), 1U);
+  EXPECT_EQ(world.engine().commit_counter().find(777), 0U);
+  EXPECT_EQ(world.engine().commit_counter().find(778), std::nullopt);
 }
 
 TEST(Outside, TheLargestVersionIsOneToo) {
@@ -63,7 +63,7 @@ TEST(Outside, OneOfAPublishedVersionIsARequestLikeAnyOther) {
   EXPECT_TRUE(world.tell(0, 1)) << "the initiator's message is still on its way";
   const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.versions.size(), 3U);
-  EXPECT_EQ(outcome.meddled, 1U);
+  EXPECT_EQ(outcome.told_externally, 1U);
   EXPECT_TRUE(outcome.versions[0].in_doubt()) << "it may owe its commit to the outsider";
   EXPECT_FALSE(outcome.versions[1].in_doubt());
 }
@@ -73,7 +73,7 @@ TEST(Outside, WhatANodeHoldsAlreadyChangesNothing) {
   world.pass(1500 * kMillisecond);
   EXPECT_FALSE(world.tell(0, 1));
   const metrics::Outcome outcome = world.run();
-  EXPECT_EQ(outcome.meddled, 0U);
+  EXPECT_EQ(outcome.told_externally, 0U);
   EXPECT_FALSE(outcome.versions[0].in_doubt());
 }
 
@@ -110,7 +110,7 @@ TEST(Outside, ThereAreAtMostAMillionVersions) {
   EXPECT_NE(world.engine().open_foreign(2'000'001, 0), std::nullopt);
   EXPECT_NE(world.engine().open_foreign(2'000'002, 0), std::nullopt);
   EXPECT_EQ(world.engine().open_foreign(2'000'003, 0), std::nullopt);
-  EXPECT_EQ(world.engine().ledger().find(2'000'001), 0U) << "admitted before";
+  EXPECT_EQ(world.engine().commit_counter().find(2'000'001), 0U) << "admitted before";
   world.pass(kSecond);
   EXPECT_EQ(world.engine().open_foreign(2'000'003, kSecond), std::nullopt);
 }

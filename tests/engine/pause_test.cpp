@@ -62,7 +62,7 @@ TEST(PauseInARun, WhatWaitsToTheEndIsInFlight) {
   const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.sent, 3U + 2 * 2 * 3);
   EXPECT_EQ(outcome.messages.in_flight, 1U + 2 * 2);
-  EXPECT_EQ(outcome.versions[0].end, metrics::End::lost);
+  EXPECT_EQ(outcome.versions[0].end, metrics::VersionEnd::lost);
   EXPECT_EQ(outcome.duration, 11 * kSecond) << "it could have gone on up to the deadline";
 }
 
@@ -74,7 +74,7 @@ TEST(PauseInARun, TwoThatOverlapLastFromTheFirstToTheLast) {
 
 TEST(PauseInARun, WhoIsPausedIsUp) {
   VirtualWorld world("cluster.commit = \"alive\"" + pause("500ms", "20s"));
-  EXPECT_EQ(world.run().versions[0].end, metrics::End::lost);
+  EXPECT_EQ(world.run().versions[0].end, metrics::VersionEnd::lost);
 }
 
 TEST(PauseInARun, ADeathMeanwhileTakesWhatWaits) {

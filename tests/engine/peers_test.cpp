@@ -22,8 +22,8 @@ using testing::Sender;
 using testing::uniform_p_value;
 using Targets = std::vector<NodeId>;
 
-Targets targets_of(Peers& peers, const Sender& sender, const Common& common) {
-  Batch batch = testing::batch_of({sender}, common);
+Targets targets_of(PeerSelector& peers, const Sender& sender, const Common& common) {
+  MessageBatch batch = testing::batch_of({sender}, common);
   peers.address(batch);
   return {batch.to().begin(), batch.to().end()};
 }
@@ -32,7 +32,7 @@ RC_GTEST_PROP(Peers, AreDistinctNodes, ()) {
   const auto nodes = *rc::gen::inRange<NodeId>(1, 40);
   const auto fanout = *rc::gen::inRange<std::uint32_t>(1, nodes + 1);
   const auto from = *rc::gen::element(kInitiator, NodeId{0}, nodes - 1);
-  Peers peers(*rc::gen::arbitrary<std::uint64_t>(), nodes);
+  PeerSelector peers(*rc::gen::arbitrary<std::uint64_t>(), nodes);
   const Targets targets =
       targets_of(peers, {.from = from}, {.fanout = fanout, .version = *rc::gen::positive<Version>()});
   RC_ASSERT(std::set<NodeId>(targets.begin(), targets.end()).size() == fanout);
@@ -40,7 +40,7 @@ RC_GTEST_PROP(Peers, AreDistinctNodes, ()) {
 }
 
 TEST(Peers, AGreaterFanoutKeepsThoseOfASmallerOne) {
-  Peers peers(1, 20);
+  PeerSelector peers(1, 20);
   for (NodeId from = 0; from < 20; ++from) {
     const Targets most = targets_of(peers, {.from = from}, {.fanout = 20});
     for (std::uint32_t fanout = 1; fanout < 20; ++fanout)
@@ -51,7 +51,7 @@ TEST(Peers, AGreaterFanoutKeepsThoseOfASmallerOne) {
 
 TEST(Peers, AFanoutOfAllNodesReachesEachOnce) {
   for (const NodeId nodes : {1U, 2U, 7U, 64U, 300U}) {
-    Peers peers(1, nodes);
+    PeerSelector peers(1, nodes);
     const Targets targets = targets_of(peers, {.from = 0}, {.fanout = nodes});
     Targets everyone(nodes);
     std::iota(everyone.begin(), everyone.end(), 0U);
@@ -60,8 +60,8 @@ TEST(Peers, AFanoutOfAllNodesReachesEachOnce) {
 }
 
 TEST(Peers, AnotherSeedVersionRoundSenderOrLifeHasOthers) {
-  Peers peers(1, 1'000'000);
-  Peers other(2, 1'000'000);
+  PeerSelector peers(1, 1'000'000);
+  PeerSelector other(2, 1'000'000);
   const Common common{.fanout = 3};
   const std::set<Targets> all = {targets_of(peers, {.from = 5}, common),
                                  targets_of(other, {.from = 5}, common),
@@ -75,14 +75,14 @@ TEST(Peers, AnotherSeedVersionRoundSenderOrLifeHasOthers) {
 
 // So the choice of peers does not depend on the speed of messages.
 TEST(Peers, NeitherTimeNorWhatIsSaidMatters) {
-  Peers peers(1, 1'000);
+  PeerSelector peers(1, 1'000);
   EXPECT_EQ(targets_of(peers, {.from = 5, .at = 0}, {.fanout = 9, .what = 0}),
             targets_of(peers, {.from = 5, .at = kHour}, {.fanout = 9, .what = 7}));
 }
 
 /// How often each ordered choice of `fanout` out of `nodes` is drawn. Choices that never came are left out.
 std::vector<std::uint64_t> choices(NodeId nodes, std::uint32_t fanout, Version versions) {
-  Peers peers(1, nodes);
+  PeerSelector peers(1, nodes);
   std::vector<std::uint64_t> counts(static_cast<std::size_t>(std::pow(nodes, fanout)));
   for (Version version = 1; version <= versions; ++version)
     for (NodeId node = 0; node < nodes; ++node) {
@@ -111,7 +111,7 @@ TEST(PeersStatistics, EveryOrderOfAllNodesIsEquallyLikely) {
 
 /// Counts the distances between the last of five targets of two batches, on a ring of ten nodes.
 std::vector<std::uint64_t> distances(const Sender& one, Round round, const Sender& other, Round other_round) {
-  Peers peers(1, 10);
+  PeerSelector peers(1, 10);
   std::vector<std::uint64_t> counts(10);
   for (Version version = 1; version <= 20'000; ++version) {
     const Targets these = targets_of(peers, one, {.fanout = 5, .version = version, .round = round});
@@ -131,7 +131,7 @@ TEST(PeersStatistics, RoundsLivesAndSendersChooseIndependently) {
 }
 
 TEST(Peers, TheSenderIsNotExcluded) {
-  Peers peers(1, 10);
+  PeerSelector peers(1, 10);
   std::uint64_t to_itself = 0;
   for (Version version = 1; version <= 1000; ++version)
     to_itself +=
@@ -141,7 +141,7 @@ TEST(Peers, TheSenderIsNotExcluded) {
 
 // Runs are repeated and compared across machines and versions of the program.
 TEST(Peers, AreFixed) {
-  Peers peers(7, 50);
+  PeerSelector peers(7, 50);
   EXPECT_EQ(targets_of(peers, {.from = kInitiator}, {.fanout = 5, .version = 1, .round = 0}),
             (Targets{15, 10, 23, 12, 20}));
   EXPECT_EQ(targets_of(peers, {.from = 3, .life = 2}, {.fanout = 5, .version = 9, .round = 4}),

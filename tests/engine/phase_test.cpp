@@ -46,8 +46,8 @@ TEST(Phases, HaveTheMessagesSentWhileTheyAreOpen) {
   const metrics::PhaseMessages& wifi = outcome.phases.at(0);
   EXPECT_EQ(wifi.name, "wifi");
   EXPECT_EQ(wifi.sent, count([](const metrics::Event&) { return true; }));
-  EXPECT_EQ(wifi.dropped, count([](const metrics::Event& m) { return m.fate != kGoesOn; }));
-  EXPECT_EQ(wifi.delayed, count([](const metrics::Event& m) { return m.fate == kGoesOn && m.to <= 4; }));
+  EXPECT_EQ(wifi.dropped, count([](const metrics::Event& m) { return m.fault != kNoFault; }));
+  EXPECT_EQ(wifi.delayed, count([](const metrics::Event& m) { return m.fault == kNoFault && m.to <= 4; }));
   EXPECT_GT(wifi.dropped, 0U);
   EXPECT_GT(wifi.delayed, 0U);
   EXPECT_LT(wifi.sent, outcome.messages.sent);

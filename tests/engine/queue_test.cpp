@@ -14,13 +14,13 @@ namespace {
 using ::testing::Pair;
 
 /// When the next events happen, and how many there are at that instant; {}: there are none.
-std::pair<Tick, std::size_t> next(Queue& queue, Tick last = kNever) {
+std::pair<Tick, std::size_t> next(EventQueue& queue, Tick last = kNever) {
   const std::span<const Event> due = queue.take(last);
   return due.empty() ? std::pair<Tick, std::size_t>() : std::pair(due.front().at, due.size());
 }
 
 TEST(Queue, GivesTheEventsOfOneInstantTogether) {
-  Queue queue;
+  EventQueue queue;
   for (const Tick at : {70'000, 5, 70'000, 300}) queue.push({.at = at});
   EXPECT_THAT(next(queue), Pair(5, 1));
   EXPECT_THAT(next(queue), Pair(300, 1));
@@ -30,7 +30,7 @@ TEST(Queue, GivesTheEventsOfOneInstantTogether) {
 }
 
 TEST(Queue, GivesNothingThatComesAfterTheLastInstant) {
-  Queue queue;
+  EventQueue queue;
   queue.push({.at = 1'000'000});
   EXPECT_THAT(next(queue, 999'999), Pair(0, 0));
   queue.push({.at = 999'999});
@@ -39,7 +39,7 @@ TEST(Queue, GivesNothingThatComesAfterTheLastInstant) {
 }
 
 TEST(Queue, GivesALateEventAtOnce) {
-  Queue queue;
+  EventQueue queue;
   queue.push({.at = 500});
   queue.push({.at = 600});
   EXPECT_THAT(next(queue), Pair(500, 1));
@@ -49,7 +49,7 @@ TEST(Queue, GivesALateEventAtOnce) {
 }
 
 TEST(Queue, GivesWhatNobodyTookOut) {
-  Queue queue;
+  EventQueue queue;
   for (NodeId node = 0; node < 1'000; ++node) queue.push({.at = Tick{node} * node * node, .node = node});
   for (int i = 0; i < 10; ++i) queue.take(kNever);
   EXPECT_EQ(queue.take_if([](const Event& event) { return event.node % 2 == 1; }).size(), 495U);
@@ -60,7 +60,7 @@ TEST(Queue, GivesWhatNobodyTookOut) {
 /// Events must come in the same order as from a sorted map, whatever is pushed in between.
 TEST(Queue, IsInOrder) {
   std::mt19937_64 random(1);
-  Queue queue;
+  EventQueue queue;
   std::multimap<Tick, NodeId> expected;
   Tick now = 0;
   for (NodeId step = 0; step < 100'000; ++step) {

@@ -50,7 +50,7 @@ TEST(Retry, ThereIsOneTryWhereItIsAnswered) {
 TEST(Retry, ComesAfterAnIntervalWithOtherTargets) {
   const Sent sent("fault = [{ name = \"a\", kind = \"drop\", probability = 1, for = \"3500ms\" }]");
   EXPECT_EQ(sent.at(), (Times{1, 1, 1, 2, 2, 2, 3, 3, 3, 4, 4, 4}));
-  EXPECT_EQ(sent.version().end, metrics::End::committed);
+  EXPECT_EQ(sent.version().end, metrics::VersionEnd::committed);
   EXPECT_NE(std::vector(sent.to().begin(), sent.to().begin() + 3),
             std::vector(sent.to().begin() + 3, sent.to().begin() + 6));
 }
@@ -80,7 +80,7 @@ TEST(Retry, FollowsWhenAllNodesThatWereToldAreDown) {
   const Sent sent(
       R"(fault = [{ name = "a", kind = "kill", nodes = "*", at = "1050ms", restart_after = "1500ms" }])");
   EXPECT_EQ(sent.at(), (Times{1, 1, 1, 2, 2, 2, 3, 3, 3}));
-  EXPECT_EQ(sent.version().end, metrics::End::committed);
+  EXPECT_EQ(sent.version().end, metrics::VersionEnd::committed);
 }
 
 TEST(Retry, WaitsForTheLastFailure) {

@@ -10,7 +10,7 @@
 namespace hearsay::engine {
 namespace {
 
-using metrics::End;
+using metrics::VersionEnd;
 
 /// Three nodes that all send to all, with a latency of 1 ms. The last messages with a version of 1 s arrive
 /// at 1022 ms.
@@ -37,18 +37,18 @@ TEST(Settle, WhatNeverEnteredIsLostAtOnce) {
       VirtualWorld(three("publish.versions = 2\npublish.retry = false\n") + cut("\"*\"")).run();
   EXPECT_EQ(outcome.duration, 2 * kSecond);
   for (const metrics::VersionRecord& version : outcome.versions) {
-    EXPECT_EQ(version.end, End::lost);
+    EXPECT_EQ(version.end, VersionEnd::lost);
     EXPECT_TRUE(version.never_entered());
-    EXPECT_EQ(version.taken.at(0).messages, 3U);
+    EXPECT_EQ(version.dropped.at(0).messages, 3U);
   }
 }
 
 TEST(Settle, WhatCannotCommitAnyMoreIsLostAtOnce) {
   const metrics::Outcome outcome = VirtualWorld(three("publish.versions = 1\n") + cut("2")).run();
   EXPECT_EQ(outcome.duration, 1022 * kMillisecond);
-  EXPECT_EQ(outcome.versions[0].end, End::lost);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::lost);
   EXPECT_EQ(outcome.versions[0].holding, 2U);
-  EXPECT_EQ(outcome.versions[0].taken.at(0).messages, 1U + 2 * 2);
+  EXPECT_EQ(outcome.versions[0].dropped.at(0).messages, 1U + 2 * 2);
 }
 
 TEST(Settle, WithoutRoundsAtTheLastArrivalOfThePublish) {
@@ -56,7 +56,7 @@ TEST(Settle, WithoutRoundsAtTheLastArrivalOfThePublish) {
       VirtualWorld("cluster.nodes = 3\ngossip.rounds = 0\npublish = { versions = 1, fanout = 2 }").run();
   EXPECT_EQ(outcome.duration, 1001 * kMillisecond);
   EXPECT_EQ(outcome.messages.sent, 2U);
-  EXPECT_EQ(outcome.versions[0].end, End::lost);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::lost);
   EXPECT_EQ(outcome.versions[0].holding, 2U);
 }
 
@@ -67,9 +67,9 @@ TEST(Settle, AtTheDeadlineStillCountsAndAfterItNoMore) {
         .run()
         .versions[0];
   };
-  EXPECT_EQ(end("2s").end, End::committed);
+  EXPECT_EQ(end("2s").end, VersionEnd::committed);
   EXPECT_EQ(end("2s").latency(), 2 * kSecond);
-  EXPECT_EQ(end("2000001us").end, End::lost);
+  EXPECT_EQ(end("2000001us").end, VersionEnd::lost);
 }
 
 TEST(Settle, TheRunEndsWithTheLastDeadlineWhateverIsInFlight) {
@@ -79,8 +79,8 @@ TEST(Settle, TheRunEndsWithTheLastDeadlineWhateverIsInFlight) {
           .run();
   EXPECT_EQ(outcome.duration, 4 * kSecond);
   EXPECT_EQ(outcome.messages.in_flight, 6U);
-  EXPECT_EQ(outcome.versions[0].end, End::lost);
-  EXPECT_EQ(outcome.versions[1].end, End::lost);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::lost);
+  EXPECT_EQ(outcome.versions[1].end, VersionEnd::lost);
 }
 
 TEST(Settle, PastItsDeadlineAVersionMayStillBeOnItsWay) {
@@ -88,7 +88,7 @@ TEST(Settle, PastItsDeadlineAVersionMayStillBeOnItsWay) {
                                        "cluster.nodes = 3\nnetwork.latency = \"3s\"\ngossip.rounds = 0\n"
                                        "publish = { versions = 3, fanout = 3, deadline = \"2s\" }")
                                        .run();
-  EXPECT_EQ(outcome.versions[0].end, End::lost);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::lost);
   EXPECT_EQ(outcome.versions[0].holding, 3U) << "when it settled";
   EXPECT_EQ(outcome.messages.in_flight, 3U);
 }
@@ -96,7 +96,7 @@ TEST(Settle, PastItsDeadlineAVersionMayStillBeOnItsWay) {
 TEST(Settle, OfTheLivingADeathMayYetCommit) {
   const std::string toml = three("cluster.commit = \"alive\"\npublish.versions = 1\n") + cut("2");
   const metrics::Outcome outcome = VirtualWorld(toml + crash("2s")).run();
-  EXPECT_EQ(outcome.versions[0].end, End::committed);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::committed);
   EXPECT_EQ(outcome.versions[0].latency(), kSecond);
   EXPECT_EQ(outcome.versions[0].required, 2U);
   EXPECT_EQ(outcome.duration, 2 * kSecond);
@@ -110,7 +110,7 @@ TEST(Settle, OfTheLivingWithoutADeathToComeItIsLostAtOnce) {
 TEST(Settle, OfAllADeathCommitsNothing) {
   const metrics::Outcome outcome =
       VirtualWorld(three("publish.versions = 1\n") + cut("2") + crash("1010ms")).run();
-  EXPECT_EQ(outcome.versions[0].end, End::lost);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::lost);
   EXPECT_EQ(outcome.versions[0].required, 3U);
 }
 
@@ -118,12 +118,12 @@ TEST(Settle, ADeathAtTheDeadlineStillCommitsAndOneAfterItNoMore) {
   const std::string toml =
       three("cluster.commit = \"alive\"\npublish.versions = 2\npublish.deadline = \"2s\"\n") + cut("2");
   const metrics::Outcome at = VirtualWorld(toml + crash("3s")).run();
-  EXPECT_EQ(at.versions[0].end, End::committed);
+  EXPECT_EQ(at.versions[0].end, VersionEnd::committed);
   EXPECT_EQ(at.versions[0].latency(), 2 * kSecond);
   EXPECT_EQ(at.versions[1].latency(), kSecond);
   const metrics::Outcome after = VirtualWorld(toml + crash("3000001us")).run();
-  EXPECT_EQ(after.versions[0].end, End::lost);
-  EXPECT_EQ(after.versions[1].end, End::committed);
+  EXPECT_EQ(after.versions[0].end, VersionEnd::lost);
+  EXPECT_EQ(after.versions[1].end, VersionEnd::committed);
 }
 
 TEST(Settle, PastItsDeadlineNoDeathToComeIsWaitedFor) {
@@ -156,9 +156,9 @@ TEST(Settle, AnInterruptionLeavesOpenWhatMayStillCommit) {
   EXPECT_TRUE(outcome.interrupted);
   EXPECT_EQ(outcome.duration, 3 * kSecond);
   ASSERT_EQ(outcome.versions.size(), 3U);
-  EXPECT_EQ(outcome.versions[0].end, End::committed);
-  EXPECT_EQ(outcome.versions[1].end, End::committed);
-  EXPECT_EQ(outcome.versions[2].end, End::open);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::committed);
+  EXPECT_EQ(outcome.versions[1].end, VersionEnd::committed);
+  EXPECT_EQ(outcome.versions[2].end, VersionEnd::open);
 }
 
 }  // namespace

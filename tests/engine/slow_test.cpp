@@ -69,7 +69,7 @@ TEST(LateInARun, ADeathTakesWhatItHasBegunAndWhatWaits) {
 TEST(LateInARun, WhoIsTooSlowHasItInFlightAtTheEnd) {
   const metrics::Outcome outcome = VirtualWorld(slow("1h")).run();
   EXPECT_EQ(outcome.messages.in_flight, 1U + 2 * 2);
-  EXPECT_EQ(outcome.versions[0].end, metrics::End::lost);
+  EXPECT_EQ(outcome.versions[0].end, metrics::VersionEnd::lost);
 }
 
 }  // namespace

@@ -17,8 +17,8 @@ namespace {
 using Values = std::map<std::string, std::string>;
 
 Values served_by(VirtualWorld& world, NodeId node) {
-  const metrics::Ledger& ledger = world.engine().ledger();
-  return ledger.state().values(node, ledger.holding());
+  const metrics::CommitCounter& ledger = world.engine().commit_counter();
+  return ledger.state().values(node, ledger.holds_function());
 }
 
 // All send to all, 1 and 2 seconds after they learned. Node 0 writes the same key at 1, 2 and 3 s.
@@ -53,7 +53,7 @@ TEST(State, AVersionIsCommittedOnceEachNodeHoldsItOrWhatOverwroteIt) {
 // more than 1 s behind. Old values were served for 0, 0, 1, 1 and 3 s.
 TEST(State, StalenessIsHowLongAnOverwrittenValueWasServed) {
   VirtualWorld world(cut_off("4500ms"));
-  const metrics::Served served = world.run().served.value();
+  const metrics::ServedValues served = world.run().served.value();
   EXPECT_EQ(served.staleness.max, 3 * kSecond);
   EXPECT_EQ(served.staleness.p50, kSecond);
   EXPECT_TRUE(served.apart.empty());
@@ -75,7 +75,7 @@ kind = "partition"
 between = [2, "*"]
 until = "1h"
 )");
-  const metrics::Served served = world.run().served.value();
+  const metrics::ServedValues served = world.run().served.value();
   EXPECT_EQ(served.staleness.max, kSecond);
   ASSERT_EQ(served.apart.size(), 1U);
   EXPECT_EQ(served.apart[0].behind, std::vector<NodeId>{2});
@@ -90,7 +90,7 @@ kind = "kill"
 nodes = 2
 at = "8s"
 state = ")" + state + "\"\n");
-    const metrics::Served served = world.run().served.value();
+    const metrics::ServedValues served = world.run().served.value();
     EXPECT_EQ(served.staleness.max, 8 * kSecond - 2 * kSecond - kMillisecond) << state;
     EXPECT_TRUE(served.apart.empty());
   }
@@ -121,7 +121,7 @@ TEST(State, NodesThatServeOldValuesAtTheEndAreNamed) {
   VirtualWorld world(cut_off("1h"));
   const metrics::Outcome outcome = world.run();
   ASSERT_EQ(outcome.served->apart.size(), 1U);
-  const metrics::Apart& apart = outcome.served->apart[0];
+  const metrics::DivergentKey& apart = outcome.served->apart[0];
   EXPECT_EQ(apart.key, "key1");
   EXPECT_EQ(apart.behind, std::vector<NodeId>{2});
   EXPECT_EQ(apart.since, 2 * kSecond);
@@ -246,9 +246,9 @@ class Historian {
 };
 
 /// The expected state: for each key, the last write of all versions that some node holds.
-Values fold(const metrics::Ledger& ledger) {
+Values fold(const metrics::CommitCounter& ledger) {
   std::map<std::string, std::pair<Stamp, std::optional<std::string>>> last;
-  for (Slot version = 0; version < ledger.opened(); ++version) {
+  for (VersionIndex version = 0; version < ledger.count_opened(); ++version) {
     const auto& write = ledger.record(version).write;
     if (write == nullptr || ledger.holders(version) == 0) continue;
     for (const Entry& entry : write->entries)
@@ -267,7 +267,7 @@ TEST(State, AllNodesEndWithWhatAPlainFoldOverTheWritesGives) {
     const std::string history = Historian(number).write();
     VirtualWorld world(history);
     world.pass(30 * kSecond);
-    const Values expected = fold(world.engine().ledger());
+    const Values expected = fold(world.engine().commit_counter());
     const metrics::Outcome outcome = world.run();
     for (NodeId node = 0; node < outcome.nodes; ++node)
       EXPECT_EQ(served_by(world, node), expected) << "history " << number << ", node " << node << '\n'

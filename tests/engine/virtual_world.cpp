@@ -7,9 +7,9 @@
 namespace hearsay::engine {
 namespace {
 
-World world_of(bool for_clients) {
+WorldTraits world_of(bool for_clients) {
   return {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
-          .least_latency = kMicrosecond,
+          .min_latency = kMicrosecond,
           .has_sockets = for_clients};
 }
 
@@ -19,7 +19,7 @@ VirtualWorld::VirtualWorld(scenario::Scenario scenario, bool for_clients)
     : scenario_(std::move(scenario)), engine_(scenario_, world_of(for_clients), *this) {}
 
 bool VirtualWorld::take_next(Tick last) {
-  const std::span<Event> due = engine_.take(last);
+  const std::span<Event> due = engine_.take_due(last);
   if (due.empty()) return false;
   now_ = due.front().at;
   engine_.apply_events(now_, due);
@@ -32,14 +32,14 @@ void VirtualWorld::pass(Tick until) {
 }
 
 metrics::Outcome VirtualWorld::run() {
-  while (!engine_.done() && take_next(engine_.end())) continue;
+  while (!engine_.is_done() && take_next(engine_.end())) continue;
   return engine_.finish(false);
 }
 
 bool VirtualWorld::tell(NodeId node, Version version) {
-  const std::optional<Slot> known = engine_.ledger().find(version);
-  const Slot slot = known ? *known : engine_.open_foreign(version, now_).value();
-  engine_.receive_external(now_, node, {.tells = Versions(slot)});
+  const std::optional<VersionIndex> known = engine_.commit_counter().find(version);
+  const VersionIndex slot = known ? *known : engine_.open_foreign(version, now_).value();
+  engine_.receive_external(now_, node, {.carries = Versions(slot)});
   return !engine_.reply().known;
 }
 

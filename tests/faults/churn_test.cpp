@@ -28,7 +28,7 @@ struct Departure {
   NodeId node;
 };
 
-std::vector<Departure> departures(Layer& layer, Nodes& nodes, Tick until) {
+std::vector<Departure> departures(FaultLayer& layer, Nodes& nodes, Tick until) {
   std::vector<Departure> all;
   for (const std::string& line : acts(layer, nodes, until)) {
     const std::size_t what = line.find(' ') + 1;
@@ -39,13 +39,13 @@ std::vector<Departure> departures(Layer& layer, Nodes& nodes, Tick until) {
 }
 
 std::vector<Departure> departures(const std::string& toml, Tick until) {
-  Layer layer = layer_of(toml);
+  FaultLayer layer = layer_of(toml);
   Nodes nodes;
   return departures(layer, nodes, until);
 }
 
 TEST(Churn, NodesComeBackAfterTheirTime) {
-  Layer layer = layer_of(churn("100", "restart_after = \"3ms\""));
+  FaultLayer layer = layer_of(churn("100", "restart_after = \"3ms\""));
   Nodes nodes;
   std::map<NodeId, Tick> left;
   int came_back = 0;
@@ -63,11 +63,11 @@ TEST(Churn, NodesComeBackAfterTheirTime) {
 }
 
 TEST(Churn, OnlyThoseLeaveWhoMayAndWhoAreUp) {
-  Layer layer = layer_of(churn("1000", "nodes = [3, 5]\nrestart_after = \"1h\"\nstate = \"keep\""));
+  FaultLayer layer = layer_of(churn("1000", "nodes = [3, 5]\nrestart_after = \"1h\"\nstate = \"keep\""));
   Nodes nodes;
   EXPECT_THAT(departures(layer, nodes, kMinute), SizeIs(2));
   EXPECT_EQ(nodes.down, (std::set<NodeId>{3, 5}));
-  EXPECT_EQ(layer.evidence(kMinute)[0].hit, 2U);
+  EXPECT_EQ(layer.hits(kMinute)[0].hit, 2U);
 }
 
 TEST(Churn, NobodyLeavesWhileItsWindowIsClosed) {
@@ -80,7 +80,7 @@ TEST(Churn, NobodyLeavesWhileItsWindowIsClosed) {
 }
 
 TEST(Churn, NoMoreLeaveThanItsLimit) {
-  Layer layer = layer_of(churn("1000", "limit = 7"));
+  FaultLayer layer = layer_of(churn("1000", "limit = 7"));
   Nodes nodes;
   EXPECT_THAT(departures(layer, nodes, kMinute), SizeIs(7));
   EXPECT_THAT(nodes.down, IsEmpty());
@@ -103,7 +103,7 @@ TEST(Churn, IsDrawnByItsNumberAlone) {
   EXPECT_GT(same, later.size() * 9 / 10);
 }
 
-TEST(Churn, IsSharedByAllVersions) { EXPECT_TRUE(layer_of(churn("1")).evidence(0)[0].shared); }
+TEST(Churn, IsSharedByAllVersions) { EXPECT_TRUE(layer_of(churn("1")).hits(0)[0].shared); }
 
 /// A correct program fails for at most a share kFalseAlarm of all seeds. A mean that is off by 7 % fails.
 TEST(ChurnStatistics, GapsAreExponential) {

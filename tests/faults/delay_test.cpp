@@ -19,7 +19,7 @@ std::string delay(const std::string& how_long, const std::string& more = "") {
 /// Counts delays in bins of `width` microseconds, from `low` on. Each delay must fall into a bin.
 std::vector<std::uint64_t> histogram(const std::string& how_long, Duration low, std::size_t bins,
                                      Duration width) {
-  Layer layer = layer_of(delay(how_long));
+  FaultLayer layer = layer_of(delay(how_long));
   std::vector<std::uint64_t> counts(bins);
   for (Version version = 1; version <= 2000; ++version)
     for (const Message& message : judged(layer, traffic(0, {.fanout = 10, .version = version})))
@@ -28,12 +28,12 @@ std::vector<std::uint64_t> histogram(const std::string& how_long, Duration low, 
 }
 
 TEST(Delay, AConstantOneHoldsEachMessageBackAsLong) {
-  Layer layer = layer_of(delay("100ms"));
+  FaultLayer layer = layer_of(delay("100ms"));
   for (const Message& message : judged(layer, traffic())) {
     EXPECT_EQ(message.delay, 100'000U);
     EXPECT_FALSE(message.dropped());
   }
-  EXPECT_EQ(layer.evidence(0)[0].hit, 63U);
+  EXPECT_EQ(layer.hits(0)[0].hit, 63U);
 }
 
 // 420,000 delays. If one of the 10 values came 5 % too often, this would fail almost surely.
@@ -52,7 +52,7 @@ TEST(DelayStatistics, ARangeFromZeroIncludesZero) {
 
 // 42,000 delays, of which a hundredth are expected above mean + 2.3263 jitters.
 TEST(DelayStatistics, MayFollowADistribution) {
-  Layer layer = layer_of(
+  FaultLayer layer = layer_of(
       "[[fault]]\nname = \"slow\"\nkind = \"delay\"\n"
       "delay = { distribution = \"normal\", mean = \"20ms\", jitter = \"5ms\", min = \"15ms\" }\n");
   std::uint64_t least = 0;
@@ -67,12 +67,12 @@ TEST(DelayStatistics, MayFollowADistribution) {
     }
   EXPECT_GT(testing::two_sided_p_value(least, all, 0.158655 + 1e-5), testing::kFalseAlarm);
   EXPECT_GT(testing::two_sided_p_value(most, all, 0.01), testing::kFalseAlarm);
-  EXPECT_EQ(layer.evidence(0)[0].hit, all);
+  EXPECT_EQ(layer.hits(0)[0].hit, all);
 }
 
 /// The delays of a fault with the `delay` that is written, in microseconds.
 std::vector<double> delays_drawn(const std::string& written) {
-  Layer layer = layer_of("[[fault]]\nname = \"slow\"\nkind = \"delay\"\ndelay = " + written + "\n");
+  FaultLayer layer = layer_of("[[fault]]\nname = \"slow\"\nkind = \"delay\"\ndelay = " + written + "\n");
   std::vector<double> all;
   for (Version version = 1; version <= 2500; ++version)
     for (const Message& message : judged(layer, traffic(0, {.fanout = 20, .version = version})))
@@ -90,23 +90,23 @@ TEST(DelayStatistics, EveryDistributionIsWhatItsFormulaSays) {
 }
 
 TEST(Delay, TheLongestIsMetExactly) {
-  Layer layer = layer_of(delay("1h"));
+  FaultLayer layer = layer_of(delay("1h"));
   EXPECT_EQ(judged(layer, traffic())[0].delay, 3'600'000'000U);
 }
 
 TEST(Delay, SeveralAddUp) {
-  Layer layer = layer_of("[[fault]]\nname = \"a\"\nkind = \"delay\"\ndelay = \"3ms\"\n" + delay("20ms"));
+  FaultLayer layer = layer_of("[[fault]]\nname = \"a\"\nkind = \"delay\"\ndelay = \"3ms\"\n" + delay("20ms"));
   for (const Message& message : judged(layer, traffic())) EXPECT_EQ(message.delay, 23'000U);
 }
 
 TEST(Delay, OnlyBetweenThoseItSelects) {
-  Layer layer = layer_of(delay("1ms..5ms", "from = 3\nto = \"4..5\""));
+  FaultLayer layer = layer_of(delay("1ms..5ms", "from = 3\nto = \"4..5\""));
   for (const Message& message : judged(layer, traffic()))
     EXPECT_EQ(message.delay > 0, message.from == 3 && message.to != 3);
 }
 
 TEST(Delay, OnlyInItsWindow) {
-  Layer layer = layer_of(delay("1ms", "at = \"1s\"\nfor = \"10ms\""));
+  FaultLayer layer = layer_of(delay("1ms", "at = \"1s\"\nfor = \"10ms\""));
   EXPECT_EQ(judged(layer, traffic(kSecond - 1))[0].delay, 0U);
   EXPECT_EQ(judged(layer, traffic(kSecond))[0].delay, 1000U);
   EXPECT_EQ(judged(layer, traffic(kSecond + 9'999))[0].delay, 1000U);
@@ -115,11 +115,11 @@ TEST(Delay, OnlyInItsWindow) {
 
 // A message that an earlier fault dropped cannot be delayed any more.
 TEST(Delay, WhatWasDroppedIsNotHeldBack) {
-  Layer layer =
+  FaultLayer layer =
       layer_of("[[fault]]\nname = \"all gone\"\nkind = \"drop\"\nprobability = 1\nto = 0\n" + delay("5ms"));
   for (const Message& message : judged(layer, traffic()))
     EXPECT_EQ(message.delay, message.to == 0 ? 0U : 5000U);
-  EXPECT_EQ(layer.evidence(0)[1].eligible, 63U - layer.evidence(0)[0].hit);
+  EXPECT_EQ(layer.hits(0)[1].eligible, 63U - layer.hits(0)[0].hit);
 }
 
 }  // namespace

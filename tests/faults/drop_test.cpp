@@ -18,7 +18,7 @@ std::string drop(const std::string& name, double probability, const std::string&
          "\n" + more + "\n";
 }
 
-std::vector<bool> dropped(Layer& layer, Version versions, std::uint32_t fanout) {
+std::vector<bool> dropped(FaultLayer& layer, Version versions, std::uint32_t fanout) {
   std::vector<bool> hits;
   for (Version version = 1; version <= versions; ++version)
     for (const Message& message : judged(layer, traffic(0, {.fanout = fanout, .version = version})))
@@ -33,12 +33,12 @@ std::uint64_t count(const std::vector<bool>& hits) {
 // 1,050,000 messages a rate. A rate that is off by 0.003 at 50 %, by 0.002 at 10 %, fails almost surely.
 TEST(DropStatistics, HitsAtItsProbability) {
   for (const double probability : {0.001, 0.1, 0.3, 0.5, 0.9, 0.999}) {
-    Layer layer = layer_of(drop("wifi", probability));
+    FaultLayer layer = layer_of(drop("wifi", probability));
     const auto hits = dropped(layer, 5000, 10);
     ASSERT_GE(hits.size(), 1'000'000U);
     EXPECT_GT(two_sided_p_value(count(hits), hits.size(), probability), kFalseAlarm) << probability;
-    EXPECT_EQ(layer.evidence(0)[0].hit, count(hits));
-    EXPECT_EQ(layer.evidence(0)[0].eligible, hits.size());
+    EXPECT_EQ(layer.hits(0)[0].hit, count(hits));
+    EXPECT_EQ(layer.hits(0)[0].eligible, hits.size());
   }
 }
 
@@ -49,7 +49,7 @@ std::uint64_t count_both(const std::vector<bool>& a, const std::vector<bool>& b)
 }
 
 TEST(DropStatistics, EachMessageIsHitIndependentlyOfAllOthers) {
-  Layer layer = layer_of(drop("wifi", 0.3));
+  FaultLayer layer = layer_of(drop("wifi", 0.3));
   const auto hits = dropped(layer, 5000, 10);
   // From a message to that of the next sender, to the next one of its sender, and to that of the next
   // version.
@@ -61,8 +61,8 @@ TEST(DropStatistics, EachMessageIsHitIndependentlyOfAllOthers) {
 }
 
 TEST(DropStatistics, TwoOfThemHitIndependently) {
-  Layer one = layer_of(drop("wifi", 0.3));
-  Layer other = layer_of(drop("radio", 0.3));
+  FaultLayer one = layer_of(drop("wifi", 0.3));
+  FaultLayer other = layer_of(drop("radio", 0.3));
   const auto hits = dropped(one, 5000, 10);
   EXPECT_GT(two_sided_p_value(count_both(hits, dropped(other, 5000, 10)), hits.size(), 0.09), kFalseAlarm);
 }
@@ -70,7 +70,7 @@ TEST(DropStatistics, TwoOfThemHitIndependently) {
 TEST(Drop, AGreaterProbabilityHitsAllThatASmallerOneHits) {
   std::vector<bool> before(21 * 3 * 20);
   for (const double probability : {0.05, 0.1, 0.5, 0.95}) {
-    Layer layer = layer_of(drop("wifi", probability));
+    FaultLayer layer = layer_of(drop("wifi", probability));
     const auto hits = dropped(layer, 20, 3);
     EXPECT_EQ(count_both(before, hits), count(before));
     before = hits;
@@ -78,13 +78,13 @@ TEST(Drop, AGreaterProbabilityHitsAllThatASmallerOneHits) {
 }
 
 TEST(Drop, AnotherSeedHitsOthers) {
-  Layer one = layer_of(drop("wifi", 0.5), 1);
-  Layer other = layer_of(drop("wifi", 0.5), 2);
+  FaultLayer one = layer_of(drop("wifi", 0.5), 1);
+  FaultLayer other = layer_of(drop("wifi", 0.5), 2);
   EXPECT_NE(dropped(one, 20, 3), dropped(other, 20, 3));
 }
 
 TEST(Drop, OnlyBetweenThoseItSelects) {
-  Layer layer = layer_of(drop("wifi", 1, "from = [3, \"5..6\"]\nto = \"5..7\""));
+  FaultLayer layer = layer_of(drop("wifi", 1, "from = [3, \"5..6\"]\nto = \"5..7\""));
   for (const Message& message : judged(layer, traffic())) {
     const bool from = message.from == 3 || message.from == 5 || message.from == 6;
     EXPECT_EQ(message.dropped(), from && message.to >= 5 && message.to <= 7);
@@ -92,13 +92,13 @@ TEST(Drop, OnlyBetweenThoseItSelects) {
 }
 
 TEST(Drop, OnlyWhatTheInitiatorSends) {
-  Layer layer = layer_of(drop("wifi", 1, "from = \"initiator\""));
+  FaultLayer layer = layer_of(drop("wifi", 1, "from = \"initiator\""));
   for (const Message& message : judged(layer, traffic()))
     EXPECT_EQ(message.dropped(), message.from == kInitiator);
 }
 
 TEST(Drop, OnlyInItsWindow) {
-  Layer layer = layer_of(drop("wifi", 1, "at = \"1s\"\nfor = \"10ms\"\nevery = \"1s\""));
+  FaultLayer layer = layer_of(drop("wifi", 1, "at = \"1s\"\nfor = \"10ms\"\nevery = \"1s\""));
   const auto drops = [&layer](Tick at) { return judged(layer, traffic(at))[0].dropped(); };
   EXPECT_FALSE(drops(kSecond - 1));
   EXPECT_TRUE(drops(kSecond));

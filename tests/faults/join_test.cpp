@@ -11,21 +11,21 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 TEST(Join, WithEveryTakesOneNodeAfterTheOther) {
-  Layer layer = layer_of(
+  FaultLayer layer = layer_of(
       "[[fault]]\nname = 'grow'\nkind = 'join'\nnodes = '2..4'\nat = '5us'\nevery = '10us'\nlimit = 2\n");
   Nodes nodes;
   EXPECT_THAT(acts(layer, nodes, kHour), ElementsAre("5 join 2", "15 join 3"));
 }
 
 TEST(Join, WaitsUntilItsContactIsUp) {
-  Layer layer = layer_of("[[fault]]\nname = 'grow'\nkind = 'join'\nnodes = 2\n");
+  FaultLayer layer = layer_of("[[fault]]\nname = 'grow'\nkind = 'join'\nnodes = 2\n");
   Nodes nodes;
   nodes.down.insert(0);
   nodes.has_contact = false;
   EXPECT_THAT(acts(layer, nodes, kHour), IsEmpty());
   nodes.down.clear();
   nodes.has_contact = true;
-  layer.look(70, nodes);
+  layer.observe_nodes(70, nodes);
   EXPECT_THAT(acts(layer, nodes, kHour), ElementsAre("70 join 2"));
 }
 

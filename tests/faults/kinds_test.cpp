@@ -40,7 +40,7 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
     case ParameterType::nodes:
       return scenario::Selector{};
     case ParameterType::sides:
-      return std::vector<scenario::Sides>{{{.kind = scenario::Selector::Kind::initiator}, {}}};
+      return std::vector<scenario::PartitionSides>{{{.kind = scenario::Selector::Kind::initiator}, {}}};
     case ParameterType::name:
     case ParameterType::pattern:
     case ParameterType::command:
@@ -109,13 +109,13 @@ TEST(Kinds, AtFullStrengthDoWhatTheirNamesSayToEveryNode) {
     if (kind.known.on_messages) continue;
     const auto effect = kNodeEffects.find(kind.known.declaration.name);
     ASSERT_NE(effect, kNodeEffects.end()) << kind.known.declaration.name;
-    Layer layer({rule_of(kind, 1)}, 1, kNodes);
+    FaultLayer layer({rule_of(kind, 1)}, 1, kNodes);
     Nodes nodes;
     layer.act(layer.next_action(), nodes, true);
     EXPECT_TRUE(effect->second(nodes)) << effect->first;
     const bool hits_once =
         effect->first == "churn" || effect->first == "upgrade" || effect->first == "settle";
-    EXPECT_EQ(layer.evidence(0)[0].hit, hits_once ? 1 : kNodes);
+    EXPECT_EQ(layer.hits(0)[0].hit, hits_once ? 1 : kNodes);
   }
 }
 
@@ -124,10 +124,10 @@ TEST(Kinds, OnNodesWithoutStrengthAreOffAndNeverAct) {
   for (const Kind& kind : kinds()) {
     const std::string_view name = kind.known.declaration.name;
     if (name != "slow" && name != "skew") continue;
-    Layer layer({rule_of(kind, 0)}, 1, kNodes);
+    FaultLayer layer({rule_of(kind, 0)}, 1, kNodes);
     EXPECT_EQ(layer.next_action(), kNever) << name;
-    EXPECT_TRUE(layer.evidence(0)[0].off) << name;
-    EXPECT_FALSE(layer.evidence(0)[0].shared) << name;
+    EXPECT_TRUE(layer.hits(0)[0].off) << name;
+    EXPECT_FALSE(layer.hits(0)[0].shared) << name;
   }
 }
 
@@ -137,7 +137,7 @@ TEST(Kinds, OnNodesHealAltogether) {
     if (kind.known.on_messages) continue;
     SCOPED_TRACE(std::string(kind.known.declaration.name));
     const scenario::Fault rule = rule_of(kind, 1);
-    const auto fault = kind.on_nodes({rule, Key(1, "fault it"), kNodes, 1});
+    const auto fault = kind.on_nodes({rule, RandomKey(1, "fault it"), kNodes, 1});
     Nodes nodes;
     fault->act(fault->next(), nodes);
     EXPECT_FALSE(nodes.done.empty());
@@ -153,7 +153,7 @@ TEST(Kinds, OnNodesHealAltogether) {
 
 std::string problems_of(const std::string& toml) {
   std::string text;
-  for (const Problem& problem : problems(testing::written("cluster.nodes = 5\n" + toml)))
+  for (const InputProblem& problem : problems(testing::written("cluster.nodes = 5\n" + toml)))
     text += to_string(problem.where) + " " + problem.what;
   return text;
 }

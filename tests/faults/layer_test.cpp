@@ -1,4 +1,4 @@
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -18,22 +18,23 @@ namespace {
 const std::string kTakeAll = "[[fault]]\nname = \"all\"\nkind = \"drop\"\nprobability = 1\n";
 
 TEST(Layer, WithoutFaultsEverythingGoesOn) {
-  Layer layer({}, 1, kNodes);
+  FaultLayer layer({}, 1, kNodes);
   EXPECT_EQ(judged(layer, traffic()), messages_in(traffic()));
   EXPECT_EQ(layer.next_action(), kNever);
 }
 
 TEST(Layer, AMessageIsTakenByTheFirstFaultThatHitsIt) {
-  Layer layer = layer_of("[[fault]]\nname = \"one\"\nkind = \"drop\"\nprobability = 1\nto = 3\n" + kTakeAll);
+  FaultLayer layer =
+      layer_of("[[fault]]\nname = \"one\"\nkind = \"drop\"\nprobability = 1\nto = 3\n" + kTakeAll);
   for (const Message& message : judged(layer, traffic())) EXPECT_EQ(message.fate, message.to == 3 ? 1 : 2);
 }
 
 TEST(Layer, EvidenceCountsWhatReachedAFaultMatchedItAndCameInItsWindow) {
-  Layer layer = layer_of(kTakeAll + "from = 4\nat = \"1s\"\nfor = \"1s\"\n" +
-                         "[[fault]]\nname = \"half\"\nkind = \"drop\"\nprobability = \"50%\"\n");
+  FaultLayer layer = layer_of(kTakeAll + "from = 4\nat = \"1s\"\nfor = \"1s\"\n" +
+                              "[[fault]]\nname = \"half\"\nkind = \"drop\"\nprobability = \"50%\"\n");
   judged(layer, traffic(0));
   judged(layer, traffic(kSecond));
-  const auto evidence = layer.evidence(2 * kSecond);
+  const auto evidence = layer.hits(2 * kSecond);
   EXPECT_EQ(evidence[0].eligible, 3U);
   EXPECT_EQ(evidence[0].hit, 3U);
   EXPECT_EQ(evidence[0].expected_hits, 3);
@@ -47,25 +48,24 @@ TEST(Layer, SaysWhetherItDelayedAnyMessage) {
   for (const auto& [fault, delays] : {std::pair(a_fault("delay", "delay = \"5ms\""), true),
                                       {a_fault("reorder", "probability = 1\ndelay = \"5ms\""), true},
                                       {a_fault("drop", "probability = 1"), false}}) {
-    Layer layer = layer_of(fault);
-    Batch batch = traffic();
-    EXPECT_EQ(layer.judge(batch), delays) << fault;
+    FaultLayer layer = layer_of(fault);
+    MessageBatch batch = traffic();
+    EXPECT_EQ(layer.apply(batch), delays) << fault;
   }
 }
 
 // With a limit, or with a chance that changes, the number of hits is not binomial.
 TEST(Layer, LimitsAndRampsMakeDrawsNoSampleOfOneChance) {
   const std::string some = "[[fault]]\nname = \"some\"\nkind = \"drop\"\n";
-  EXPECT_TRUE(layer_of(some + "probability = 0.5\n").evidence(0)[0].independent);
-  EXPECT_FALSE(layer_of(some + "probability = 0.5\nlimit = 3\n").evidence(0)[0].independent);
-  const auto ramped = layer_of(some + "ramp = { from = 0.1, to = 0.9, over = \"10s\" }\n").evidence(0)[0];
+  EXPECT_TRUE(layer_of(some + "probability = 0.5\n").hits(0)[0].independent);
+  EXPECT_FALSE(layer_of(some + "probability = 0.5\nlimit = 3\n").hits(0)[0].independent);
+  const auto ramped = layer_of(some + "ramp = { from = 0.1, to = 0.9, over = \"10s\" }\n").hits(0)[0];
   EXPECT_FALSE(ramped.independent);
   EXPECT_EQ(ramped.chance, std::nullopt);
 }
 
 TEST(Layer, EvidenceNamesItsFaultAndKeepsTheirOrder) {
-  const auto evidence =
-      layer_of("[[fault]]\nname = \"b\"\nkind = \"kill\"\nnodes = 1\n" + kTakeAll).evidence(0);
+  const auto evidence = layer_of("[[fault]]\nname = \"b\"\nkind = \"kill\"\nnodes = 1\n" + kTakeAll).hits(0);
   EXPECT_EQ(evidence[0].name, "b");
   EXPECT_EQ(evidence[0].kind, "kill");
   EXPECT_EQ(evidence[1].name, "all");
@@ -73,20 +73,20 @@ TEST(Layer, EvidenceNamesItsFaultAndKeepsTheirOrder) {
 }
 
 TEST(Layer, AWindowHasOpenedWhenTheRunGotThere) {
-  const Layer layer =
+  const FaultLayer layer =
       layer_of(kTakeAll + "at = \"1s\"\n[[fault]]\nname = \"k\"\nkind = \"kill\"\nnodes = 1\nat = \"2s\"");
-  EXPECT_FALSE(layer.evidence(kSecond - 1)[0].opened);
-  EXPECT_TRUE(layer.evidence(kSecond)[0].opened);
-  EXPECT_FALSE(layer.evidence(kSecond)[1].opened);
-  EXPECT_TRUE(layer.evidence(2 * kSecond)[1].opened);
+  EXPECT_FALSE(layer.hits(kSecond - 1)[0].opened);
+  EXPECT_TRUE(layer.hits(kSecond)[0].opened);
+  EXPECT_FALSE(layer.hits(kSecond)[1].opened);
+  EXPECT_TRUE(layer.hits(2 * kSecond)[1].opened);
 }
 
 /// Which faults open (+) or close (-) at an instant, by their places.
-std::vector<std::string> window_changes(const Layer& layer, Tick at) {
+std::vector<std::string> window_changes(const FaultLayer& layer, Tick at) {
   std::vector<std::string> changes;
   layer.for_each_window_change(at, [&](const metrics::Event& event) {
     changes.push_back((event.kind == metrics::Event::Kind::open ? "+" : "-") +
-                      std::to_string(event.fate - 1));
+                      std::to_string(event.fault - 1));
   });
   return changes;
 }
@@ -94,8 +94,9 @@ std::vector<std::string> window_changes(const Layer& layer, Tick at) {
 TEST(Layer, TellsWhenWindowsOpenAndClose) {
   using ::testing::ElementsAre;
   const std::string off = "[[fault]]\nname = \"off\"\nkind = \"drop\"\nprobability = 0\nat = \"2s\"\n";
-  Layer layer = layer_of(kTakeAll + "at = \"1s\"\nfor = \"1s\"\nevery = \"10s\"\n" + off +
-                         "[[fault]]\nname = \"k\"\nkind = \"pause\"\nnodes = 1\nat = \"2s\"\nfor = \"5s\"\n");
+  FaultLayer layer =
+      layer_of(kTakeAll + "at = \"1s\"\nfor = \"1s\"\nevery = \"10s\"\n" + off +
+               "[[fault]]\nname = \"k\"\nkind = \"pause\"\nnodes = 1\nat = \"2s\"\nfor = \"5s\"\n");
   EXPECT_EQ(layer.next_window(0), kSecond);
   EXPECT_THAT(window_changes(layer, 0), ::testing::IsEmpty());
   EXPECT_THAT(window_changes(layer, kSecond), ElementsAre("+0"));
@@ -111,7 +112,7 @@ TEST(Layer, TellsWhenWindowsOpenAndClose) {
 TEST(Layer, ARandomSelectorTiesVersionsOnlyWhereNodesDiffer) {
   const auto ties = [](const std::string& more, bool nodes_differ = false) {
     const std::string text = "[[fault]]\nname = \"a\"\nkind = \"drop\"\nprobability = ";
-    return Layer(faults_of(text + more), 1, 100, nodes_differ).evidence(0)[0].shared;
+    return FaultLayer(faults_of(text + more), 1, 100, nodes_differ).hits(0)[0].shared;
   };
   const std::string also = "\n[[fault]]\nname = \"b\"\nkind = \"drop\"\nprobability = ";
   EXPECT_FALSE(ties("0.5\nfrom = [1, 2]"));
@@ -125,12 +126,12 @@ TEST(Layer, ARandomSelectorTiesVersionsOnlyWhereNodesDiffer) {
 }
 
 TEST(Layer, ARandomSelectorIsDrawnAnewForEachOpening) {
-  Layer layer = layer_of(kTakeAll + "from = { count = 10 }\nfor = \"1s\"\nevery = \"1s\"\n");
+  FaultLayer layer = layer_of(kTakeAll + "from = { count = 10 }\nfor = \"1s\"\nevery = \"1s\"\n");
   const auto now = judged(layer, traffic(0));
   EXPECT_EQ(judged(layer, traffic(kSecond - 1)), now);
   EXPECT_NE(judged(layer, traffic(kSecond)), now);
   EXPECT_EQ(judged(layer, traffic(0)), now);
-  EXPECT_EQ(layer.evidence(0)[0].hit, 4U * 30);
+  EXPECT_EQ(layer.hits(0)[0].hit, 4U * 30);
 }
 
 /// `count` faults with places as in a JSON array. Their names are numbers from `first` on.
@@ -146,7 +147,7 @@ std::vector<scenario::Fault> numbered(std::size_t first, std::size_t count) {
 
 // A fate is one byte that names the fault which dropped a message. The name stays taken for the whole run.
 TEST(Layer, TheFirstFaultForWhichThereIsNoFateLeftIsRefusedByItsPlace) {
-  Layer layer({}, 1, kNodes);
+  FaultLayer layer({}, 1, kNodes);
   Nodes nodes;
   layer.replace(numbered(0, 250), 0, nodes);
   layer.replace(numbered(250, 3), 0, nodes);
@@ -155,26 +156,26 @@ TEST(Layer, TheFirstFaultForWhichThereIsNoFateLeftIsRefusedByItsPlace) {
     FAIL() << "there is room for fault 253, but not for fault 254";
   } catch (const InputError& refusal) {
     ASSERT_EQ(refusal.problems().size(), 1U);
-    const Problem& problem = refusal.problems()[0];
+    const InputProblem& problem = refusal.problems()[0];
     EXPECT_EQ(to_string(problem.where), "/faults/2");
     EXPECT_THAT(problem.what, ::testing::HasSubstr("fault \"254\" is one too many"));
     EXPECT_EQ(problem.allowed, "at most 254 names of faults in one run");
   }
-  EXPECT_EQ(layer.evidence(0).size(), 253U);
+  EXPECT_EQ(layer.hits(0).size(), 253U);
   layer.replace(numbered(252, 2), 0, nodes);
-  EXPECT_EQ(layer.evidence(0).size(), 254U);
+  EXPECT_EQ(layer.hits(0).size(), 254U);
 }
 
 TEST(Layer, ARuleMayBecomeOneOfAnotherKind) {
-  Layer layer = layer_of("[[fault]]\nname = \"all\"\nkind = \"kill\"\nnodes = 1\n");
-  EXPECT_TRUE(layer.evidence(0)[0].on_nodes);
+  FaultLayer layer = layer_of("[[fault]]\nname = \"all\"\nkind = \"kill\"\nnodes = 1\n");
+  EXPECT_TRUE(layer.hits(0)[0].on_nodes);
   Nodes nodes;
   layer.replace(faults_of(kTakeAll), 0, nodes);
-  EXPECT_EQ(layer.evidence(0)[0].kind, "drop");
-  EXPECT_FALSE(layer.evidence(0)[0].on_nodes);
+  EXPECT_EQ(layer.hits(0)[0].kind, "drop");
+  EXPECT_FALSE(layer.hits(0)[0].on_nodes);
 }
 
-TEST(Layer, AnUnknownKindIsABug) { EXPECT_THROW(Layer({bare("a", "gremlin")}, 1, kNodes), Bug); }
+TEST(Layer, AnUnknownKindIsABug) { EXPECT_THROW(FaultLayer({bare("a", "gremlin")}, 1, kNodes), Bug); }
 
 scenario::Selector any_selector() {
   using Kind = scenario::Selector::Kind;
@@ -200,7 +201,7 @@ scenario::Fault any_fault(std::string_view name) {
   scenario::Fault fault = bare(name, kind);
   fault.window = any_window();
   if (kind == "partition") {
-    const std::vector<scenario::Sides> sides = {{any_selector(), any_selector()}};
+    const std::vector<scenario::PartitionSides> sides = {{any_selector(), any_selector()}};
     const auto direction = *rc::gen::element<std::string>("both", "one-way");
     fault.parameters = {{"between", sides}, {"direction", direction}};
     return fault;
@@ -219,7 +220,7 @@ scenario::Fault any_fault(std::string_view name) {
 
 /// What becomes of some traffic under these faults: two versions at ten instants, in one batch each.
 std::vector<Message> outcome(const std::vector<scenario::Fault>& faults) {
-  Layer layer(faults, 1, kNodes);
+  FaultLayer layer(faults, 1, kNodes);
   std::vector<Message> all;
   for (Tick at = 0; at < 10; ++at)
     for (const Version version : {1, 2}) {
@@ -244,7 +245,7 @@ RC_GTEST_PROP(Layer, WhatFaultsDoTogetherFollowsFromWhatEachDoesAlone, ()) {
       if (expected[i].dropped()) continue;
       expected[i].delay += alone[i].delay;
       expected[i].marks |= alone[i].marks;
-      if (alone[i].dropped()) expected[i].fate = static_cast<Fate>(index + 1);
+      if (alone[i].dropped()) expected[i].fate = static_cast<FaultId>(index + 1);
     }
   }
   RC_ASSERT(outcome(faults) == expected);
@@ -258,11 +259,11 @@ bool always_takes(const scenario::Fault& rule) {
 
 RC_GTEST_PROP(Layer, EvidenceAgreesWithWhatHappened, ()) {
   const std::vector<scenario::Fault> faults = {any_fault("a"), any_fault("b")};
-  Layer layer(faults, 1, kNodes);
+  FaultLayer layer(faults, 1, kNodes);
   std::vector<std::uint64_t> dropped(3);
   for (Tick at = 0; at < 10; ++at)
     for (const Message& message : judged(layer, traffic(at))) ++dropped[message.fate];
-  const auto evidence = layer.evidence(10);
+  const auto evidence = layer.hits(10);
   for (std::size_t i = 0; i < faults.size(); ++i) {
     RC_ASSERT(evidence[i].hit <= evidence[i].eligible);
     RC_ASSERT(dropped[i + 1] <= evidence[i].hit);

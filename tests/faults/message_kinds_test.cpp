@@ -23,7 +23,7 @@ Effect of_each(const std::function<bool(const Message&)>& effect) {
 
 bool is_dropped(const Message& message) { return message.dropped(); }
 
-Effect marked(Marks marks) {
+Effect marked(MessageMarks marks) {
   return of_each([marks](const Message& message) { return message.marks == marks; });
 }
 
@@ -59,7 +59,7 @@ struct Law {
 const std::map<std::string, Law, std::less<>> kLaws = {
     {"burst",
      {"probability = 0\nburst_length = 3", "probability = 1\nburst_length = 3", of_each(is_dropped)}},
-    {"corrupt", {"probability = 0", "probability = 1", marked(kGarbled)}},
+    {"corrupt", {"probability = 0", "probability = 1", marked(kCorrupted)}},
     {"delay", {"delay = \"0s\"", "delay = \"1s\"", of_each([](const Message& message) {
                  return message.delay == kSecond && !message.dropped();
                })}},
@@ -86,23 +86,23 @@ class MessageKind : public ::testing::TestWithParam<std::string> {
  protected:
   static const Law& law() { return kLaws.at(GetParam()); }
 
-  static Layer layer_with(const std::string& lines, const std::string& window = "") {
-    Layer layer = layer_of(a_fault(GetParam(), lines + "\n" + window));
-    layer.opened(0, 1);
-    layer.opened(1, 2);
+  static FaultLayer layer_with(const std::string& lines, const std::string& window = "") {
+    FaultLayer layer = layer_of(a_fault(GetParam(), lines + "\n" + window));
+    layer.on_version_opened(0, 1);
+    layer.on_version_opened(1, 2);
     return layer;
   }
 
   /// Nodes 0..9 send one batch each to nodes 10..19. Returns what becomes of the messages, then of the
   /// copies.
-  static Messages sent(Layer& layer, Tick at) {
+  static Messages sent(FaultLayer& layer, Tick at) {
     Messages all;
     Messages copies;
     Stream stream(layer);
     for (NodeId from = 0; from < 10; ++from) {
       const Sent batch{.at = at, .from = from, .to = {10, 11, 15, 19}, .version = 2};
       for (const Message& message : messages_in(stream.send(batch))) all.push_back(message);
-      while (const Batch* made = layer.next_copies())
+      while (const MessageBatch* made = layer.next_copies())
         for (const Message& message : messages_in(*made)) copies.push_back(message);
     }
     all.insert(all.end(), copies.begin(), copies.end());
@@ -110,16 +110,16 @@ class MessageKind : public ::testing::TestWithParam<std::string> {
   }
 
   static Messages untouched(Tick at) {
-    Layer layer({}, 1, kNodes);
+    FaultLayer layer({}, 1, kNodes);
     return sent(layer, at);
   }
 };
 
 TEST_P(MessageKind, WithoutStrengthIsOffAndChangesNothing) {
   if (law().off.empty()) GTEST_SKIP() << "this kind always has an effect";
-  Layer layer = layer_with(law().off);
+  FaultLayer layer = layer_with(law().off);
   EXPECT_EQ(sent(layer, 0), untouched(0));
-  const metrics::Evidence evidence = layer.evidence(0)[0];
+  const metrics::FaultHits evidence = layer.hits(0)[0];
   EXPECT_TRUE(evidence.off);
   EXPECT_FALSE(evidence.shared);
   EXPECT_EQ(evidence.eligible, 0U);
@@ -127,16 +127,16 @@ TEST_P(MessageKind, WithoutStrengthIsOffAndChangesNothing) {
 }
 
 TEST_P(MessageKind, AtFullStrengthDoesWhatItsNameSaysToEveryMessage) {
-  Layer layer = layer_with(law().full);
+  FaultLayer layer = layer_with(law().full);
   EXPECT_TRUE(law().effect(sent(layer, 0)));
-  const metrics::Evidence evidence = layer.evidence(0)[0];
+  const metrics::FaultHits evidence = layer.hits(0)[0];
   EXPECT_FALSE(evidence.off);
   EXPECT_EQ(evidence.eligible, 40U);
   EXPECT_EQ(evidence.hit, law().hits);
 }
 
 TEST_P(MessageKind, IsOpenToTheMicrosecondAndHealsWhenItCloses) {
-  Layer layer = layer_with(law().full, "at = \"1s\"\nfor = \"10ms\"\nevery = \"1s\"");
+  FaultLayer layer = layer_with(law().full, "at = \"1s\"\nfor = \"10ms\"\nevery = \"1s\"");
   std::uint64_t eligible = 0;
   for (const auto& [at, open] : std::vector<std::pair<Tick, bool>>{{kSecond - 1, false},
                                                                    {kSecond, true},
@@ -148,15 +148,15 @@ TEST_P(MessageKind, IsOpenToTheMicrosecondAndHealsWhenItCloses) {
     const Messages messages = sent(layer, at);
     EXPECT_TRUE(open || messages == untouched(at)) << at;
     eligible += open ? 40 : 0;
-    EXPECT_EQ(layer.evidence(0)[0].eligible, eligible) << at;
+    EXPECT_EQ(layer.hits(0)[0].eligible, eligible) << at;
   }
 }
 
 TEST_P(MessageKind, IsAboutWhomItSelects) {
   if (GetParam() == "partition") GTEST_SKIP() << "a partition has sides instead of from and to";
-  Layer layer = layer_with(law().full, "from = \"3..4\"\nto = 15");
+  FaultLayer layer = layer_with(law().full, "from = \"3..4\"\nto = 15");
   sent(layer, 0);
-  EXPECT_EQ(layer.evidence(0)[0].eligible, 2U);
+  EXPECT_EQ(layer.hits(0)[0].eligible, 2U);
 }
 
 TEST_P(MessageKind, IsDeclaredForAllWorlds) {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 
 namespace hearsay::faults {
 
@@ -36,7 +36,7 @@ class Nodes final : public NodeControl {
     if (has_contact) did("join", node);
     return has_contact;
   }
-  bool ask(NodeId node, const std::string& action, std::optional<NodeId> target) override {
+  bool request(NodeId node, const std::string& action, std::optional<NodeId> target) override {
     if (is_up(node)) did("ask \"" + action + (target ? ' ' + std::to_string(*target) : "") + "\" of", node);
     return is_up(node);
   }
@@ -98,7 +98,7 @@ class Nodes final : public NodeControl {
 };
 
 /// Lets faults act up to `until`. Returns each action with its instant: "5 wipe 3".
-inline std::vector<std::string> acts(Layer& layer, Nodes& nodes, Tick until, bool unsettled = true) {
+inline std::vector<std::string> acts(FaultLayer& layer, Nodes& nodes, Tick until, bool unsettled = true) {
   std::vector<std::string> all;
   while (layer.next_action() <= until) {
     const Tick now = layer.next_action();

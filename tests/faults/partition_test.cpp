@@ -7,37 +7,37 @@
 namespace hearsay::faults {
 namespace {
 
-Layer partitioned(const std::string& lines) { return layer_of(a_fault("partition", lines)); }
+FaultLayer partitioned(const std::string& lines) { return layer_of(a_fault("partition", lines)); }
 
 bool low(NodeId node) { return node < 5; }
 bool high(NodeId node) { return node >= 15 && node < kNodes; }
 
 TEST(Partition, TakesAllThatCrossesBothWays) {
-  Layer layer = partitioned("between = [\"0..4\", \"15..19\"]");
+  FaultLayer layer = partitioned("between = [\"0..4\", \"15..19\"]");
   std::uint64_t crossing = 0;
   for (const Message& message : judged(layer, traffic(0, {.fanout = 20}))) {
     const bool crosses = (low(message.from) && high(message.to)) || (high(message.from) && low(message.to));
     EXPECT_EQ(message.dropped(), crosses);
     crossing += crosses ? 1 : 0;
   }
-  EXPECT_EQ(layer.evidence(0)[0].eligible, crossing);
-  EXPECT_EQ(layer.evidence(0)[0].hit, crossing);
+  EXPECT_EQ(layer.hits(0)[0].eligible, crossing);
+  EXPECT_EQ(layer.hits(0)[0].hit, crossing);
 }
 
 TEST(Partition, OneWayOnlyFromTheFirstSide) {
-  Layer layer = partitioned("between = [\"0..4\", \"15..19\"]\ndirection = \"one-way\"");
+  FaultLayer layer = partitioned("between = [\"0..4\", \"15..19\"]\ndirection = \"one-way\"");
   for (const Message& message : judged(layer, traffic(0, {.fanout = 20})))
     EXPECT_EQ(message.dropped(), low(message.from) && high(message.to));
 }
 
 TEST(Partition, TheRestIsEveryoneElseWithTheInitiator) {
-  Layer layer = partitioned("between = [\"0..4\", \"*\"]");
+  FaultLayer layer = partitioned("between = [\"0..4\", \"*\"]");
   for (const Message& message : judged(layer, traffic(0, {.fanout = 20})))
     EXPECT_EQ(message.dropped(), low(message.from) != low(message.to));
 }
 
 TEST(Partition, OfSeveralPairsEachCuts) {
-  Layer layer = partitioned("between = [[0, 1], [2, \"3..4\"]]");
+  FaultLayer layer = partitioned("between = [[0, 1], [2, \"3..4\"]]");
   for (const Message& message : judged(layer, traffic(0, {.fanout = 20}))) {
     const NodeId least = std::min(message.from, message.to);
     const NodeId most = std::max(message.from, message.to);
@@ -46,7 +46,7 @@ TEST(Partition, OfSeveralPairsEachCuts) {
 }
 
 TEST(Partition, HealsWhenItsWindowEnds) {
-  Layer layer = partitioned("between = [0, 1]\nat = \"1s\"\nfor = \"1s\"");
+  FaultLayer layer = partitioned("between = [0, 1]\nat = \"1s\"\nfor = \"1s\"");
   Stream stream(layer);
   EXPECT_FALSE(stream.message({.at = kSecond - 1}).dropped());
   EXPECT_TRUE(stream.message({.at = kSecond}).dropped());
@@ -60,36 +60,36 @@ TEST(Partition, JudgesManySendersAtOnceAsItJudgesOneAfterTheOther) {
       "between = [[{ count = 8 }, \"*\"], [{ share = \"40%\" }, { count = 9 }]]\nfor = \"60us\"\nevery = "
       "\"70us\"\n";
   for (const char* direction : {"direction = \"both\"", "direction = \"one-way\""}) {
-    Layer whole = partitioned(lines + direction);
-    Layer one_by_one = partitioned(lines + direction);
+    FaultLayer whole = partitioned(lines + direction);
+    FaultLayer one_by_one = partitioned(lines + direction);
     Stream stream(one_by_one);
     for (const Tick at : {0, 59, 60, 70, 150}) {
       const std::vector<Message> together = judged(whole, traffic(at, {.fanout = 10}));
       for (std::size_t i = 0; i < together.size(); ++i)
         EXPECT_EQ(together[i], stream.message({.at = at, .from = together[i].from, .to = {together[i].to}}));
     }
-    EXPECT_GT(whole.evidence(200)[0].hit, 100U) << "else the comparison proves nothing";
-    EXPECT_EQ(whole.evidence(200)[0].hit, one_by_one.evidence(200)[0].hit);
+    EXPECT_GT(whole.hits(200)[0].hit, 100U) << "else the comparison proves nothing";
+    EXPECT_EQ(whole.hits(200)[0].hit, one_by_one.hits(200)[0].hit);
   }
 }
 
 // Only a partition cuts answers that are not messages of their own.
 TEST(Partition, CutsTheLinkForAllAndThatIsNoEvidence) {
-  Layer layer = partitioned("between = [0, 1]\ndirection = \"one-way\"\nat = \"1s\"\nfor = \"1s\"");
+  FaultLayer layer = partitioned("between = [0, 1]\ndirection = \"one-way\"\nat = \"1s\"\nfor = \"1s\"");
   EXPECT_FALSE(layer.cuts(0, 1, kSecond - 1));
   EXPECT_TRUE(layer.cuts(0, 1, kSecond));
   EXPECT_FALSE(layer.cuts(1, 0, kSecond));
   EXPECT_FALSE(layer.cuts(0, 2, kSecond));
   EXPECT_FALSE(layer.cuts(0, 1, 2 * kSecond));
-  EXPECT_EQ(layer.evidence(kHour)[0].eligible, 0U);
-  Layer lossy = layer_of(a_fault("drop", "probability = 1"));
+  EXPECT_EQ(layer.hits(kHour)[0].eligible, 0U);
+  FaultLayer lossy = layer_of(a_fault("drop", "probability = 1"));
   EXPECT_FALSE(lossy.cuts(0, 1, 0)) << "drop affects only messages";
 }
 
 TEST(Partition, ARandomSideTiesVersionsOnlyIfNodesDiffer) {
-  EXPECT_FALSE(partitioned("between = [0, 1]").evidence(0)[0].shared);
-  EXPECT_FALSE(partitioned("between = [{ count = 3 }, \"*\"]").evidence(0)[0].shared);
-  EXPECT_TRUE(partitioned("between = [{ count = 3 }, 7]").evidence(0)[0].shared);
+  EXPECT_FALSE(partitioned("between = [0, 1]").hits(0)[0].shared);
+  EXPECT_FALSE(partitioned("between = [{ count = 3 }, \"*\"]").hits(0)[0].shared);
+  EXPECT_TRUE(partitioned("between = [{ count = 3 }, 7]").hits(0)[0].shared);
 }
 
 }  // namespace

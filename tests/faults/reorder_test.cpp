@@ -11,9 +11,9 @@ namespace hearsay::faults {
 namespace {
 
 /// The receivers of the messages that were released since the last call.
-std::vector<NodeId> departed(Layer& layer) {
+std::vector<NodeId> departed(FaultLayer& layer) {
   std::vector<NodeId> to;
-  Batch batch;
+  MessageBatch batch;
   while (layer.holds().depart(batch)) to.push_back(batch.to()[0]);
   return to;
 }
@@ -26,7 +26,7 @@ std::string first_behind(int behind) {
 }
 
 TEST(Reorder, BehindHoldsUntilSoManyLaterOnesCame) {
-  Layer layer = layer_of(first_behind(2));
+  FaultLayer layer = layer_of(first_behind(2));
   Stream stream(layer);
   EXPECT_EQ(stream.message({.to = {1}}).marks, kHeldBack);
   EXPECT_EQ(departed(layer), Receivers{});
@@ -40,14 +40,14 @@ TEST(Reorder, BehindHoldsUntilSoManyLaterOnesCame) {
 }
 
 TEST(Reorder, InOneBatchToo) {
-  Layer layer = layer_of(first_behind(1));
+  FaultLayer layer = layer_of(first_behind(1));
   Stream stream(layer);
   stream.send({.to = {5, 6, 7}});
   EXPECT_EQ(departed(layer), (Receivers{5, 6}));
 }
 
 TEST(Reorder, WhatWaitsLongEnoughGoesAnyway) {
-  Layer layer = layer_of(a_fault("reorder", "probability = 1\nbehind = 5\nat_most = \"20ms\""));
+  FaultLayer layer = layer_of(a_fault("reorder", "probability = 1\nbehind = 5\nat_most = \"20ms\""));
   Stream stream(layer);
   stream.send({.at = 1'000, .to = {1}});
   EXPECT_EQ(layer.holds().next(), 21'000);
@@ -59,7 +59,7 @@ TEST(Reorder, WhatWaitsLongEnoughGoesAnyway) {
 }
 
 TEST(Reorder, WhatAnotherFaultTakesIsNotHeld) {
-  Layer layer = layer_of(first_behind(1) + a_fault("drop", "probability = 1", "all"));
+  FaultLayer layer = layer_of(first_behind(1) + a_fault("drop", "probability = 1", "all"));
   Stream stream(layer);
   stream.send({.to = {1, 2}});
   EXPECT_EQ(layer.holds().size(), 0U);
@@ -67,47 +67,47 @@ TEST(Reorder, WhatAnotherFaultTakesIsNotHeld) {
 }
 
 TEST(Reorder, WhatDepartsIsAsItWasWhenItWasSent) {
-  Layer layer = layer_of(a_fault("delay", "delay = \"3ms\"", "slow") +
-                         a_fault("corrupt", "probability = 1", "noise") + first_behind(1));
+  FaultLayer layer = layer_of(a_fault("delay", "delay = \"3ms\"", "slow") +
+                              a_fault("corrupt", "probability = 1", "noise") + first_behind(1));
   Stream stream(layer);
   stream.send({.at = 5, .from = 3, .to = {1}, .version = 9, .round = 2});
   stream.send({.at = 7, .from = 3, .to = {2}});
-  Batch batch;
+  MessageBatch batch;
   ASSERT_TRUE(layer.holds().depart(batch));
   EXPECT_EQ(batch.at()[0], 7);
   EXPECT_EQ(batch.from()[0], 3U);
   EXPECT_EQ(batch.version(), 9);
   EXPECT_EQ(batch.round(), 2U);
   EXPECT_EQ(batch.delay()[0], 3'000U);
-  EXPECT_EQ(batch.marks(0), kGarbled);
+  EXPECT_EQ(batch.marks(0), kCorrupted);
 }
 
 TEST(Reorder, WhatOneHoldsAnotherLeavesAlone) {
-  Layer layer = layer_of(first_behind(1) + a_fault("reorder", "probability = 1\nbehind = 1", "again"));
+  FaultLayer layer = layer_of(first_behind(1) + a_fault("reorder", "probability = 1\nbehind = 1", "again"));
   Stream stream(layer);
   stream.send({.to = {1}});
-  EXPECT_EQ(layer.evidence(0)[1].eligible, 0U);
+  EXPECT_EQ(layer.hits(0)[1].eligible, 0U);
 }
 
 TEST(Reorder, ByTimeDelaysAShare) {
-  Layer layer = layer_of(a_fault("reorder", "probability = 0.5\ndelay = \"50ms\""));
+  FaultLayer layer = layer_of(a_fault("reorder", "probability = 0.5\ndelay = \"50ms\""));
   std::uint64_t late = 0;
   for (const Message& message : judged(layer, traffic(0, {.fanout = 20})))
     late += message.delay == 50'000 ? 1 : 0;
-  EXPECT_EQ(late, layer.evidence(0)[0].hit);
+  EXPECT_EQ(late, layer.hits(0)[0].hit);
 }
 
 // 1,000,000 messages each. A rate off by 0.003 fails almost surely.
 TEST(ReorderStatistics, HitAtTheirProbability) {
   for (const std::string how : {"behind = 3", "delay = \"1ms..9ms\""}) {
-    Layer layer = layer_of(a_fault("reorder", "probability = 0.2\n" + how));
+    FaultLayer layer = layer_of(a_fault("reorder", "probability = 0.2\n" + how));
     Stream stream(layer);
-    Batch gone;
+    MessageBatch gone;
     for (Version version = 1; version <= 50'000; ++version) {
       stream.send({.to = everyone(), .version = version});
       while (layer.holds().depart(gone)) continue;
     }
-    const metrics::Evidence evidence = layer.evidence(0)[0];
+    const metrics::FaultHits evidence = layer.hits(0)[0];
     ASSERT_EQ(evidence.eligible, 1'000'000U);
     EXPECT_GT(testing::two_sided_p_value(evidence.hit, evidence.eligible, 0.2), testing::kFalseAlarm) << how;
   }

@@ -17,19 +17,19 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
-const Key kKey(1, "fault wifi");
+const RandomKey kKey(1, "fault wifi");
 
-Selection selection(const Selector& selector, NodeId nodes = 10, const Key& key = kKey,
-                    std::string_view field = "from", std::uint64_t seed = 1) {
+NodeSelection selection(const Selector& selector, NodeId nodes = 10, const RandomKey& key = kKey,
+                        std::string_view field = "from", std::uint64_t seed = 1) {
   static const scenario::Fault rule;
-  return Selection(selector, Context{rule, key, nodes, seed}, field);
+  return NodeSelection(selector, Context{rule, key, nodes, seed}, field);
 }
 
 Selector count(std::uint32_t number) { return {.kind = Selector::Kind::count, .count = number}; }
 Selector share(double of_all) { return {.kind = Selector::Kind::share, .share = of_all}; }
 
 TEST(Selection, EveryoneIncludesTheInitiator) {
-  Selection everyone = selection({});
+  NodeSelection everyone = selection({});
   EXPECT_TRUE(everyone.everyone());
   EXPECT_TRUE(everyone.matches(kInitiator, 0));
   EXPECT_TRUE(everyone.matches(9, 0));
@@ -37,14 +37,14 @@ TEST(Selection, EveryoneIncludesTheInitiator) {
 }
 
 TEST(Selection, TheInitiatorAlone) {
-  Selection initiator = selection({.kind = Selector::Kind::initiator});
+  NodeSelection initiator = selection({.kind = Selector::Kind::initiator});
   EXPECT_TRUE(initiator.matches(kInitiator, 0));
   EXPECT_FALSE(initiator.matches(0, 0));
   EXPECT_THAT(initiator.nodes(0), IsEmpty());
 }
 
 TEST(Selection, RangesEndsIncludedWithoutTheInitiator) {
-  Selection some = selection({.kind = Selector::Kind::ids, .ranges = {{1, 1}, {4, 6}}});
+  NodeSelection some = selection({.kind = Selector::Kind::ids, .ranges = {{1, 1}, {4, 6}}});
   EXPECT_THAT(some.nodes(0), ElementsAre(1, 4, 5, 6));
   EXPECT_THAT(some.nodes(5), ElementsAre(1, 4, 5, 6));
   EXPECT_FALSE(some.matches(kInitiator, 0));
@@ -52,7 +52,7 @@ TEST(Selection, RangesEndsIncludedWithoutTheInitiator) {
 
 TEST(Selection, RandomOnesAreAsManyAsAskedWithoutTheInitiator) {
   for (std::uint32_t number = 1; number <= 10; ++number) {
-    Selection some = selection(count(number));
+    NodeSelection some = selection(count(number));
     EXPECT_THAT(some.nodes(3), SizeIs(number));
     EXPECT_FALSE(some.matches(kInitiator, 3));
   }
@@ -79,7 +79,7 @@ TEST(Selection, ARandomGroupIsTheSameForAllWhoNameItAndInEveryOpening) {
   const auto edge = selection(group("edge", 5), 100).nodes(0);
   EXPECT_THAT(edge, SizeIs(5));
   EXPECT_EQ(selection(group("edge", 5), 100).nodes(7), edge);
-  EXPECT_EQ(selection(group("edge", 5), 100, Key(1, "fault other"), "to").nodes(3), edge);
+  EXPECT_EQ(selection(group("edge", 5), 100, RandomKey(1, "fault other"), "to").nodes(3), edge);
   EXPECT_NE(selection(group("core", 5), 100).nodes(0), edge);
   EXPECT_NE(selection(group("edge", 5), 100, kKey, "from", 2).nodes(0), edge)
       << "another run draws another group";
@@ -89,7 +89,7 @@ TEST(Selection, MayHaveGroupsAndIdsTogether) {
   Selector all = group("edge", 3);
   all.groups.push_back({"core", 0, 0.1});
   all.ranges = {{0, 9}};
-  Selection some = selection(all, 100);
+  NodeSelection some = selection(all, 100);
   std::set<NodeId> expected;
   for (NodeId node = 0; node < 10; ++node) expected.insert(node);
   for (const NodeId node : selection(group("edge", 3), 100).nodes(0)) expected.insert(node);
@@ -110,7 +110,7 @@ RC_GTEST_PROP(Selection, AGreaterCountContainsASmallerOne, (std::uint64_t openin
 
 TEST(Selection, IsDrawnAnewForEachOpeningFieldFaultAndSeed) {
   std::set<std::vector<NodeId>> drawn;
-  for (const Key& fault : {kKey, Key(1, "fault other"), Key(2, "fault wifi")})
+  for (const RandomKey& fault : {kKey, RandomKey(1, "fault other"), RandomKey(2, "fault wifi")})
     for (const char* field : {"from", "to", "nodes"})
       for (std::uint64_t opening = 0; opening < 3; ++opening)
         drawn.insert(selection(count(500), 1000, fault, field).nodes(opening));
@@ -118,7 +118,7 @@ TEST(Selection, IsDrawnAnewForEachOpeningFieldFaultAndSeed) {
 }
 
 TEST(Selection, IsTheSameWhateverWasAskedBefore) {
-  Selection some = selection(count(3));
+  NodeSelection some = selection(count(3));
   const auto first = some.nodes(0);
   const auto second = some.nodes(1);
   EXPECT_EQ(some.nodes(0), first);
@@ -127,7 +127,7 @@ TEST(Selection, IsTheSameWhateverWasAskedBefore) {
 
 // If one pair were 10 % likelier than the others, this would fail almost surely.
 TEST(SelectionStatistics, EveryPairOfNodesIsEquallyLikely) {
-  Selection two = selection(count(2), 5);
+  NodeSelection two = selection(count(2), 5);
   std::vector<std::uint64_t> counts(25);
   for (std::uint64_t opening = 0; opening < 100'000; ++opening) {
     const auto drawn = two.nodes(opening);
@@ -142,7 +142,7 @@ TEST(Selection, LeavesTheMarksOfThoseItMeans) {
   const std::vector<NodeId> nodes = {0, 3, kInitiator, 9, 3, 5};
   for (const Selector& selector : {Selector{}, Selector{.kind = Selector::Kind::initiator},
                                    Selector{.kind = Selector::Kind::ids, .ranges = {{2, 5}}}, share(0.5)}) {
-    Selection some = selection(selector);
+    NodeSelection some = selection(selector);
     std::vector<std::uint8_t> marks = {1, 1, 1, 1, 0, 1};
     some.mark(nodes, 0, marks);
     for (std::size_t i = 0; i < nodes.size(); ++i)

@@ -29,27 +29,27 @@ class Slow : public ::testing::Test {
 };
 
 TEST_F(Slow, LastsAsLongAsItsWindowIsOpen) {
-  Layer layer = layer_of(tired("[2, 4]", "delay = \"1ms\"\nat = \"5us\"\nfor = \"10us\""));
+  FaultLayer layer = layer_of(tired("[2, 4]", "delay = \"1ms\"\nat = \"5us\"\nfor = \"10us\""));
   EXPECT_THAT(acts(layer, nodes_, kHour), ElementsAre("5 slow 2", "5 slow 4", "15 unslow 2", "15 unslow 4"));
 }
 
 TEST_F(Slow, DrawsForTheMessagesOfANodeByTheirNumberAlone) {
   const std::string range = tired("\"*\"", "delay = \"1ms..9ms\"");
-  Layer one = layer_of(range);
+  FaultLayer one = layer_of(range);
   acts(one, nodes_, 0);
   const std::vector<Duration> of_3 = take(3, 5);
   const std::vector<Duration> of_4 = take(4, 5);
   EXPECT_NE(of_3, of_4);
-  Layer another = layer_of(range);
+  FaultLayer another = layer_of(range);
   acts(another, nodes_, 0);
   EXPECT_EQ(take(4, 5), of_4);
   EXPECT_EQ(take(3, 5), of_3);
 }
 
 TEST_F(Slow, MayGrowSlowerWhileItLasts) {
-  Layer layer = layer_of(tired("3",
-                               "ramp = { from = \"10us\", to = \"30us\", over = \"100us\" }\nat = "
-                               "\"1ms\"\nfor = \"1s\"\nevery = \"2s\""));
+  FaultLayer layer = layer_of(tired("3",
+                                    "ramp = { from = \"10us\", to = \"30us\", over = \"100us\" }\nat = "
+                                    "\"1ms\"\nfor = \"1s\"\nevery = \"2s\""));
   acts(layer, nodes_, kMillisecond);
   Slowness& slowness = *nodes_.slowness.at(3);
   EXPECT_EQ(slowness.takes(3, 1'000), 10);
@@ -61,12 +61,10 @@ TEST_F(Slow, MayGrowSlowerWhileItLasts) {
 }
 
 TEST_F(Slow, WithoutADelayIsOff) {
-  EXPECT_TRUE(layer_of(tired("3", "delay = \"0s\"")).evidence(0)[0].off);
-  EXPECT_FALSE(layer_of(tired("3", "delay = \"0s..1us\"")).evidence(0)[0].off);
-  EXPECT_TRUE(
-      layer_of(tired("3", "ramp = { from = \"0s\", to = \"0s\", over = \"1s\" }")).evidence(0)[0].off);
-  EXPECT_FALSE(
-      layer_of(tired("3", "ramp = { from = \"0s\", to = \"1s\", over = \"1s\" }")).evidence(0)[0].off);
+  EXPECT_TRUE(layer_of(tired("3", "delay = \"0s\"")).hits(0)[0].off);
+  EXPECT_FALSE(layer_of(tired("3", "delay = \"0s..1us\"")).hits(0)[0].off);
+  EXPECT_TRUE(layer_of(tired("3", "ramp = { from = \"0s\", to = \"0s\", over = \"1s\" }")).hits(0)[0].off);
+  EXPECT_FALSE(layer_of(tired("3", "ramp = { from = \"0s\", to = \"1s\", over = \"1s\" }")).hits(0)[0].off);
 }
 
 }  // namespace

@@ -13,21 +13,21 @@ namespace {
 using testing::kFalseAlarm;
 
 /// A stale fault, after versions 1..4 have entered.
-Layer layer_with(const std::string& probability) {
-  Layer layer = layer_of(a_fault("stale", "probability = " + probability));
-  for (Slot slot = 0; slot < 4; ++slot) layer.opened(slot, slot + 1);
+FaultLayer layer_with(const std::string& probability) {
+  FaultLayer layer = layer_of(a_fault("stale", "probability = " + probability));
+  for (VersionIndex slot = 0; slot < 4; ++slot) layer.on_version_opened(slot, slot + 1);
   return layer;
 }
 
 TEST(Stale, AnOlderVersionGoesTheSameWay) {
-  Layer layer = layer_with("1");
+  FaultLayer layer = layer_with("1");
   Stream stream(layer);
   const Message message = stream.message({.at = 7, .from = 3, .to = {5}, .version = 2, .round = 4});
   EXPECT_EQ(message.marks, 0);
-  const Batch* replayed = layer.next_copies();
+  const MessageBatch* replayed = layer.next_copies();
   ASSERT_NE(replayed, nullptr);
   EXPECT_EQ(replayed->version(), 1);
-  EXPECT_EQ(replayed->what(), 0U);
+  EXPECT_EQ(replayed->content(), 0U);
   EXPECT_EQ(replayed->round(), 4U);
   EXPECT_EQ(replayed->from()[0], 3U);
   EXPECT_EQ(replayed->to()[0], 5U);
@@ -36,36 +36,36 @@ TEST(Stale, AnOlderVersionGoesTheSameWay) {
 }
 
 TEST(Stale, WhereThereIsNoOlderVersionNothingIsEligible) {
-  Layer layer = layer_with("1");
+  FaultLayer layer = layer_with("1");
   Stream stream(layer);
   stream.send({.version = 1});
-  EXPECT_EQ(layer.evidence(0)[0].eligible, 0U);
-  layer.settled(0);
+  EXPECT_EQ(layer.hits(0)[0].eligible, 0U);
+  layer.on_version_settled(0);
   stream.send({.version = 2});
-  EXPECT_EQ(layer.evidence(0)[0].eligible, 0U) << "the only older one has settled";
-  layer.settled(2);
+  EXPECT_EQ(layer.hits(0)[0].eligible, 0U) << "the only older one has settled";
+  layer.on_version_settled(2);
   stream.send({.version = 4});
-  EXPECT_EQ(layer.evidence(0)[0].eligible, 1U);
+  EXPECT_EQ(layer.hits(0)[0].eligible, 1U);
   EXPECT_EQ(layer.next_copies()->version(), 2);
 }
 
 TEST(Stale, ANodeTellsOnlyWhatItHolds) {
-  Layer layer = layer_with("1");
-  layer.ask([](Slot slot, NodeId node) { return slot == 1 && node == 3; });
+  FaultLayer layer = layer_with("1");
+  layer.set_holds_function([](VersionIndex slot, NodeId node) { return slot == 1 && node == 3; });
   Stream stream(layer);
   stream.send({.from = 2, .version = 4});
-  EXPECT_EQ(layer.evidence(0)[0].eligible, 0U);
+  EXPECT_EQ(layer.hits(0)[0].eligible, 0U);
   stream.send({.from = 3, .version = 4});
   EXPECT_EQ(layer.next_copies()->version(), 2);
   stream.send({.from = 3, .version = 2});
-  EXPECT_EQ(layer.evidence(0)[0].eligible, 1U) << "it holds no older one";
+  EXPECT_EQ(layer.hits(0)[0].eligible, 1U) << "it holds no older one";
 }
 
 TEST(Stale, WhatIsReplayedToTwoVersionsIsToldApart) {
-  Layer layer = layer_with("1");
+  FaultLayer layer = layer_with("1");
   Stream stream(layer);
-  layer.settled(1);
-  layer.settled(2);
+  layer.on_version_settled(1);
+  layer.on_version_settled(2);
   stream.send({.version = 3});
   const std::uint32_t first = layer.next_copies()->copy();
   stream.send({.version = 4});
@@ -74,14 +74,14 @@ TEST(Stale, WhatIsReplayedToTwoVersionsIsToldApart) {
 
 // 1,000,000 messages. The fault must hit at its rate, and replay each of three older versions equally often.
 TEST(StaleStatistics, HitsAtItsProbabilityAndChoosesUniformly) {
-  Layer layer = layer_with("0.3");
+  FaultLayer layer = layer_with("0.3");
   Stream stream(layer);
   std::vector<std::uint64_t> chosen(3);
   for (Round round = 1; round <= 50'000; ++round) {
     stream.send({.to = everyone(), .version = 4, .round = round});
-    while (const Batch* replayed = layer.next_copies()) ++chosen.at(replayed->what());
+    while (const MessageBatch* replayed = layer.next_copies()) ++chosen.at(replayed->content());
   }
-  const metrics::Evidence evidence = layer.evidence(0)[0];
+  const metrics::FaultHits evidence = layer.hits(0)[0];
   ASSERT_EQ(evidence.eligible, 1'000'000U);
   EXPECT_GT(testing::two_sided_p_value(evidence.hit, evidence.eligible, 0.3), kFalseAlarm);
   EXPECT_GT(testing::uniform_p_value(chosen), kFalseAlarm);

@@ -22,13 +22,13 @@ struct Sent {
 /// Lets a layer judge what nodes send, one node after the other.
 class Stream {
  public:
-  explicit Stream(Layer& layer) : layer_(layer) {}
+  explicit Stream(FaultLayer& layer) : layer_(layer) {}
 
-  const Batch& send(const Sent& sent) {
-    batch_.start(static_cast<Slot>(sent.version - 1), sent.version, sent.round,
+  const MessageBatch& send(const Sent& sent) {
+    batch_.start(static_cast<VersionIndex>(sent.version - 1), sent.version, sent.round,
                  static_cast<std::uint32_t>(sent.to.size()), sent.from, 0, sent.at);
     std::ranges::copy(sent.to, batch_.to().begin());
-    layer_.judge(batch_);
+    layer_.apply(batch_);
     layer_.holds().keep(batch_);
     return batch_;
   }
@@ -37,8 +37,8 @@ class Stream {
   Message message(const Sent& sent) { return messages_in(send(sent)).front(); }
 
  private:
-  Layer& layer_;
-  Batch batch_;
+  FaultLayer& layer_;
+  MessageBatch batch_;
 };
 
 /// Nodes 0..kNodes-1.

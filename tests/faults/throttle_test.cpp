@@ -8,21 +8,21 @@
 namespace hearsay::faults {
 namespace {
 
-Layer throttled(const std::string& lines) { return layer_of(a_fault("throttle", lines)); }
+FaultLayer throttled(const std::string& lines) { return layer_of(a_fault("throttle", lines)); }
 
 TEST(Throttle, LetsMessagesPassOneAfterTheOther) {
-  Layer layer = throttled("rate = \"100/s\"");
+  FaultLayer layer = throttled("rate = \"100/s\"");
   Stream stream(layer);
   EXPECT_EQ(stream.message({.at = 5}).delay, 0U);
   EXPECT_EQ(stream.message({.at = 5}).delay, 10'000U);
   EXPECT_EQ(stream.message({.at = 7'005}).delay, 13'000U);
   EXPECT_EQ(stream.message({.at = 30'005}).delay, 0U);
   EXPECT_EQ(stream.message({.at = 40'004}).delay, 1U);
-  EXPECT_EQ(layer.evidence(0)[0].hit, 3U);
+  EXPECT_EQ(layer.hits(0)[0].hit, 3U);
 }
 
 TEST(Throttle, WhatFindsTheQueueFullIsTaken) {
-  Layer layer = throttled("rate = \"100/s\"\nqueue = 2");
+  FaultLayer layer = throttled("rate = \"100/s\"\nqueue = 2");
   Stream stream(layer);
   std::vector<bool> dropped;
   for (int i = 0; i < 5; ++i) dropped.push_back(stream.message({.at = 0}).dropped());
@@ -32,7 +32,7 @@ TEST(Throttle, WhatFindsTheQueueFullIsTaken) {
 }
 
 TEST(Throttle, MayCountBytesOfWhatIsSaid) {
-  Layer layer = throttled("bytes = \"1000/s\"");
+  FaultLayer layer = throttled("bytes = \"1000/s\"");
   Stream stream(layer);
   EXPECT_EQ(stream.message({.version = 7}).delay, 0U);
   EXPECT_EQ(stream.message({.version = 123'456}).delay, 1'000U);
@@ -41,7 +41,7 @@ TEST(Throttle, MayCountBytesOfWhatIsSaid) {
 
 TEST(Throttle, EachScopeHasARateOfItsOwn) {
   const auto delay_after = [](const std::string& scope, const Sent& first, const Sent& second) {
-    Layer layer = throttled("rate = 100\nscope = \"" + scope + "\"");
+    FaultLayer layer = throttled("rate = 100\nscope = \"" + scope + "\"");
     Stream stream(layer);
     stream.send(first);
     return stream.message(second).delay;
@@ -62,7 +62,7 @@ TEST(Throttle, EachScopeHasARateOfItsOwn) {
 
 // From 1,000 links on, the fault forgets those that are idle. It must keep the queue of a busy one.
 TEST(Throttle, KeepsABusyLinkAmongManyIdleOnes) {
-  Layer layer(faults_of(a_fault("throttle", "rate = 1000\nqueue = 3\nscope = \"link\"")), 1, 100);
+  FaultLayer layer(faults_of(a_fault("throttle", "rate = 1000\nqueue = 3\nscope = \"link\"")), 1, 100);
   Stream stream(layer);
   for (int i = 0; i < 3; ++i) stream.send({.from = 0, .to = {1}});
   Tick now = 0;
@@ -78,7 +78,7 @@ TEST(Throttle, KeepsABusyLinkAmongManyIdleOnes) {
 // At 3 messages a second, message i must leave at i / 3 s. Even after 1,000,000 messages, it may be off by
 // only 1 us.
 TEST(ThrottleStatistics, KeepsItsRateToTheMicrosecondHoweverLong) {
-  Layer layer = throttled("rate = 3\nqueue = 10");
+  FaultLayer layer = throttled("rate = 3\nqueue = 10");
   Stream stream(layer);
   for (std::uint64_t i = 0; i < 1'000'000; ++i) {
     const Tick exact = static_cast<Tick>((i * kSecond + 2) / 3);

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 #include "tests/support/batches.hpp"
 #include "tests/support/written.hpp"
 
@@ -27,48 +27,48 @@ inline scenario::Fault bare(std::string_view name, std::string_view kind) {
   return fault;
 }
 
-inline Layer layer_of(const std::string& toml, std::uint64_t seed = 1) {
-  return Layer(faults_of(toml), seed, kNodes);
+inline FaultLayer layer_of(const std::string& toml, std::uint64_t seed = 1) {
+  return FaultLayer(faults_of(toml), seed, kNodes);
 }
 
 /// A message, and what faults did to it.
 struct Message {
   NodeId from;
   NodeId to;
-  Fate fate;
+  FaultId fate;
   std::uint32_t delay;
-  Marks marks = 0;
+  MessageMarks marks = 0;
   std::uint32_t copy = 0;
 
-  bool dropped() const { return fate != kGoesOn; }
+  bool dropped() const { return fate != kNoFault; }
   friend bool operator==(const Message&, const Message&) = default;
 };
 
 /// Messages of every node and of the initiator at `at`: message k of node i goes to node i + k, modulo
 /// kNodes.
-inline Batch traffic(Tick at = 0, const testing::Common& common = {.fanout = 3}) {
+inline MessageBatch traffic(Tick at = 0, const testing::Common& common = {.fanout = 3}) {
   std::vector<testing::Sender> senders;
   for (NodeId node = 0; node < kNodes; ++node) senders.push_back({.from = node, .at = at});
   senders.push_back({.from = kInitiator, .at = at});
-  Batch batch = testing::batch_of(senders, common);
+  MessageBatch batch = testing::batch_of(senders, common);
   for (std::uint32_t i = 0; i < batch.size(); ++i)
     batch.to()[i] = (i % (kNodes + 1) + batch.index(i)) % kNodes;
   return batch;
 }
 
-inline std::vector<Message> messages_in(const Batch& batch) {
+inline std::vector<Message> messages_in(const MessageBatch& batch) {
   std::vector<Message> messages;
   for (std::size_t i = 0; i < batch.size(); ++i)
-    messages.push_back(
-        {batch.from()[i], batch.to()[i], batch.fate()[i], batch.delay()[i], batch.marks(i), batch.copy()});
+    messages.push_back({batch.from()[i], batch.to()[i], batch.dropped_by()[i], batch.delay()[i],
+                        batch.marks(i), batch.copy()});
   return messages;
 }
 
 /// The messages of `batch` after the faults judged them, then the copies that faults made.
-inline std::vector<Message> judged(Layer& layer, Batch batch) {
-  layer.judge(batch);
+inline std::vector<Message> judged(FaultLayer& layer, MessageBatch batch) {
+  layer.apply(batch);
   std::vector<Message> all = messages_in(batch);
-  while (const Batch* copies = layer.next_copies()) {
+  while (const MessageBatch* copies = layer.next_copies()) {
     const std::vector<Message> more = messages_in(*copies);
     all.insert(all.end(), more.begin(), more.end());
   }

@@ -24,7 +24,7 @@ std::optional<NodeId> node_named(std::string_view word) {
 /// The nodes take turns with the lines. An empty line begins the next phase of the kill.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::vector<std::string> lines = lines_of_input(data, size);
-  std::vector<drafting::Said> around;
+  std::vector<drafting::NodeOutput> around;
   int phase = 0;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     checks::masked(lines[i]);
@@ -37,7 +37,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (lines[i].empty() && phase < 3) ++phase;
     if (!lines[i].empty())
       around.push_back(
-          {static_cast<NodeId>(around.size() % 3), static_cast<drafting::When>(phase), lines[i]});
+          {static_cast<NodeId>(around.size() % 3), static_cast<drafting::ObservationPhase>(phase), lines[i]});
   }
   if (const auto patterns = drafting::member_patterns_in(around, {node_named}))
     for (const std::string& each : {patterns->alive, patterns->gone})

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "report/tried.hpp"
+#include "report/search_result.hpp"
 #include "store/record/files.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   } catch (const hearsay::InputError&) {
     return 0;
   }
-  const std::vector<record::History> histories = record::histories_of(read);
+  const std::vector<record::NightHistory> histories = record::histories_of(read);
   if ((hearsay::report::to_text(histories, 80) + hearsay::report::to_html(read, histories, "")).empty())
     std::abort();
   const std::string written = record::to_json(read);

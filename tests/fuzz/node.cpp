@@ -41,7 +41,7 @@ class Handler final : public http_nodes::NodeHandler {
                                        std::string_view) override {
     using Kind = http_nodes::GossipResponse::Kind;
     if (!said) return {Kind::invalid};
-    for (const auto* ranges : {&said->tells, &said->holds, &said->wants}) require_versions(*ranges);
+    for (const auto* ranges : {&said->carries, &said->holds, &said->wants}) require_versions(*ranges);
     for (const Write& write : said->writes) require(write.stamp.name >= 1 && !write.entries.empty());
     if (!said->only) return {Kind::json, "{}"};
     constexpr Kind kAnswers[] = {Kind::learned, Kind::known, Kind::full, Kind::stale_ticket, Kind::dropped};
@@ -54,8 +54,8 @@ class Handler final : public http_nodes::NodeHandler {
     return state_.contains(key) ? std::optional(state_.at(key)) : std::nullopt;
   }
   std::optional<Version> write(NodeId, Entry entry) override {
-    require(!entry.key.empty() && entry.key.size() <= wire::kMostKey);
-    require(!entry.value || entry.value->size() <= wire::kMostValue);
+    require(!entry.key.empty() && entry.key.size() <= wire::kMaxKey);
+    require(!entry.value || entry.value->size() <= wire::kMaxValue);
     if (state_.size() == 100) return {};
     if (entry.value)
       state_[entry.key] = *entry.value;
@@ -81,7 +81,7 @@ class Node {
  private:
   static constexpr int kTurns = 64;
 
-  http_nodes::Loop loop_;
+  http_nodes::EventLoop loop_;
   Handler handler_;
   http_nodes::NodeServer server_{0, 0, loop_, handler_};
 };

@@ -18,7 +18,7 @@ namespace {
 using namespace hearsay;
 
 void read_everything(std::string_view text, const std::vector<std::string>& settings) {
-  static const scenario::Known known = testing::all_known();
+  static const scenario::Registry known = testing::all_known();
   const scenario::Scenario read = scenario::read_text(text, "fuzz.toml", known, settings);
   static_cast<void>(faults::problems(read));
 }

@@ -79,7 +79,7 @@ TEST(WorkloadClients, GoOnWhenRequestsGetNoAnswerAndOnlyWarn) {
   cluster.alters = [](const Played::Asked& request, Json& answer) {
     if (request.at < 40 * kMillisecond) answer = nullptr;
   };
-  const metrics::Programs found = cluster.finish();
+  const metrics::ProgramResult found = cluster.finish();
   EXPECT_FALSE(fails(found));
   EXPECT_EQ(cluster.written.size(), 10U);
   EXPECT_GT(found.unanswered, 0U);
@@ -108,7 +108,7 @@ TEST(WorkloadClients, WarnOfAnswersThatMaelstromWouldRefuse) {
     cluster.alters = [&](const Played::Asked& asked, Json& answer) {
       if (asked.body["type"] == request) answer[key] = value;
     };
-    const metrics::Programs found = cluster.finish();
+    const metrics::ProgramResult found = cluster.finish();
     EXPECT_FALSE(fails(found));
     return found.findings_of(checks::kWarning).empty() ? ""
                                                        : found.findings_of(checks::kWarning).front().text;
@@ -138,7 +138,7 @@ TEST(WorkloadClients, DoNotJudgeAWriteThatIsAcknowledgedAfterTheLastReadBegan) {
   Played cluster(played_scenario("broadcast", 1));
   cluster.answers_after = 61 * kSecond;
   cluster.serves = [](NodeId, const Played::Written&) { return false; };
-  const metrics::Programs found = cluster.finish();
+  const metrics::ProgramResult found = cluster.finish();
   EXPECT_FALSE(fails(found));
   EXPECT_EQ(found.unanswered, 1U);
 }

@@ -21,7 +21,7 @@ start = round(time.monotonic() * 1000)
 while True:
     time.sleep(1)
     print(round(time.monotonic() * 1000) - start, flush=True))";
-  Cluster nodes({}, 1, {.randomness = Key(1, "test")});
+  Cluster nodes({}, 1, {.randomness = RandomKey(1, "test")});
   nodes.set_command(0, "python3 -c '" + program + "'");
   nodes.start(0);
   struct Clock final : Cluster::Listener {

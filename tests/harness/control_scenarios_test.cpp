@@ -33,7 +33,7 @@ fault = [{ name = "off", kind = "power-off", nodes = 1, at = "1s", restart_after
 };
 
 TEST_F(ControlScenarios, AYardstickHasTheSameLinksSizeLoadAndAge) {
-  runs_.calm(4, true, 100 * kSecond);
+  runs_.fault_free(4, true, 100 * kSecond);
   const scenario::Scenario& calm = started_.at(0);
   EXPECT_THAT(calm.faults, ::testing::IsEmpty());
   EXPECT_EQ(calm.network.latency.value().low, 170 * kMillisecond);

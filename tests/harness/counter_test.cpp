@@ -31,11 +31,11 @@ TEST(Counters, SayByHowMuchASumIsWrong) {
     };
     return cluster.finish();
   };
-  const metrics::Programs less = found_with(-1);
+  const metrics::ProgramResult less = found_with(-1);
   ASSERT_EQ(less.findings_of("missing").size(), 1U);
   EXPECT_THAT(less.findings_of("missing")[0].text,
               AllOf(HasSubstr("node 2 has the sum"), HasSubstr(": 1 too little")));
-  const metrics::Programs more = found_with(3);
+  const metrics::ProgramResult more = found_with(3);
   EXPECT_EQ(more.lacking, 3U);
   EXPECT_THAT(kinds_of(more.findings_of("missing")), ElementsAre("counts-twice"));
 }
@@ -47,7 +47,7 @@ TEST(Counters, NameTheAddsIfDeltasAreDistinct) {
   cluster.serves = [](NodeId node, const Played::Written& write) {
     return node != 1 || (write.value != 2 && write.value != 16);
   };
-  const metrics::Programs found = cluster.finish();
+  const metrics::ProgramResult found = cluster.finish();
   ASSERT_EQ(found.findings_of("missing").size(), 2U);
   EXPECT_EQ(found.findings_of("missing")[1].version, 5);
   EXPECT_THAT(found.findings_of("missing")[1].text,
@@ -77,7 +77,7 @@ TEST(Counters, OnlyWarnOfSumsThatAreWrongForAWhile) {
   cluster.alters = [](const Played::Asked& request, Json& answer) {
     if (answer.contains("value") && request.at < 200 * kMillisecond) answer["value"] = 1'000;
   };
-  const metrics::Programs found = cluster.finish();
+  const metrics::ProgramResult found = cluster.finish();
   EXPECT_FALSE(fails(found));
   EXPECT_THAT(kinds_of(found.findings_of(checks::kWarning)),
               ::testing::UnorderedElementsAre("sum-overshoots", "reads-go-back"));

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "checks/checks.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "harness/maelstrom/client.hpp"
 #include "harness/maelstrom/hints.hpp"
@@ -81,7 +81,7 @@ class Played {
       client.prepare();
       while (const std::optional<history::Operation> operation = generator_.take(now_))
         client.invoke(*operation);
-      history.add(history::Step{now_});
+      history.add(history::InstantEnd{now_});
     }
     now_ = end;
   }
@@ -92,14 +92,14 @@ class Played {
   }
 
   /// Runs for a minute, asks for the last time, and returns the findings.
-  metrics::Programs finish() {
+  metrics::ProgramResult finish() {
     run_until(std::max(now_, 60 * kSecond));
     ask_last();
     run_until(now_ + answers_after);
     client.end_last_read();
     for (NodeId node = 0; node < history.nodes(); ++node)
       if (const std::optional<metrics::Finding> seen = services.suspicion(node))
-        history.add(history::Hint{node, history::Hint::About::versions, seen->text, seen->flaw});
+        history.add(history::Hint{node, history::Hint::About::versions, seen->text, seen->kind});
     history.add(history::PhaseChange{now_, history::Phase::end});
     checks_.conclude();
     checks_.finish("");
@@ -108,27 +108,27 @@ class Played {
   }
 
   void restart(NodeId node) {
-    history.add(history::NodeChange{now_, node, history::NodeChange::What::killed, kGoesOn, true});
+    history.add(history::NodeChange{now_, node, history::NodeChange::Type::killed, kNoFault, true});
     start(node);
   }
 
   /// A node sends another one this body. `fate` is the fault that drops it.
-  void send(NodeId from, NodeId to, const Json& body, Fate fate = kGoesOn) {
-    using What = history::Message::What;
-    const Told told = told_by(body, from, kind_, history.holdings());
+  void send(NodeId from, NodeId to, const Json& body, FaultId fate = kNoFault) {
+    using What = history::Message::Type;
+    const MentionedVersions told = told_by(body, from, kind_, history.observed_versions());
     const std::string line = line_of(name_of(from), name_of(to), body);
     history.add(
-        history::Message{now_, from, to, What::sent, kGoesOn, told.versions, told.is_doubtful, "", &body});
-    history.add(history::Message{now_, from, to, fate == kGoesOn ? What::delivered : What::dropped, fate,
+        history::Message{now_, from, to, What::sent, kNoFault, told.versions, told.is_doubtful, "", &body});
+    history.add(history::Message{now_, from, to, fate == kNoFault ? What::delivered : What::dropped, fate,
                                  told.versions, false, line});
   }
 
-  Spread spread() const { return timeline_.spread({}); }
+  VersionHistory spread() const { return timeline_.spread({}); }
   bool has_settled() const { return checks_.settles() <= now_; }
 
  private:
   void start(NodeId node) {
-    history.add(history::NodeChange{now_, node, history::NodeChange::What::starts});
+    history.add(history::NodeChange{now_, node, history::NodeChange::Type::starts});
     let_happen();
   }
 
@@ -160,8 +160,8 @@ class Played {
     return kind_.is_sum() ? Json(sum) : values;
   }
 
-  void blame(NodeId node, const std::string& what, const metrics::Flaw& flaw) {
-    history.add(metrics::Finding{.text = what, .flaw = flaw, .node = node, .figure = "crashes"});
+  void blame(NodeId node, const std::string& what, const metrics::FindingKind& flaw) {
+    history.add(metrics::Finding{.text = what, .kind = flaw, .node = node, .metric = "crashes"});
   }
 
   scenario::Scenario scenario_;
@@ -174,7 +174,7 @@ class Played {
   history::History history{scenario_, true};
 
  private:
-  metrics::Programs found_;
+  metrics::ProgramResult found_;
   checks::Checks checks_{scenario_, history, found_};
   workload::Generator generator_{scenario_, history};
   Timeline timeline_{scenario_, history};
@@ -189,13 +189,13 @@ class Played {
                           .blame = std::bind_front(&Played::blame, this)}};
 };
 
-inline bool fails(const metrics::Programs& found) { return !checks::mistakes_in(found).empty(); }
+inline bool fails(const metrics::ProgramResult& found) { return !checks::mistakes_in(found).empty(); }
 
 /// The kinds of these findings, each once, in order.
 inline std::vector<std::string> kinds_of(const std::vector<metrics::Finding>& findings) {
   std::vector<std::string> names;
   for (const metrics::Finding& finding : findings)
-    if (std::ranges::count(names, finding.flaw.kind) == 0) names.push_back(finding.flaw.kind);
+    if (std::ranges::count(names, finding.kind.name) == 0) names.push_back(finding.kind.name);
   return names;
 }
 

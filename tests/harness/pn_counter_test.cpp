@@ -13,7 +13,7 @@ namespace {
 
 TEST(PnCounter, MayFall) {
   Played cluster(played_scenario("pn-counter", 200));
-  const metrics::Programs found = cluster.finish();
+  const metrics::ProgramResult found = cluster.finish();
   EXPECT_FALSE(fails(found));
   EXPECT_TRUE(found.findings_of(checks::kWarning).empty());
   std::set<std::int64_t> deltas;
@@ -27,7 +27,7 @@ TEST(PnCounter, FailsANodeThatOnlyGrows) {
     scenario.clients.deltas = deltas;
     Played cluster(scenario);
     cluster.serves = [](NodeId node, const Played::Written& write) { return node != 1 || write.value >= 0; };
-    const metrics::Programs found = cluster.finish();
+    const metrics::ProgramResult found = cluster.finish();
     ASSERT_FALSE(found.findings_of("missing").empty());
     EXPECT_THAT(found.findings_of("missing")[0].text,
                 ::testing::HasSubstr(

@@ -107,7 +107,8 @@ TEST(Probe, KnowsAServer) {
 TEST(Probe, EndsWhenItIsInterrupted) {
   for (const char* command : {"sleep 1000", "while :; do :; done"}) {
     const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
-    const Found found = probe({command, 5, "", [end] { return std::chrono::steady_clock::now() >= end; }});
+    const WorkloadProbe found =
+        probe({command, 5, "", [end] { return std::chrono::steady_clock::now() >= end; }});
     EXPECT_TRUE(found.interrupted) << command << ": " << found.why_not;
   }
 }

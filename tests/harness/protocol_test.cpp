@@ -24,7 +24,7 @@ TEST(Envelopes, MayHaveAnyBody) {
 
 TEST(Envelopes, NameTheirMistakes) {
   const auto kind = [](const char* line) {
-    return open_envelope(line, 0, 2).mistake.value_or(metrics::Finding{}).flaw.kind;
+    return open_envelope(line, 0, 2).mistake.value_or(metrics::Finding{}).kind.name;
   };
   EXPECT_EQ(kind("hello"), "stray-output");
   EXPECT_EQ(kind(R"({"src": "n0", "dest": "n1"})"), "stray-output");
@@ -59,7 +59,7 @@ TEST(MaelstromServices, CompareAndSet) {
   EXPECT_EQ(services.answer("lin-kv", 0, cas)["type"], "cas_ok");
   EXPECT_FALSE(services.suspicion(0));
   EXPECT_EQ(services.answer("lin-kv", 0, cas)["code"], 22);
-  EXPECT_EQ(services.suspicion(0).value_or(metrics::Finding{}).flaw.kind, "cas-not-repeated");
+  EXPECT_EQ(services.suspicion(0).value_or(metrics::Finding{}).kind.name, "cas-not-repeated");
 }
 
 TEST(MaelstromServices, SeqKvGivesOldValuesButNeverGoesBack) {

@@ -40,10 +40,10 @@ TEST(Sets, PassIfAllNodesServeAll) {
       for (Json& part : answer)
         if (part == Json::array()) part = nullptr;  // as Go writes an empty list
     };
-    const metrics::Programs found = cluster.finish();
+    const metrics::ProgramResult found = cluster.finish();
     EXPECT_FALSE(fails(found)) << name;
     EXPECT_THAT(found.findings_of(checks::kWarning), IsEmpty());
-    EXPECT_EQ(cluster.spread().happenings.size(), 30U);
+    EXPECT_EQ(cluster.spread().events.size(), 30U);
   }
 }
 
@@ -65,7 +65,7 @@ TEST(Sets, FailForAWrongValueInAnyRead) {
 TEST(Sets, WarnIfReadsGoBackwards) {
   Played cluster(played_scenario("broadcast", 50));
   cluster.serves = [&](NodeId, const Played::Written&) { return cluster.now() / (250 * kMillisecond) != 1; };
-  const metrics::Programs found = cluster.finish();
+  const metrics::ProgramResult found = cluster.finish();
   EXPECT_FALSE(fails(found));
   EXPECT_THAT(kinds_of(found.findings_of(checks::kWarning)), ElementsAre("reads-go-back"));
 }
@@ -73,7 +73,7 @@ TEST(Sets, WarnIfReadsGoBackwards) {
 TEST(Sets, SayWhenANodeStillServedWhatItLost) {
   Played cluster(played_scenario("broadcast", 20));
   cluster.serves = [&](NodeId, const Played::Written&) { return cluster.now() < 10 * kSecond; };
-  const metrics::Programs found = cluster.finish();
+  const metrics::ProgramResult found = cluster.finish();
   EXPECT_EQ(found.findings_of("gone").size(), 20U);
   EXPECT_EQ(found.lacking, 60U);
   EXPECT_THAT(found.findings_of("gone")[0].text,
@@ -99,30 +99,30 @@ TEST(Sets, BlameTheSenderOfTheOnlyMessageThatWasDropped) {
   run.cluster.history.add(history::LogLine{20 * kMillisecond, 0, "all is well"});
   run.cluster.history.add(history::LogLine{kSecond, 0, "another error"});
   const metrics::Finding finding = run.finding();
-  EXPECT_EQ(finding.flaw.kind, "not-retried");
+  EXPECT_EQ(finding.kind.name, "not-retried");
   EXPECT_EQ(finding.node, 1U);
   EXPECT_THAT(finding.text, AllOf(HasSubstr("\"loss\" dropped the only message"),
                                   HasSubstr("Node 0 logged then: \"cannot send\"")));
 }
 
-TEST(Sets, BlameANodeThatSentNothing) { EXPECT_EQ(OneLacks().finding().flaw.kind, "not-sent"); }
+TEST(Sets, BlameANodeThatSentNothing) { EXPECT_EQ(OneLacks().finding().kind.name, "not-sent"); }
 
 TEST(Sets, BlameAReceiverOnlyIfNothingWasLost) {
   OneLacks ignores;
   ignores.cluster.send(0, 1, {{"value", 0}});
-  EXPECT_EQ(ignores.finding().flaw.kind, "not-kept");
+  EXPECT_EQ(ignores.finding().kind.name, "not-kept");
 
   OneLacks fetches;
   fetches.cluster.send(0, 1, {{"announces", 0}});
   fetches.cluster.send(1, 0, {{"wants", 0}}, 1);
-  EXPECT_EQ(fetches.finding().flaw.kind, "not-reached");
+  EXPECT_EQ(fetches.finding().kind.name, "not-reached");
 }
 
 TEST(Sets, NameNoCauseInMessagesThatTheyCannotRead) {
   OneLacks run;
   run.cluster.send(0, 1, {{"bitmap", "1"}}, 1);
   const metrics::Finding finding = run.finding();
-  EXPECT_EQ(finding.flaw.kind, "not-reached");
+  EXPECT_EQ(finding.kind.name, "not-reached");
   EXPECT_THAT(finding.text, HasSubstr("\"loss\" dropped 1 message of node 0 at 20ms"));
 }
 
@@ -130,7 +130,7 @@ TEST(Sets, TakeNoSequenceNumberForAValue) {
   OneLacks run;
   run.cluster.send(0, 1, {{"first", 0}, {"next", 1}});
   const metrics::Finding finding = run.finding();
-  EXPECT_EQ(finding.flaw.kind, "not-reached");
+  EXPECT_EQ(finding.kind.name, "not-reached");
   EXPECT_THAT(finding.text, HasSubstr("no message to node 1 was lost"));
 }
 
@@ -140,7 +140,7 @@ TEST(Sets, HaveTheFiguresOfMaelstrom) {
   cluster.serves = [&](NodeId node, const Played::Written& write) {
     return node == write.node || cluster.now() >= write.at + 100 * kMillisecond;
   };
-  const metrics::MaelstromFigures figures = cluster.finish().maelstrom;
+  const metrics::MaelstromMetrics figures = cluster.finish().maelstrom;
   EXPECT_EQ(figures.operations, 1003U);
   EXPECT_EQ(figures.answered, 1003U);
   EXPECT_EQ(figures.stable, 500U);
@@ -151,7 +151,7 @@ TEST(Sets, HaveTheFiguresOfMaelstrom) {
 }
 
 /// A timed run of one version, which node 1 serves from 3 s on.
-Happening learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
+TimelineEvent learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
   scenario::Scenario scenario = OneLacks::scenario();
   scenario.clients.timed = true;
   Played cluster(scenario);
@@ -163,15 +163,15 @@ Happening learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
   cluster.run_until(60 * kSecond);
   EXPECT_TRUE(cluster.has_settled());
   reads = cluster.asked.size();
-  return cluster.spread().happenings.at(1);
+  return cluster.spread().events.at(1);
 }
 
 TEST(Sets, ReachANodeWhenItServesThemAndKnowHowExactThatIs) {
   std::size_t reads = 0;
-  const Happening stirred = learning_at_three_seconds(true, reads);
+  const TimelineEvent stirred = learning_at_three_seconds(true, reads);
   EXPECT_EQ(stirred.earliest, 3 * kSecond);
   EXPECT_LE(stirred.at, 3'060 * kMillisecond);
-  const Happening polled = learning_at_three_seconds(false, reads);
+  const TimelineEvent polled = learning_at_three_seconds(false, reads);
   EXPECT_LT(polled.earliest, 3 * kSecond);
   EXPECT_GE(polled.at, 3 * kSecond);
   EXPECT_LE(polled.at - polled.earliest, 3 * kSecond / 8);

@@ -28,7 +28,7 @@ class AsProgram final : public engine::Observer, metrics::EventSink {
       : scenario_(scenario),
         writes_(std::move(writes)),
         network_(scenario, {}),
-        ledger_(engine::make_ledger(scenario)),
+        ledger_(engine::make_commit_counter(scenario)),
         held_(scenario.cluster.nodes),
         lives_(scenario.cluster.nodes) {
     history_.tell(timeline_);
@@ -51,24 +51,24 @@ class AsProgram final : public engine::Observer, metrics::EventSink {
   void happened(const metrics::Event& event) override {
     using Kind = metrics::Event::Kind;
     if (event.kind == Kind::publish && writes_.empty()) write(event);
-    if (event.kind == Kind::learn && !writes_.empty() && event.version > ledger_.opened())
+    if (event.kind == Kind::learn && !writes_.empty() && event.version > ledger_.count_opened())
       write(event);  // the writer learns it first
-    if (event.kind == Kind::learn) held_[event.to].push_back(static_cast<Slot>(event.version - 1));
+    if (event.kind == Kind::learn) held_[event.to].push_back(static_cast<VersionIndex>(event.version - 1));
     if (event.kind == Kind::down) {
-      const bool wipes = std::exchange(lives_[event.to], event.life) != event.life;
+      const bool wipes = std::exchange(lives_[event.to], event.incarnation) != event.incarnation;
       if (wipes) held_[event.to].clear();
       history_.add(
-          Change{event.at, event.to, wipes ? Change::What::wiped : Change::What::killed, kGoesOn, true});
+          Change{event.at, event.to, wipes ? Change::Type::wiped : Change::Type::killed, kNoFault, true});
     }
     if (event.kind == Kind::up) start(event.to, event.at);
     if (event.kind == Kind::up || event.kind == Kind::learn)
       history_.add(history::Sample{event.at, event.to, served_by(event.to), true});
   }
 
-  std::vector<Slot> served_by(NodeId node) const {
-    std::vector<Slot> served = held_[node];
-    std::erase_if(served, [&](Slot slot) {
-      return deletes(slot) || (!writes_.empty() && std::ranges::any_of(held_[node], [&](Slot other) {
+  std::vector<VersionIndex> served_by(NodeId node) const {
+    std::vector<VersionIndex> served = held_[node];
+    std::erase_if(served, [&](VersionIndex slot) {
+      return deletes(slot) || (!writes_.empty() && std::ranges::any_of(held_[node], [&](VersionIndex other) {
                return key_of(other) == key_of(slot) &&
                       writes_[slot].write->stamp < writes_[other].write->stamp;
              }));
@@ -76,9 +76,11 @@ class AsProgram final : public engine::Observer, metrics::EventSink {
     return served;
   }
 
-  bool deletes(Slot slot) const { return !writes_.empty() && !writes_[slot].write->entries.at(0).value; }
+  bool deletes(VersionIndex slot) const {
+    return !writes_.empty() && !writes_[slot].write->entries.at(0).value;
+  }
 
-  std::uint32_t key_of(Slot slot) const {
+  std::uint32_t key_of(VersionIndex slot) const {
     return writes_.empty() ? 0 : static_cast<std::uint32_t>(writes_[slot].write->entries.at(0).key.back());
   }
 
@@ -88,8 +90,8 @@ class AsProgram final : public engine::Observer, metrics::EventSink {
                                     .node = writes_.empty() ? 0 : publish.to,
                                     .version = publish.version,
                                     .invoked = publish.at,
-                                    .key = key_of(static_cast<Slot>(publish.version - 1))};
-    operation.deletes = deletes(static_cast<Slot>(publish.version - 1));
+                                    .key = key_of(static_cast<VersionIndex>(publish.version - 1))};
+    operation.deletes = deletes(static_cast<VersionIndex>(publish.version - 1));
     history_.add(operation);
     operation.completed = publish.at;
     operation.result = history::Operation::Result::ok;
@@ -97,8 +99,8 @@ class AsProgram final : public engine::Observer, metrics::EventSink {
   }
 
   void start(NodeId node, Tick at) {
-    history_.add(Change{at, node, Change::What::starts});
-    history_.add(Change{at, node, Change::What::ready});
+    history_.add(Change{at, node, Change::Type::starts});
+    history_.add(Change{at, node, Change::Type::ready});
   }
 
   const scenario::Scenario& scenario_;
@@ -106,9 +108,9 @@ class AsProgram final : public engine::Observer, metrics::EventSink {
   history::History history_{scenario_, true};
   Timeline timeline_{scenario_, history_};
   engine::Network network_;
-  metrics::Ledger ledger_;
-  std::vector<std::vector<Slot>> held_;
-  std::vector<Life> lives_;
+  metrics::CommitCounter ledger_;
+  std::vector<std::vector<VersionIndex>> held_;
+  std::vector<Incarnation> lives_;
 };
 
 scenario::Scenario model_with_kills(std::uint64_t seed) {
@@ -134,7 +136,7 @@ scenario::Scenario model_with_kills(std::uint64_t seed) {
 }
 
 TEST(Timeline, GivesTheCommitsCoverageAndRecoveryOfAModel) {
-  std::set<metrics::End> ends;
+  std::set<metrics::VersionEnd> ends;
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     scenario::Scenario scenario = model_with_kills(seed);
     if (seed % 2 == 0) scenario.publish.deadline = static_cast<Duration>(300 + seed * 5) * kMillisecond;

@@ -1,6 +1,6 @@
 // Two machines and their wires, without a process.
 
-#include "harness/servers/wires.hpp"
+#include "harness/servers/packet_network.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -33,7 +33,7 @@ constexpr std::string_view kPut = "PUT /gossip HTTP/1.1\r\nContent-Length: 2\r\n
 constexpr std::string_view kOk = "HTTP/1.1 204 No Content\r\n\r\n";
 
 scenario::Scenario two_servers(const std::string& fault, const std::string& of_nodes = "port = 8000") {
-  scenario::Known known = {.faults = {}, .protocols = {}, .worlds = {"live"}};
+  scenario::Registry known = {.faults = {}, .protocols = {}, .worlds = {"live"}};
   for (const faults::Kind& kind : faults::kinds()) known.faults.push_back(kind.known);
   return scenario::read_text(fmt::format("cluster.nodes = 2\n[nodes]\ncommand = 'none'\n{}\n{}{}\n", of_nodes,
                                          fault.empty() ? "" : "[[fault]]\nname = 'it'\n", fault),
@@ -48,7 +48,7 @@ class TwoMachines {
         first_(0, directory_, one_process),
         second_(1, directory_),
         network_(scenario_, {}),
-        ledger_(engine::make_ledger(scenario_)),
+        ledger_(engine::make_commit_counter(scenario_)),
         events_(nullptr),
         wires(scenario_, one_process ? std::vector{&first_} : std::vector{&first_, &second_}, network_,
               ledger_, events_,
@@ -104,8 +104,8 @@ class TwoMachines {
     return got;
   }
 
-  metrics::Evidence evidence() const { return network_.faults().evidence(now).at(0); }
-  const metrics::Messages& messages() const { return ledger_.messages(); }
+  metrics::FaultHits evidence() const { return network_.faults().hits(now).at(0); }
+  const metrics::MessageCounts& messages() const { return ledger_.messages(); }
 
  private:
   scenario::Scenario scenario_;
@@ -113,11 +113,11 @@ class TwoMachines {
   host::net::Stack first_;
   host::net::Stack second_;
   engine::Network network_;
-  metrics::Ledger ledger_;
+  metrics::CommitCounter ledger_;
   EventLog events_;
 
  public:
-  Wires wires;
+  PacketNetwork wires;
   Tick now = 0;
   bool is_up = true;
   std::vector<std::string> lost;
@@ -154,7 +154,7 @@ TEST(Wires, AStreamArrivesWholeUnderLossAndTheLedgerBalances) {
   two.pass(10 * kMinute);
   EXPECT_EQ(unread_of(server), all);
   EXPECT_THAT(two.lost, ::testing::Contains("1>0 by 0")) << "acknowledgements are lost, too";
-  const metrics::Messages& messages = two.messages();
+  const metrics::MessageCounts& messages = two.messages();
   EXPECT_EQ(messages.sent, messages.delivered + messages.dropped);
   EXPECT_EQ(messages.dropped, two.evidence().units.packets);
 }
@@ -342,7 +342,7 @@ TEST(Wires, AFaultThatCannotApplyIsRefused) {
            {"kind = 'partition'\nbetween = [0, 1]", one, "use kind = \"drop\" with \"to\""},
            {"kind = 'kill'\nnodes = 1", one, "would hit all nodes"},
            {"kind = 'drop'\nprobability = 1\nfrom = 1", one, "the sender of a packet is unknown"}}) {
-    const std::vector<Problem> problems = faults::problems(two_servers(fault, nodes));
+    const std::vector<InputProblem> problems = faults::problems(two_servers(fault, nodes));
     ASSERT_EQ(problems.size(), 1) << fault;
     EXPECT_THAT(problems[0].what, HasSubstr(why));
   }

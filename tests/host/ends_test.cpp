@@ -34,7 +34,7 @@ TracedEnd traced_end_of(const std::string& command, Duration hangs_after = 20 * 
   Node node({.command = {command},
              .folder = folder.path(),
              .log = "",
-             .randomness = Key(1, "test"),
+             .randomness = RandomKey(1, "test"),
              .network = &network,
              .hangs_after = hangs_after});
   node.trace();

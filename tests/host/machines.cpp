@@ -17,11 +17,12 @@ Machines::Machines(std::size_t count, bool loops_out)
 }
 
 Node& Machines::start(std::size_t machine, const std::string& command, std::uint64_t seed) {
-  nodes_.push_back(std::make_unique<Node>(Setup{.command = {command},
-                                                .folder = folder_.path(),
-                                                .log = "",
-                                                .randomness = Key(seed, "machines").with(nodes_.size()),
-                                                .network = stacks_[machine].get()}));
+  nodes_.push_back(
+      std::make_unique<Node>(NodeSetup{.command = {command},
+                                       .folder = folder_.path(),
+                                       .log = "",
+                                       .randomness = RandomKey(seed, "machines").with(nodes_.size()),
+                                       .network = stacks_[machine].get()}));
   nodes_.back()->start(now_);
   return *nodes_.back();
 }
@@ -35,7 +36,7 @@ void Machines::work() {
     if (node->next() <= now_) node->run(now_);
     while (const std::optional<std::string> line = node->standard().take_line())
       lines.push_back({now_, *line});
-    if (const std::optional<Ending> ending = node->ending(); ending && !ending->has_status(0))
+    if (const std::optional<ProcessExit> ending = node->ending(); ending && !ending->has_status(0))
       lines.push_back({now_, ending->words});
   }
   for (const auto& stack : stacks_)

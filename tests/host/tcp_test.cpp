@@ -180,7 +180,7 @@ TEST_F(TwoMachines, HaveALocalhostEach) {
 TEST_F(TwoMachines, LimitTheirSockets) {
   std::vector<std::shared_ptr<net::Socket>> sockets = {client};
   while (sockets.back()) sockets.push_back(machines[0].open(net::Protocol::udp));
-  EXPECT_EQ(sockets.size(), net::Stack::kMostSockets + 1);
+  EXPECT_EQ(sockets.size(), net::Stack::kMaxSockets + 1);
   sockets.clear();
   EXPECT_TRUE(machines[0].open(net::Protocol::udp));
 }

@@ -78,7 +78,7 @@ TEST(Turns, MayEndRightAfterAWrite) {
   Node node({{"read line; echo first; echo answer; touch $NODE_DIR/stored"},
              folder.path(),
              folder.path() + "/log",
-             Key(1, "test")});
+             RandomKey(1, "test")});
   node.start();
   node.stop_after([](std::string_view bytes) { return bytes == "answer\n"; });
   node.standard().give("request\n");
@@ -91,7 +91,7 @@ TEST(Turns, MayEndRightAfterAWrite) {
 
 TEST(Turns, EndWhenTheCallerGivesUp) {
   const Folder folder;
-  Node node({{"while :; do :; done"}, folder.path(), folder.path() + "/log", Key(1, "test"), 0, [] {
+  Node node({{"while :; do :; done"}, folder.path(), folder.path() + "/log", RandomKey(1, "test"), 0, [] {
                return true;
              }});
   EXPECT_THROW(node.start(), Abandoned);

@@ -18,7 +18,7 @@ std::vector<Line> written_by(const std::string& command, std::uint64_t seed) {
   const std::string own = folder.path() + "/n0";
   std::filesystem::create_directory(own);
   const std::string log = folder.path() + "/log";
-  Node node({{command}, own, log, Key(seed, "test")});
+  Node node({{command}, own, log, RandomKey(seed, "test")});
   std::vector<Line> lines;
   Tick now = 0;
   node.start(now);

@@ -91,8 +91,8 @@ class Server {
 class ClientTest : public ::testing::Test {
  protected:
   /// Sends a version to node 0 and waits until its transfer is over; returns whether it was lost.
-  bool send(Client& client, Version version, bool garbled = false) {
-    client.send({.message = {.node = 0, .garbled = garbled}, .body = std::to_string(version)});
+  bool send(GossipClient& client, Version version, bool garbled = false) {
+    client.send({.message = {.node = 0, .is_corrupted = garbled}, .body = std::to_string(version)});
     event_base_loopexit(loop_.base(), &kClientHangs);
     while (true) {
       client.start_transfers();
@@ -108,10 +108,10 @@ class ClientTest : public ::testing::Test {
     return true;
   }
 
-  Loop loop_;
+  EventLoop loop_;
   std::function<bool(const SeenRequest&)> answer_ = [](const SeenRequest&) { return true; };
   Server server_{loop_.base(), [this](const SeenRequest& request) { return answer_(request); }};
-  Client client_{loop_, {server_.port()}};
+  GossipClient client_{loop_, {server_.port()}};
 };
 
 TEST_F(ClientTest, KeepsItsConnectionAlive) {
@@ -169,13 +169,13 @@ TEST_F(ClientTest, WhatIsGarbledGoesOutAsNoVersion) {
 
 TEST_F(ClientTest, WhatNobodyListensForIsLost) {
   const Listener silent(0, "");
-  Client client(loop_, {silent.port()});
+  GossipClient client(loop_, {silent.port()});
   EXPECT_TRUE(send(client, 1));
   EXPECT_THAT(server_.seen, IsEmpty());
 }
 
 TEST_F(ClientTest, GoesWithWhatIsStillOnItsWay) {
-  Client client(loop_, {server_.port()});
+  GossipClient client(loop_, {server_.port()});
   for (int version = 1; version <= 100; ++version)
     client.send({.message = {}, .body = std::to_string(version)});
   client.start_transfers();

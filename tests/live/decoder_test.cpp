@@ -14,13 +14,13 @@ class DecoderTest : public ::testing::Test {
   /// Decodes a body, and encodes what the node has understood.
   std::string understood(const std::string& body, Sender sender = Sender::peer) {
     const auto payload = decoder_.decode(wire::read_response(body).value(), sender, 0);
-    return payload ? engine_.body(*payload) : "refused";
+    return payload ? engine_.encode_body(*payload) : "refused";
   }
 
   scenario::Scenario scenario_ = idle_scenario("cluster.nodes = 3");
   engine::Observer observer_;
   engine::Engine engine_{scenario_, {.has_sockets = true}, observer_};
-  Decoder decoder_{engine_};
+  BodyDecoder decoder_{engine_};
 };
 
 TEST_F(DecoderTest, FindsTheKnownVersionsInAnyRanges) {
@@ -43,10 +43,11 @@ TEST_F(DecoderTest, AnAlteredValueIsOneForeignVersionThatTheNodeServes) {
   };
   for (const std::string value : {"old", "new", "new", "old"})
     EXPECT_EQ(understood(write(value)), write(value));
-  EXPECT_EQ(engine_.ledger().opened(), 2U);
-  for (const Slot slot : {1U, 0U}) {
-    engine_.receive_external(0, 2, {.tells = Versions(slot)});
-    EXPECT_EQ(engine_.ledger().state().value("a", 2, engine_.ledger().holding()), "new");
+  EXPECT_EQ(engine_.commit_counter().count_opened(), 2U);
+  for (const VersionIndex slot : {1U, 0U}) {
+    engine_.receive_external(0, 2, {.carries = Versions(slot)});
+    EXPECT_EQ(engine_.commit_counter().state().value("a", 2, engine_.commit_counter().holds_function()),
+              "new");
   }
 }
 

@@ -15,7 +15,7 @@
 namespace hearsay::http_nodes {
 namespace {
 
-using metrics::End;
+using metrics::VersionEnd;
 using testing::two_sided_p_value;
 using theory::push_reaches_all;
 
@@ -64,7 +64,7 @@ TEST_P(PushLiveStatistics, AgreeWithTheExactLaw) {
   EXPECT_GE(two_sided_p_value(committed(outcome), kVersions, static_cast<double>(law)), kAlpha)
       << committed(outcome) << " of " << kVersions << " committed; the law says " << law;
 
-  const metrics::Evidence& loss = outcome.faults.at(0);
+  const metrics::FaultHits& loss = outcome.faults.at(0);
   EXPECT_EQ(loss.hit, outcome.messages.dropped);
   EXPECT_GE(two_sided_p_value(loss.hit, outcome.messages.sent, setting.loss), kAlpha)
       << loss.hit << " of " << outcome.messages.sent << " dropped";
@@ -72,7 +72,7 @@ TEST_P(PushLiveStatistics, AgreeWithTheExactLaw) {
 
   for (const metrics::VersionRecord& version : outcome.versions) {
     EXPECT_EQ(version.sent, setting.fanout + version.learnings * batches_of_nodes()) << version.version;
-    EXPECT_EQ(version.end == End::committed, version.learnings == setting.nodes) << version.version;
+    EXPECT_EQ(version.end == VersionEnd::committed, version.learnings == setting.nodes) << version.version;
   }
   EXPECT_EQ(outcome.messages.failed, 0U);
   EXPECT_EQ(outcome.messages.in_flight, 0U);
@@ -92,7 +92,7 @@ TEST(PushLive, AVersionCostsWhatItsBatchesSend) {
   const metrics::Outcome outcome = run(scenario, observer);
   ASSERT_EQ(outcome.versions.size(), 20U);
   for (const metrics::VersionRecord& version : outcome.versions) {
-    ASSERT_EQ(version.end, End::committed);
+    ASSERT_EQ(version.end, VersionEnd::committed);
     EXPECT_EQ(version.sent, 9U * 3 * 4 + 2);
   }
   EXPECT_EQ(outcome.messages.sent, outcome.messages.delivered);

@@ -11,7 +11,7 @@
 namespace hearsay::http_nodes {
 namespace {
 
-using metrics::End;
+using metrics::VersionEnd;
 using testing::ask;
 using testing::Connection;
 using testing::put;
@@ -69,7 +69,7 @@ TEST(Foreign, TheInitiatorSkipsNumbersAlreadySeen) {
   ASSERT_EQ(outcome.versions.size(), 1U);
   EXPECT_EQ(outcome.versions[0].version, 2);
   EXPECT_EQ(outcome.versions[0].published, kSecond);
-  EXPECT_EQ(outcome.versions[0].end, End::committed);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::committed);
 }
 
 /// The initiator sends nothing for a version of a foreign client, so it costs only M · R · F messages.

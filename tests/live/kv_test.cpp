@@ -71,10 +71,9 @@ TEST(Kv, WhatIsNoKeyOrValueIsRefused) {
   const auto status = [&](std::string_view method, const std::string& path, const std::string& body = "") {
     return ask(cluster.port(1), request(method, path, body)).status;
   };
-  EXPECT_EQ(status("PUT", "/kv/" + std::string(wire::kMostKey + 1, 'k'), "v"), 413);
-  EXPECT_EQ(status("PUT", "/kv/" + std::string(wire::kMostKey, 'k'), std::string(wire::kMostValue, 'v')),
-            200);
-  EXPECT_EQ(status("PUT", "/kv/k", std::string(wire::kMostValue + 1, 'v')), 413);
+  EXPECT_EQ(status("PUT", "/kv/" + std::string(wire::kMaxKey + 1, 'k'), "v"), 413);
+  EXPECT_EQ(status("PUT", "/kv/" + std::string(wire::kMaxKey, 'k'), std::string(wire::kMaxValue, 'v')), 200);
+  EXPECT_EQ(status("PUT", "/kv/k", std::string(wire::kMaxValue + 1, 'v')), 413);
   EXPECT_EQ(status("PUT", "/kv/k", "\xFF"), 400);
   for (const char* const path : {"/kv/%FF", "/kv/%zz", "/kv/50%", "/kv/50%2"})
     EXPECT_EQ(status("PUT", path, "v"), 400) << path;
@@ -102,7 +101,7 @@ TEST(Kv, HeadIsAnsweredAsGetIsWithoutTheBody) {
 TEST(Kv, AFullClusterRefusesWritesAndServesOn) {
   RunningCluster cluster(idle_scenario("cluster.nodes = 3\ngossip.rounds = 0\n"), {}, "secret");
   const auto put = [&](NodeId node, const std::string& key) {
-    return ask(cluster.port(node), request("PUT", "/kv/" + key, std::string(wire::kMostValue, 'x'))).status;
+    return ask(cluster.port(node), request("PUT", "/kv/" + key, std::string(wire::kMaxValue, 'x'))).status;
   };
   const auto control = [&](const std::string& path) {
     return ask(cluster.control_port(), request("POST", path, "", "Authorization: Bearer secret\r\n")).status;

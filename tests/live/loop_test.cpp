@@ -19,7 +19,7 @@ using ::testing::ThrowsMessage;
 using Failure = std::runtime_error;
 
 TEST(Loop, AnExceptionIsThrownByTheTurnAndOnlyByThatOne) {
-  Loop loop;
+  EventLoop loop;
   std::function<void()> call_back = [&] { loop.guard([] { throw Failure("first"); }); };
   const Event event(evtimer_new(
       loop.base(), [](int, short, void* self) { (*static_cast<std::function<void()>*>(self))(); },
@@ -30,7 +30,7 @@ TEST(Loop, AnExceptionIsThrownByTheTurnAndOnlyByThatOne) {
 }
 
 TEST(Loop, WhatIsThrownOutsideATurnEndsTheNextOne) {
-  Loop loop;
+  EventLoop loop;
   loop.guard([] { throw Failure("first"); });
   loop.guard([] { throw Failure("second"); });
   EXPECT_THAT([&] { loop.turn(kHour); }, ThrowsMessage<Failure>("first"));

@@ -38,7 +38,7 @@ TEST_P(RatesLiveStatistics, AreThoseThatAreWritten) {
   const scenario::Scenario scenario = published_only("probability = \"30%\", kind = " + GetParam());
   engine::Observer observer;
   const metrics::Outcome outcome = run(scenario, observer);
-  const metrics::Evidence& evidence = outcome.faults.at(0);
+  const metrics::FaultHits& evidence = outcome.faults.at(0);
   EXPECT_EQ(evidence.eligible, 2'000U);
   EXPECT_GT(testing::two_sided_p_value(evidence.hit, evidence.eligible, 0.3), testing::kFalseAlarm)
       << evidence.hit;
@@ -89,7 +89,7 @@ TEST(BurstLiveStatistics, RunsOfLossesOfEachReceiverAreGeometricWithTheirMean) {
   EXPECT_EQ(sends.all.size(), 10'000U);
   expect_balanced(outcome);
   std::map<NodeId, std::vector<bool>> lost;
-  for (const metrics::Event& send : sends.all) lost[send.to].push_back(send.fate != kGoesOn);
+  for (const metrics::Event& send : sends.all) lost[send.to].push_back(send.fault != kNoFault);
   std::vector<std::uint64_t> runs(kKinds);
   for (const auto& [to, losses] : lost) {
     const std::vector<std::uint64_t> of_one = testing::runs_of(losses, kKinds);

@@ -83,7 +83,7 @@ metrics::Outcome RunningCluster::stop() {
 }
 
 void expect_balanced(const metrics::Outcome& outcome) {
-  const metrics::Messages& messages = outcome.messages;
+  const metrics::MessageCounts& messages = outcome.messages;
   EXPECT_EQ(messages.sent, messages.delivered + messages.dropped + messages.failed + messages.in_flight);
   std::uint64_t sent = 0;
   std::uint64_t learnings = 0;

@@ -110,7 +110,7 @@ TEST(Start, AThousandNodesRunInOneProcess) {
       "publish = { versions = 1, interval = \"10ms\", deadline = \"1h\" }");
   engine::Observer observer;
   const metrics::Outcome outcome = run(scenario, observer);
-  EXPECT_EQ(outcome.versions.at(0).end, metrics::End::committed);
+  EXPECT_EQ(outcome.versions.at(0).end, metrics::VersionEnd::committed);
   EXPECT_EQ(outcome.messages.delivered, 1000U * 5 * 3 + 3);
   expect_balanced(outcome);
 }

@@ -13,7 +13,7 @@
 namespace hearsay::http_nodes {
 namespace {
 
-using metrics::End;
+using metrics::VersionEnd;
 using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
@@ -161,8 +161,8 @@ TEST(Interruption, LeavesVersionsOpenAndTheAccountBalanced) {
   EXPECT_TRUE(outcome.interrupted);
   EXPECT_GE(outcome.versions.size(), 20U);
   EXPECT_LT(outcome.versions.size(), 100'000U);
-  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_NE(version.end, End::lost);
-  EXPECT_EQ(outcome.versions.back().end, End::open);
+  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_NE(version.end, VersionEnd::lost);
+  EXPECT_EQ(outcome.versions.back().end, VersionEnd::open);
   expect_balanced(outcome);
   EXPECT_EQ(interrupter.last.sent, outcome.messages.sent);
   EXPECT_EQ(interrupter.last.in_flight, outcome.messages.in_flight);
@@ -186,7 +186,7 @@ TEST(Interruption, SettlesWhatWasPastItsDeadline) {
   Interrupter interrupter(20);
   const metrics::Outcome outcome = run(scenario, interrupter);
   EXPECT_TRUE(outcome.interrupted);
-  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_EQ(version.end, End::lost);
+  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_EQ(version.end, VersionEnd::lost);
 }
 
 }  // namespace

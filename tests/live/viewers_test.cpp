@@ -48,13 +48,15 @@ class Browser {
 // was cut off connects again, and asks for what it missed.
 TEST(Viewers, ABrowserThatDoesNotReadIsCutOff) {
   constexpr int kEvents = 600;
-  Loop loop;
-  Viewers viewers([] { return std::string(); });
+  EventLoop loop;
+  DashboardViewers viewers([] { return std::string(); });
   Listener listener(0, "");
   listener.listen();
   const HttpServer http(
       loop, listener.descriptor(), {.body_bytes = 1024, .header_bytes = 1024},
-      [](evhttp_request* request, void* self) { static_cast<Viewers*>(self)->answer(request, "/events"); },
+      [](evhttp_request* request, void* self) {
+        static_cast<DashboardViewers*>(self)->answer(request, "/events");
+      },
       &viewers);
   const Browser sleeps(listener.port());
   while (viewers.empty()) loop.turn(kSecond);

@@ -20,7 +20,7 @@ TEST(Wire, APlainNumberTellsThatVersion) {
     const std::optional<wire::Body> said = wire::read_body(body);
     ASSERT_TRUE(said) << body;
     EXPECT_EQ(said->only, 7);
-    EXPECT_THAT(said->tells, ElementsAre(wire::Range{7, 7}));
+    EXPECT_THAT(said->carries, ElementsAre(wire::Range{7, 7}));
   }
   EXPECT_EQ(wire::read_body("9223372036854775807")->only, kMaxVersion);
 }
@@ -30,7 +30,7 @@ TEST(Wire, JsonListsVersionsAndRanges) {
       wire::read_body(R"( {"tells": [7, [9, 12]], "holds": [[1, 6]], "wants": [8]} )");
   ASSERT_TRUE(said);
   EXPECT_EQ(said->only, std::nullopt);
-  EXPECT_THAT(said->tells, ElementsAre(wire::Range{7, 7}, wire::Range{9, 12}));
+  EXPECT_THAT(said->carries, ElementsAre(wire::Range{7, 7}, wire::Range{9, 12}));
   EXPECT_THAT(said->holds, ElementsAre(wire::Range{1, 6}));
   EXPECT_THAT(said->wants, ElementsAre(wire::Range{8, 8}));
 }
@@ -38,7 +38,7 @@ TEST(Wire, JsonListsVersionsAndRanges) {
 TEST(Wire, AListMayBeLeftOut) {
   const std::optional<wire::Body> said = wire::read_body(R"({"holds": [3]})");
   ASSERT_TRUE(said);
-  EXPECT_THAT(said->tells, IsEmpty());
+  EXPECT_THAT(said->carries, IsEmpty());
   EXPECT_THAT(said->wants, IsEmpty());
   EXPECT_TRUE(wire::read_body("{}"));
 }
@@ -46,7 +46,7 @@ TEST(Wire, AListMayBeLeftOut) {
 TEST(Wire, EveryVersionUpToTheLargestIsOne) {
   const std::optional<wire::Body> said = wire::read_body(R"({"tells": [[1, 9223372036854775807]]})");
   ASSERT_TRUE(said);
-  EXPECT_THAT(said->tells, ElementsAre(wire::Range{1, kMaxVersion}));
+  EXPECT_THAT(said->carries, ElementsAre(wire::Range{1, kMaxVersion}));
 }
 
 class WrongBody : public ::testing::TestWithParam<std::string> {};
@@ -82,11 +82,11 @@ TEST(Wire, DeepJsonIsRefused) {
 }
 
 /// The version at an index. Versions need not be in order.
-Version version_at(Slot slot) { return slot % 2 == 0 ? Version{slot} + 1 : kMaxVersion - slot; }
+Version version_at(VersionIndex slot) { return slot % 2 == 0 ? Version{slot} + 1 : kMaxVersion - slot; }
 
-Versions set_of(const std::set<Slot>& slots) {
+Versions set_of(const std::set<VersionIndex>& slots) {
   Versions versions;
-  for (const Slot slot : slots) versions.add(slot);
+  for (const VersionIndex slot : slots) versions.add(slot);
   return versions;
 }
 
@@ -97,30 +97,31 @@ std::set<Version> versions_in(const std::vector<wire::Range>& ranges) {
   return versions;
 }
 
-std::set<Version> versions_of(const std::set<Slot>& slots) {
+std::set<Version> versions_of(const std::set<VersionIndex>& slots) {
   std::set<Version> versions;
-  for (const Slot slot : slots) versions.insert(version_at(slot));
+  for (const VersionIndex slot : slots) versions.insert(version_at(slot));
   return versions;
 }
 
 RC_GTEST_PROP(Wire, WhatIsWrittenIsRead, ()) {
-  const auto some = rc::gen::container<std::set<Slot>>(rc::gen::inRange<Slot>(0, 300));
+  const auto some = rc::gen::container<std::set<VersionIndex>>(rc::gen::inRange<VersionIndex>(0, 300));
   const auto tells = *some;
   const auto holds = *some;
   const auto wants = *some;
-  const protocol::Payload payload = {.tells = set_of(tells), .holds = set_of(holds), .wants = set_of(wants)};
-  const auto contents = [](Slot slot) { return wire::Contents{version_at(slot)}; };
+  const protocol::Payload payload = {
+      .carries = set_of(tells), .holds = set_of(holds), .wants = set_of(wants)};
+  const auto contents = [](VersionIndex slot) { return wire::VersionContents{version_at(slot)}; };
   const std::string body = wire::body_of(payload, contents);
   const std::optional<wire::Body> said = wire::read_body(body);
   RC_ASSERT(said.has_value());
-  RC_ASSERT(versions_in(said->tells) == versions_of(tells));
+  RC_ASSERT(versions_in(said->carries) == versions_of(tells));
   RC_ASSERT(versions_in(said->holds) == versions_of(holds));
   RC_ASSERT(versions_in(said->wants) == versions_of(wants));
 }
 
 TEST(Wire, WritesARowOfVersionsAsARange) {
-  const auto next = [](Slot slot) { return wire::Contents{Version{slot} + 1}; };
-  EXPECT_EQ(wire::body_of({.tells = set_of({4, 6, 7}), .holds = set_of({0, 1, 2, 3})}, next),
+  const auto next = [](VersionIndex slot) { return wire::VersionContents{Version{slot} + 1}; };
+  EXPECT_EQ(wire::body_of({.carries = set_of({4, 6, 7}), .holds = set_of({0, 1, 2, 3})}, next),
             R"({"tells":[5,7,8],"holds":[[1,4]]})");
   EXPECT_EQ(wire::body_of({}, next), "{}");
 }
@@ -128,14 +129,14 @@ TEST(Wire, WritesARowOfVersionsAsARange) {
 // An outside client brought version 1005 early. So the initiator later skips this number.
 TEST(Wire, LooksUpOnlyTheFirstVersionOfARow) {
   Versions all;
-  for (Slot slot = 0; slot < 2'000; ++slot) all.add(slot);
+  for (VersionIndex slot = 0; slot < 2'000; ++slot) all.add(slot);
   int lookups = 0;
-  const auto contents = [&](Slot slot) {
+  const auto contents = [&](VersionIndex slot) {
     ++lookups;
-    if (slot == 1'000) return wire::Contents{1'005};
-    if (slot < 1'000) return wire::Contents{Version{slot} + 1, nullptr, 1'000 - slot};
-    if (slot < 1'005) return wire::Contents{Version{slot}, nullptr, 1'005 - slot};
-    return wire::Contents{Version{slot} + 1, nullptr, 2'000 - slot};
+    if (slot == 1'000) return wire::VersionContents{1'005};
+    if (slot < 1'000) return wire::VersionContents{Version{slot} + 1, nullptr, 1'000 - slot};
+    if (slot < 1'005) return wire::VersionContents{Version{slot}, nullptr, 1'005 - slot};
+    return wire::VersionContents{Version{slot} + 1, nullptr, 2'000 - slot};
   };
   EXPECT_EQ(wire::body_of({.holds = all - Versions(7)}, contents), R"({"holds":[[1,7],[9,2000]]})");
   EXPECT_EQ(lookups, 5);
@@ -143,10 +144,10 @@ TEST(Wire, LooksUpOnlyTheFirstVersionOfARow) {
 
 TEST(Wire, AVersionIsToldWithWhatItCarries) {
   const Write write = {.stamp = {1'200'000, 3, 6}, .entries = {{"old"}, {"timeout", "5 \"s\""}}};
-  const auto contents = [&](Slot slot) {
-    return wire::Contents{Version{slot} + 1, slot == 5 ? &write : nullptr};
+  const auto contents = [&](VersionIndex slot) {
+    return wire::VersionContents{Version{slot} + 1, slot == 5 ? &write : nullptr};
   };
-  const protocol::Payload payload = {.tells = set_of({3, 4, 5, 6}), .wants = set_of({5})};
+  const protocol::Payload payload = {.carries = set_of({3, 4, 5, 6}), .wants = set_of({5})};
   const std::string body = wire::body_of(payload, contents);
   EXPECT_EQ(
       body,
@@ -157,7 +158,7 @@ TEST(Wire, AVersionIsToldWithWhatItCarries) {
   ASSERT_EQ(said->writes.size(), 1U);
   EXPECT_EQ(said->writes[0].stamp, write.stamp);
   EXPECT_TRUE(said->writes[0].entries == write.entries);
-  EXPECT_EQ(versions_in(said->tells), (std::set<Version>{4, 5, 7}));
+  EXPECT_EQ(versions_in(said->carries), (std::set<Version>{4, 5, 7}));
 }
 
 TEST(Wire, EntriesThatAreNoneAreRefused) {

@@ -10,52 +10,54 @@
 namespace hearsay::metrics {
 namespace {
 
-constexpr Fate kFirstFault = 1;
-constexpr Fate kThirdFault = 3;
+constexpr FaultId kFirstFault = 1;
+constexpr FaultId kThirdFault = 3;
 
 /// One message of node 0, and its fate.
 struct Sent {
   NodeId to;
-  Fate fate = kGoesOn;
+  FaultId fate = kNoFault;
 };
 
 /// Sends messages that tell these versions.
-void send_all(Ledger& ledger, const std::vector<Sent>& messages, const std::vector<Slot>& told) {
-  Batch batch = testing::batch_of({{.from = 0}}, {.fanout = static_cast<std::uint32_t>(messages.size())});
+void send_all(CommitCounter& ledger, const std::vector<Sent>& messages,
+              const std::vector<VersionIndex>& told) {
+  MessageBatch batch =
+      testing::batch_of({{.from = 0}}, {.fanout = static_cast<std::uint32_t>(messages.size())});
   for (std::size_t i = 0; i < messages.size(); ++i) {
     batch.to()[i] = messages[i].to;
-    batch.fate()[i] = messages[i].fate;
+    batch.dropped_by()[i] = messages[i].fate;
   }
-  ledger.sent(batch, told);
+  ledger.record_sent(batch, told);
 }
 
-void send(Ledger& ledger, const std::vector<Sent>& messages, Slot told = 0) {
+void send(CommitCounter& ledger, const std::vector<Sent>& messages, VersionIndex told = 0) {
   send_all(ledger, messages, {told});
 }
 
-void deliver(Ledger& ledger, Slot told) { ledger.delivered({&told, 1}); }
-void fail(Ledger& ledger, Slot told, NodeId to) { ledger.failed({&told, 1}, to); }
+void deliver(CommitCounter& ledger, VersionIndex told) { ledger.record_delivered({&told, 1}); }
+void fail(CommitCounter& ledger, VersionIndex told, NodeId to) { ledger.record_failed({&told, 1}, to); }
 
-Ledger account_of(NodeId nodes) {
-  Ledger ledger(nodes, Required::every_node, 1000);
+CommitCounter account_of(NodeId nodes) {
+  CommitCounter ledger(nodes, RequiredNodes::every_node, 1000);
   ledger.open(1, 0);
   return ledger;
 }
 
-Outcome outcome_of(Ledger& ledger) {
+Outcome outcome_of(CommitCounter& ledger) {
   Outcome outcome;
   ledger.close(2000, false, outcome);
   return outcome;
 }
 
 TEST(Account, EveryMessageIsSomewhere) {
-  Ledger ledger = account_of(5);
+  CommitCounter ledger = account_of(5);
   send(ledger, {{0}, {1}, {2}, {3, kFirstFault}, {4, kFirstFault}});
   EXPECT_EQ(ledger.messages().in_flight, 3U);
   deliver(ledger, 0);
   EXPECT_EQ(ledger.in_flight(0), 2U);
   fail(ledger, 0, 1);
-  const Messages messages = outcome_of(ledger).messages;
+  const MessageCounts messages = outcome_of(ledger).messages;
   EXPECT_EQ(messages.sent, 5U);
   EXPECT_EQ(messages.delivered, 1U);
   EXPECT_EQ(messages.failed, 1U);
@@ -64,7 +66,7 @@ TEST(Account, EveryMessageIsSomewhere) {
 }
 
 TEST(Account, IsKeptForEveryVersion) {
-  Ledger ledger = account_of(3);
+  CommitCounter ledger = account_of(3);
   ledger.open(2, 0);
   send(ledger, {{0}, {1}}, 0);
   send(ledger, {{0}, {1}, {2, kFirstFault}}, 1);
@@ -79,7 +81,7 @@ TEST(Account, IsKeptForEveryVersion) {
 }
 
 TEST(Account, AMessageComesToItsEndOnce) {
-  Ledger ledger = account_of(2);
+  CommitCounter ledger = account_of(2);
   send(ledger, {{0}, {1, kFirstFault}});
   deliver(ledger, 0);
   EXPECT_THROW(deliver(ledger, 0), Bug);
@@ -87,40 +89,40 @@ TEST(Account, AMessageComesToItsEndOnce) {
 }
 
 TEST(Account, GoesOnAfterAVersionSettled) {
-  Ledger ledger = account_of(2);
+  CommitCounter ledger = account_of(2);
   ledger.settle(0, 0);
   send(ledger, {{0}, {1, kFirstFault}});
   const Outcome outcome = outcome_of(ledger);
   EXPECT_EQ(outcome.messages.sent, 2U);
   EXPECT_EQ(outcome.versions[0].sent, 2U);
-  EXPECT_TRUE(outcome.versions[0].taken.empty());
+  EXPECT_TRUE(outcome.versions[0].dropped.empty());
 }
 
 TEST(Account, AMessageMayTellSeveralVersionsOrNone) {
-  Ledger ledger = account_of(3);
+  CommitCounter ledger = account_of(3);
   ledger.open(2, 0);
   send_all(ledger, {{0}, {1, kFirstFault}}, {0, 1});
   send_all(ledger, {{2}}, {});
   EXPECT_EQ(ledger.messages().in_flight, 2U);
   EXPECT_EQ(ledger.in_flight(0), 1U);
   EXPECT_EQ(ledger.in_flight(1), 1U);
-  ledger.delivered({});
-  ledger.failed(std::vector<Slot>{0, 1}, 0);
+  ledger.record_delivered({});
+  ledger.record_failed(std::vector<VersionIndex>{0, 1}, 0);
   const Outcome outcome = outcome_of(ledger);
   EXPECT_EQ(outcome.messages.sent, 3U);
   EXPECT_EQ(outcome.messages.in_flight, 0U);
   for (const VersionRecord& record : outcome.versions) {
     EXPECT_EQ(record.sent, 2U);
-    EXPECT_EQ(record.taken.at(0).messages, 1U);
+    EXPECT_EQ(record.dropped.at(0).messages, 1U);
     EXPECT_EQ(record.refused, 1U);
   }
 }
 
 TEST(Account, AMessageThatIsRejectedWasDelivered) {
-  Ledger ledger = account_of(2);
+  CommitCounter ledger = account_of(2);
   send(ledger, {{0}, {1}});
-  ledger.rejected(std::vector<Slot>{0}, 1);
-  const Messages messages = outcome_of(ledger).messages;
+  ledger.record_rejected(std::vector<VersionIndex>{0}, 1);
+  const MessageCounts messages = outcome_of(ledger).messages;
   EXPECT_EQ(messages.delivered, 1U);
   EXPECT_EQ(messages.rejected, 1U);
   EXPECT_EQ(messages.in_flight, 1U);
@@ -128,54 +130,54 @@ TEST(Account, AMessageThatIsRejectedWasDelivered) {
 }
 
 TEST(Account, ForeignRequestsAreNoMessages) {
-  Ledger ledger = account_of(2);
+  CommitCounter ledger = account_of(2);
   ledger.foreign();
   ledger.foreign();
-  const Messages messages = outcome_of(ledger).messages;
+  const MessageCounts messages = outcome_of(ledger).messages;
   EXPECT_EQ(messages.foreign, 2U);
   EXPECT_EQ(messages.sent, 0U);
 }
 
 TEST(Account, ALostVersionNamesWhatKeptItFromTheNodesThatLackIt) {
-  Ledger ledger = account_of(4);
+  CommitCounter ledger = account_of(4);
   send(ledger, {{0}, {1, kFirstFault}, {2, kThirdFault}, {3, kThirdFault}});
   send(ledger, {{1}, {2, kThirdFault}, {3}, {0, kFirstFault}});
   deliver(ledger, 0);
-  ledger.learned(0, 0, 10);
+  ledger.record_learning(0, 0, 10);
   deliver(ledger, 0);
-  ledger.learned(0, 1, 20);
+  ledger.record_learning(0, 1, 20);
   fail(ledger, 0, 3);
   const VersionRecord record = outcome_of(ledger).versions[0];
-  ASSERT_EQ(record.taken.size(), 1U);
-  EXPECT_EQ(record.taken[0].fault, 2U);
-  EXPECT_EQ(record.taken[0].messages, 3U);
+  ASSERT_EQ(record.dropped.size(), 1U);
+  EXPECT_EQ(record.dropped[0].fault, 2U);
+  EXPECT_EQ(record.dropped[0].messages, 3U);
   EXPECT_EQ(record.refused, 1U);
 }
 
 TEST(Account, MessagesToNodesThatHoldItKeptItFromNobody) {
-  Ledger ledger = account_of(2);
+  CommitCounter ledger = account_of(2);
   send(ledger, {{0}});
   deliver(ledger, 0);
-  ledger.learned(0, 0, 10);
+  ledger.record_learning(0, 0, 10);
   send(ledger, {{0, kFirstFault}, {0}});
   fail(ledger, 0, 0);
-  ledger.wiped(0);
+  ledger.record_wipe(0);
   const VersionRecord record = outcome_of(ledger).versions[0];
-  EXPECT_TRUE(record.taken.empty());
+  EXPECT_TRUE(record.dropped.empty());
   EXPECT_EQ(record.refused, 0U);
 }
 
 TEST(Account, OnlyALostVersionIsExplained) {
-  Ledger ledger = account_of(1);
+  CommitCounter ledger = account_of(1);
   send(ledger, {{0, kFirstFault}, {0}});
-  ledger.learned(0, 0, 10);
-  ledger.wiped(0);
-  Ledger open = account_of(1);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_wipe(0);
+  CommitCounter open = account_of(1);
   send(open, {{0, kFirstFault}});
-  EXPECT_TRUE(outcome_of(ledger).versions[0].taken.empty());
+  EXPECT_TRUE(outcome_of(ledger).versions[0].dropped.empty());
   Outcome outcome;
   open.close(10, true, outcome);
-  EXPECT_TRUE(outcome.versions[0].taken.empty());
+  EXPECT_TRUE(outcome.versions[0].dropped.empty());
 }
 
 }  // namespace

@@ -37,11 +37,11 @@ TEST(EventDigest, EveryPartOfAnEventChangesIt) {
         e.more = {1, 2};
       },
       [](Event& e) { e.from = 1; },
-      [](Event& e) { e.life = 1; },
+      [](Event& e) { e.incarnation = 1; },
       [](Event& e) { e.round = 1; },
       [](Event& e) { e.index = 1; },
       [](Event& e) { e.to = 1; },
-      [](Event& e) { e.fate = 1; },
+      [](Event& e) { e.fault = 1; },
       [](Event& e) { e.duration = 1; },
       [](Event& e) { e.copy = 1; },
       [](Event& e) { e.marks = 1; },

@@ -9,21 +9,21 @@
 namespace hearsay::metrics {
 namespace {
 
-Lag lag_of(const std::vector<Duration>& lates) {
+DurationQuantiles lag_of(const std::vector<Duration>& lates) {
   LagMeter meter;
   for (const Duration late : lates) meter.add(late);
   return meter.lag();
 }
 
 TEST(LagMeter, OfNothingIsZero) {
-  const Lag lag = LagMeter().lag();
+  const DurationQuantiles lag = LagMeter().lag();
   EXPECT_EQ(lag.p50, 0);
   EXPECT_EQ(lag.p99, 0);
   EXPECT_EQ(lag.max, 0);
 }
 
 TEST(LagMeter, EarlyIsNotLate) {
-  const Lag lag = lag_of({-5, -1, 0});
+  const DurationQuantiles lag = lag_of({-5, -1, 0});
   EXPECT_EQ(lag.p99, 0);
   EXPECT_EQ(lag.max, 0);
 }
@@ -31,7 +31,7 @@ TEST(LagMeter, EarlyIsNotLate) {
 TEST(LagMeter, QuantilesAreNearestRanks) {
   std::vector<Duration> lates;
   for (Duration late = 100; late >= 1; --late) lates.push_back(late);
-  const Lag lag = lag_of(lates);
+  const DurationQuantiles lag = lag_of(lates);
   EXPECT_EQ(lag.p50, 50);
   EXPECT_EQ(lag.p99, 99);
   EXPECT_EQ(lag.max, 100);
@@ -39,7 +39,7 @@ TEST(LagMeter, QuantilesAreNearestRanks) {
 
 TEST(LagMeter, OneLateTimerIsEveryQuantile) {
   for (const Duration late : {Duration{0}, Duration{127}, Duration{128}, 5 * kSecond, kLongest, kNever}) {
-    const Lag lag = lag_of({late});
+    const DurationQuantiles lag = lag_of({late});
     EXPECT_EQ(lag.p50, late);
     EXPECT_EQ(lag.p99, late);
     EXPECT_EQ(lag.max, late);
@@ -62,7 +62,7 @@ void expect_close(Duration measured, Duration exact) {
 
 RC_GTEST_PROP(LagMeter, IsNeverTooLowAndHardlyTooHigh, ()) {
   auto lates = *rc::gen::nonEmpty(rc::gen::container<std::vector<Duration>>(any_lateness()));
-  const Lag lag = lag_of(lates);
+  const DurationQuantiles lag = lag_of(lates);
   std::ranges::sort(lates);
   expect_close(lag.p50, quantile(lates, 0.5));
   expect_close(lag.p99, quantile(lates, 0.99));

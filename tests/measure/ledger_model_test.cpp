@@ -16,15 +16,15 @@ constexpr Duration kShortDeadline = 25;
 
 class Model {
  public:
-  explicit Model(Required required) : required_(required) {
+  explicit Model(RequiredNodes required) : required_(required) {
     for (NodeId node = 0; node < kNodes; ++node) up_.insert(node);
   }
 
   void open(Tick published) { versions_.push_back({.published = published}); }
   bool is_up(NodeId node) const { return up_.contains(node); }
-  bool holds(Slot slot, NodeId node) const { return versions_[slot].holders.contains(node); }
+  bool holds(VersionIndex slot, NodeId node) const { return versions_[slot].holders.contains(node); }
 
-  void learn(Slot slot, NodeId node) { versions_[slot].holders.insert(node); }
+  void learn(VersionIndex slot, NodeId node) { versions_[slot].holders.insert(node); }
   void wipe(NodeId node) {
     for (Entry& version : versions_) version.holders.erase(node);
   }
@@ -39,14 +39,14 @@ class Model {
         version.committed = at;
   }
 
-  double coverage(Slot slot) const {
+  double coverage(VersionIndex slot) const {
     if (required() == 0) return static_cast<double>(versions_[slot].holders.size()) / kNodes;
     return static_cast<double>(holding(versions_[slot])) / static_cast<double>(required());
   }
 
-  void expect(Slot slot, const VersionRecord& record) const {
+  void expect(VersionIndex slot, const VersionRecord& record) const {
     RC_ASSERT(record.committed == versions_[slot].committed);
-    RC_ASSERT((record.end == End::committed) == (record.committed != kNever));
+    RC_ASSERT((record.end == VersionEnd::committed) == (record.committed != kNever));
     RC_ASSERT(record.required == required());
     RC_ASSERT(record.holding == holding(versions_[slot]));
     RC_ASSERT(record.coverage.value() == coverage(slot));
@@ -59,15 +59,15 @@ class Model {
     std::set<NodeId> holders = {};
   };
 
-  bool must_hold(NodeId node) const { return required_ == Required::every_node || is_up(node); }
-  std::size_t required() const { return required_ == Required::every_node ? kNodes : up_.size(); }
+  bool must_hold(NodeId node) const { return required_ == RequiredNodes::every_node || is_up(node); }
+  std::size_t required() const { return required_ == RequiredNodes::every_node ? kNodes : up_.size(); }
   std::size_t holding(const Entry& version) const {
     std::size_t count = 0;
     for (const NodeId node : version.holders) count += must_hold(node) ? 1 : 0;
     return count;
   }
 
-  Required required_;
+  RequiredNodes required_;
   std::set<NodeId> up_;
   std::vector<Entry> versions_;
 };
@@ -75,27 +75,27 @@ class Model {
 /// The ledger and the model, with the same input.
 class Both {
  public:
-  explicit Both(Required required) : ledger_(kNodes, required, kShortDeadline), model_(required) {}
+  explicit Both(RequiredNodes required) : ledger_(kNodes, required, kShortDeadline), model_(required) {}
 
   void open(Tick now) {
-    ledger_.open(static_cast<Version>(ledger_.opened()) + 1, now);
+    ledger_.open(static_cast<Version>(ledger_.count_opened()) + 1, now);
     model_.open(now);
   }
 
-  void tell(Slot slot, NodeId node, Tick now) {
+  void tell(VersionIndex slot, NodeId node, Tick now) {
     if (!model_.is_up(node) || model_.holds(slot, node) || ledger_.settled(slot)) return;
-    ledger_.learned(slot, node, now);
+    ledger_.record_learning(slot, node, now);
     model_.learn(slot, node);
     model_.commit(now);
   }
 
   void turn(NodeId node) {
-    model_.is_up(node) ? ledger_.down(node) : ledger_.up(node);
+    model_.is_up(node) ? ledger_.record_down(node) : ledger_.record_up(node);
     model_.turn(node);
   }
 
   void wipe(NodeId node) {
-    ledger_.wiped(node);
+    ledger_.record_wipe(node);
     model_.wipe(node);
   }
 
@@ -104,7 +104,7 @@ class Both {
     model_.commit(now);
   }
 
-  void release(Slot slot, Tick now) {
+  void release(VersionIndex slot, Tick now) {
     ledger_.settle(slot, now);
     ledger_.release(slot, true);
   }
@@ -112,18 +112,19 @@ class Both {
   void expect_equal_coverage(Tick now) {
     Outcome outcome;
     ledger_.close(now, false, outcome);
-    for (Slot slot = 0; slot < outcome.versions.size(); ++slot)
+    for (VersionIndex slot = 0; slot < outcome.versions.size(); ++slot)
       RC_ASSERT(outcome.versions[slot].coverage.value() == model_.coverage(slot));
   }
 
   void expect_equal(Tick now) {
     Outcome outcome;
     ledger_.close(now, false, outcome);
-    for (Slot slot = 0; slot < outcome.versions.size(); ++slot) model_.expect(slot, outcome.versions[slot]);
+    for (VersionIndex slot = 0; slot < outcome.versions.size(); ++slot)
+      model_.expect(slot, outcome.versions[slot]);
   }
 
  private:
-  Ledger ledger_;
+  CommitCounter ledger_;
   Model model_;
 };
 
@@ -131,7 +132,7 @@ void step(Both& both, Tick now) {
   const auto node = *rc::gen::inRange<NodeId>(0, kNodes);
   switch (*rc::gen::weightedElement<int>({{8, 0}, {2, 1}, {1, 2}, {1, 3}})) {
     case 0:
-      return both.tell(*rc::gen::inRange<Slot>(0, 2), node, now);
+      return both.tell(*rc::gen::inRange<VersionIndex>(0, 2), node, now);
     case 1:
       both.turn(node);
       break;
@@ -147,7 +148,7 @@ void step(Both& both, Tick now) {
 }
 
 RC_GTEST_PROP(Ledger, CommitsAsAModelOfPlainSetsDoes, ()) {
-  Both both(*rc::gen::element(Required::every_node, Required::nodes_up));
+  Both both(*rc::gen::element(RequiredNodes::every_node, RequiredNodes::nodes_up));
   both.open(0);
   both.open(5);
   const Tick end = *rc::gen::inRange(1, 60);
@@ -156,10 +157,10 @@ RC_GTEST_PROP(Ledger, CommitsAsAModelOfPlainSetsDoes, ()) {
 }
 
 RC_GTEST_PROP(Ledger, CoverageOfReleasedVersionsFollowsTheNodesToTheEnd, ()) {
-  Both both(*rc::gen::element(Required::every_node, Required::nodes_up));
+  Both both(*rc::gen::element(RequiredNodes::every_node, RequiredNodes::nodes_up));
   both.open(0);
   both.open(5);
-  const Slot first = *rc::gen::inRange<Slot>(0, 2);
+  const VersionIndex first = *rc::gen::inRange<VersionIndex>(0, 2);
   for (Tick now = 6; now < 36; ++now) {
     if (now == 20) both.release(first, now);
     if (now == 28) both.release(1 - first, now);

@@ -11,31 +11,31 @@ namespace {
 
 constexpr Duration kDeadline = 1000;
 
-std::size_t newly_committed(Ledger& ledger, Tick at) { return ledger.commit_due(at).size(); }
+std::size_t newly_committed(CommitCounter& ledger, Tick at) { return ledger.commit_due(at).size(); }
 
-Ledger ledger_of(NodeId nodes, Required required = Required::every_node) {
-  Ledger ledger(nodes, required, kDeadline);
+CommitCounter ledger_of(NodeId nodes, RequiredNodes required = RequiredNodes::every_node) {
+  CommitCounter ledger(nodes, required, kDeadline);
   ledger.open(1, 0);
   return ledger;
 }
 
-VersionRecord record_of(Ledger& ledger, Tick at = 2 * kDeadline, bool interrupted = false) {
+VersionRecord record_of(CommitCounter& ledger, Tick at = 2 * kDeadline, bool interrupted = false) {
   Outcome outcome;
   ledger.close(at, interrupted, outcome);
   return outcome.versions.at(0);
 }
 
 TEST(Ledger, CommitsWithTheLastNode) {
-  Ledger ledger = ledger_of(3);
-  EXPECT_FALSE(ledger.learned(0, 2, 10));
-  EXPECT_FALSE(ledger.learned(0, 0, 20));
-  EXPECT_FALSE(ledger.committed(0));
-  EXPECT_TRUE(ledger.learned(0, 1, 30));
-  EXPECT_TRUE(ledger.committed(0));
+  CommitCounter ledger = ledger_of(3);
+  EXPECT_FALSE(ledger.record_learning(0, 2, 10));
+  EXPECT_FALSE(ledger.record_learning(0, 0, 20));
+  EXPECT_FALSE(ledger.is_committed(0));
+  EXPECT_TRUE(ledger.record_learning(0, 1, 30));
+  EXPECT_TRUE(ledger.is_committed(0));
   EXPECT_EQ(ledger.holders(0), 3U);
   EXPECT_EQ(ledger.commits(), 1U);
   const VersionRecord record = record_of(ledger);
-  EXPECT_EQ(record.end, End::committed);
+  EXPECT_EQ(record.end, VersionEnd::committed);
   EXPECT_EQ(record.latency(), 30);
   EXPECT_EQ(record.learnings, 3U);
   EXPECT_EQ(record.last_learned, 30);
@@ -43,48 +43,48 @@ TEST(Ledger, CommitsWithTheLastNode) {
 }
 
 TEST(Ledger, CountsVersionsApart) {
-  Ledger ledger = ledger_of(2);
+  CommitCounter ledger = ledger_of(2);
   EXPECT_EQ(ledger.open(7, 500), 1U);
-  ledger.learned(0, 0, 10);
-  ledger.learned(1, 1, 510);
-  EXPECT_FALSE(ledger.committed(0));
-  EXPECT_TRUE(ledger.learned(1, 0, 520));
-  EXPECT_FALSE(ledger.committed(0));
+  ledger.record_learning(0, 0, 10);
+  ledger.record_learning(1, 1, 510);
+  EXPECT_FALSE(ledger.is_committed(0));
+  EXPECT_TRUE(ledger.record_learning(1, 0, 520));
+  EXPECT_FALSE(ledger.is_committed(0));
   EXPECT_EQ(ledger.version(1), 7);
   EXPECT_EQ(ledger.deadline(1), 1500);
 }
 
 TEST(Ledger, AtTheDeadlineStillCountsAndAfterItNoMore) {
-  Ledger in_time = ledger_of(1);
-  EXPECT_TRUE(in_time.learned(0, 0, kDeadline));
-  EXPECT_EQ(record_of(in_time).end, End::committed);
-  Ledger late = ledger_of(1);
-  EXPECT_FALSE(late.learned(0, 0, kDeadline + 1));
-  EXPECT_EQ(record_of(late).end, End::lost);
+  CommitCounter in_time = ledger_of(1);
+  EXPECT_TRUE(in_time.record_learning(0, 0, kDeadline));
+  EXPECT_EQ(record_of(in_time).end, VersionEnd::committed);
+  CommitCounter late = ledger_of(1);
+  EXPECT_FALSE(late.record_learning(0, 0, kDeadline + 1));
+  EXPECT_EQ(record_of(late).end, VersionEnd::lost);
 }
 
 TEST(Ledger, OfAllADeadNodeMustHoldItToo) {
-  Ledger ledger = ledger_of(2);
-  ledger.learned(0, 0, 10);
-  ledger.down(1);
+  CommitCounter ledger = ledger_of(2);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_down(1);
   EXPECT_EQ(newly_committed(ledger, 20), 0U);
-  ledger.up(1);
-  EXPECT_TRUE(ledger.learned(0, 1, 30));
+  ledger.record_up(1);
+  EXPECT_TRUE(ledger.record_learning(0, 1, 30));
 }
 
 TEST(Ledger, OfAllADeadNodeThatKeptItHoldsIt) {
-  Ledger ledger = ledger_of(2);
-  ledger.learned(0, 0, 10);
-  ledger.down(0);
-  EXPECT_TRUE(ledger.learned(0, 1, 20));
+  CommitCounter ledger = ledger_of(2);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_down(0);
+  EXPECT_TRUE(ledger.record_learning(0, 1, 20));
 }
 
 TEST(Ledger, OfTheLivingTheDeathOfTheLastThatLacksItCommits) {
-  Ledger ledger = ledger_of(3, Required::nodes_up);
-  ledger.learned(0, 0, 10);
-  ledger.learned(0, 1, 20);
-  ledger.down(2);
-  EXPECT_FALSE(ledger.committed(0));
+  CommitCounter ledger = ledger_of(3, RequiredNodes::nodes_up);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_learning(0, 1, 20);
+  ledger.record_down(2);
+  EXPECT_FALSE(ledger.is_committed(0));
   EXPECT_EQ(newly_committed(ledger, 30), 1U);
   EXPECT_EQ(newly_committed(ledger, 30), 0U);
   EXPECT_EQ(record_of(ledger).latency(), 30);
@@ -92,75 +92,75 @@ TEST(Ledger, OfTheLivingTheDeathOfTheLastThatLacksItCommits) {
 
 TEST(Ledger, OfTheLivingADeathAtTheDeadlineStillCountsAndAfterItNoMore) {
   for (const bool late : {false, true}) {
-    Ledger ledger = ledger_of(2, Required::nodes_up);
-    ledger.learned(0, 0, 10);
-    ledger.down(1);
+    CommitCounter ledger = ledger_of(2, RequiredNodes::nodes_up);
+    ledger.record_learning(0, 0, 10);
+    ledger.record_down(1);
     EXPECT_EQ(newly_committed(ledger, kDeadline + (late ? 1 : 0)), late ? 0U : 1U);
   }
 }
 
 TEST(Ledger, OfTheLivingThereMustBeOne) {
-  Ledger ledger = ledger_of(1, Required::nodes_up);
-  ledger.down(0);
+  CommitCounter ledger = ledger_of(1, RequiredNodes::nodes_up);
+  ledger.record_down(0);
   EXPECT_EQ(newly_committed(ledger, 10), 0U);
-  ledger.up(0);
+  ledger.record_up(0);
   EXPECT_EQ(newly_committed(ledger, 20), 0U);
-  EXPECT_TRUE(ledger.learned(0, 0, 30));
+  EXPECT_TRUE(ledger.record_learning(0, 0, 30));
 }
 
 TEST(Ledger, OfTheLivingOneThatComesBackEmptyMustBeTold) {
-  Ledger ledger = ledger_of(2, Required::nodes_up);
-  ledger.down(1);
-  ledger.wiped(1);
+  CommitCounter ledger = ledger_of(2, RequiredNodes::nodes_up);
+  ledger.record_down(1);
+  ledger.record_wipe(1);
   ledger.commit_due(5);
-  ledger.up(1);
-  EXPECT_FALSE(ledger.learned(0, 0, 10));
-  EXPECT_TRUE(ledger.learned(0, 1, 20));
+  ledger.record_up(1);
+  EXPECT_FALSE(ledger.record_learning(0, 0, 10));
+  EXPECT_TRUE(ledger.record_learning(0, 1, 20));
 }
 
 // The changes of one instant count together. Node 1, which lacks the version, goes down, but node 2, which
 // also lacks it, comes up.
 TEST(Ledger, ChangesOfOneInstantCountTogether) {
-  Ledger ledger = ledger_of(3, Required::nodes_up);
-  ledger.down(2);
+  CommitCounter ledger = ledger_of(3, RequiredNodes::nodes_up);
+  ledger.record_down(2);
   ledger.commit_due(5);
-  ledger.learned(0, 0, 10);
-  ledger.down(1);
-  ledger.up(2);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_down(1);
+  ledger.record_up(2);
   EXPECT_EQ(newly_committed(ledger, 20), 0U);
 }
 
 TEST(Ledger, ACommitIsFinal) {
-  Ledger ledger = ledger_of(2);
-  ledger.learned(0, 0, 10);
-  ledger.learned(0, 1, 20);
-  ledger.down(1);
-  ledger.wiped(1);
+  CommitCounter ledger = ledger_of(2);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_learning(0, 1, 20);
+  ledger.record_down(1);
+  ledger.record_wipe(1);
   ledger.commit_due(30);
-  ledger.up(1);
-  EXPECT_FALSE(ledger.learned(0, 1, 40));
+  ledger.record_up(1);
+  EXPECT_FALSE(ledger.record_learning(0, 1, 40));
   const VersionRecord record = record_of(ledger);
   EXPECT_EQ(record.latency(), 20);
   EXPECT_EQ(record.learnings, 3U);
 }
 
 TEST(Ledger, ANodeThatIsWipedAndToldAgainCountsOnce) {
-  Ledger ledger = ledger_of(2);
-  ledger.learned(0, 0, 10);
-  ledger.wiped(0);
+  CommitCounter ledger = ledger_of(2);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_wipe(0);
   EXPECT_EQ(ledger.holders(0), 0U);
-  EXPECT_FALSE(ledger.learned(0, 0, 20));
+  EXPECT_FALSE(ledger.record_learning(0, 0, 20));
   EXPECT_EQ(ledger.holders(0), 1U);
-  EXPECT_TRUE(ledger.learned(0, 1, 30));
+  EXPECT_TRUE(ledger.record_learning(0, 1, 30));
 }
 
 TEST(Ledger, HoldersAreThoseOfTheSettlingAndCoverageIsThatOfTheEnd) {
-  Ledger ledger = ledger_of(4, Required::nodes_up);
-  ledger.learned(0, 0, 10);
-  ledger.learned(0, 1, 20);
-  ledger.down(1);
+  CommitCounter ledger = ledger_of(4, RequiredNodes::nodes_up);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_learning(0, 1, 20);
+  ledger.record_down(1);
   ledger.settle(0, 0);
-  ledger.down(0);
+  ledger.record_down(0);
   const VersionRecord record = record_of(ledger);
   EXPECT_EQ(record.required, 3U);
   EXPECT_EQ(record.holding, 1U);
@@ -168,7 +168,7 @@ TEST(Ledger, HoldersAreThoseOfTheSettlingAndCoverageIsThatOfTheEnd) {
 }
 
 TEST(Ledger, WhatNeverEnteredHasNoLearning) {
-  Ledger ledger = ledger_of(4);
+  CommitCounter ledger = ledger_of(4);
   const VersionRecord record = record_of(ledger);
   EXPECT_TRUE(record.never_entered());
   EXPECT_EQ(record.last_learned, kNever);
@@ -176,15 +176,15 @@ TEST(Ledger, WhatNeverEnteredHasNoLearning) {
 }
 
 TEST(Ledger, WhatSettledAsLostStaysLost) {
-  Ledger ledger = ledger_of(1, Required::nodes_up);
+  CommitCounter ledger = ledger_of(1, RequiredNodes::nodes_up);
   ledger.settle(0, 0);
-  EXPECT_FALSE(ledger.learned(0, 0, 10));
+  EXPECT_FALSE(ledger.record_learning(0, 0, 10));
   EXPECT_EQ(newly_committed(ledger, 10), 0U);
-  EXPECT_EQ(record_of(ledger).end, End::lost);
+  EXPECT_EQ(record_of(ledger).end, VersionEnd::lost);
 }
 
 TEST(Ledger, IsSettledWhenAllThatWasOpenedIs) {
-  Ledger ledger(1, Required::every_node, kDeadline);
+  CommitCounter ledger(1, RequiredNodes::every_node, kDeadline);
   EXPECT_TRUE(ledger.settled());
   ledger.open(1, 0);
   ledger.open(2, 0);
@@ -198,29 +198,29 @@ TEST(Ledger, IsSettledWhenAllThatWasOpenedIs) {
 }
 
 TEST(Ledger, AnInterruptionLeavesOpenWhatMayStillCommit) {
-  Ledger ledger(1, Required::every_node, kDeadline);
+  CommitCounter ledger(1, RequiredNodes::every_node, kDeadline);
   for (const Tick published : {0, 1, 2, 3}) ledger.open(published + 1, published);
-  ledger.learned(0, 0, 10);
-  ledger.learned(2, 0, 10);
+  ledger.record_learning(0, 0, 10);
+  ledger.record_learning(2, 0, 10);
   Outcome outcome;
   ledger.close(kDeadline + 1, true, outcome);
-  EXPECT_EQ(outcome.versions[0].end, End::committed);
-  EXPECT_EQ(outcome.versions[1].end, End::lost);
-  EXPECT_EQ(outcome.versions[2].end, End::committed);
+  EXPECT_EQ(outcome.versions[0].end, VersionEnd::committed);
+  EXPECT_EQ(outcome.versions[1].end, VersionEnd::lost);
+  EXPECT_EQ(outcome.versions[2].end, VersionEnd::committed);
   EXPECT_EQ(outcome.versions[2].committed, 10);
-  EXPECT_EQ(outcome.versions[3].end, End::open);
+  EXPECT_EQ(outcome.versions[3].end, VersionEnd::open);
 }
 
 TEST(Ledger, NothingIsOpenAfterARunThatEnded) {
-  Ledger ledger = ledger_of(1);
-  EXPECT_EQ(record_of(ledger, 10, false).end, End::lost);
+  CommitCounter ledger = ledger_of(1);
+  EXPECT_EQ(record_of(ledger, 10, false).end, VersionEnd::lost);
 }
 
 TEST(Ledger, TheLearnedDigestIsWhoLearnedWhatInWhichLifeNotWhen) {
-  const auto digest = [](Version version, NodeId node, Life life, Tick at) {
-    Ledger ledger(3, Required::every_node, kDeadline);
-    for (Life lived = 0; lived < life; ++lived) ledger.wiped(node);
-    ledger.learned(ledger.open(version, 0), node, at);
+  const auto digest = [](Version version, NodeId node, Incarnation life, Tick at) {
+    CommitCounter ledger(3, RequiredNodes::every_node, kDeadline);
+    for (Incarnation lived = 0; lived < life; ++lived) ledger.record_wipe(node);
+    ledger.record_learning(ledger.open(version, 0), node, at);
     Outcome outcome;
     ledger.close(at, false, outcome);
     return to_string(outcome.learned_digest);
@@ -233,13 +233,13 @@ TEST(Ledger, TheLearnedDigestIsWhoLearnedWhatInWhichLifeNotWhen) {
 }
 
 TEST(Ledger, ToldWhatCannotBeItSaysSo) {
-  Ledger ledger = ledger_of(2);
-  ledger.learned(0, 0, 10);
-  EXPECT_THROW(ledger.learned(0, 0, 20), Bug);
-  EXPECT_THROW(ledger.up(0), Bug);
-  ledger.down(1);
-  EXPECT_THROW(ledger.down(1), Bug);
-  EXPECT_THROW(ledger.learned(0, 1, 20), Bug);
+  CommitCounter ledger = ledger_of(2);
+  ledger.record_learning(0, 0, 10);
+  EXPECT_THROW(ledger.record_learning(0, 0, 20), Bug);
+  EXPECT_THROW(ledger.record_up(0), Bug);
+  ledger.record_down(1);
+  EXPECT_THROW(ledger.record_down(1), Bug);
+  EXPECT_THROW(ledger.record_learning(0, 1, 20), Bug);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "metrics/misses.hpp"
+#include "metrics/missed_messages.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,21 +9,21 @@
 namespace hearsay::metrics {
 namespace {
 
-using Told = std::tuple<NodeId, Life, Fate>;
+using Told = std::tuple<NodeId, Incarnation, FaultId>;
 
-std::vector<Told> all(const Misses& misses) {
+std::vector<Told> all(const MissedMessages& misses) {
   std::vector<Told> told;
-  misses.for_each([&](NodeId to, Life life, Fate by) { told.emplace_back(to, life, by); });
+  misses.for_each([&](NodeId to, Incarnation life, FaultId by) { told.emplace_back(to, life, by); });
   std::ranges::sort(told);
   return told;
 }
 
 TEST(Misses, AreToldAsTheyWereAdded) {
-  Misses misses;
+  MissedMessages misses;
   std::vector<Told> added;
   for (NodeId node = 0; node < 2'000; ++node) {
-    const Life life = node % 10 == 0 ? node : 0;
-    const Fate by = node % 3 == 0 ? 255 : static_cast<Fate>(1 + node % 3);
+    const Incarnation life = node % 10 == 0 ? node : 0;
+    const FaultId by = node % 3 == 0 ? 255 : static_cast<FaultId>(1 + node % 3);
     misses.add(node, life, by);
     added.emplace_back(node, life, by);
   }

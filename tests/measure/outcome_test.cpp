@@ -10,11 +10,11 @@
 namespace hearsay::metrics {
 namespace {
 
-VersionRecord version(End end, std::uint32_t holding, Duration latency = 0) {
+VersionRecord version(VersionEnd end, std::uint32_t holding, Duration latency = 0) {
   VersionRecord record;
   record.end = end;
   record.published = 5 * kSecond;
-  if (end == End::committed) record.committed = record.published + latency;
+  if (end == VersionEnd::committed) record.committed = record.published + latency;
   record.required = 10;
   record.holding = holding;
   record.learnings = holding;
@@ -25,7 +25,7 @@ Outcome run_of(std::uint64_t digest) {
   Outcome outcome;
   outcome.seed = 7;
   outcome.duration = 3 * kSecond;
-  outcome.versions = {version(End::committed, 10, kSecond), version(End::lost, 8)};
+  outcome.versions = {version(VersionEnd::committed, 10, kSecond), version(VersionEnd::lost, 8)};
   outcome.messages = {.sent = 100, .delivered = 60, .dropped = 30, .failed = 9, .in_flight = 1};
   outcome.faults = {{.name = "wifi", .kind = "drop", .eligible = 100, .hit = 30, .expected_hits = 25}};
   outcome.trace_digest = Digest{digest, 1};
@@ -35,8 +35,9 @@ Outcome run_of(std::uint64_t digest) {
 
 TEST(Summarize, CountsVersionsByTheirEnd) {
   Outcome outcome;
-  outcome.versions = {version(End::committed, 10, 3000), version(End::lost, 0), version(End::lost, 5),
-                      version(End::open, 10), version(End::committed, 10, 1000)};
+  outcome.versions = {version(VersionEnd::committed, 10, 3000), version(VersionEnd::lost, 0),
+                      version(VersionEnd::lost, 5), version(VersionEnd::open, 10),
+                      version(VersionEnd::committed, 10, 1000)};
   const Summary summary = summarize(outcome);
   EXPECT_EQ(summary.published, 5U);
   EXPECT_EQ(summary.committed, 2U);
@@ -48,14 +49,14 @@ TEST(Summarize, CountsVersionsByTheirEnd) {
 
 TEST(Summarize, CoverageIsTheMeanShareOfSettledVersions) {
   Outcome outcome;
-  outcome.versions = {version(End::committed, 10), version(End::lost, 5), version(End::lost, 0),
-                      version(End::open, 0)};
+  outcome.versions = {version(VersionEnd::committed, 10), version(VersionEnd::lost, 5),
+                      version(VersionEnd::lost, 0), version(VersionEnd::open, 0)};
   EXPECT_EQ(summarize(outcome).coverage, 0.5);
 }
 
 TEST(Summarize, AVersionThatNoNodeMustHoldIsHeldByNone) {
   Outcome outcome;
-  outcome.versions = {version(End::lost, 0)};
+  outcome.versions = {version(VersionEnd::lost, 0)};
   outcome.versions[0].required = 0;
   EXPECT_EQ(summarize(outcome).coverage, 0);
 }
@@ -70,7 +71,7 @@ TEST(Summarize, NothingPublished) {
 
 TEST(Summarize, RatiosOfMessages) {
   Outcome outcome;
-  outcome.versions = {version(End::committed, 10), version(End::lost, 5)};
+  outcome.versions = {version(VersionEnd::committed, 10), version(VersionEnd::lost, 5)};
   outcome.messages.sent = 90;
   for (VersionRecord& version : outcome.versions) version.sent = 45;
   EXPECT_EQ(summarize(outcome).per_version, 45);
@@ -80,7 +81,7 @@ TEST(Summarize, RatiosOfMessages) {
 // Each of 10 messages told both versions. In 15 cases, a node learned one of them.
 TEST(Summarize, AMessageThatTellsSeveralVersionsIsRedundantForEach) {
   Outcome outcome;
-  outcome.versions = {version(End::committed, 10), version(End::lost, 5)};
+  outcome.versions = {version(VersionEnd::committed, 10), version(VersionEnd::lost, 5)};
   outcome.messages.sent = 10;
   for (VersionRecord& version : outcome.versions) version.sent = 10;
   EXPECT_DOUBLE_EQ(summarize(outcome).redundancy, 20.0 / 15 - 1);
@@ -88,7 +89,7 @@ TEST(Summarize, AMessageThatTellsSeveralVersionsIsRedundantForEach) {
 
 TEST(Summarize, RedundancyIsNeverNegative) {
   Outcome outcome;
-  outcome.versions = {version(End::committed, 10)};
+  outcome.versions = {version(VersionEnd::committed, 10)};
   outcome.versions[0].sent = 9;  // the node that wrote it needed no message
   EXPECT_EQ(summarize(outcome).redundancy, 0);
 }
@@ -159,17 +160,17 @@ TEST(Merge, OfTheTimesOfAFaultAsManyAsAreKept) {
   Outcome next = run_of(1);
   merged.faults[0].add_time(7);
   for (Tick at = 0; at < 1'500; ++at) next.faults[0].add_time(at);
-  ASSERT_EQ(next.faults[0].times.size(), Evidence::kMostTimes);
+  ASSERT_EQ(next.faults[0].times.size(), FaultHits::kMaxTimes);
   merge(merged, std::move(next));
   EXPECT_EQ(merged.faults[0].instants, 1'501U);
-  ASSERT_EQ(merged.faults[0].times.size(), Evidence::kMostTimes);
+  ASSERT_EQ(merged.faults[0].times.size(), FaultHits::kMaxTimes);
   EXPECT_EQ(merged.faults[0].times[0], 7);
   EXPECT_EQ(merged.faults[0].times.back(), 998);
 }
 
 TEST(Merge, EveryCountOfMessages) {
-  Messages messages{1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
-  messages += Messages{10, 20, 30, 40, 50, 60, 70, 80, 90, 100};
+  MessageCounts messages{1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
+  messages += MessageCounts{10, 20, 30, 40, 50, 60, 70, 80, 90, 100};
   EXPECT_EQ(messages.sent, 11U);
   EXPECT_EQ(messages.delivered, 22U);
   EXPECT_EQ(messages.dropped, 33U);
@@ -185,11 +186,11 @@ TEST(Merge, EveryCountOfMessages) {
 TEST(Merge, OneRunThatSharesMakesTheRunTheUnit) {
   Outcome merged = run_of(1);
   Outcome next = run_of(2);
-  next.unit = Unit::run;
+  next.unit = SamplingUnit::run;
   next.interrupted = true;
   next.faults[0].opened = next.faults[0].shared = true;
   merge(merged, std::move(next));
-  EXPECT_EQ(merged.unit, Unit::run);
+  EXPECT_EQ(merged.unit, SamplingUnit::run);
   EXPECT_TRUE(merged.interrupted);
   EXPECT_TRUE(merged.faults[0].opened);
   EXPECT_TRUE(merged.faults[0].shared);
@@ -198,8 +199,8 @@ TEST(Merge, OneRunThatSharesMakesTheRunTheUnit) {
 TEST(Merge, TakesTheWorstLag) {
   Outcome merged = run_of(1);
   Outcome next = run_of(2);
-  merged.lag = Lag{1, 20, 300};
-  next.lag = Lag{2, 10, 400};
+  merged.lag = DurationQuantiles{1, 20, 300};
+  next.lag = DurationQuantiles{2, 10, 400};
   merge(merged, std::move(next));
   EXPECT_EQ(merged.lag.value().p50, 2);
   EXPECT_EQ(merged.lag.value().p99, 20);

@@ -11,191 +11,191 @@ namespace hearsay::metrics {
 namespace {
 
 /// Three nodes; version 1 is published at 0, version 2 at 100.
-Ledger asked(Required required = Required::every_node, Tick begin = 0) {
-  Ledger ledger(3, required, 1000);
-  ledger.ask_recovery(begin);
+CommitCounter asked(RequiredNodes required = RequiredNodes::every_node, Tick begin = 0) {
+  CommitCounter ledger(3, required, 1000);
+  ledger.measure_recovery(begin);
   ledger.open(1, 0);
   ledger.open(2, 100);
   return ledger;
 }
 
-std::optional<Recovery> recovery_of(Ledger& ledger) {
+std::optional<Recovery> recovery_of(CommitCounter& ledger) {
   Outcome outcome;
   ledger.close(5000, false, outcome);
   return outcome.recovery;
 }
 
-Duration longest(Ledger& ledger) { return recovery_of(ledger).value().longest; }
+Duration longest(CommitCounter& ledger) { return recovery_of(ledger).value().longest; }
 
-void all_learn(Ledger& ledger, Slot slot, Tick at) {
-  for (NodeId node = 0; node < 3; ++node) ledger.learned(slot, node, at);
+void all_learn(CommitCounter& ledger, VersionIndex slot, Tick at) {
+  for (NodeId node = 0; node < 3; ++node) ledger.record_learning(slot, node, at);
 }
 
 TEST(Recovery, IsMeasuredOnlyWhereItIsAsked) {
-  Ledger ledger(3, Required::every_node, 1000);
+  CommitCounter ledger(3, RequiredNodes::every_node, 1000);
   ledger.open(1, 0);
   EXPECT_FALSE(recovery_of(ledger));
 }
 
 TEST(Recovery, LastsFromTheHealingToTheLastLearning) {
-  Ledger ledger = asked();
+  CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
-  ledger.learned(1, 0, 150);
-  ledger.healed(200);
-  ledger.learned(1, 1, 230);
-  ledger.learned(1, 2, 270);
+  ledger.record_learning(1, 0, 150);
+  ledger.record_healing(200);
+  ledger.record_learning(1, 1, 230);
+  ledger.record_learning(1, 2, 270);
   EXPECT_EQ(longest(ledger), 70);
 }
 
 TEST(Recovery, IsOverAtOnceWhereNothingIsLacking) {
-  Ledger ledger = asked();
+  CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
   all_learn(ledger, 1, 150);
-  ledger.healed(200);
+  ledger.record_healing(200);
   EXPECT_EQ(longest(ledger), 0);
 }
 
 TEST(Recovery, NeverCameWhereANodeLacksAVersionToTheEnd) {
-  Ledger ledger = asked();
+  CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
-  ledger.healed(200);
-  ledger.learned(1, 0, 300);
+  ledger.record_healing(200);
+  ledger.record_learning(1, 0, 300);
   EXPECT_EQ(longest(ledger), kNever);
 }
 
 // Only node 0 holds version 1. That was so before the faults began, so they have no part in it.
 TEST(Recovery, WhatWasLostBeforeTheFaultsBeganDoesNotCount) {
-  Ledger ledger = asked(Required::every_node, 60);
-  ledger.learned(0, 0, 10);
+  CommitCounter ledger = asked(RequiredNodes::every_node, 60);
+  ledger.record_learning(0, 0, 10);
   ledger.settle(0, 50);
   all_learn(ledger, 1, 150);
-  ledger.healed(200);
+  ledger.record_healing(200);
   EXPECT_EQ(longest(ledger), 0);
 }
 
 TEST(Recovery, WhatWasOverCountsIfAFaultWipedANodeThatHeldIt) {
-  Ledger ledger = asked(Required::every_node, 60);
+  CommitCounter ledger = asked(RequiredNodes::every_node, 60);
   all_learn(ledger, 0, 50);
   ledger.settle(0, 50);
   all_learn(ledger, 1, 150);
-  ledger.down(2);
-  ledger.wiped(2);
-  ledger.up(2);
-  ledger.learned(1, 2, 190);
-  ledger.healed(200);
-  ledger.learned(0, 2, 240);
+  ledger.record_down(2);
+  ledger.record_wipe(2);
+  ledger.record_up(2);
+  ledger.record_learning(1, 2, 190);
+  ledger.record_healing(200);
+  ledger.record_learning(0, 2, 240);
   EXPECT_EQ(longest(ledger), 40);
 }
 
 TEST(Recovery, BeginsAnewIfANodeDropsAVersionAfterTheHealing) {
-  Ledger ledger = asked(Required::every_node, 60);
+  CommitCounter ledger = asked(RequiredNodes::every_node, 60);
   all_learn(ledger, 0, 50);
   ledger.settle(0, 50);
   all_learn(ledger, 1, 150);
-  ledger.excuse(1);
-  ledger.healed(200);
-  for (const Slot slot : {0U, 1U}) ledger.forgot(slot, 2);
+  ledger.exclude_from_recovery(1);
+  ledger.record_healing(200);
+  for (const VersionIndex slot : {0U, 1U}) ledger.record_forgetting(slot, 2);
   EXPECT_EQ(longest(ledger), kNever);
-  ledger.learned(0, 2, 240);
+  ledger.record_learning(0, 2, 240);
   EXPECT_EQ(longest(ledger), 40);
 }
 
 TEST(Recovery, WhatIsPublishedLaterDoesNotCount) {
-  Ledger ledger = asked();
+  CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
   all_learn(ledger, 1, 150);
   ledger.open(3, 200);
-  ledger.healed(199);
+  ledger.record_healing(199);
   ledger.open(4, 300);
   all_learn(ledger, 2, 250);
   EXPECT_EQ(longest(ledger), 51) << "version 4 is not waited for";
 }
 
 TEST(Recovery, AsksNothingOfNodesThatAreDown) {
-  Ledger ledger = asked();
-  ledger.down(2);
-  for (Slot slot = 0; slot < 2; ++slot)
-    for (NodeId node = 0; node < 2; ++node) ledger.learned(slot, node, 160);
-  ledger.healed(200);
+  CommitCounter ledger = asked();
+  ledger.record_down(2);
+  for (VersionIndex slot = 0; slot < 2; ++slot)
+    for (NodeId node = 0; node < 2; ++node) ledger.record_learning(slot, node, 160);
+  ledger.record_healing(200);
   EXPECT_EQ(longest(ledger), 0);
 }
 
 // The ledger learns all changes of an instant before it checks that instant.
 TEST(Recovery, ANodeThatComesUpAtTheHealingCounts) {
-  Ledger ledger = asked();
-  ledger.down(2);
-  for (Slot slot = 0; slot < 2; ++slot)
-    for (NodeId node = 0; node < 2; ++node) ledger.learned(slot, node, 160);
-  ledger.up(2);
+  CommitCounter ledger = asked();
+  ledger.record_down(2);
+  for (VersionIndex slot = 0; slot < 2; ++slot)
+    for (NodeId node = 0; node < 2; ++node) ledger.record_learning(slot, node, 160);
+  ledger.record_up(2);
   ledger.commit_due(200);
-  ledger.healed(200);
-  ledger.learned(0, 2, 240);
-  ledger.learned(1, 2, 260);
+  ledger.record_healing(200);
+  ledger.record_learning(0, 2, 240);
+  ledger.record_learning(1, 2, 260);
   EXPECT_EQ(longest(ledger), 60);
 }
 
 TEST(Recovery, GoesOnThroughLaterDeathsAndWipes) {
-  Ledger ledger = asked();
+  CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
-  ledger.learned(1, 0, 150);
-  ledger.learned(1, 1, 150);
-  ledger.healed(200);
+  ledger.record_learning(1, 0, 150);
+  ledger.record_learning(1, 1, 150);
+  ledger.record_healing(200);
   // Node 0 dies and comes back empty: it lacks both versions, and node 2 still one.
-  ledger.down(0);
-  ledger.wiped(0);
+  ledger.record_down(0);
+  ledger.record_wipe(0);
   ledger.commit_due(210);
-  ledger.up(0);
+  ledger.record_up(0);
   ledger.commit_due(220);
-  ledger.learned(1, 2, 230);
-  ledger.learned(0, 0, 240);
-  ledger.learned(1, 0, 250);
+  ledger.record_learning(1, 2, 230);
+  ledger.record_learning(0, 0, 240);
+  ledger.record_learning(1, 0, 250);
   EXPECT_EQ(longest(ledger), 50);
 }
 
 TEST(Recovery, TheDeathOfTheLastNodeThatLacksAVersionEndsIt) {
-  Ledger ledger = asked();
+  CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
-  ledger.learned(1, 0, 150);
-  ledger.learned(1, 1, 150);
-  ledger.healed(200);
-  ledger.down(2);
+  ledger.record_learning(1, 0, 150);
+  ledger.record_learning(1, 1, 150);
+  ledger.record_healing(200);
+  ledger.record_down(2);
   ledger.commit_due(280);
   EXPECT_EQ(longest(ledger), 80);
 }
 
 TEST(Recovery, NeedsANodeThatIsUp) {
-  Ledger ledger = asked();
-  for (NodeId node = 0; node < 3; ++node) ledger.down(node);
+  CommitCounter ledger = asked();
+  for (NodeId node = 0; node < 3; ++node) ledger.record_down(node);
   ledger.commit_due(10);
-  ledger.healed(200);
+  ledger.record_healing(200);
   EXPECT_EQ(longest(ledger), kNever);
 }
 
 TEST(Recovery, IsFinal) {
-  Ledger ledger = asked();
+  CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
   all_learn(ledger, 1, 150);
-  ledger.healed(200);
-  ledger.down(0);
-  ledger.wiped(0);
-  ledger.up(0);
+  ledger.record_healing(200);
+  ledger.record_down(0);
+  ledger.record_wipe(0);
+  ledger.record_up(0);
   ledger.commit_due(310);
   EXPECT_EQ(longest(ledger), 0);
 }
 
 // The memory of a settled version is released, unless the version still counts for recovery.
 TEST(Recovery, KnowsWhoHoldsVersionsThatSettledBefore) {
-  Ledger ledger = asked();
-  ledger.learned(0, 0, 50);
+  CommitCounter ledger = asked();
+  ledger.record_learning(0, 0, 50);
   ledger.settle(0, 60);
   ledger.release(0, true);
   all_learn(ledger, 1, 150);
-  ledger.healed(200);
+  ledger.record_healing(200);
   EXPECT_EQ(longest(ledger), kNever);
 }
 
 TEST(Recovery, ARunThatEndsBeforeTheHealingShowsNothing) {
-  Ledger ledger = asked();
+  CommitCounter ledger = asked();
   EXPECT_EQ(recovery_of(ledger).value().unhealed, 1U);
 }
 

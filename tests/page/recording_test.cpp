@@ -14,7 +14,7 @@
 
 #include "faults/kinds.hpp"
 #include "gossip/protocol/protocols.hpp"
-#include "metrics/journal.hpp"
+#include "metrics/run_log.hpp"
 #include "report/page/feed.hpp"
 #include "report/page/file.hpp"
 #include "report/page/traffic.hpp"
@@ -28,7 +28,7 @@ using Json = nlohmann::json;
 using ::testing::ElementsAre;
 
 scenario::Scenario read(const std::string& text) {
-  scenario::Known known;
+  scenario::Registry known;
   known.worlds = {"live", "sim"};
   for (const protocol::Kind& kind : protocol::protocols()) known.protocols.push_back(kind.declaration);
   for (const faults::Kind& kind : faults::kinds()) known.faults.push_back(kind.known);
@@ -98,7 +98,7 @@ TEST(Recording, HasEveryVersionAsTheRunEndedIt) {
     const Json& version = shown.recording["versions"][i];
     const metrics::VersionRecord& record = shown.outcome.versions[i];
     const auto learned = version["learned"].get<std::vector<Tick>>();
-    EXPECT_EQ(version["end"], record.end == metrics::End::lost ? "lost" : "committed");
+    EXPECT_EQ(version["end"], record.end == metrics::VersionEnd::lost ? "lost" : "committed");
     EXPECT_EQ(20 - std::ranges::count(learned, -1), record.holding);
     const Tick last = std::ranges::max(learned);
     EXPECT_EQ(last, (record.last_learned - record.published) / shown.recording["tick_us"].get<Tick>());
@@ -121,7 +121,7 @@ TEST(Recording, CountsTheMessagesThatWouldHaveSavedAVersion) {
     std::uint64_t lost = 0;
     for (std::size_t i = 0; i < 30; ++i) {
       const auto taken = taken_in_vain(shown.recording["versions"][i]);
-      for (const metrics::Taken& by : shown.outcome.versions[i].taken) {
+      for (const metrics::DroppedMessages& by : shown.outcome.versions[i].dropped) {
         EXPECT_EQ(taken.at(by.fault), by.messages);
         ++lost;
       }
@@ -230,8 +230,8 @@ restart_after = "100ms"
   const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   feed.has_news(outcome.versions[0], true, kMinute);
-  metrics::Evidence evidence;
-  const Feed::Now now = {.at = kMinute, .evidence = {evidence}};
+  metrics::FaultHits evidence;
+  const Feed::Now now = {.at = kMinute, .hits = {evidence}};
   EXPECT_EQ(Json::parse(feed.status(now))["wiped"], Json::parse("[[1500000, 2]]"));
   EXPECT_EQ(Json::parse(feed.recording(now))["node_events"], Json::parse(R"([[1500000, 2, "wiped"]])"));
 }
@@ -271,8 +271,8 @@ TEST(Feed, HasNoNewsOfWhatItForgot) {
 
 TEST(Recording, ShowsANodeAsDownOnlyWhileItsProgramDoesNotRun) {
   Shown shown("cluster.nodes = 4\n");
-  shown.outcome.programs.emplace().journal = std::make_shared<metrics::Journal>(metrics::Journal{
-      .lives = {{0, -9, -5}, {1, -9, -5, 10}, {2, -9, -5, 20}, {2, 20, 20}, {1, 30, 70}, {3, 40, 40}}});
+  shown.outcome.programs.emplace().run_log = std::make_shared<metrics::RunLog>(metrics::RunLog{
+      .processes = {{0, -9, -5}, {1, -9, -5, 10}, {2, -9, -5, 20}, {2, 20, 20}, {1, 30, 70}, {3, 40, 40}}});
   engine::Observer nobody;
   const Json recording =
       Json::parse(recording_of({shown.scenario, shown.outcome, {}}, shown.outcome, Recorder(nobody, 4), {}));
@@ -283,9 +283,9 @@ TEST(Recording, ShowsANodeAsDownOnlyWhileItsProgramDoesNotRun) {
 }
 
 /// The traffic of a simulated run, as if programs had written this journal in it.
-Json traffic_with(const std::string& scenario, metrics::Journal journal) {
+Json traffic_with(const std::string& scenario, metrics::RunLog journal) {
   Shown shown(scenario);
-  shown.outcome.programs.emplace().journal = std::make_shared<metrics::Journal>(std::move(journal));
+  shown.outcome.programs.emplace().run_log = std::make_shared<metrics::RunLog>(std::move(journal));
   engine::Observer nobody;
   return Json::parse(traffic_of(shown.scenario, shown.outcome, Recorder(nobody, 5)).dump());
 }
@@ -297,7 +297,7 @@ TEST(Traffic, HasALineOfJsonWithoutItsTime) {
 }
 
 TEST(Traffic, HasEachMessageWithAnyBytes) {
-  using End = metrics::Journal::Message::End;
+  using End = metrics::RunLog::Message::End;
   const Json traffic =
       traffic_with("cluster.nodes = 2\n",
                    {.messages = {{.from = "c1", .to = "n1", .sent = -5, .type = "a", .body = "\x01\x80\xff"},
@@ -317,10 +317,10 @@ TEST(Traffic, HasEachMessageWithAnyBytes) {
 TEST(Traffic, CutsOnlyTheLongestBodies) {
   const Json messages =
       traffic_with("cluster.nodes = 2\n",
-                   {.messages = {{.from = "n0", .to = "n1", .body = std::string(kMostBodyBytes, 'x')},
+                   {.messages = {{.from = "n0", .to = "n1", .body = std::string(kMaxBodyBytes, 'x')},
                                  {.from = "n0", .to = "n1", .body = "short"}}})["messages"];
-  EXPECT_EQ(messages[0][8], kMostBodyBytes);
-  EXPECT_EQ(messages[0][9].get<std::string>().size(), kMostBodyBytes - 5);
+  EXPECT_EQ(messages[0][8], kMaxBodyBytes);
+  EXPECT_EQ(messages[0][9].get<std::string>().size(), kMaxBodyBytes - 5);
   EXPECT_EQ(messages[1][9], "short");
 }
 

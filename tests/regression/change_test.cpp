@@ -34,7 +34,7 @@ metrics::Outcome runs(const std::function<void(std::uint32_t run, metrics::Outco
     }
     if (shape) shape(run, one);
     for (const metrics::VersionRecord& version : one.versions) one.messages.sent += version.sent;
-    one.facts = facts_of(expecting({"lost == 0"}), one);
+    one.run_values = run_values_of(expecting({"lost == 0"}), one);
     run == 0 ? void(all = one) : metrics::merge(all, std::move(one));
   }
   return all;
@@ -44,12 +44,12 @@ std::vector<std::string> worse(const metrics::Outcome& before, const metrics::Ou
   const scenario::Scenario scenario = expecting({"lost == 0"});
   std::vector<std::string> all;
   for (const Change& change : changes(samples_of(scenario, before), scenario, now, kAlarm))
-    if (change.is_worse()) all.push_back(change.subject);
+    if (change.is_worse()) all.push_back(change.name);
   return all;
 }
 
 void lose(metrics::VersionRecord& version) {
-  version.end = metrics::End::lost;
+  version.end = metrics::VersionEnd::lost;
   version.committed = kNever;
   version.holding = 9;
 }
@@ -76,8 +76,8 @@ TEST(Change, FewerRunsAreShownBesideTheSameRunsOfTheBaseline) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   for (const Change& change :
        changes(samples_of(scenario, runs(late_loss)), scenario, runs({}, 50), kAlarm)) {
-    EXPECT_EQ(change.runs_before > change.runs_now, change.kind == Kind::latency) << change.subject;
-    EXPECT_TRUE(change.runs_before > change.runs_now || change.before == change.now) << change.subject;
+    EXPECT_EQ(change.runs_before > change.runs_now, change.kind == Kind::latency) << change.name;
+    EXPECT_TRUE(change.runs_before > change.runs_now || change.before == change.now) << change.name;
   }
 }
 
@@ -102,7 +102,7 @@ TEST(Change, LossesAreFoundAndTheirAbsenceIsNoRegression) {
 Change change_of(const std::string& subject, const metrics::Outcome& before, const metrics::Outcome& now) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   const std::vector<Change> all = changes(samples_of(scenario, before), scenario, now, kAlarm);
-  return *std::ranges::find(all, subject, &Change::subject);
+  return *std::ranges::find(all, subject, &Change::name);
 }
 
 TEST(Change, AStormInFewRunsIsNoPass_AndItsAdviceDecides) {
@@ -113,7 +113,7 @@ TEST(Change, AStormInFewRunsIsNoPass_AndItsAdviceDecides) {
   EXPECT_FALSE(few.is_worse());
   EXPECT_TRUE(few.is_undecided());
   EXPECT_THAT(few.seeds, ElementsAre(33, 8));
-  const auto advised = static_cast<std::uint32_t>(few.evidence.runs_to_decide);
+  const auto advised = static_cast<std::uint32_t>(few.statistics.runs_to_decide);
   EXPECT_TRUE(change_of("messages.sent", runs({}, advised), runs(storms, advised)).is_worse());
 }
 
@@ -150,9 +150,9 @@ TEST(Change, VersionsWithoutARecordAreNoLosses) {
   scenario.publish.versions = 10;
   const Samples before = samples_of(scenario, runs(some));
   EXPECT_EQ(before.versions, 10U);
-  EXPECT_EQ(before.committed, Samples::Row(kRuns, 10));
+  EXPECT_EQ(before.committed, Samples::PerRun(kRuns, 10));
   for (const Change& change : changes(before, scenario, runs(), kAlarm))
-    EXPECT_EQ(change.is_worse(), change.kind == Kind::messages) << change.subject;
+    EXPECT_EQ(change.is_worse(), change.kind == Kind::messages) << change.name;
 }
 
 TEST(Change, ATenthOfLatencyIsAllowed) {
@@ -253,7 +253,7 @@ TEST(Change, FewerAcknowledgedVersionsAreWorse) {
     const std::vector<Change> found = changes(figures, scenario, acknowledging(now), kAlarm);
 
     for (const Change& change : found)
-      if (change.is_worse()) all.push_back(change.subject);
+      if (change.is_worse()) all.push_back(change.name);
     return all;
   };
   EXPECT_THAT(worse_than(9, 9), IsEmpty());
@@ -268,12 +268,12 @@ TEST(Change, ARegressionNamesTheRunThatShowsItMost) {
     for (std::uint32_t i = 0; i < (run == 42 ? 5U : 1U); ++i) lose(one.versions[i]);
   });
   const std::vector<Change> all = changes(before, scenario, lossy, kAlarm);
-  EXPECT_EQ(all.front().subject, "commit_rate");
+  EXPECT_EQ(all.front().name, "commit_rate");
   EXPECT_EQ(all.front().seeds.at(0), 43U);
   EXPECT_DOUBLE_EQ(all.front().before, 1);
   EXPECT_DOUBLE_EQ(all.front().now, 1 - 204.0 / 2000);
-  EXPECT_LE(all.front().evidence.interval->low, -0.102);
-  EXPECT_GE(all.front().evidence.interval->high, -0.102);
+  EXPECT_LE(all.front().statistics.interval->low, -0.102);
+  EXPECT_GE(all.front().statistics.interval->high, -0.102);
 }
 
 /// Of `count` runs, the first `worse` lose a version.
@@ -297,7 +297,7 @@ TEST(Change, WhatMattersAndIsNotSureEnoughIsNotSureYet) {
   const Change change = commits_of(50, 10);
   EXPECT_FALSE(change.is_worse());
   EXPECT_TRUE(change.is_undecided());
-  EXPECT_EQ(change.evidence.runs_to_decide, 84U) << "17 worse ones of 84";
+  EXPECT_EQ(change.statistics.runs_to_decide, 84U) << "17 worse ones of 84";
   EXPECT_TRUE(commits_of(84, 17).is_worse());
   EXPECT_FALSE(commits_of(50, 9).is_undecided());
 }
@@ -306,12 +306,13 @@ TEST(Change, WhatALateMachineMayHaveCostIsNotSure) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   metrics::Outcome late = runs([](std::uint32_t, metrics::Outcome& one) { lose(one.versions[3]); });
   EXPECT_TRUE(changes(samples_of(scenario, runs()), scenario, late, kAlarm).front().is_worse());
-  late.lag = metrics::Lag{.max = kSecond};
-  for (metrics::VersionRecord& version : late.versions) version.unsure = version.end == metrics::End::lost;
+  late.lag = metrics::DurationQuantiles{.max = kSecond};
+  for (metrics::VersionRecord& version : late.versions)
+    version.unsure = version.end == metrics::VersionEnd::lost;
   const Change change = changes(samples_of(scenario, runs()), scenario, late, kAlarm).front();
   EXPECT_FALSE(change.is_worse());
   EXPECT_TRUE(change.is_undecided());
-  EXPECT_EQ(change.evidence.runs_to_decide, 0U) << "more runs of such a machine do not help";
+  EXPECT_EQ(change.statistics.runs_to_decide, 0U) << "more runs of such a machine do not help";
 }
 
 // If nothing changed, a difference is as likely to be -d as d. So at most 1 % of 100,000 such sets may show a
@@ -359,7 +360,7 @@ TEST(DifferencesStatistics, TheirIntervalHasTheTrueMeanAsOftenAsItSays) {
 
 TEST(Differences, SoManyPairsAreTheLeastThatShowAnything) {
   for (const double error : {0.05, 1e-3, 1e-6}) {
-    const std::uint64_t least = Differences::least_count(error);
+    const std::uint64_t least = Differences::min_count(error);
     Differences differences;
     for (std::uint64_t pair = 1; pair < least; ++pair) differences.add(-1);
     EXPECT_FALSE(differences.show_fall(error));

@@ -16,10 +16,10 @@ using Tallied = std::map<std::string, std::int64_t>;
 metrics::Outcome runs_with(const Tallied& figures, const scenario::Scenario& scenario = expecting({}),
                            int count = 24) {
   metrics::Outcome one = outcome_of(10, 0);
-  metrics::Programs& found = one.programs.emplace();
-  found.figures.resize(1);
+  metrics::ProgramResult& found = one.programs.emplace();
+  found.stats.resize(1);
   for (const auto& [name, value] : figures) found.measure(name).add(value);
-  one.facts = facts_of(scenario, one);
+  one.run_values = run_values_of(scenario, one);
   metrics::Outcome all = one;
   for (int run = 1; run < count; ++run) metrics::merge(all, metrics::Outcome(one));
   return all;
@@ -33,23 +33,23 @@ std::vector<Change> changes_of_check(const Tallied& before, const Tallied& now) 
 
 std::pair<Status, Reason> decision_on(const std::string& subject, const Tallied& before, const Tallied& now) {
   std::vector<Change> all = changes_of_check(before, now);
-  std::erase_if(all, [&](const Change& each) { return each.subject != subject; });
+  std::erase_if(all, [&](const Change& each) { return each.name != subject; });
   return {all.at(0).status, all.at(0).reason};
 }
 
 RC_GTEST_PROP(Decide, EachMetricOfEitherSideGetsExactlyOneStatus, ()) {
   Tallied before;
   Tallied now;
-  for (const checks::Figure* figure : checks::figures())
+  for (const checks::MetricSpec* figure : checks::metric_specs())
     for (Tallied* side : {&before, &now})
       if (*rc::gen::arbitrary<bool>()) (*side)[std::string(figure->name)] = *rc::gen::element(0, 1, 500);
   const std::vector<Change> all = changes_of_check(before, now);
-  for (const checks::Figure* figure : checks::figures()) {
+  for (const checks::MetricSpec* figure : checks::metric_specs()) {
     const std::string name(figure->name);
-    RC_ASSERT(std::ranges::count(all, name, &Change::subject) ==
+    RC_ASSERT(std::ranges::count(all, name, &Change::name) ==
               (before.contains(name) || now.contains(name) ? 1 : 0));
     if (before.contains(name) != now.contains(name))
-      RC_ASSERT(std::ranges::find(all, name, &Change::subject)->status >= Status::not_compared);
+      RC_ASSERT(std::ranges::find(all, name, &Change::name)->status >= Status::not_compared);
   }
 }
 
@@ -63,7 +63,7 @@ RC_GTEST_PROP(Decide, AnExpectationThatHeldAndNowAlwaysFailsNeverPasses, ()) {
   };
   const Samples before = samples_of(scenario, side(kSecond - *rc::gen::inRange(0, 999)));
   const std::vector<Change> all = changes(before, scenario, side(kSecond + *rc::gen::inRange(1, 999)), 1e-5);
-  RC_ASSERT(std::ranges::find(all, that, &Change::subject)->status >= Status::undecided);
+  RC_ASSERT(std::ranges::find(all, that, &Change::name)->status >= Status::undecided);
 }
 
 TEST(Decide, TrafficBesideABaselineThatAlwaysCrashedIsNotCompared) {
@@ -134,7 +134,7 @@ struct SlowTimer {
   NodeId senders = 3;
 };
 
-/// Returns the figures of three nodes that run for 70 s. The load takes 40 s.
+/// Returns the metrics of three nodes that run for 70 s. The load takes 40 s.
 Tallied figures_with(SlowTimer timer, bool has_ages = false, bool restarts = false) {
   scenario::Scenario it = checks::written_server();
   it.publish.versions = 0;
@@ -142,7 +142,7 @@ Tallied figures_with(SlowTimer timer, bool has_ages = false, bool restarts = fal
   it.faults.resize(1);
   if (has_ages) it.run.age = DurationModel{.high = kMinute};
   checks::Written run(it);
-  using What = history::NodeChange::What;
+  using What = history::NodeChange::Type;
   for (NodeId node = 0; restarts && node < 3; ++node)
     for (const What what : {What::killed, What::starts, What::ready})
       run.add(history::NodeChange{0, node, what, 1});
@@ -151,11 +151,11 @@ Tallied figures_with(SlowTimer timer, bool has_ages = false, bool restarts = fal
                         second == timer.extra;
     for (NodeId node = 0; node < 3; ++node)
       for (int each = 0; each < timer.beat + (bursts && node < timer.senders ? timer.burst : 0); ++each)
-        run.add(history::Message{second * kSecond, node, 0, history::Message::What::sent});
+        run.add(history::Message{second * kSecond, node, 0, history::Message::Type::sent});
   }
   Tallied all;
-  const metrics::Programs found = run.end(70 * kSecond);
-  for (const auto& [name, tally] : found.figures.front()) all[name] = tally.sum;
+  const metrics::ProgramResult found = run.end(70 * kSecond);
+  for (const auto& [name, tally] : found.stats.front()) all[name] = tally.sum;
   return all;
 }
 

@@ -18,12 +18,12 @@ namespace {
 class NoisyProgram : public ::testing::Test {
  protected:
   /// Each run commits nine versions, and loses one.
-  static metrics::Outcome thirty_runs(const std::function<void(metrics::Programs& found)>& measure_run) {
+  static metrics::Outcome thirty_runs(const std::function<void(metrics::ProgramResult& found)>& measure_run) {
     metrics::Outcome all;
     for (int run = 0; run < 30; ++run) {
       metrics::Outcome one = outcome_of(9, 1);
-      metrics::Programs& found = one.programs.emplace();
-      found.add("missing", {.flaw = {"not-retried"}, .version = 10});
+      metrics::ProgramResult& found = one.programs.emplace();
+      found.add("missing", {.kind = {"not-retried"}, .version = 10});
       found.measure("missing").add(1);
       measure_run(found);
       run == 0 ? void(all = one) : metrics::merge(all, std::move(one));
@@ -36,14 +36,14 @@ class NoisyProgram : public ::testing::Test {
     std::vector<std::string> all;
     for (const Change& change : changes(samples_of(expecting({}), before), expecting({}), now, 1e-5))
       if (change.is_worse() || change.is_undecided())
-        all.push_back(change.subject + (change.is_worse() ? "" : "?"));
+        all.push_back(change.name + (change.is_worse() ? "" : "?"));
     return all;
   }
 };
 
 TEST_F(NoisyProgram, PassesIfItOnlyDrawsOtherRandomNumbers) {
   std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): the test must repeat
-  const auto noisy = [&random](metrics::Programs& found) {
+  const auto noisy = [&random](metrics::ProgramResult& found) {
     const std::int64_t of_timer = random() % 2 == 0 ? 3 : 1;
     const std::int64_t of_padding = random() % 3 == 0 ? 4 : 1;
     found.measure("bytes").add(100'000 * of_timer * of_padding);
@@ -55,9 +55,9 @@ TEST_F(NoisyProgram, PassesIfItOnlyDrawsOtherRandomNumbers) {
 
 TEST_F(NoisyProgram, IsWorseIfItFallsMuteBesideALossThatItAlwaysHad) {
   const metrics::Outcome before =
-      thirty_runs([](metrics::Programs& found) { found.measure("undelivered").add(0); });
-  const metrics::Outcome mute = thirty_runs([](metrics::Programs& found) {
-    found.add("undelivered", {.flaw = {"never-delivers"}});
+      thirty_runs([](metrics::ProgramResult& found) { found.measure("undelivered").add(0); });
+  const metrics::Outcome mute = thirty_runs([](metrics::ProgramResult& found) {
+    found.add("undelivered", {.kind = {"never-delivers"}});
     found.measure("undelivered").add(1);
   });
   EXPECT_THAT(complaints(before, mute), ::testing::Contains("undelivered"));

@@ -13,7 +13,7 @@
 namespace hearsay::regression {
 namespace {
 
-using Shown = std::function<void(std::uint32_t run, metrics::Programs& found)>;
+using Shown = std::function<void(std::uint32_t run, metrics::ProgramResult& found)>;
 using Subjects = std::map<std::string, Verdict>;
 
 metrics::Outcome fifty_runs(const Shown& show) {
@@ -30,7 +30,7 @@ Subjects not_passing(const Samples& before, const metrics::Outcome& now) {
   Subjects all;
   for (const Change& change : changes(before, expecting({}), now, 1e-5))
     if (change.is_worse() || change.is_undecided())
-      all[change.subject] = change.is_worse() ? Verdict::fail : Verdict::inconclusive;
+      all[change.name] = change.is_worse() ? Verdict::fail : Verdict::inconclusive;
   return all;
 }
 
@@ -40,19 +40,19 @@ Subjects not_passing(const Shown& before, const Shown& now) {
 
 /// The first six runs have the value `of_few`.
 Shown measuring(std::string_view figure, std::int64_t usual, std::optional<std::int64_t> of_few = {}) {
-  return [=](std::uint32_t run, metrics::Programs& found) {
+  return [=](std::uint32_t run, metrics::ProgramResult& found) {
     found.measure(figure).add(run < 6 ? of_few.value_or(usual) : usual);
   };
 }
 
 Shown warning_of(const std::string& kind) {
-  return [=](std::uint32_t, metrics::Programs& found) { found.add("", {.flaw = {kind}}); };
+  return [=](std::uint32_t, metrics::ProgramResult& found) { found.add("", {.kind = {kind}}); };
 }
 
 TEST(AllResults, EachFigureInTheTableOfChecksCanGetWorse) {
   for (const checks::Kind& kind : checks::kinds())
-    for (const checks::Figure& figure : kind.figures) {
-      if (figure.meaning.empty()) continue;  // It only serves another figure.
+    for (const checks::MetricSpec& figure : kind.metrics) {
+      if (figure.meaning.empty()) continue;  // It only serves another metric.
       const std::string name(figure.name);
       const std::int64_t good = figure.counts_findings() ? 0 : 2 * kSecond;
       const std::int64_t bad = figure.counts_findings() ? 1 : 20 * kSecond;
@@ -71,7 +71,7 @@ TEST(AllResults, ANewWarningIsWorse_AlsoInThePlaceOfAnother) {
 
 TEST(AllResults, ARunThatDoesNotJudgeAFigureHidesNoOtherRun) {
   const auto but_one = [](Duration time) {
-    return [=](std::uint32_t run, metrics::Programs& found) {
+    return [=](std::uint32_t run, metrics::ProgramResult& found) {
       if (run != 7) found.measure("data_recovery").add(time);
     };
   };
@@ -80,7 +80,7 @@ TEST(AllResults, ARunThatDoesNotJudgeAFigureHidesNoOtherRun) {
 
 TEST(AllResults, ALongerRunMaySendMoreInProportion) {
   const auto sending = [](std::int64_t bytes, Duration time) {
-    return [=](std::uint32_t, metrics::Programs& found) {
+    return [=](std::uint32_t, metrics::ProgramResult& found) {
       found.measure("bytes_since_fault").add(bytes);
       found.measure("time_since_fault").add(time);
     };
@@ -98,7 +98,7 @@ TEST(AllResults, WithoutAnyCommitTheSlowestOneIsLost) {
     scenario::Scenario scenario = expecting({});
     scenario.publish.versions = 10;
     const std::vector<Change> all = changes(samples_of(scenario, before), scenario, now, 1e-5);
-    const auto found = std::ranges::find(all, "commit_latency.max", &Change::subject);
+    const auto found = std::ranges::find(all, "commit_latency.max", &Change::name);
     return found == all.end() ? std::pair(0.0, 0.0) : std::pair(found->before, found->now);
   };
   EXPECT_EQ(of_ten_versions(good, bad), (std::pair<double, double>(kSecond, static_cast<double>(kNever))));
@@ -109,19 +109,19 @@ TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
   Samples old = samples_of(expecting({}), fifty_runs(measuring("crashes", 0)));
   old.findings.reset();
   old.slowest.clear();
-  const metrics::Outcome now = fifty_runs([](std::uint32_t run, metrics::Programs& found) {
+  const metrics::Outcome now = fifty_runs([](std::uint32_t run, metrics::ProgramResult& found) {
     measuring("islands", 1)(run, found);
     warning_of("islands")(run, found);
   });
   EXPECT_EQ(not_passing(old, now), Subjects());
   EXPECT_THAT(changes(old, expecting({}), now, 1e-5),
-              ::testing::Contains(::testing::AllOf(::testing::Field(&Change::subject, "islands"),
+              ::testing::Contains(::testing::AllOf(::testing::Field(&Change::name, "islands"),
                                                    ::testing::Field(&Change::status, Status::not_compared))));
 }
 
 TEST(AllResults, AFixIsNotWorse_ButExcusesNoStorm) {
   const auto with = [](std::int64_t crashes, Duration merge, std::int64_t bytes) {
-    return [=](std::uint32_t, metrics::Programs& found) {
+    return [=](std::uint32_t, metrics::ProgramResult& found) {
       found.measure("crashes").add(crashes);
       found.measure("merge").add(merge);
       found.measure("bytes_since_fault").add(bytes);

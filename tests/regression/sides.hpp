@@ -8,9 +8,9 @@ namespace hearsay::regression {
 
 using verdict::committed_after;
 using verdict::expecting;
-using verdict::facts_of;
 using verdict::lost;
 using verdict::outcome_of;
+using verdict::run_values_of;
 using verdict::Verdict;
 
 /// Compares two sides of one scenario.

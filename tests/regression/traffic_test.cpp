@@ -14,7 +14,7 @@ namespace {
 
 class MeanTraffic : public ::testing::Test {
  protected:
-  using MeasureRun = std::function<void(metrics::Programs& found, int run)>;
+  using MeasureRun = std::function<void(metrics::ProgramResult& found, int run)>;
 
   static metrics::Outcome runs_of(const MeasureRun& measure_run) {
     metrics::Outcome all;
@@ -32,16 +32,16 @@ class MeanTraffic : public ::testing::Test {
     const std::vector<Change> all =
         compare(samples_of(scenario, runs_of(before)), {scenario, outcome, verdict::judge(scenario, outcome)},
                 {.error = 1e-5, .paid = std::move(paid)});
-    return *std::ranges::find(all, "packets", &Change::subject);
+    return *std::ranges::find(all, "packets", &Change::name);
   }
 
   static MeasureRun steady(std::int64_t packets) {
-    return [packets](metrics::Programs& found, int) { found.measure("packets").add(packets); };
+    return [packets](metrics::ProgramResult& found, int) { found.measure("packets").add(packets); };
   }
 
   /// Five nodes send 100 packets, and 40 more in each burst.
   static MeasureRun with_bursts(std::int64_t bursts, bool is_staggered) {
-    return [=](metrics::Programs& found, int run) {
+    return [=](metrics::ProgramResult& found, int run) {
       found.measure("packets").add(100 + 40 * bursts);
       found.measure("packets.bursts").add(bursts);
       found.measure("packets.burst_nodes").add(5);
@@ -53,7 +53,7 @@ class MeanTraffic : public ::testing::Test {
 };
 
 TEST_F(MeanTraffic, AHigherMedianIsNoRegression) {
-  const auto in_some_runs = [](metrics::Programs& found, int run) {
+  const auto in_some_runs = [](metrics::ProgramResult& found, int run) {
     found.measure("packets").add(run % 5 < 2 ? 200 : 100);
   };
   const Change change = change_of_packets(in_some_runs, steady(144));
@@ -76,11 +76,11 @@ TEST_F(MeanTraffic, AGainElsewherePaysForNoMoreThanItsOwnGrowth) {
 }
 
 TEST_F(MeanTraffic, OnlyASignificantGainPays) {
-  const Change traffic = {.subject = "messages.sent", .kind = Kind::messages, .before = 100, .now = 500};
+  const Change traffic = {.name = "messages.sent", .kind = Kind::messages, .before = 100, .now = 500};
   PaidTraffic paid;
-  add_paid_traffic({{.subject = "commit_rate"}, traffic}, "loss", paid);
+  add_paid_traffic({{.name = "commit_rate"}, traffic}, "loss", paid);
   EXPECT_THAT(paid, ::testing::IsEmpty());
-  add_paid_traffic({{.subject = "commit_rate", .pays_for = 3}, traffic}, "loss", paid);
+  add_paid_traffic({{.name = "commit_rate", .pays_for = 3}, traffic}, "loss", paid);
   EXPECT_EQ(paid.at("messages.sent").factor, 3);
 }
 

@@ -60,7 +60,7 @@ TEST(Annotations, OfABadScenarioHaveItsPlaces) {
 TEST(Annotations, WhatPassesOrWasLeftOutHasNone) {
   Result result = lossy();
   result.judgement = {};
-  EXPECT_THAT(as_annotations(Results{.results = {result}, .missing = {Missing{}}}), IsEmpty());
+  EXPECT_THAT(as_annotations(Results{.results = {result}, .missing = {MissingResult{}}}), IsEmpty());
 }
 
 }  // namespace

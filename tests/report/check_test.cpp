@@ -21,25 +21,25 @@ using ::testing::IsEmpty;
 using ::testing::Not;
 
 /// One check that found a regression, and a scenario that could not be measured.
-Checks some_checks() {
-  Check check{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::fail};
+CheckResults some_checks() {
+  CheckResult check{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::fail};
   check.changes = {
-      {.subject = "commit_rate",
+      {.name = "commit_rate",
        .before = 0.998,
        .now = 0.971,
        .status = regression::Status::worse,
        .reason = regression::Reason::significant,
-       .evidence = {.interval = verdict::Interval{-0.03, -0.02}},
+       .statistics = {.interval = verdict::Interval{-0.03, -0.02}},
        .seeds = {17}},
-      {.subject = "commit_latency.p99",
+      {.name = "commit_latency.p99",
        .kind = regression::Kind::latency,
        .before = 3e6,
        .now = 3.1e6,
        .runs_now = 1},
-      {.subject = "messages.sent", .kind = regression::Kind::messages, .before = 751.5, .now = 748}};
-  check.told = {"gossip.fanout was 3, now is 2"};
+      {.name = "messages.sent", .kind = regression::Kind::messages, .before = 751.5, .now = 748}};
+  check.notes = {"gossip.fanout was 3, now is 2"};
   check.show = "hearsay run it.toml";
-  Missing missing{.why = "port 8000 is taken"};
+  MissingResult missing{.why = "port 8000 is taken"};
   missing.scenario.file = "other";
   return {{check}, {missing}};
 }
@@ -58,9 +58,9 @@ TEST(CheckText, HasWhatIsToldThenALineAChangeThenHowToSeeIt) {
 }
 
 TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
-  Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  CheckResults checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
   checks.all[0].result.judgement = {};
-  checks.all[0].changes = {{.subject = "commit_rate", .before = 0.95, .now = 0.95}};
+  checks.all[0].changes = {{.name = "commit_rate", .before = 0.95, .now = 0.95}};
   EXPECT_EQ(on_terminal(checks, {}), "\n  ✓  thirty percent loss: no regression in 1 run\n\n");
   EXPECT_THAT(on_terminal(checks, {.has_details = true}),
               AllOf(HasSubstr("commit rate"), HasSubstr("significant")));
@@ -68,9 +68,9 @@ TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
 }
 
 TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
-  Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  CheckResults checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
   checks.all[0].result.judgement = {};
-  checks.all[0].changes = {{.subject = "commit_latency.p99",
+  checks.all[0].changes = {{.name = "commit_latency.p99",
                             .kind = regression::Kind::latency,
                             .before = 3e6,
                             .now = 4e6,
@@ -83,11 +83,11 @@ TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
 }
 
 TEST(CheckText, NamesCountsAndTheSlowestCommitInPlainWords) {
-  Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  CheckResults checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
   checks.all[0].result.judgement = {};
   checks.all[0].changes = {
-      {.subject = "commit_latency.max", .kind = regression::Kind::latency, .before = 3e6, .now = 2e6},
-      {.subject = "missing", .kind = regression::Kind::count, .before = 2, .now = 1}};
+      {.name = "commit_latency.max", .kind = regression::Kind::latency, .before = 3e6, .now = 2e6},
+      {.name = "missing", .kind = regression::Kind::count, .before = 2, .now = 1}};
   EXPECT_THAT(on_terminal(checks, {.has_details = true}),
               AllOf(HasSubstr("slowest commit"), HasSubstr("missing per run")));
 }
@@ -132,19 +132,19 @@ TEST(CheckJson, HasTheStatusOfEachMetricAndTheNotes) {
 }
 
 TEST(CheckText, ARowStandsOnce_AndARedSuiteFitsOnAScreen) {
-  Checks checks;
+  CheckResults checks;
   for (int number = 0; number < 20; ++number) {
-    Check& check = checks.all.emplace_back(some_checks().all.at(0));
+    CheckResult& check = checks.all.emplace_back(some_checks().all.at(0));
     check.result.scenario.name = "scenario " + std::to_string(number);
     check.gaps = {"a gap of " + check.result.scenario.name};
-    check.changes.push_back({.subject = "lost <= " + std::to_string(number),
+    check.changes.push_back({.name = "lost <= " + std::to_string(number),
                              .kind = regression::Kind::bound,
                              .before = 1,
                              .now = 0.5,
                              .status = regression::Status::undecided,
                              .seeds = {1}});
   }
-  checks.all.back().changes.push_back({.subject = "never-merges",
+  checks.all.back().changes.push_back({.name = "never-merges",
                                        .kind = regression::Kind::signature,
                                        .before = 0,
                                        .now = 1,
@@ -163,7 +163,7 @@ TEST(CheckText, ARowStandsOnce_AndARedSuiteFitsOnAScreen) {
 }
 
 TEST(CheckJunit, HasEachNoteInsideACase) {
-  Checks checks = some_checks();
+  CheckResults checks = some_checks();
   checks.all[0].gaps = {"a gap"};
   const std::string text = as_junit(checks);
   EXPECT_LT(text.find("a gap"), text.find("</testcase>"));

@@ -1,4 +1,4 @@
-// A comparison shows what a reader must not miss: a row without a result, a late machine, and the figure that
+// A comparison shows what a reader must not miss: a row without a result, a late machine, and the metric that
 // has decided a row.
 
 #include <gmock/gmock.h>
@@ -20,14 +20,14 @@ class ComparisonGaps : public ::testing::Test {
     for (const char* loss : {"0", "30%"})
       comparison_.rows.push_back({.settings = {{"fault.loss.probability", loss}}, .result = lossy()});
     comparison_.rows[0].reference = true;
-    comparison_.rows[1].standing = {{{.subject = "commit_rate", .before = 0.95, .now = 0.95}}};
+    comparison_.rows[1].relative = {{{.name = "commit_rate", .before = 0.95, .now = 0.95}}};
   }
 
-  Comparison comparison_;
+  ComparisonResult comparison_;
 };
 
 TEST_F(ComparisonGaps, JsonAndMarkdownHaveTheErrorOfARow) {
-  Missing& missing = comparison_.missing.emplace_back(Missing{.why = "port 4711 is taken"});
+  MissingResult& missing = comparison_.missing.emplace_back(MissingResult{.why = "port 4711 is taken"});
   missing.scenario.name = "third";
   const nlohmann::json all = nlohmann::json::parse(to_json(comparison_, {}));
   ASSERT_EQ(all.size(), 3U);
@@ -45,8 +45,8 @@ TEST_F(ComparisonGaps, TextAndMarkdownHaveTheLagOfAMachineThatStoodStill) {
 }
 
 TEST_F(ComparisonGaps, ANarrowTableKeepsTheQuantileThatIsWorse) {
-  Standing& standing = comparison_.rows[1].standing.value();
-  standing.is = Standing::Is::worse;
+  RelativeResult& standing = comparison_.rows[1].relative.value();
+  standing.is = RelativeResult::Status::worse;
   standing.in = "commit_latency.p90";
   const std::string text = on_terminal(comparison_, {.width = 60});
   EXPECT_THAT(text, ::testing::HasSubstr("3.9")) << "p90 is 3.91 s";

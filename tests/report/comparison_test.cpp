@@ -18,23 +18,23 @@ using ::testing::Not;
 using ::testing::StartsWith;
 using Json = nlohmann::ordered_json;
 
-Row row(const std::string& value) {
+VariantResult row(const std::string& value) {
   return {.settings = {{"fault.bad wifi.probability", value}, {"gossip.fanout", "3"}}, .result = lossy()};
 }
 
 /// Three rows: a reference with an exact law, a worse one, and an undecided one.
-Comparison three() {
-  Comparison comparison;
+ComparisonResult three() {
+  ComparisonResult comparison;
   comparison.rows = {row("0"), row("30%"), row("a|b")};
   comparison.rows[0].theory = 0.5;
   comparison.rows[0].reference = true;
-  regression::Change commits{.subject = "commit_rate",
+  regression::Change commits{.name = "commit_rate",
                              .before = 0.95,
                              .now = 0.7,
-                             .evidence = {.interval = verdict::Interval{-0.4, -0.1}}};
+                             .statistics = {.interval = verdict::Interval{-0.4, -0.1}}};
   commits.status = regression::Status::worse;
-  comparison.rows[1].standing = {{commits}, Standing::Is::worse};
-  comparison.rows[2].standing = {{{.subject = "commit_rate", .before = 0.95, .now = 0.95}}};
+  comparison.rows[1].relative = {{commits}, RelativeResult::Status::worse};
+  comparison.rows[2].relative = {{{.name = "commit_rate", .before = 0.95, .now = 0.95}}};
   return comparison;
 }
 
@@ -48,9 +48,9 @@ TEST(ComparisonText, ShowsOneRowASetting) {
 }
 
 TEST(ComparisonText, RowsWithoutTheirReferenceStandNowhere) {
-  Comparison comparison = three();
+  ComparisonResult comparison = three();
   comparison.rows.erase(comparison.rows.begin());
-  comparison.rows[0].standing.reset();
+  comparison.rows[0].relative.reset();
   EXPECT_THAT(on_terminal(comparison, {.width = 200}), Not(HasSubstr("reference  ")));
   const Json all = Json::parse(to_json(comparison, {}));
   EXPECT_EQ(all[0]["reference"], false);
@@ -58,15 +58,15 @@ TEST(ComparisonText, RowsWithoutTheirReferenceStandNowhere) {
 }
 
 TEST(ComparisonText, NamesScenariosWhereThereAreSeveral) {
-  Comparison comparison = three();
+  ComparisonResult comparison = three();
   EXPECT_THAT(on_terminal(comparison, {.width = 200}), Not(HasSubstr("thirty percent loss")));
   comparison.by_scenario = true;
   EXPECT_THAT(on_terminal(comparison, {.width = 200}), HasSubstr("thirty percent loss"));
 }
 
 TEST(ComparisonText, BearsNothing) {
-  EXPECT_THAT(on_terminal(Comparison{}, {.width = 200}), HasSubstr("rate"));
-  Comparison comparison;
+  EXPECT_THAT(on_terminal(ComparisonResult{}, {.width = 200}), HasSubstr("rate"));
+  ComparisonResult comparison;
   comparison.rows.resize(1);
   EXPECT_THAT(on_terminal(comparison, {.width = 200, .has_details = true}), HasSubstr("reference"));
 }
@@ -84,7 +84,7 @@ TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
             (Json{{"difference", 0.7 - 0.95}, {"low", -0.4}, {"high", -0.1}, {"confidence", 0.95}}));
   EXPECT_EQ(all[1]["versus_reference"]["standing"], "worse");
   EXPECT_EQ(all[2]["versus_reference"]["standing"], "undecided");
-  EXPECT_EQ(to_json(Comparison{}, {}), "[]\n");
+  EXPECT_EQ(to_json(ComparisonResult{}, {}), "[]\n");
 }
 
 TEST(ComparisonCsv, HasOneLineARow) {
@@ -102,7 +102,7 @@ TEST(ComparisonMarkdown, IsATableWhoseTextIsEscaped) {
 }
 
 TEST(ComparisonJunit, ARowIsASuiteThatFailsWhereItIsWorse) {
-  Comparison comparison = three();
+  ComparisonResult comparison = three();
   comparison.rows[1].result.command = "hearsay compare a.toml --loss 0..30%";
   comparison.missing.push_back({.why = "cannot run here: port 8000 is taken"});
   const std::string text = as_junit(comparison);

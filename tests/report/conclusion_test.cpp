@@ -28,7 +28,7 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
     one.scenario.name = one.scenario.file = "it";
     one.outcome.versions = {committed(1, kSecond)};
     one.command = std::string("run --password ") + kSecret;
-    metrics::Programs& programs = one.outcome.programs.emplace();
+    metrics::ProgramResult& programs = one.outcome.programs.emplace();
     switch (GetParam()) {
       case Level::failure:
         one.judgement.expectations = {{"crashes == 0", 1, {}, verdict::Verdict::fail, text_}};
@@ -37,7 +37,7 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
         one.judgement.reasons = {text_};
         break;
       case Level::warning:
-        programs.findings = {{.text = text_, .flaw = {"slow", ""}, .log = {text_}}};
+        programs.findings = {{.text = text_, .kind = {"slow", ""}, .log = {text_}}};
         break;
       case Level::not_checked:
         programs.bounds["the time"] = text_;
@@ -45,20 +45,20 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
     return one;
   }
 
-  Tried search() const {
-    using Of = record::Item::Of;
-    record::Record record;
+  SearchResult search() const {
+    using Of = record::CoverageItem::Category;
+    record::SearchRecord record;
     record.parts[1].is_finished = true;
-    record::Test& test =
-        record.tests["calm"] = {.end = record::Test::End::passed, .facts = {.runs = 1, .passed = 1}};
+    record::TestRecord& test =
+        record.tests["calm"] = {.end = record::TestRecord::End::passed, .counts = {.runs = 1, .passed = 1}};
     if (GetParam() == Level::inconclusive) {
-      test = {record::Test::End::undecided, text_};
+      test = {record::TestRecord::End::undecided, text_};
     } else if (GetParam() == Level::not_checked) {
       record.wanted[{Of::feature, "it"}] = {text_, "a key"};
     } else {
-      const record::Item bug = {GetParam() == Level::failure ? Of::failure : Of::warning, "odd"};
-      test.facts.bugs[bug].text = text_;
-      record.examples[bug] = {.signature = "odd", .text = text_, .story = {text_}, .log = {text_}};
+      const record::CoverageItem bug = {GetParam() == Level::failure ? Of::failure : Of::warning, "odd"};
+      test.counts.bugs[bug].text = text_;
+      record.examples[bug] = {.signature = "odd", .text = text_, .timeline = {text_}, .log = {text_}};
     }
     return {record::summarize(record), record};
   }
@@ -69,11 +69,11 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
     EXPECT_THAT(conclusion.notes, ::testing::Contains(::testing::Field(&Note::level, GetParam())));
     if constexpr (requires { test_suites(subject); }) table.push_back(kAnnotations<Subject>);
     if constexpr (requires { to_text(subject, WriteContext()); })
-      table.push_back({"terminal", "", Reader::people, to_text});
+      table.push_back({"terminal", "", Audience::people, to_text});
     for (const FormatOf<Subject>& format : table) {
       const std::string text = write_masked(format, subject, {conclusion}, {kSecret, "root"});
       EXPECT_THAT(text, ::testing::AllOf(Not(HasSubstr("4711")), Not(HasSubstr(":***")))) << format.name;
-      if (format.reader == Reader::programs) continue;
+      if (format.reader == Audience::programs) continue;
       EXPECT_THAT(text, HasSubstr("planted")) << format.name;
     }
   }
@@ -84,7 +84,7 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
 TEST_P(PlantedNote, OfARun) {
   const Results results = {{result()}};
   std::vector<Format> table = formats();
-  table.push_back({"index", "", Reader::people, [](const Results& all, const WriteContext& context) {
+  table.push_back({"index", "", Audience::people, [](const Results& all, const WriteContext& context) {
                      return index_page(all, {}, context);
                    }});
   expect_in_all(table, results, conclude(results));
@@ -92,21 +92,21 @@ TEST_P(PlantedNote, OfARun) {
 }
 
 TEST_P(PlantedNote, OfACheck) {
-  Check check = {.result = result(), .against = "baseline.json", .reasons = result().judgement.reasons};
+  CheckResult check = {.result = result(), .against = "baseline.json", .reasons = result().judgement.reasons};
   if (GetParam() == Level::failure) {
     check.result.judgement = {};
-    check.changes = {{.subject = "planted",
+    check.changes = {{.name = "planted",
                       .kind = regression::Kind::signature,
                       .now = 1,
                       .status = regression::Status::worse,
                       .reason = regression::Reason::new_bug,
                       .seeds = {1}}};
   }
-  expect_in_all(check_formats(), Checks{{check}}, conclude(Checks{{check}}));
+  expect_in_all(check_formats(), CheckResults{{check}}, conclude(CheckResults{{check}}));
 }
 
 TEST_P(PlantedNote, OfAComparison) {
-  Comparison comparison = {{{.settings = {{"gossip.fanout", "2"}}, .result = result()}}};
+  ComparisonResult comparison = {{{.settings = {{"gossip.fanout", "2"}}, .result = result()}}};
   for (const bool has_gate : {false, true}) {
     comparison.has_gate = has_gate;
     EXPECT_EQ(conclude(comparison).verdict.has_value(), has_gate);
@@ -115,13 +115,13 @@ TEST_P(PlantedNote, OfAComparison) {
 }
 
 TEST_P(PlantedNote, OfALimit) {
-  Limit limit = {};
+  LimitResult limit = {};
   limit.rows = {{.value = "1", .notes = notes_of(result())}};
   expect_in_all(limit_formats(), limit, conclude(limit));
 }
 
 TEST_P(PlantedNote, OfASearch) {
-  const Tried tried = search();
+  const SearchResult tried = search();
   expect_in_all(search_formats(), tried, conclude(tried.summary));
   EXPECT_THAT(text_of_lines(tried.summary.lines, {}) + summary_of(tried.summary, {}), HasSubstr("planted"));
 }
@@ -147,7 +147,7 @@ TEST(TableOfAComparison, CountsPerRun_AndLeavesOutTheMessagesOfServers) {
   row.result.outcome.runs = 2;
   row.result.outcome.programs.emplace().figures = {{{"false_deaths", {1, 3, 3, 3}}},
                                                    {{"false_deaths", {1, 4, 4, 4}}}};
-  const Comparison comparison = {{row}};
+  const ComparisonResult comparison = {{row}};
   for (const std::string& text : {on_terminal(comparison, {.width = 40}), as_markdown(comparison)})
     EXPECT_THAT(text, ::testing::AllOf(HasSubstr(row.settings[0].value), HasSubstr(" 3.5"),
                                        Not(HasSubstr("msgs/version"))));

@@ -18,7 +18,7 @@ TEST(Csv, OneRowAVersion) {
   Result result = lossy();
   result.outcome.versions = {committed(1, 2'011'201), lost(2, 48), {}};
   result.outcome.versions[1].run = 1;
-  result.outcome.versions[1].taken = {{0, 31}, {2, 4}};
+  result.outcome.versions[1].dropped = {{0, 31}, {2, 4}};
   result.outcome.versions[1].refused = 1;
   result.outcome.clock = {.waited = 1'500};
   EXPECT_EQ(to_csv({result}),

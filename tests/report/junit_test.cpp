@@ -77,7 +77,8 @@ TEST(Junit, FailIsAFailureInconclusiveAnErrorAndPassNone) {
 
 TEST(Junit, AWarningIsNoFailureButIsTold) {
   Result result = lossy();
-  for (verdict::Judged& judged : result.judgement.expectations) judged.severity = scenario::Severity::warn;
+  for (verdict::ExpectationResult& judged : result.judgement.expectations)
+    judged.severity = scenario::Severity::warn;
   result.judgement.reasons.clear();
   const Xml xml({.results = {result}});
   EXPECT_EQ(xml.suites().at(0).attribute("failures").as_int(), 0);
@@ -129,10 +130,10 @@ TEST(Junit, ACleanResultWithoutExpectationsIsOneCaseThatPasses) {
 }
 
 TEST(Junit, WhatHasNoResultIsAnErrorAndWhatWasLeftOutIsSkipped) {
-  Missing taken;
+  MissingResult taken;
   taken.scenario.name = "taken";
   taken.why = "cannot run here: port 8000 is taken";
-  Missing left_out;
+  MissingResult left_out;
   left_out.scenario.name = "left out";
   const Xml xml({.results = {lossy()}, .missing = {taken, left_out}});
   EXPECT_THAT(text_of(xml.test("evidence", 1).child("error")), HasSubstr("port 8000 is taken"));

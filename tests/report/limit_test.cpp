@@ -20,7 +20,7 @@ constexpr auto kPass = verdict::Verdict::pass;
 constexpr auto kFail = verdict::Verdict::fail;
 constexpr auto kNeither = verdict::Verdict::inconclusive;
 
-Limit some_limit() {
+LimitResult some_limit() {
   return {.scenario = "it",
           .file = "it.toml",
           .world = "sim",
@@ -39,7 +39,7 @@ Limit some_limit() {
 
 /// The answer if these are the verdicts at 1s, 2s, 3s, ...
 std::string answer_to(const std::vector<verdict::Verdict>& verdicts) {
-  Limit limit = some_limit();
+  LimitResult limit = some_limit();
   limit.key = "gossip.interval";
   limit.next.reset();
   limit.rows.clear();
@@ -80,7 +80,7 @@ TEST(LimitText, SaysWhereTheConditionHolds) {
 }
 
 TEST(LimitText, NamesWhatElseHeldOnlyWhereItDid) {
-  Limit limit = some_limit();
+  LimitResult limit = some_limit();
   limit.beside = {"\"crash\""};
   EXPECT_THAT(on_terminal(limit, {.width = 200}),
               HasSubstr("\nAmong 50 nodes, with the fault \"crash\", commit_rate"));
@@ -89,7 +89,7 @@ TEST(LimitText, NamesWhatElseHeldOnlyWhereItDid) {
 }
 
 TEST(LimitText, SaysHowManyVersionsNeverEntered) {
-  Limit limit = some_limit();
+  LimitResult limit = some_limit();
   EXPECT_THAT(on_terminal(limit, {}), Not(HasSubstr("reached no node")));
   limit.rows.back().never_entered = 200;
   const std::string text = on_terminal(limit, {});
@@ -98,13 +98,13 @@ TEST(LimitText, SaysHowManyVersionsNeverEntered) {
 }
 
 TEST(LimitText, AHigherFanoutThatDoesNotHelpIsNoAdvice) {
-  Limit limit = some_limit();
+  LimitResult limit = some_limit();
   limit.next->rows[1].value = "40%";
   EXPECT_THAT(on_terminal(limit, {.width = 200}), HasSubstr("\nFanout 4 does not help."));
 }
 
 TEST(LimitText, OfAnInterruptedSearchGivesNoAnswer) {
-  Limit limit = some_limit();
+  LimitResult limit = some_limit();
   limit.next.reset();
   limit.interrupted = true;
   EXPECT_THAT(on_terminal(limit, {}), HasSubstr("\n\nThe search was interrupted.\n"));
@@ -120,7 +120,7 @@ TEST(LimitJson, IsOneObject) {
   EXPECT_EQ(json["places"][4]["verdict"], "fail");
   EXPECT_EQ(json["places"][4]["committed"], 300);
   EXPECT_EQ(json["places"][4]["sure"], true);
-  Limit none = some_limit();
+  LimitResult none = some_limit();
   none.rows.back().verdict = kPass;
   const auto other = nlohmann::json::parse(to_json(none));
   EXPECT_EQ(other["holds"], nullptr);

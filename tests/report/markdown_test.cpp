@@ -68,10 +68,10 @@ TEST(Markdown, HostileNamesBreakNothing) {
 }
 
 TEST(Markdown, TellsWhatHasNoResult) {
-  Missing taken;
+  MissingResult taken;
   taken.scenario.name = "taken";
   taken.why = "cannot run here: port 8000 is taken";
-  Missing left_out;
+  MissingResult left_out;
   left_out.scenario.name = "left out";
   EXPECT_THAT(as_markdown(Results{.results = {}, .missing = {taken, left_out}}),
               AllOf(HasSubstr("### taken: no result\n"),

@@ -15,11 +15,11 @@ class NightCounts : public ::testing::Test {
   /// One shard of a search has made these generated runs, and so many of them show "bug".
   static Night part_of(std::uint64_t seed, std::uint32_t shard, std::uint32_t shards, std::uint64_t runs,
                        std::uint64_t bugs) {
-    Record record = {{"node.toml", " --seed " + std::to_string(seed), seed, "build", shards}, "same"};
-    Part& part = record.parts[shard];
+    SearchRecord record = {{"node.toml", " --seed " + std::to_string(seed), seed, "build", shards}, "same"};
+    ShardRecord& part = record.parts[shard];
     part.is_finished = true;
     part.generated = {.runs = runs, .passed = runs - bugs, .clean = runs - bugs};
-    if (bugs > 0) part.generated.bugs[{Item::Of::failure, "bug"}] = {bugs, 1};
+    if (bugs > 0) part.generated.bugs[{CoverageItem::Category::failure, "bug"}] = {bugs, 1};
     record.count_own_runs();
     return {record};
   }
@@ -30,9 +30,9 @@ class NightCounts : public ::testing::Test {
     for (std::uint64_t seed = 1; seed <= 3; ++seed)
       for (std::uint32_t shard = 1; shard <= shards; ++shard) {
         Night night = part_of(seed, shard, shards, 0, 0);
-        Facts& facts = night.record.tests["frozen node"].facts;
+        RunCounts& facts = night.record.tests["frozen node"].counts;
         facts = {.runs = 1, .passed = seed == 1 ? 0U : 1U, .clean = seed == 1 ? 0U : 1U};
-        if (seed == 1) facts.bugs[{Item::Of::failure, "bug"}] = {};
+        if (seed == 1) facts.bugs[{CoverageItem::Category::failure, "bug"}] = {};
         night.record.count_own_runs();
         nights.add(night);
       }
@@ -45,9 +45,9 @@ TEST_F(NightCounts, ALaterPartBringsItsFailureIntoItsNight) {
   nights.add(part_of(1, 1, 2, 10, 0));
   nights.forget_details();
   EXPECT_EQ(nights.add(part_of(1, 2, 2, 10, 3)), 0U);
-  const History history = histories_of(nights).at(0);
+  const NightHistory history = histories_of(nights).at(0);
   EXPECT_EQ(history.runs, 20U);
-  EXPECT_EQ(history.trends.at(0).is, Trend::Is::fresh);
+  EXPECT_EQ(history.trends.at(0).is, Trend::Status::fresh);
   EXPECT_EQ(history.trends.at(0).count, 3U);
 }
 
@@ -60,7 +60,7 @@ TEST_F(NightCounts, ACopyWithALaterDateDoesNotBringAFixedBugBack) {
   monday.date += 200'000;
   EXPECT_EQ(nights.add(monday), 0U);
   EXPECT_EQ(nights.all.size(), 2U);
-  EXPECT_EQ(histories_of(nights).at(0).trends.at(0).is, Trend::Is::not_seen);
+  EXPECT_EQ(histories_of(nights).at(0).trends.at(0).is, Trend::Status::not_seen);
 }
 
 TEST_F(NightCounts, FourShardsThatRepeatAFixedTestKnowNoMoreThanOneMachine) {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "report/tried.hpp"
+#include "report/search_result.hpp"
 #include "store/record/files.hpp"
 
 namespace hearsay::record {
@@ -14,11 +14,11 @@ using ::testing::Not;
 
 /// A search with this seed, whose generated runs show the signature "bug" so many times, first in run 10.
 Night searched(std::uint64_t seed, std::uint64_t runs, std::uint64_t bugs, const std::string& build = "one") {
-  Record record = {{"node.toml", " --seed " + std::to_string(seed), seed, build}, "same"};
-  Part& part = record.parts[1];
+  SearchRecord record = {{"node.toml", " --seed " + std::to_string(seed), seed, build}, "same"};
+  ShardRecord& part = record.parts[1];
   part.is_finished = true;
   part.generated = {.runs = runs, .passed = runs - bugs, .clean = runs - bugs};
-  if (bugs > 0) part.generated.bugs[{Item::Of::failure, "bug"}] = {bugs, 10};
+  if (bugs > 0) part.generated.bugs[{CoverageItem::Category::failure, "bug"}] = {bugs, 10};
   record.count_own_runs();
   return {record};
 }
@@ -47,8 +47,8 @@ TEST(Nights, CallARareBugGoneOnlyAfterManyRuns) {
 
 TEST(Nights, DoNotKnowOfABugThatAnotherFailureMayHide) {
   const auto beside_another = [](Night night) {
-    Facts& facts = night.record.parts[1].generated;
-    facts.bugs[{Item::Of::failure, "another"}] = {20, 3};
+    RunCounts& facts = night.record.parts[1].generated;
+    facts.bugs[{CoverageItem::Category::failure, "another"}] = {20, 3};
     facts.passed = facts.clean -= 20;
     return night;
   };
@@ -74,7 +74,7 @@ TEST(Nights, CountOnlyRunsThatCouldHaveShownABug) {
   late.record.parts[1].generated.bugs.begin()->second.drawn_before = 60;
   EXPECT_THAT(trend_of({late, searched(2, 50, 0)}).text, HasSubstr("0 of them could"));
   Night asserted = first;
-  asserted.record.examples[{Item::Of::failure, "bug"}].check = "assertions";
+  asserted.record.examples[{CoverageItem::Category::failure, "bug"}].check = "assertions";
   EXPECT_THAT(trend_of({asserted, searched(2, 5'000, 0)}).text, HasSubstr("0 of them could"));
 
   std::vector<Night> repeated = {first};
@@ -82,7 +82,7 @@ TEST(Nights, CountOnlyRunsThatCouldHaveShownABug) {
   EXPECT_THAT(trend_of(repeated).text, HasSubstr("100 of them could"));
 
   Night fixed = searched(1, 100, 0);
-  fixed.record.tests["pause"].facts = {.runs = 1, .bugs = {{{Item::Of::failure, "bug"}, {}}}};
+  fixed.record.tests["pause"].counts = {.runs = 1, .bugs = {{{CoverageItem::Category::failure, "bug"}, {}}}};
   EXPECT_THAT(trend_of({fixed, searched(2, 5'000, 0)}).text, Not(HasSubstr("gone")));
 }
 

@@ -9,7 +9,7 @@ namespace hearsay::report {
 inline metrics::VersionRecord committed(Version version, Duration latency) {
   metrics::VersionRecord record;
   record.version = version;
-  record.end = metrics::End::committed;
+  record.end = metrics::VersionEnd::committed;
   record.published = version * kSecond;
   record.committed = record.published + latency;
   record.required = 50;
@@ -22,7 +22,7 @@ inline metrics::VersionRecord committed(Version version, Duration latency) {
 inline metrics::VersionRecord lost(Version version, std::uint32_t holding) {
   metrics::VersionRecord record;
   record.version = version;
-  record.end = metrics::End::lost;
+  record.end = metrics::VersionEnd::lost;
   record.published = version * kSecond;
   record.required = 50;
   record.holding = holding;
@@ -45,7 +45,7 @@ inline Result lossy() {
     outcome.versions.push_back(version == 7 ? lost(7, 48)
                                             : committed(version, 2'011'200 + version * 100'000));
   }
-  outcome.versions[6].taken = {{0, 31}};
+  outcome.versions[6].dropped = {{0, 31}};
   outcome.versions[6].refused = 1;
   outcome.messages = {.sent = 15'030, .delivered = 10'521, .dropped = 4'500, .failed = 9};
   outcome.faults = {
@@ -61,7 +61,7 @@ inline Result lossy() {
       {.name = "late", .kind = "kill", .on_nodes = true},
   };
   outcome.learned_digest = Digest{0x00000000000000ffULL, 0x0123456789abcdefULL};
-  outcome.lag = metrics::Lag{120, 1'500, 20'000};
+  outcome.lag = metrics::DurationQuantiles{120, 1'500, 20'000};
   result.judgement.verdict = verdict::Verdict::fail;
   result.judgement.expectations = {
       {"commit_rate >= 99%", 0.95, verdict::Interval{0.75, 0.998}, verdict::Verdict::inconclusive,

@@ -5,32 +5,33 @@
 
 #include <string>
 
-#include "report/tried.hpp"
+#include "report/search_result.hpp"
 
 namespace hearsay::report {
 namespace {
 
 class TextOfASearch : public ::testing::Test {
  protected:
-  using Of = record::Item::Of;
-  using End = record::Test::End;
+  using Of = record::CoverageItem::Category;
+  using End = record::TestRecord::End;
 
   /// "calm" passes with two warnings, "partition" fails, and "loss" never runs.
   TextOfASearch() {
-    const record::Item failure = {Of::failure, "never-merges"};
-    record::Test& calm =
+    const record::CoverageItem failure = {Of::failure, "never-merges"};
+    record::TestRecord& calm =
         record_.tests["calm"] = {.end = End::passed, .text = "all", .brief = "brief", .at = 1};
-    calm.facts = {.runs = 1,
-                  .passed = 1,
-                  .bugs = {{{Of::warning, "one"}, {.at = 1}}, {{Of::warning, "two"}, {.at = 1}}},
-                  .counts = {{{Of::check, "crashes"}, 1}, {{Of::check, "who is believed alive"}, 1}}};
-    record::Test& partition = record_.tests["partition"] = {.end = End::flawed, .at = 2, .place = 1};
-    partition.facts = {.runs = 1, .bugs = {{failure, {.at = 2, .text = "the evidence", .brief = "a split"}}}};
+    calm.counts = {.runs = 1,
+                   .passed = 1,
+                   .bugs = {{{Of::warning, "one"}, {.at = 1}}, {{Of::warning, "two"}, {.at = 1}}},
+                   .counts = {{{Of::check, "crashes"}, 1}, {{Of::check, "who is believed alive"}, 1}}};
+    record::TestRecord& partition = record_.tests["partition"] = {.end = End::flawed, .at = 2, .place = 1};
+    partition.counts = {.runs = 1,
+                        .bugs = {{failure, {.at = 2, .text = "the evidence", .brief = "a split"}}}};
     record_.tests["loss"].place = 2;
     record_.wanted[{Of::fault, "drop"}] = {"the fault drop", "more --runs"};
     record_.examples[failure] = {.test = "partition",
                                  .text = "the evidence",
-                                 .story = {"1s  a cut"},
+                                 .timeline = {"1s  a cut"},
                                  .folder = "kept",
                                  .repeat = "hearsay run kept/scenario.toml",
                                  .check = "who is believed alive"};
@@ -42,7 +43,7 @@ class TextOfASearch : public ::testing::Test {
     return text_of_lines(summary.lines, {}) + summary_of(summary, {});
   }
 
-  record::Record record_;
+  record::SearchRecord record_;
 };
 
 TEST_F(TextOfASearch, CountsEachTestOnceAndEndsWithTheVerdict) {
@@ -54,7 +55,7 @@ TEST_F(TextOfASearch, CountsEachTestOnceAndEndsWithTheVerdict) {
 TEST_F(TextOfASearch, TellsTheEvidenceOfAFailureOnlyIfNoTimelineDoes) {
   EXPECT_THAT(terminal(), ::testing::HasSubstr("✗  partition        a split\n"));
   EXPECT_THAT(terminal(), ::testing::Not(::testing::HasSubstr("he evidence")));
-  record_.examples.begin()->second.story.clear();
+  record_.examples.begin()->second.timeline.clear();
   EXPECT_THAT(terminal(), ::testing::HasSubstr("The evidence."));
 }
 
@@ -83,8 +84,8 @@ TEST_F(TextOfASearch, ShowsTheWallTimeOnlyOnATerminal) {
 }
 
 TEST_F(TextOfASearch, JunitHasTheTimeOfEachTestOnce) {
-  const TestSuite suite = test_suites(Tried{.summary = record::summarize(record_),
-                                            .spent = {{"calm", kSecond}, {"partition", 2 * kSecond}}})
+  const TestSuite suite = test_suites(SearchResult{.summary = record::summarize(record_),
+                                                   .spent = {{"calm", kSecond}, {"partition", 2 * kSecond}}})
                               .front();
   EXPECT_EQ(suite.seconds, 3);
   EXPECT_THAT(junit_xml({suite}, {}),
@@ -93,10 +94,10 @@ TEST_F(TextOfASearch, JunitHasTheTimeOfEachTestOnce) {
 }
 
 TEST_F(TextOfASearch, JunitHasOneCaseForEachTestWithAllOfItsWarnings) {
-  record::Facts& calm = record_.tests["calm"].facts;
+  record::RunCounts& calm = record_.tests["calm"].counts;
   calm.bugs[{Of::warning, "one"}].text = "first";
   calm.bugs[{Of::warning, "two"}].text = "second";
-  const TestSuite suite = test_suites(Tried{.summary = record::summarize(record_)}).front();
+  const TestSuite suite = test_suites(SearchResult{.summary = record::summarize(record_)}).front();
   ASSERT_EQ(suite.cases.size(), 3U);
   EXPECT_EQ(suite.cases[0].end, TestCase::End::warned);
   EXPECT_EQ(suite.cases[0].message, "first; second");

@@ -1,6 +1,6 @@
 // The picture of a comparison or a search: its headline must be true of what was measured.
 
-#include "report/slide.hpp"
+#include "report/chart.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "report/slide_scale.hpp"
+#include "report/chart_scale.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {
@@ -20,20 +20,20 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 /// A row in which `committed` of ten versions committed.
-Row row(std::vector<Setting> settings, std::uint64_t committed) {
-  Row row{.settings = std::move(settings), .result = lossy()};
-  row.result.outcome.versions.assign(10, {.end = metrics::End::lost});
+VariantResult row(std::vector<Setting> settings, std::uint64_t committed) {
+  VariantResult row{.settings = std::move(settings), .result = lossy()};
+  row.result.outcome.versions.assign(10, {.end = metrics::VersionEnd::lost});
   for (std::uint64_t i = 0; i < committed; ++i)
-    row.result.outcome.versions[i] = {.end = metrics::End::committed, .published = 0, .committed = 1};
+    row.result.outcome.versions[i] = {.end = metrics::VersionEnd::committed, .published = 0, .committed = 1};
   return row;
 }
 
-Row at_loss(const std::string& loss, std::uint64_t committed) {
+VariantResult at_loss(const std::string& loss, std::uint64_t committed) {
   return row({{"fault.loss.probability", loss}}, committed);
 }
 
 TEST(Slide, SaysWhatWasSeenAtBothEnds) {
-  const Slide slide = slide_of(Comparison{{at_loss("0%", 10), at_loss("30%", 9), at_loss("60%", 4)}});
+  const Chart slide = chart_of(ComparisonResult{{at_loss("0%", 10), at_loss("30%", 9), at_loss("60%", 4)}});
   EXPECT_EQ(slide.headline, "100% of versions reach all nodes at a loss of 0%; 40% do at 60%");
   ASSERT_EQ(slide.lines.size(), 1U);
   EXPECT_EQ(slide.lines[0].points[1].x, 0.3);
@@ -41,8 +41,8 @@ TEST(Slide, SaysWhatWasSeenAtBothEnds) {
 }
 
 TEST(Slide, ShowsTheLatencyAndNamesTheScenario) {
-  const Slide slide = slide_of(Comparison{{at_loss("0%", 10), at_loss("30%", 9), at_loss("60%", 4)}});
-  const std::vector<Slide::Point>& points = slide.lines[0].points;
+  const Chart slide = chart_of(ComparisonResult{{at_loss("0%", 10), at_loss("30%", 9), at_loss("60%", 4)}});
+  const std::vector<Chart::Point>& points = slide.lines[0].points;
   ASSERT_EQ(slide.panels.size(), 4U);
   EXPECT_EQ(slide.panels[2].title, "commit latency, p99");
   EXPECT_EQ(slide.panels[3].title, "cost: messages per version");
@@ -55,16 +55,16 @@ TEST(Slide, ShowsTheLatencyAndNamesTheScenario) {
 
 // Without the font Inter, letters may be wider. Then a line has room for only 57 of them.
 TEST(Slide, BreaksALongHeadline) {
-  const Slide slide = slide_of(Comparison{{at_loss("0%", 10), at_loss("60%", 4)}});
+  const Chart slide = chart_of(ComparisonResult{{at_loss("0%", 10), at_loss("60%", 4)}});
   EXPECT_THAT(to_svg(slide), HasSubstr(">do at 60%</text>"));
 }
 
 TEST(Slide, HasALineForEachValueOfASecondKey) {
-  Comparison comparison;
+  ComparisonResult comparison;
   for (const char* fanout : {"3", "4"})
     for (const char* interval : {"100ms", "1s", "5s"})
       comparison.rows.push_back(row({{"gossip.fanout", fanout}, {"gossip.interval", interval}}, 5));
-  const Slide slide = slide_of(comparison);
+  const Chart slide = chart_of(comparison);
   ASSERT_EQ(slide.lines.size(), 2U);
   EXPECT_EQ(slide.lines[1].name, "gossip.fanout 4");
   EXPECT_EQ(slide.headline, "50% of versions reach all nodes at gossip.interval = 100ms; 50% do at 5s");
@@ -72,7 +72,7 @@ TEST(Slide, HasALineForEachValueOfASecondKey) {
 }
 
 TEST(Slide, SaysWhatTheNextFanoutGainsAndCosts) {
-  Comparison comparison;
+  ComparisonResult comparison;
   const auto add = [&](const char* fanout, const char* loss, std::uint64_t committed, std::uint64_t sent) {
     comparison.rows.push_back(row({{"gossip.fanout", fanout}, {"fault.loss.probability", loss}}, committed));
     comparison.rows.back().result.outcome.messages.sent = sent;
@@ -84,12 +84,12 @@ TEST(Slide, SaysWhatTheNextFanoutGainsAndCosts) {
   add("4", "0%", 10, 400);
   add("4", "60%", 9, 400);
   EXPECT_THAT(
-      slide_of(comparison).below,
+      chart_of(comparison).below,
       HasSubstr("With fanout 4 the rate is 80 points higher at a loss of 60%, for 33% more messages."));
 }
 
 TEST(Slide, ShowsHalfAPointNearAllBesideALowRate) {
-  const Slide slide = slide_of(Comparison{{at_loss("0%", 10), at_loss("60%", 1)}});
+  const Chart slide = chart_of(ComparisonResult{{at_loss("0%", 10), at_loss("60%", 1)}});
   const ValueScale scale(slide, 0);
   EXPECT_GT(scale.height_of(1) - scale.height_of(0.995), 0.25);
   EXPECT_EQ(scale.height_of(0), 0);
@@ -97,7 +97,7 @@ TEST(Slide, ShowsHalfAPointNearAllBesideALowRate) {
 
 /// Values that are not numbers are shown side by side.
 TEST(Slide, TakesAnyValues) {
-  const Slide slide = slide_of(Comparison{{at_loss("0", 10), at_loss("a & <b>", 1), at_loss("7", 2)}});
+  const Chart slide = chart_of(ComparisonResult{{at_loss("0", 10), at_loss("a & <b>", 1), at_loss("7", 2)}});
   EXPECT_EQ(slide.lines[0].points[2].x, 2);
   EXPECT_THAT(to_svg(slide), AllOf(HasSubstr("a &amp; &lt;b&gt;"), Not(HasSubstr("<b>"))));
 }
@@ -105,35 +105,35 @@ TEST(Slide, TakesAnyValues) {
 constexpr auto kHolds = verdict::Verdict::pass;
 constexpr auto kFails = verdict::Verdict::fail;
 
-Limit limit_of(std::vector<LimitRow> rows) {
-  Limit limit;
+LimitResult limit_of(std::vector<LimitRow> rows) {
+  LimitResult limit;
   limit.nodes = 50;
   limit.key = "fault.loss.probability";
   limit.until = "commit_rate >= 99%";
-  limit.goal = verdict::Goal{.bound = 0.99};
+  limit.goal = verdict::RateGoal{.bound = 0.99};
   limit.rows = std::move(rows);
   return limit;
 }
 
 TEST(Slide, MarksTheBreakingPoint) {
-  const Slide slide =
-      slide_of(limit_of({{"0%", 3, 60, 60, kHolds}, {"41%", 3, 60, 60, kHolds}, {"45%", 3, 60, 50, kFails}}));
+  const Chart slide =
+      chart_of(limit_of({{"0%", 3, 60, 60, kHolds}, {"41%", 3, 60, 60, kHolds}, {"45%", 3, 60, 50, kFails}}));
   EXPECT_EQ(slide.headline, "99% of versions commit up to a loss of 41%");
   ASSERT_TRUE(slide.breaking);
   EXPECT_EQ(slide.breaking->fails, 0.45);
-  const Slide other = slide_of(limit_of({{"1%", 3, 60, 50, kFails}, {"2%", 3, 60, 60, kHolds}}));
+  const Chart other = chart_of(limit_of({{"1%", 3, 60, 50, kFails}, {"2%", 3, 60, 60, kHolds}}));
   EXPECT_EQ(other.headline, "99% of versions commit from a loss of 2% on");
 }
 
 TEST(Slide, MarksNoneWhereThereIsNone) {
-  const Slide slide = slide_of(limit_of({{"0%", 3, 60, 60, kHolds}, {"41%", 3, 60, 60, kHolds}}));
+  const Chart slide = chart_of(limit_of({{"0%", 3, 60, 60, kHolds}, {"41%", 3, 60, 60, kHolds}}));
   EXPECT_EQ(slide.headline, "commit_rate >= 99% holds at every value that was tried");
   EXPECT_FALSE(slide.breaking);
   EXPECT_THAT(slide.below, HasSubstr("holds at every value that was tried"));
-  const Slide back =
-      slide_of(limit_of({{"0%", 3, 60, 60, kHolds}, {"20%", 3, 60, 9, kFails}, {"41%", 3, 60, 60, kHolds}}));
+  const Chart back =
+      chart_of(limit_of({{"0%", 3, 60, 60, kHolds}, {"20%", 3, 60, 9, kFails}, {"41%", 3, 60, 60, kHolds}}));
   EXPECT_EQ(back.headline, "There is no single breaking point");
-  EXPECT_EQ(slide_of(Comparison{}).headline, "Nothing was measured");
+  EXPECT_EQ(chart_of(ComparisonResult{}).headline, "Nothing was measured");
 }
 
 }  // namespace

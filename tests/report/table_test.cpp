@@ -107,7 +107,7 @@ std::vector<std::string> long_names() {
 Result named(const std::string& name) {
   Result result = lossy();
   result.scenario.name = name;
-  for (metrics::Evidence& fault : result.outcome.faults) fault.name = name;
+  for (metrics::FaultHits& fault : result.outcome.faults) fault.name = name;
   result.judgement.expectations[0].during = name;
   result.judgement.reasons = {"fault \"" + name + "\" never hit: its window never opened"};
   return result;
@@ -116,15 +116,16 @@ Result named(const std::string& name) {
 /// Every text that has names in a table.
 std::vector<std::string> texts_with(const std::string& name, const TextStyle& style) {
   const Result result = named(name);
-  Comparison comparison{.rows = {{.settings = {{"fault." + name + ".probability", "3%"}}, .result = result}}};
+  ComparisonResult comparison{
+      .rows = {{.settings = {{"fault." + name + ".probability", "3%"}}, .result = result}}};
   comparison.by_scenario = true;
-  Limit limit;
+  LimitResult limit;
   limit.key = "fault." + name + ".at";
   limit.rows = {{"3s", 1}};
-  Check check{.result = result, .against = "it.json"};
-  check.changes = {{.subject = "lost == 0 during " + name}};
+  CheckResult check{.result = result, .against = "it.json"};
+  check.changes = {{.name = "lost == 0 during " + name}};
   return {to_text(result, style), summary_table({result}, style), on_terminal(comparison, style),
-          on_terminal(limit, style), on_terminal(Checks{{check}}, style)};
+          on_terminal(limit, style), on_terminal(CheckResults{{check}}, style)};
 }
 
 TEST(Screen, EveryTextFitsWhateverItsNames) {
@@ -135,7 +136,7 @@ TEST(Screen, EveryTextFitsWhateverItsNames) {
 }
 
 TEST(Screen, ManyKeysFit) {
-  Comparison comparison{.rows = {{.result = lossy()}}};
+  ComparisonResult comparison{.rows = {{.result = lossy()}}};
   for (const char* key : {"gossip.fanout", "gossip.rounds", "gossip.interval", "publish.interval",
                           "publish.versions", "cluster.nodes"})
     comparison.rows[0].settings.push_back({key, "100"});

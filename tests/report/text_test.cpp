@@ -58,7 +58,7 @@ Messages        0 sent, 0 per version
 TEST(Text, ShowsMergedRuns) {
   Result result = lossy();
   result.outcome.runs = 3;
-  result.outcome.unit = metrics::Unit::run;
+  result.outcome.unit = metrics::SamplingUnit::run;
   result.outcome.versions[6].run = 2;
   const std::string text = to_text(result, {.width = 200});
   EXPECT_EQ(counts_in_words(result), "1 of 3 expectations failed in 3 runs; 1 inconclusive");
@@ -90,7 +90,7 @@ TEST(Text, SaysOfALiveRunWhichLostVersionsAFasterMachineMayHaveCommitted) {
   result.outcome.versions[0].earliest = 7;
   const std::string sentence = " of the lost versions may have committed on a faster machine";
   EXPECT_THAT(to_text(result, {.width = 200}), Not(HasSubstr(sentence)));
-  result.outcome.lag = metrics::Lag{};
+  result.outcome.lag = metrics::DurationQuantiles{};
   EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("\n1" + sentence));
   for (metrics::VersionRecord& version : result.outcome.versions) version.unsure = true;
   EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("\nall" + sentence));
@@ -125,13 +125,14 @@ TEST(Text, ShowsOfWhichPhaseAnExpectationIsAndThatItOnlyWarns) {
 
 TEST(Text, CountsEachExpectationThatOnlyWarns) {
   Result result = lossy();
-  for (verdict::Judged& judged : result.judgement.expectations) judged.severity = scenario::Severity::warn;
+  for (verdict::ExpectationResult& judged : result.judgement.expectations)
+    judged.severity = scenario::Severity::warn;
   EXPECT_EQ(counts_in_words(result), "1 of 3 expectations passed in 1 run; 2 warned");
 }
 
 TEST(Text, ShowsWhenAFaultOnNodesActed) {
   Result result = lossy();
-  metrics::Evidence& kill = result.outcome.faults[2];
+  metrics::FaultHits& kill = result.outcome.faults[2];
   kill.opened = true;
   for (const Tick at : {3, 4, 5}) kill.add_time(at * kSecond);
   kill.hit = 3;

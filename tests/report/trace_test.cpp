@@ -76,15 +76,15 @@ TEST(TraceFile, ALineHasTheKeysOfItsKind) {
   const Event send = {.at = 2, .kind = Kind::send, .version = 1, .from = kInitiator, .index = 2, .to = 5};
   Event taken = send;
   taken.from = 4;
-  taken.life = 1;
+  taken.incarnation = 1;
   taken.round = 3;
-  taken.fate = 2;
+  taken.fault = 2;
   Event goes_on = send;
   goes_on.duration = 1'500;
-  EXPECT_THAT(
-      trace_of({{.at = 1, .kind = Kind::up, .life = 7, .to = 6}, {.at = 1, .kind = Kind::down, .to = 6}}),
-      ElementsAre(R"({"t_us":1,"event":"up","node":6,"life":7})",
-                  R"({"t_us":1,"event":"down","node":6,"life":0})"));
+  EXPECT_THAT(trace_of({{.at = 1, .kind = Kind::up, .incarnation = 7, .to = 6},
+                        {.at = 1, .kind = Kind::down, .to = 6}}),
+              ElementsAre(R"({"t_us":1,"event":"up","node":6,"life":7})",
+                          R"({"t_us":1,"event":"down","node":6,"life":0})"));
   EXPECT_THAT(
       trace_of({taken, goes_on}),
       ElementsAre(
@@ -93,7 +93,7 @@ TEST(TraceFile, ALineHasTheKeysOfItsKind) {
   EXPECT_THAT(
       trace_of({{.at = 3, .kind = Kind::deliver, .version = 9, .from = 4, .to = 5},
                 {.at = 3, .kind = Kind::fail, .version = 9, .from = kInitiator, .to = 6},
-                {.at = 3, .kind = Kind::learn, .version = 9, .from = 4, .life = 2, .to = 5, .left = 1},
+                {.at = 3, .kind = Kind::learn, .version = 9, .from = 4, .incarnation = 2, .to = 5, .left = 1},
                 {.at = 3, .kind = Kind::commit, .version = 9},
                 {.at = 3, .kind = Kind::publish, .version = kMaxVersion}}),
       ElementsAre(R"({"t_us":3,"event":"deliver","version":9,"from":4,"to":5})",
@@ -104,9 +104,10 @@ TEST(TraceFile, ALineHasTheKeysOfItsKind) {
 }
 
 TEST(TraceFile, FaultsOpenAndClose) {
-  EXPECT_THAT(trace_of({{.at = 3, .kind = Kind::open, .fate = 2}, {.at = 4, .kind = Kind::close, .fate = 2}}),
-              ElementsAre(R"({"t_us":3,"event":"open","fault":"bad wifi"})",
-                          R"({"t_us":4,"event":"close","fault":"bad wifi"})"));
+  EXPECT_THAT(
+      trace_of({{.at = 3, .kind = Kind::open, .fault = 2}, {.at = 4, .kind = Kind::close, .fault = 2}}),
+      ElementsAre(R"({"t_us":3,"event":"open","fault":"bad wifi"})",
+                  R"({"t_us":4,"event":"close","fault":"bad wifi"})"));
 }
 
 TEST(TraceFile, AMessageMayTellSeveralVersionsOrNone) {
@@ -126,7 +127,7 @@ TEST(TraceFile, NamesOfFaultsAreJson) {
   scenario.faults[0].name = "a \"fault\"\n";
   Sheet sheet;
   TraceWriter writer(sheet.file(), "trace.jsonl", scenario);
-  writer.happened({.kind = Kind::send, .version = 1, .fate = 1});
+  writer.happened({.kind = Kind::send, .version = 1, .fault = 1});
   writer.finish();
   EXPECT_EQ(Json::parse(sheet.lines().at(0)).at("fault"), "a \"fault\"\n");
 }

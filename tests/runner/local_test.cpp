@@ -32,14 +32,14 @@ TEST(RunEach, GivesOutcomesInOrderUntilNoMoreAreNeeded) {
       nodes.push_back(run.outcome.value().nodes);
       return nodes.back() > 10;
     };
-    Watch watch;
+    RunWatcher watch;
     LocalRunner(threads).run_each(shrinking_clusters(), take, watch);
     EXPECT_THAT(nodes, ::testing::ElementsAre(300, 100, 30, 10));
   }
 }
 
 /// Skips the scenarios with odd indexes, and tells when it is asked about the last one.
-class EverySecond final : public Watch {
+class EverySecond final : public RunWatcher {
  public:
   bool skips(std::size_t index) override {
     if (index == 5) last.count_down();
@@ -62,7 +62,7 @@ TEST(RunEach, SkipsWhatIsNotNeededAndRunsOnWhileAResultIsTaken) {
 }
 
 TEST(RunEach, ThrowsWhatTheTakerThrew) {
-  Watch watch;
+  RunWatcher watch;
   const auto take = [](std::size_t, const Runs&) -> bool { throw std::range_error("no"); };
   EXPECT_THROW(LocalRunner(4).run_each(shrinking_clusters(), take, watch), std::range_error);
 }

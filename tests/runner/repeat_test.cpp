@@ -46,7 +46,7 @@ metrics::Outcome outcome_of(std::uint64_t seed) {
 }
 
 /// A watch that interrupts only if `stop` is set.
-class Told final : public Watch {
+class Told final : public RunWatcher {
  public:
   bool interrupted() override { return stop; }
   void done(std::uint32_t runs) override { dones.push_back(runs); }
@@ -101,7 +101,7 @@ TEST_P(RunsTest, EndWhenTheyAreEnoughHoweverManyAtOnce) {
     return outcome_of(scenario.seed);
   };
   std::vector<std::uint32_t> looks;
-  const Enough enough = [&](const metrics::Outcome& merged) {
+  const HasEnoughRuns enough = [&](const metrics::Outcome& merged) {
     looks.push_back(merged.runs);
     return merged.runs >= 42;
   };
@@ -291,7 +291,7 @@ TEST(RunsAtOnce, ThoseAfterAnExceptionAreCutShortThoseBeforeItAreNot) {
 }
 
 TEST(RunsOneAfterTheOther, StayOnTheThreadOfTheCallerAndReportToTheWatch) {
-  class Counting final : public Watch {
+  class Counting final : public RunWatcher {
    public:
     void progress(const engine::Progress&) override { ++reports; }
     int reports = 0;
@@ -312,8 +312,8 @@ TEST(RunsOneAfterTheOther, StayOnTheThreadOfTheCallerAndReportToTheWatch) {
 metrics::Outcome interrupted_program(std::uint64_t seed, bool has_crashed) {
   metrics::Outcome outcome = outcome_of(seed);
   outcome.interrupted = true;
-  outcome.programs.emplace().figures.resize(1);
-  if (has_crashed) outcome.programs->findings.push_back({.text = "node 0 crashed", .figure = "crashes"});
+  outcome.programs.emplace().stats.resize(1);
+  if (has_crashed) outcome.programs->findings.push_back({.text = "node 0 crashed", .metric = "crashes"});
   return outcome;
 }
 

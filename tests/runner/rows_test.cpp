@@ -48,7 +48,7 @@ class RowRunsAtOnce : public ::testing::Test {
       scenarios_[i].seed = 100 * i;
       rows.push_back(&scenarios_[i]);
     }
-    const Keep keep = [this](std::size_t row, metrics::Outcome outcome) {
+    const OutcomeCallback keep = [this](std::size_t row, metrics::Outcome outcome) {
       const std::lock_guard lock(mutex_);
       EXPECT_TRUE(kept_.emplace(row, std::move(outcome)).second);
     };

@@ -23,7 +23,7 @@ TEST(Filter, MayHaveManyDigitsInAName) {
 }
 
 TEST(Filter, SkipsLinesThatAreNoJsonButNamesSuchAnswers) {
-  const Filtered line = filtered_line(".msg", R"({"msg": "cut o)");
+  const FilterOutput line = filtered_line(".msg", R"({"msg": "cut o)");
   EXPECT_THAT(line.lines, IsEmpty());
   EXPECT_EQ(line.error, "");
   EXPECT_FALSE(filtered(".msg", "<html>").is_json);

@@ -10,8 +10,8 @@
 namespace hearsay::scenario {
 namespace {
 
-Known with_presets() {
-  Known more = known();
+Registry with_presets() {
+  Registry more = known();
   more.protocols.push_back({.name = "ask",
                             .summary = "asks",
                             .parameters = {Parameter::count("fanout", "1", {1, kAllNodes}, "whom"),
@@ -25,7 +25,7 @@ Known with_presets() {
 /// The protocol and parameters of [gossip] with 10 nodes: "ask, fanout 4, pause 100000".
 std::string gossip(const std::string& lines, const std::vector<std::string>& settings = {}) {
   try {
-    const Gossip read =
+    const GossipConfig read =
         read_text("cluster.nodes = 10\n[gossip]\n" + lines, "t.toml", with_presets(), settings).gossip;
     std::string text = read.protocol + ", fanout " + std::to_string(read.get<std::uint64_t>("fanout"));
     if (read.has("pause")) text += ", pause " + std::to_string(read.get<Duration>("pause"));

@@ -31,10 +31,10 @@ TEST(Groups, StandWhereNodesMay) {
   EXPECT_EQ(drop.to, ids({{7, 8}}));
   EXPECT_EQ(fault_among_groups("kind = 'kill'\nnodes = 'edge'").get<Selector>("nodes"),
             ids({{0, 2}, {9, 9}}));
-  const auto sides =
-      fault_among_groups("kind = 'split'\nbetween = ['edge', 'far east']").get<std::vector<Sides>>("between");
-  EXPECT_EQ(sides, (std::vector<Sides>{{ids({{0, 2}, {9, 9}}), ids({{7, 8}})}}));
-  const Network network = good(kGroups + "[[network.group]]\nnodes = 'edge'\nlatency = '1ms'").network;
+  const auto sides = fault_among_groups("kind = 'split'\nbetween = ['edge', 'far east']")
+                         .get<std::vector<PartitionSides>>("between");
+  EXPECT_EQ(sides, (std::vector<PartitionSides>{{ids({{0, 2}, {9, 9}}), ids({{7, 8}})}}));
+  const NetworkConfig network = good(kGroups + "[[network.group]]\nnodes = 'edge'\nlatency = '1ms'").network;
   EXPECT_EQ(network.groups[0].a, ids({{0, 2}, {9, 9}}));
 }
 

@@ -13,9 +13,9 @@
 
 namespace hearsay::scenario {
 
-inline const Known& known() {
+inline const Registry& known() {
   using Type = ParameterType;
-  static const Known table{
+  static const Registry table{
       {{{"drop", "loses messages", {{"probability", Type::share, "", "chance"}}, "live"},
         true,
         true,

@@ -39,11 +39,11 @@ TEST(Latency, MayBeATableOfItsOwn) {
 }
 
 TEST(LatencyGroups, AreOfNodesOrBetweenSides) {
-  const Network network = good(
-                              "[network]\nlatency = '1ms'\n"
-                              "[[network.group]]\nnodes = '0..4'\nlatency = '2ms'\n"
-                              "[[network.group]]\nbetween = [[0, 2], '*']\nlatency = '3ms..4ms'\n")
-                              .network;
+  const NetworkConfig network = good(
+                                    "[network]\nlatency = '1ms'\n"
+                                    "[[network.group]]\nnodes = '0..4'\nlatency = '2ms'\n"
+                                    "[[network.group]]\nbetween = [[0, 2], '*']\nlatency = '3ms..4ms'\n")
+                                    .network;
   ASSERT_EQ(network.groups.size(), 2U);
   const Selector first{Selector::Kind::ids, {{0, 4}}};
   EXPECT_EQ(network.groups[0].a, first);
@@ -56,7 +56,7 @@ TEST(LatencyGroups, AreOfNodesOrBetweenSides) {
 }
 
 TEST(LatencyGroups, MayBeBetweenSeveralPairs) {
-  const Network network =
+  const NetworkConfig network =
       good("[[network.group]]\nbetween = [['0..2', '3..5'], [6, '6..9']]\nlatency = '3ms'\n").network;
   ASSERT_EQ(network.groups.size(), 2U);
   EXPECT_EQ(network.groups[0].a, (Selector{Selector::Kind::ids, {{0, 2}}}));

@@ -72,15 +72,16 @@ TEST(Parameter, WhatIsWrongAloneIsSaidFirst) {
             "t.toml:5:10: \"factor\" in fault \"x\" must be a factor from 0.01 to 100, such as 1.5, not 0");
 }
 
-std::vector<Sides> sides(const std::string& written) {
-  return fault_of("kind = 'split'\nbetween = " + written).get<std::vector<Sides>>("between");
+std::vector<PartitionSides> sides(const std::string& written) {
+  return fault_of("kind = 'split'\nbetween = " + written).get<std::vector<PartitionSides>>("between");
 }
 
 TEST(Sides, AreTwoSelectors) {
-  EXPECT_EQ(sides("['0..4', '5..9']"), (std::vector<Sides>{{ids({{0, 4}}), ids({{5, 9}})}}));
-  EXPECT_EQ(sides("[0, [1, 2]]"), (std::vector<Sides>{{ids({{0, 0}}), ids({{1, 2}})}}));
-  EXPECT_EQ(sides("['initiator', '*']"), (std::vector<Sides>{{{Selector::Kind::initiator}, {}}}));
-  EXPECT_EQ(sides("[{ count = 2 }, '*']"), (std::vector<Sides>{{{Selector::Kind::count, {}, 2}, {}}}));
+  EXPECT_EQ(sides("['0..4', '5..9']"), (std::vector<PartitionSides>{{ids({{0, 4}}), ids({{5, 9}})}}));
+  EXPECT_EQ(sides("[0, [1, 2]]"), (std::vector<PartitionSides>{{ids({{0, 0}}), ids({{1, 2}})}}));
+  EXPECT_EQ(sides("['initiator', '*']"), (std::vector<PartitionSides>{{{Selector::Kind::initiator}, {}}}));
+  EXPECT_EQ(sides("[{ count = 2 }, '*']"),
+            (std::vector<PartitionSides>{{{Selector::Kind::count, {}, 2}, {}}}));
 }
 
 TEST(Sides, MayBeTwoListsOfNodes) {
@@ -92,10 +93,10 @@ TEST(Sides, MayBeTwoListsOfNodes) {
 
 TEST(Sides, MayBeSeveralPairs) {
   EXPECT_EQ(sides("[[0, 1], [2, 3]]"),
-            (std::vector<Sides>{{ids({{0, 0}}), ids({{1, 1}})}, {ids({{2, 2}}), ids({{3, 3}})}}));
+            (std::vector<PartitionSides>{{ids({{0, 0}}), ids({{1, 1}})}, {ids({{2, 2}}), ids({{3, 3}})}}));
   EXPECT_EQ(sides("[[0, 1], ['2..4', '5..9']]"),
-            (std::vector<Sides>{{ids({{0, 0}}), ids({{1, 1}})}, {ids({{2, 4}}), ids({{5, 9}})}}));
-  EXPECT_EQ(sides("[[[0, 1], [2, 3]]]"), (std::vector<Sides>{{ids({{0, 1}}), ids({{2, 3}})}}));
+            (std::vector<PartitionSides>{{ids({{0, 0}}), ids({{1, 1}})}, {ids({{2, 4}}), ids({{5, 9}})}}));
+  EXPECT_EQ(sides("[[[0, 1], [2, 3]]]"), (std::vector<PartitionSides>{{ids({{0, 1}}), ids({{2, 3}})}}));
 }
 
 TEST(Sides, AreRefusedWhereTheyAreNotTwo) {

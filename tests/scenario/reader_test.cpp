@@ -151,7 +151,7 @@ TEST(Errors, OfAMisspeltRequiredKeyIsOne) {
 }
 
 TEST(Endless, PublishesForEverWhateverTheFileSays) {
-  Known endless = known();
+  Registry endless = known();
   endless.endless = true;
   const auto read_endless = [&](const std::string& text) {
     return read_text("cluster.nodes = 2\n" + text, "t.toml", endless);

@@ -69,7 +69,7 @@ TEST(Server, WaitsForItsFaults) {
 
 TEST(Server, KeepsItsTextsWhenItIsWrittenAgain) {
   const Scenario first = with_server(R"(write = { send = "SET \"{version}\"\r\n", match = '\+OK' })");
-  const Ask again =
+  const RequestSpec again =
       read_text(to_toml(*first.written), "t.toml", known()).programs.server.value().write.value();
   EXPECT_EQ(again.text, "SET \"{version}\"\r\n");
   EXPECT_EQ(again.match, "\\+OK");
@@ -103,7 +103,7 @@ TEST(Pattern, SpansLinesOnlyIfItNeedsALineEnd) {
 TEST(Placeholders, HaveSeparatorsOffsetsBytesAndPortsOfOthers) {
   const Values values = {{"here", "mine"}};
   const Server server = {.port = 7000, .one_host = true};
-  const Filling with = {values, &server, 3, 1, {}, 42, [](NodeId) { return "lo"; }};
+  const PlaceholderValues with = {values, &server, 3, 1, {}, 42, [](NodeId) { return "lo"; }};
   EXPECT_EQ(filled("{nodes(\n):server.{id+1}={port+100}}", with),
             "server.1=7100\nserver.2=7101\nserver.3=7102");
   EXPECT_EQ(filled("{peers} -j={peer}:{port} {first}:{port} {first:{name}} {port}", with),
@@ -156,13 +156,13 @@ TEST(Server, ASettingChangesAValue) {
 TEST(Placeholders, ListPeersAndNodes) {
   const Server server = {.port = 80};
   const Values none;
-  const Filling with = {none,
-                        &server,
-                        3,
-                        1,
-                        [](NodeId node) { return "/d" + std::to_string(node); },
-                        7,
-                        [](NodeId node) { return "127.0.1." + std::to_string(node + 1); }};
+  const PlaceholderValues with = {none,
+                                  &server,
+                                  3,
+                                  1,
+                                  [](NodeId node) { return "/d" + std::to_string(node); },
+                                  7,
+                                  [](NodeId node) { return "127.0.1." + std::to_string(node + 1); }};
   EXPECT_EQ(filled("{id} {name} {address}:{port} {dir} {count} {last} {first} v{version} {other}", with),
             "1 n1 127.0.1.2:80 /d1 3 2 127.0.1.1 v7 {other}");
   EXPECT_EQ(filled("{first:{dir}}/key {peers:{dir}/{name}.pem}", with), "/d0/key /d1/n0.pem,/d1/n2.pem");

@@ -22,7 +22,7 @@ TEST(AgeOfACluster, SixSeedsInARowReachEachQuarterOfTheRange) {
 
 TEST(AgeOfACluster, ItsRangeCoversTheSlowestTimer) {
   const auto range_for = [](Duration period) {
-    std::vector<metrics::Journal::Message> sent;
+    std::vector<metrics::RunLog::Message> sent;
     for (Tick at = 0; at < kTimeToSeeTimers; at += kSecond)
       sent.push_back({.from = "n0", .to = "n1", .sent = at, .body = "beat"});
     for (Tick at = 0; at < kTimeToSeeTimers; at += period)

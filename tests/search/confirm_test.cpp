@@ -25,7 +25,7 @@ struct RepairingServer {
   Duration repair;
   Duration gives_up_after = kNever;  // It never repairs a partition of this length.
 
-  metrics::Outcome operator()(const scenario::Scenario& scenario, metrics::Memory& memory) const {
+  metrics::Outcome operator()(const scenario::Scenario& scenario, metrics::HintSource& memory) const {
     Duration right_after = 0;
     std::vector<history::Excuse> excuses;
     for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
@@ -33,28 +33,28 @@ struct RepairingServer {
       const bool damages = fault.kind == "corrupt";
       if (damages)
         excuses.push_back(
-            {history::Excuse::Cause::damage, {static_cast<Fate>(i + 1)}, {}, "after damage, ", 0});
+            {history::Excuse::Cause::damage, {static_cast<FaultId>(i + 1)}, {}, "after damage, ", 0});
       right_after = std::max(right_after, damages || fault.window.length >= gives_up_after ? kNever : repair);
     }
     const metrics::Finding lack = {.text = "node 0 lacks a version",
-                                   .flaw = {"lacks", ""},
+                                   .kind = {"lacks", ""},
                                    .version = 1,
                                    .node = 0,
                                    .at = kSecond,
-                                   .figure = "missing",
+                                   .metric = "missing",
                                    .scope = {{metrics::Symptom::lack}}};
-    checks::Open open;
+    checks::OpenProblems open;
     if (excuses.empty()) open.failures = checks::judge(scenario, std::vector{lack}).all;
-    checks::Wait wait(scenario.programs.haste, memory, scenario.clients.quiet.value(), kMinute);
+    checks::RecoveryWait wait(scenario.programs.shortcuts, memory, scenario.clients.quiet.value(), kMinute);
     Duration waited = 0;
     while (waited < wait.quiet()) {
       waited = std::min(waited + 5 * kSecond, wait.quiet());
-      wait.look(waited, waited < right_after ? open : checks::Open(), false,
+      wait.look(waited, waited < right_after ? open : checks::OpenProblems(), false,
                 1'000 + static_cast<std::uint64_t>(waited / kSecond));
     }
 
     metrics::Outcome outcome = outcome_with(scenario);
-    metrics::Programs& found = outcome.programs.value();
+    metrics::ProgramResult& found = outcome.programs.value();
     wait.report(found.waits);
     if (waited < right_after) found.findings.push_back(lack);
     harness::SecondRuns second_runs(scenario, [&](const scenario::Scenario& control) {
@@ -90,11 +90,11 @@ class Confirming : public ::testing::Test {
   }
 
   /// Runs the tests in one search.
-  std::vector<Confirmed> confirmed(const RepairingServer& server, const std::vector<search::Test>& rows,
-                                   Purpose purpose = Purpose::fixed_test) const {
+  std::vector<Confirmation> confirmed(const RepairingServer& server, const std::vector<search::Test>& rows,
+                                      Purpose purpose = Purpose::fixed_test) const {
     ScriptedRunner runner(server);
     Confirmer confirmer(runner, subject_, runner::nobody(), true);
-    std::vector<Confirmed> all;
+    std::vector<Confirmation> all;
     for (const search::Test& row : rows) {
       all.push_back(confirmer.test(row, purpose).value());
       for (const verdict::Failure& bug : all.back().result.bugs) confirmer.remember(bug);
@@ -105,11 +105,11 @@ class Confirming : public ::testing::Test {
   static std::set<std::string> signatures_in(const metrics::Outcome& outcome) {
     std::set<std::string> all;
     for (const metrics::Finding& each : outcome.programs.value().findings)
-      all.insert(each.figure + ": " + checks::signature_of(each));
+      all.insert(each.metric + ": " + checks::signature_of(each));
     return all;
   }
 
-  const Subject subject_ = subject_of(runner::load_text(
+  const ProgramUnderTest subject_ = program_of(runner::load_text(
       "[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = 'put {version}' }\nread = { log = 'got (.+)' }",
       "it", {}));
   std::mt19937 random_{7};  // NOLINT(bugprone-random-generator-seed): the tests must repeat
@@ -119,12 +119,12 @@ TEST_F(Confirming, PlainRunOfTheSavedScenarioGivesTheSameResult) {
   std::set<std::set<std::string>> seen;
   for (int count = 0; count < kServers; ++count) {
     const RepairingServer server = {seconds_up_to(300), seconds_up_to(60)};
-    for (const Confirmed& run : confirmed(server, some_tests())) {
-      metrics::Memory none;
-      const scenario::Scenario saved = runner::load_text(toml_of(run.row, subject_), "saved", {});
+    for (const Confirmation& run : confirmed(server, some_tests())) {
+      metrics::HintSource none;
+      const scenario::Scenario saved = runner::load_text(toml_of(run.test, subject_), "saved", {});
       const metrics::Outcome plain = server(saved, none);
-      EXPECT_EQ(signatures_in(plain), signatures_in(run.result.outcome)) << toml_of(run.row, subject_);
-      EXPECT_EQ(checks::judge(saved, plain).has_new_failure(), run.end == Confirmed::End::fails);
+      EXPECT_EQ(signatures_in(plain), signatures_in(run.result.outcome)) << toml_of(run.test, subject_);
+      EXPECT_EQ(checks::judge(saved, plain).has_new_failure(), run.end == Confirmation::End::fails);
       seen.insert(signatures_in(plain));
     }
   }
@@ -135,9 +135,9 @@ TEST_F(Confirming, AFixedTestHasTheSameResultAloneAsAfterOthers) {
   for (int count = 0; count < kServers; ++count) {
     const RepairingServer server = {seconds_up_to(300), seconds_up_to(40)};
     const std::vector<search::Test> rows = some_tests();
-    const std::vector<Confirmed> together = confirmed(server, rows);
+    const std::vector<Confirmation> together = confirmed(server, rows);
     for (std::size_t i = 1; i < rows.size(); ++i) {
-      const Confirmed alone = confirmed(server, {rows[i]}).front();
+      const Confirmation alone = confirmed(server, {rows[i]}).front();
       EXPECT_EQ(alone.end, together[i].end);
       EXPECT_EQ(signatures_in(alone.result.outcome), signatures_in(together[i].result.outcome));
     }
@@ -148,8 +148,8 @@ TEST_F(Confirming, ACorrectServerMayTakeFiveMinutesToRepair) {
   for (int count = 0; count < kServers; ++count) {
     const RepairingServer server = {count == 0 ? 5 * kMinute : seconds_up_to(300)};
     for (const Purpose purpose : {Purpose::fixed_test, Purpose::generated})
-      for (const Confirmed& run : confirmed(server, some_tests(), purpose))
-        EXPECT_FALSE(run.result.fails()) << server.repair / kSecond << " s\n" << toml_of(run.row, subject_);
+      for (const Confirmation& run : confirmed(server, some_tests(), purpose))
+        EXPECT_FALSE(run.result.fails()) << server.repair / kSecond << " s\n" << toml_of(run.test, subject_);
   }
 }
 

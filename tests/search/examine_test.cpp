@@ -19,7 +19,7 @@ class AfterAFailure : public Searching {
   using Scenario = scenario::Scenario;
 
   AfterAFailure() {
-    plan_ = {.subject = subject_of(runner::load_text("[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = "
+    plan_ = {.program = program_of(runner::load_text("[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = "
                                                      "'put {version}' }\nread = { log = 'got (.+)' }",
                                                      "it", {})),
              .rounds = 12};
@@ -28,12 +28,12 @@ class AfterAFailure : public Searching {
   static bool has(const Scenario& scenario, const char* kind) {
     return std::ranges::count(scenario.faults, kind, &scenario::Fault::kind) > 0;
   }
-  static bool is_candidate(const Scenario& scenario) { return !scenario.programs.haste.wanted.empty(); }
+  static bool is_candidate(const Scenario& scenario) { return !scenario.programs.shortcuts.wanted.empty(); }
 
   static void crash(Outcome& outcome, const char* mark, const char* kind = "crash") {
     add_finding(outcome, "crashes",
                 {.text = "it ended",
-                 .flaw = {kind, ""},
+                 .kind = {kind, ""},
                  .node = 1,
                  .scope = {{metrics::Symptom::crash}},
                  .mark = mark});
@@ -52,7 +52,7 @@ class AfterAFailure : public Searching {
   static std::vector<std::string> failures_in(const Searched& searched) {
     std::vector<std::string> all;
     for (const record::Bug& bug : searched.summary.bugs)
-      if (bug.is_new()) all.push_back(bug.example.signature);
+      if (bug.is_new()) all.push_back(bug.reproducer.signature);
     return all;
   }
 
@@ -67,7 +67,7 @@ TEST_F(AfterAFailure, NoOtherTestRuns) {
   const auto failed = std::ranges::find(started_, "partition", &Scenario::name);
   EXPECT_TRUE(
       std::all_of(failed, started_.end(), [](const Scenario& each) { return each.name == "partition"; }));
-  EXPECT_THAT(searched.example().story, ::testing::Not(::testing::IsEmpty()));
+  EXPECT_THAT(searched.example().timeline, ::testing::Not(::testing::IsEmpty()));
   EXPECT_FALSE(searched.example().may_shrink);
   EXPECT_THAT(shares_, ::testing::Contains(::testing::Gt(0.5)));
 }
@@ -88,7 +88,7 @@ TEST_F(AfterAFailure, ShrinkingLeavesTheTestsTheirShare) {
     return outcome;
   });
   const auto second = std::ranges::find_if(started_, [&](const Scenario& each) {
-    return each.programs.haste.wanted == searched.failures.at(1).bug.name;
+    return each.programs.shortcuts.wanted == searched.failures.at(1).bug.name;
   });
   EXPECT_GT(second, std::ranges::find(started_, "flapping", &Scenario::name));
   for (const std::size_t i : {0U, 1U}) {
@@ -167,7 +167,7 @@ TEST_F(AfterAFailure, ALongComputationIsNoHang) {
   });
   EXPECT_THAT(failures_in(searched), ::testing::IsEmpty());
   EXPECT_EQ(searched.rounds(), 12U);
-  EXPECT_FALSE(started_.back().programs.haste.has_short_hangs);
+  EXPECT_FALSE(started_.back().programs.shortcuts.has_short_hangs);
 }
 
 TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
@@ -175,7 +175,7 @@ TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
     Outcome outcome = outcome_with(scenario, scenario.name == kSearch && !scenario.faults.empty() ? 1 : 0);
     for (metrics::Finding& finding : outcome.programs->findings) {
       finding.text = "a fault took it";
-      finding.has_untested_blame = scenario.programs.haste.defers_blame;
+      finding.has_untested_blame = scenario.programs.shortcuts.defers_blame;
     }
     return outcome;
   });
@@ -188,7 +188,7 @@ TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
 void add_split(metrics::Outcome& outcome, NodeId about, NodeId by, const char* mark) {
   add_finding(outcome, "mistaken",
               {.text = "they stay apart",
-               .flaw = {"never-merges", ""},
+               .kind = {"never-merges", ""},
                .node = by,
                .scope = {{metrics::Symptom::belief}, {{about}, {by}}},
                .mark = mark});
@@ -197,7 +197,7 @@ void add_split(metrics::Outcome& outcome, NodeId about, NodeId by, const char* m
 class OneBug : public AfterAFailure {
  protected:
   OneBug() {
-    plan_ = {.subject = subject_of(runner::load_text("[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = "
+    plan_ = {.program = program_of(runner::load_text("[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = "
                                                      "'put {version}' }\nread = { log = 'got (.+)' }\n"
                                                      "members = { log = 'up (.+)', gone = 'down (.+)' }",
                                                      "it", {})),
@@ -209,7 +209,7 @@ class OneBug : public AfterAFailure {
   static std::map<std::string, std::string> leaders_in(const Searched& searched) {
     std::map<std::string, std::string> all;
     for (const record::Bug& bug : searched.summary.bugs)
-      if (bug.is_new()) all[bug.example.signature] = bug.example.same_as;
+      if (bug.is_new()) all[bug.reproducer.signature] = bug.reproducer.same_as;
     return all;
   }
 };
@@ -264,8 +264,8 @@ TEST_F(OneBug, HasOneBudget_EvenIfTheMinimizerMustBeginAgain) {
     return outcome;
   });
   EXPECT_GT(work, 0U);
-  EXPECT_LE(work, (kLeastCandidates + 1) * kOfCandidate);
-  EXPECT_FALSE(searched.example().story.empty());
+  EXPECT_LE(work, (kMinCandidates + 1) * kOfCandidate);
+  EXPECT_FALSE(searched.example().timeline.empty());
 }
 
 TEST_F(OneBug, ShrinksEvenIfOneCandidateSpendsTheBudget) {
@@ -287,7 +287,7 @@ TEST_F(OneBug, AfterAShortRoundOnlyACrashNeedsNoConfirmation) {
     if (scenario.programs.purpose != scenario::Purpose::generated) return outcome;
     outcome.programs->waits.has_short_round = true;
     add_split(outcome, 0, 1, "left");
-    add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash"}, .node = 2});
+    add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash"}, .node = 2});
     return outcome;
   });
   ASSERT_EQ(searched.failures.size(), 1U);
@@ -297,15 +297,15 @@ TEST_F(OneBug, AfterAShortRoundOnlyACrashNeedsNoConfirmation) {
 TEST_F(OneBug, AWarningKnowsHowUrgentItIs) {
   const Searched searched = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    outcome.programs->add("", {.text = "late", .flaw = {"late"}, .request = "sync"});
-    outcome.programs->add("", {.text = "odd", .flaw = {"odd"}});
-    outcome.programs->add("", {.text = "moved", .flaw = {"moved"}, .excused = metrics::Finding::Excused()});
+    outcome.programs->add("", {.text = "late", .kind = {"late"}, .request = "sync"});
+    outcome.programs->add("", {.text = "odd", .kind = {"odd"}});
+    outcome.programs->add("", {.text = "moved", .kind = {"moved"}, .excused = metrics::Finding::Excused()});
     return outcome;
   });
-  using Urgency = record::Example::Urgency;
-  EXPECT_EQ(searched.summary.warning("late")->example.urgency, Urgency::broken);
-  EXPECT_EQ(searched.summary.warning("odd")->example.urgency, Urgency::usual);
-  EXPECT_EQ(searched.summary.warning("moved")->example.urgency, Urgency::expected);
+  using Urgency = record::Reproducer::Urgency;
+  EXPECT_EQ(searched.summary.warning("late")->reproducer.urgency, Urgency::broken);
+  EXPECT_EQ(searched.summary.warning("odd")->reproducer.urgency, Urgency::usual);
+  EXPECT_EQ(searched.summary.warning("moved")->reproducer.urgency, Urgency::expected);
 }
 
 }  // namespace

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "runner/load.hpp"
 #include "search/list.hpp"
 #include "tests/search/searching.hpp"
@@ -19,7 +19,7 @@ namespace {
 
 class FixedTestResults : public Searching {
  protected:
-  using End = record::Line::End;
+  using End = record::TestSummary::End;
   using Alter = std::function<void(const scenario::Scenario& scenario, metrics::Outcome& outcome)>;
 
   FixedTestResults() { describe(""); }
@@ -27,7 +27,7 @@ class FixedTestResults : public Searching {
   /// Plans only the fixed tests, for a server with members and these further keys of [nodes].
   void describe(const std::string& keys) {
     plan_ = {
-        .subject = subject_of(runner::load_text(
+        .program = program_of(runner::load_text(
             "[nodes]\ncommand = 'it'\nport = 80\nmembers = { log = 'up (.+)', gone = 'down (.+)' }\n" + keys,
             "it.toml", {})),
         .rounds = 0};
@@ -47,16 +47,16 @@ class FixedTestResults : public Searching {
 
   static void crash(metrics::Outcome& outcome) {
     add_finding(outcome, "crashes",
-                {.text = "it crashed", .flaw = {"crash"}, .node = 0, .scope = {{metrics::Symptom::crash}}});
+                {.text = "it crashed", .kind = {"crash"}, .node = 0, .scope = {{metrics::Symptom::crash}}});
   }
 
   static bool has(const scenario::Scenario& scenario, const char* kind) {
     return std::ranges::count(scenario.faults, kind, &scenario::Fault::kind) > 0;
   }
 
-  static std::vector<record::Line> lines_of(const Searched& searched, const std::string& test) {
-    std::vector<record::Line> lines = searched.summary.lines;
-    std::erase_if(lines, [&](const record::Line& line) { return line.test != test; });
+  static std::vector<record::TestSummary> lines_of(const Searched& searched, const std::string& test) {
+    std::vector<record::TestSummary> lines = searched.summary.lines;
+    std::erase_if(lines, [&](const record::TestSummary& line) { return line.test != test; });
     return lines;
   }
 };
@@ -104,7 +104,7 @@ TEST_F(FixedTestResults, ACrashFailsALateJoinThoughNoClusterForms) {
   const Searched searched = tried_with([](const scenario::Scenario& scenario, metrics::Outcome& outcome) {
     if (!has(scenario, "join")) return;
     outcome.duration = 0;
-    outcome.programs.value().figures.clear();
+    outcome.programs.value().stats.clear();
     crash(outcome);
   });
   EXPECT_EQ(searched.summary.verdict, verdict::Verdict::fail);
@@ -133,9 +133,9 @@ TEST_F(FixedTestResults, APassQuotesHowManyWritesNodesTook) {
     if (scenario.name != "backlog") return;
     outcome.versions.resize(123);
     outcome.programs.value().unanswered = 877;
-    outcome.programs.value().add("refused", {.text = "123 of 1000", .flaw = {"writes-refused"}});
+    outcome.programs.value().add("refused", {.text = "123 of 1000", .kind = {"writes-refused"}});
   });
-  const record::Line line = lines_of(searched, "backlog").at(0);
+  const record::TestSummary line = lines_of(searched, "backlog").at(0);
   for (const std::string& text : {line.text, line.brief})
     EXPECT_THAT(text, ::testing::ContainsRegex("123 .*1,?000"));
 }
@@ -143,7 +143,7 @@ TEST_F(FixedTestResults, APassQuotesHowManyWritesNodesTook) {
 TEST_F(FixedTestResults, AFailureInALargerClusterIsAWarningWithItsSignature) {
   plan_.only = {"turnover"};
   const Searched searched = tried_with([](const scenario::Scenario& scenario, metrics::Outcome& outcome) {
-    if (scenario.cluster.nodes > 8) add_finding(outcome, "mistaken", {.text = "too soon", .flaw = {"hasty"}});
+    if (scenario.cluster.nodes > 8) add_finding(outcome, "mistaken", {.text = "too soon", .kind = {"hasty"}});
   });
   EXPECT_EQ(searched.summary.verdict, verdict::Verdict::pass);
   EXPECT_EQ(lines_of(searched, "turnover").at(0).signature, "hasty");
@@ -156,7 +156,7 @@ TEST_F(FixedTestResults, APauseHasTheLengthsThatPassAndFail) {
     if (has(scenario, "pause") && scenario.faults.front().window.length > 13 * kSecond) crash(outcome);
   });
   const std::vector<testgen::Threshold>& all = searched.failures.at(0).smallest.value().thresholds;
-  const auto length = std::ranges::find(all, testgen::Threshold::Of::length, &testgen::Threshold::of);
+  const auto length = std::ranges::find(all, testgen::Threshold::Category::length, &testgen::Threshold::of);
   ASSERT_NE(length, all.end());
   EXPECT_LE(length->passes, 13 * kSecond);
   EXPECT_GT(length->fails, 13 * kSecond);
@@ -168,12 +168,13 @@ TEST_F(FixedTestResults, AnActionThatNoNodeWasToldIsAGap) {
   plan_.only = {std::string(kSearch)};
   plan_.rounds = 8;
   const Searched searched = tried_with([](const scenario::Scenario&, metrics::Outcome& outcome) {
-    for (metrics::Evidence& fault : outcome.faults)
+    for (metrics::FaultHits& fault : outcome.faults)
       if (fault.kind == "action") fault.hit = 0;
   });
-  EXPECT_THAT(searched.summary.gaps,
-              ::testing::Contains(
-                  ::testing::Field(&record::Gap::item, record::Item{record::Item::Of::action, "resign"})));
+  EXPECT_THAT(
+      searched.summary.gaps,
+      ::testing::Contains(::testing::Field(
+          &record::Gap::item, record::CoverageItem{record::CoverageItem::Category::action, "resign"})));
 }
 
 TEST_F(FixedTestResults, TheSearchVariesAKnobAndTheSmallestRunKeepsItsChoice) {
@@ -204,7 +205,7 @@ TEST_F(FixedTestResults, AMedianThatMissedTheDeadlineIsShown) {
   plan_.only = {"calm"};
   const Searched searched = tried_with([](const scenario::Scenario&, metrics::Outcome& outcome) {
     for (metrics::VersionRecord& version : outcome.versions) {
-      version.end = metrics::End::lost;
+      version.end = metrics::VersionEnd::lost;
       version.committed = kNever;
     }
   });
@@ -215,7 +216,7 @@ TEST_F(FixedTestResults, WrongKeysAreNoPassThoughAClockExcusesThem) {
   plan_.only = {"partition"};
   const Searched searched = tried_with([](const scenario::Scenario& scenario, metrics::Outcome& outcome) {
     if (!has(scenario, "partition")) return;
-    const metrics::Finding undone = {.text = "an old value is back", .flaw = {"trusts-clock"}};
+    const metrics::Finding undone = {.text = "an old value is back", .kind = {"trusts-clock"}};
     add_finding(outcome, "misordered", undone);
     outcome.programs->add(checks::kWarning, undone);
   });

@@ -25,8 +25,8 @@ class PlannedSteps : public Searching {
   static constexpr Duration kLongSilence = 130 * kSecond;  // A patient server misses a peer only after this.
 
   /// `more` continues [nodes].
-  static Subject server_of_size(NodeId nodes, const std::string& more = "") {
-    return subject_of(runner::load_text(fmt::format(R"(cluster.nodes = {}
+  static ProgramUnderTest server_of_size(NodeId nodes, const std::string& more = "") {
+    return program_of(runner::load_text(fmt::format(R"(cluster.nodes = {}
 [nodes]
 command = 'it'
 port = 80
@@ -38,7 +38,8 @@ members = {{ log = 'up (.+)', gone = 'down (.+)' }}
                                         "it", {}));
   }
 
-  static Scenario fixed_test(const std::string& name, const Subject& subject, std::uint64_t seed = 1) {
+  static Scenario fixed_test(const std::string& name, const ProgramUnderTest& subject,
+                             std::uint64_t seed = 1) {
     return scenario_of(test_named(name, subject, seed), subject);
   }
 
@@ -61,7 +62,7 @@ members = {{ log = 'up (.+)', gone = 'down (.+)' }}
 };
 
 TEST_F(PlannedSteps, AllSeedsAreStoppedAtOnceAndComeBack) {
-  plan_ = {.subject = server_of_size(3), .rounds = 0};
+  plan_ = {.program = server_of_size(3), .rounds = 0};
   tried([](const Scenario& scenario) {
     metrics::Outcome outcome = outcome_with(scenario);
     outcome.programs.value().traffic.seeds = {0, 1};
@@ -97,7 +98,7 @@ TEST_F(PlannedSteps, AnOwnerOfVersionsDiesBeforeANodeJoins) {
 }
 
 TEST_F(PlannedSteps, APartitionLastsUntilMembersNoticeItThoughClientsWrite) {
-  plan_ = {.subject = server_of_size(3), .rounds = 0, .only = {"partition"}};
+  plan_ = {.program = server_of_size(3), .rounds = 0, .only = {"partition"}};
   tried([](const Scenario& scenario) {
     metrics::Outcome outcome = outcome_with(scenario);
     outcome.duration = kMinute;
@@ -111,11 +112,12 @@ TEST_F(PlannedSteps, APartitionLastsUntilMembersNoticeItThoughClientsWrite) {
 }
 
 TEST_F(PlannedSteps, APartitionSeparatesMembersAmongSideServices) {
-  const Subject subject =
+  const ProgramUnderTest subject =
       server_of_size(5, "[[nodes.group]]\nnodes = [0, 1, 4]\nmember = false\nread = false\nwrite = false");
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Scenario run = fixed_test("partition", subject, seed);
-    const scenario::Selector side = run.faults.at(0).get<std::vector<scenario::Sides>>("between").at(0).a;
+    const scenario::Selector side =
+        run.faults.at(0).get<std::vector<scenario::PartitionSides>>("between").at(0).a;
     EXPECT_NE(scenario::selects(side, 2), scenario::selects(side, 3)) << seed;
   }
 }
@@ -146,7 +148,7 @@ TEST_F(PlannedSteps, AnActionComesAgainOnAnotherNodeAsSoonAsItsCalmAllows) {
 
 TEST_F(PlannedSteps, OnlyCrashDemandsThatAnOwnerKeepsItsVersions) {
   for (const bool crash : {false, true}) {
-    Subject subject = server_of_size(2, "owned = true");
+    ProgramUnderTest subject = server_of_size(2, "owned = true");
     subject.crash = crash;
     const Scenario run = fixed_test(crash ? "crash" : "quick restart", subject);
     EXPECT_EQ(std::ranges::count(run.expectations, "forgotten == 0", &scenario::Expectation::that),

@@ -16,7 +16,7 @@ bool waives_failover(const std::string& keys) {
           "needs_quorum = '*' }",
       "it.toml", {});
   Written run(it);
-  run.add(history::NodeChange{2 * kSecond, 0, history::NodeChange::What::killed, 1, true});
+  run.add(history::NodeChange{2 * kSecond, 0, history::NodeChange::Type::killed, 1, true});
   run.add(history::OpenFaults{3 * kSecond, {2}});
   return !history::why_waived(it.programs.server.value().invariants.at("leader"), 1, it, run.history())
               .empty();

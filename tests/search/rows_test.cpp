@@ -19,9 +19,9 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-std::vector<search::Test> drawn_rows(const Subject& subject, std::uint64_t count,
-                                     const testgen::Traffic& traffic = {}) {
-  const testgen::Menu menu = menu_of(subject, traffic);
+std::vector<search::Test> drawn_rows(const ProgramUnderTest& subject, std::uint64_t count,
+                                     const testgen::FaultFreeTraffic& traffic = {}) {
+  const testgen::FaultCatalog menu = catalog_of(subject, traffic);
   std::vector<search::Test> rows;
   rows.reserve(count);
   for (std::uint64_t number = 0; number < count; ++number)
@@ -29,8 +29,8 @@ std::vector<search::Test> drawn_rows(const Subject& subject, std::uint64_t count
   return rows;
 }
 
-Subject described(const std::string& keys) {
-  return subject_of(runner::load_text(
+ProgramUnderTest described(const std::string& keys) {
+  return program_of(runner::load_text(
       "[nodes]\ncommand = 'it'\nport = 80\nmembers = { log = 'up (.+)', gone = 'down (.+)' }\n"
       "remove = { run = 'r' }\nactions.poke = { run = 'p' }\n" +
           keys,
@@ -57,8 +57,9 @@ void expect_that_it_heals(const scenario::Scenario& scenario, bool crash) {
 
 TEST(DrawnRows, OfAMaelstromProgramAreValidAndHeal) {
   for (NodeId variant = 0; variant < 6; ++variant) {
-    const Subject subject = {"./node", variant == 5 ? "g-counter" : "broadcast",
-                             variant < 3 ? std::optional(variant + 1) : std::nullopt, variant % 2 == 0};
+    const ProgramUnderTest subject = {"./node", variant == 5 ? "g-counter" : "broadcast",
+                                      variant < 3 ? std::optional(variant + 1) : std::nullopt,
+                                      variant % 2 == 0};
     for (const search::Test& row : drawn_rows(subject, testing::kSlowBuild ? 36 : 150)) {
       expect_that_it_heals(scenario_of(row, subject), subject.crash);
       EXPECT_EQ(row.test.nodes, subject.nodes.value_or(std::max<NodeId>(row.test.nodes, 2)));
@@ -70,7 +71,7 @@ TEST(DrawnRows, OfAMaelstromProgramAreValidAndHeal) {
 TEST(AllRows, LeaveOneNodeOfAGroupThatOthersWaitFor) {
   for (const auto& [written, brokers] :
        {std::pair("0", std::set<NodeId>{0}), {"4", {4}}, {"[0, 1]", {0, 1}}}) {
-    const Subject subject =
+    const ProgramUnderTest subject =
         described(std::string("after = 'broker'\n[[nodes.group]]\nname = 'broker'\nnodes = ") + written +
                   "\n[cluster]\nnodes = 5\n");
     std::vector<search::Test> rows = drawn_rows(subject, 100);
@@ -96,7 +97,7 @@ TEST(DrawnRows, GetWiderTheLongerTheSearchGoesOn) {
   for (const search::Test& row : drawn_rows({"./node", "broadcast"}, 600)) {
     nodes.insert(row.test.nodes);
     writes.insert(row.test.versions);
-    for (const testgen::Step& step : row.test.steps) lengths.insert(step.length().value_or(kSecond));
+    for (const testgen::TestStep& step : row.test.steps) lengths.insert(step.length().value_or(kSecond));
     if (testgen::number_of_run(row.test.seed) == 11) {
       EXPECT_LE(*lengths.rbegin(), 30 * kSecond);
     }
@@ -108,25 +109,25 @@ TEST(DrawnRows, GetWiderTheLongerTheSearchGoesOn) {
 }
 
 TEST(DrawnRows, TakeTheGreatestSeed) {
-  const Subject subject = {"./node", "g-set"};
+  const ProgramUnderTest subject = {"./node", "g-set"};
   EXPECT_NO_THROW(
       scenario_of(test_named(kSearch, subject, testgen::seed_of_run(INT64_MAX, 999'999)), subject));
 }
 
 TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
-  Subject subject = described("write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n");
+  ProgramUnderTest subject = described("write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n");
   subject.crash = true;
   const std::vector<search::Test> rows = drawn_rows(subject, 60, {{7946}, {80, 7946}, 0});
   const std::string all = all_steps_of(rows);
   for (const faults::Kind& kind : faults::kinds())
-    if (!kind.drawings.empty()) {
+    if (!kind.generators.empty()) {
       EXPECT_THAT(all, HasSubstr(fmt::format("kind = \"{}\"", kind.known.declaration.name)));
     }
   for (const char* part : {"\"settle\"", "\"poke\"", "\"remove\"", "\"unreachable\"", "\"one-way\"",
                            "step = ", "address = \"new\"", "state = \"wipe\"", "moment = \"busy\"",
                            "nodes = 0\n", "from = ", "protocol = \"udp\"", "port = 7946"})
     EXPECT_THAT(all, HasSubstr(part));
-  const auto hits_all_nodes = [](const testgen::Step& step) {
+  const auto hits_all_nodes = [](const testgen::TestStep& step) {
     return step.effect == scenario::Effect::stops &&
            step.get<scenario::Selector>("nodes") == scenario::Selector();
   };
@@ -135,13 +136,13 @@ TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
 }
 
 TEST(DrawnRows, OfAServerAreValidAndDelayWhatANodeSentBeforeItsRestart) {
-  const Subject subject = described("");
+  const ProgramUnderTest subject = described("");
   int outlasting = 0;
   for (const search::Test& row : drawn_rows(subject, testing::kSlowBuild ? 40 : 200, {{7946}, {7946}})) {
     EXPECT_NO_THROW(scenario_of(row, subject)) << row.test.seed;
-    for (const testgen::Step& delay : row.test.steps) {
+    for (const testgen::TestStep& delay : row.test.steps) {
       if (!delay.name.starts_with("last words")) continue;
-      const auto is_outlasted = [&](const testgen::Step& down) {
+      const auto is_outlasted = [&](const testgen::TestStep& down) {
         return down.effect == scenario::Effect::stops && down.at() >= delay.at() &&
                down.at() + down.length().value_or(kMinute) <
                    delay.at() + delay.get<DurationModel>("delay").low;
@@ -156,8 +157,9 @@ TEST(DrawnRows, OfAServerAreValidAndDelayWhatANodeSentBeforeItsRestart) {
 TEST(DrawnRows, DestroyFewerThanHalfOfTheNodesAndNeverTheOnlyContact) {
   for (const search::Test& row : drawn_rows(described("env.SEED = '{first}'\n"), 100)) {
     NodeId destroyed = 0;
-    for (const testgen::Step& step : row.test.steps)
-      if (step.drawing != nullptr && step.drawing->place == faults::Drawing::Place::destruction) {
+    for (const testgen::TestStep& step : row.test.steps)
+      if (step.generator != nullptr &&
+          step.generator->place == faults::FaultGenerator::Position::destruction) {
         ++destroyed;
         EXPECT_NE(step.get<scenario::Selector>("nodes"), scenario::Selector::of_nodes({0}));
       }
@@ -167,7 +169,7 @@ TEST(DrawnRows, DestroyFewerThanHalfOfTheNodesAndNeverTheOnlyContact) {
 }
 
 TEST(DrawnRows, LackWhatTheDescriptionLeavesOut) {
-  const Subject subject = described("[search]\nwithout = ['power-off']\ndestroys = 0\n");
+  const ProgramUnderTest subject = described("[search]\nwithout = ['power-off']\ndestroys = 0\n");
   const std::string all = all_steps_of(drawn_rows(subject, 40));
   for (const char* part : {"power-off", "\"leave", "\"death", "wipe"}) EXPECT_THAT(all, Not(HasSubstr(part)));
   EXPECT_THAT(test_named("dead machine", subject, 1).why_not, HasSubstr("\"without\""));
@@ -179,7 +181,7 @@ TEST(DrawnRows, LackWhatTheDescriptionLeavesOut) {
 
 TEST(FixedRows, FitEveryClusterSize) {
   for (const NodeId nodes : {1U, 2U, 3U, 4U, 25U}) {
-    const Subject subject = {"./node", "broadcast", nodes, true};
+    const ProgramUnderTest subject = {"./node", "broadcast", nodes, true};
     for (const search::Test& row : fixed_tests(subject, 1))
       EXPECT_EQ(scenario_of(row, subject).cluster.nodes, nodes);
   }

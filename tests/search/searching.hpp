@@ -15,11 +15,11 @@
 
 namespace hearsay::search {
 
-struct Searched : Trial {
-  record::Record record;
+struct Searched : LocalSearchState {
+  record::SearchRecord record;
   record::Summary summary;
 
-  const record::Example& example(std::size_t failure = 0) const {
+  const record::Reproducer& example(std::size_t failure = 0) const {
     return record.examples.at(failures.at(failure).bug);
   }
   std::uint64_t rounds() const { return record.parts.begin()->second.rounds; }
@@ -28,14 +28,14 @@ struct Searched : Trial {
 class Searching : public ::testing::Test, protected TryListener {
  protected:
   /// `earlier` is what an earlier start has left.
-  Searched tried(ScriptedRunner& runner, record::Record earlier = {}) {
+  Searched tried(ScriptedRunner& runner, record::SearchRecord earlier = {}) {
     record_ = std::move(earlier);
     lines_.clear();
-    Trial trial = try_program(runner, plan_, record_, *this);
-    return {std::move(trial), record_, record::summarize(record_, record::Scope::own_part)};
+    LocalSearchState trial = try_program(runner, plan_, record_, *this);
+    return {std::move(trial), record_, record::summarize(record_, record::SummaryScope::own_part)};
   }
 
-  Searched tried(ScriptedRunner::Script script, record::Record earlier = {}) {
+  Searched tried(ScriptedRunner::Script script, record::SearchRecord earlier = {}) {
     ScriptedRunner runner(std::move(script));
     Searched searched = tried(runner, std::move(earlier));
     started_ = std::move(runner.started);
@@ -45,13 +45,13 @@ class Searching : public ::testing::Test, protected TryListener {
   void recorded(bool has_news) override {
     if (!has_news) return;
     lines_.clear();
-    for (const record::Line& line : record::summarize(record_, record::Scope::own_part).lines)
-      if (line.end != record::Line::End::not_run)
+    for (const record::TestSummary& line : record::summarize(record_, record::SummaryScope::own_part).lines)
+      if (line.end != record::TestSummary::End::not_run)
         lines_.push_back(fmt::format("{} {}: {}", "+x-!"[static_cast<int>(line.end)], line.test, line.text));
   }
 
   TryPlan plan_;
-  record::Record record_;
+  record::SearchRecord record_;
   std::vector<std::string> lines_;
   std::vector<scenario::Scenario> started_;
 };

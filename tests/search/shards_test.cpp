@@ -21,14 +21,14 @@ ScriptedRunner::Script program_number(std::uint64_t number) {
   return [number](const scenario::Scenario& scenario) {
     std::mt19937_64 random(number * 1'000'003 + scenario.seed * 31 + scenario.name.size());
     metrics::Outcome outcome = outcome_with(scenario);
-    metrics::Programs& found = outcome.programs.value();
+    metrics::ProgramResult& found = outcome.programs.value();
     found.work = 1;
-    for (metrics::Evidence& fault : outcome.faults) fault.hit = random() % 4 == 0 ? 0 : 1;
+    for (metrics::FaultHits& fault : outcome.faults) fault.hit = random() % 4 == 0 ? 0 : 1;
     if (random() % 8 == 0)
-      add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash", ""}, .mark = "old"});
+      add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash", ""}, .mark = "old"});
     if (random() % 20 == 0 && number % 2 == 0)
-      add_finding(outcome, "crashes", {.text = "it crashed anew", .flaw = {"crash", ""}, .mark = "new"});
-    if (random() % 6 == 0) found.add("", {.text = "reads go back", .flaw = {"back", ""}});
+      add_finding(outcome, "crashes", {.text = "it crashed anew", .kind = {"crash", ""}, .mark = "new"});
+    if (random() % 6 == 0) found.add("", {.text = "reads go back", .kind = {"back", ""}});
     found.sometimes = {{"often", random() % 2 == 0}, {"rarely", random() % 25 == 0}};
     found.cut_short = !scenario.faults.empty() && random() % 12 == 0;
     return outcome;
@@ -36,12 +36,13 @@ ScriptedRunner::Script program_number(std::uint64_t number) {
 }
 
 /// Lists the verdict, the signatures, the counts, the warnings and the gaps.
-std::multiset<std::string> conclusions_from(const record::Record& search) {
+std::multiset<std::string> conclusions_from(const record::SearchRecord& search) {
   const record::Summary summary = record::summarize(search);
   std::multiset<std::string> all = {
       fmt::format("{} in {}", verdict::to_string(summary.verdict), summary.runs)};
   for (const record::Bug& bug : summary.bugs)
-    all.insert(fmt::format("bug {} {} {}", static_cast<int>(bug.standing), bug.example.signature, bug.runs));
+    all.insert(
+        fmt::format("bug {} {} {}", static_cast<int>(bug.standing), bug.reproducer.signature, bug.runs));
   for (const auto& [item, runs] : summary.counts)
     all.insert(fmt::format("count {} {} {}", static_cast<int>(item.of), item.name, runs));
   for (const record::Gap& gap : summary.gaps) all.insert("gap " + gap.item.name);
@@ -61,8 +62,8 @@ void garble(nlohmann::json& json, bool is_sentence = false) {
 class SplitSearch : public Searching {
  protected:
   SplitSearch() {
-    plan_ = {.subject = {"./node", "broadcast"}, .keeps_going = true};
-    plan_.subject.file.search.known = {{"crash: old", "reported"}, {"crash: mended", "reported"}};
+    plan_ = {.program = {"./node", "broadcast"}, .keeps_going = true};
+    plan_.program.file.search.known = {{"crash: old", "reported"}, {"crash: mended", "reported"}};
   }
 
   /// Returns each file that the shards have saved: one after each interruption, and one in the end.
@@ -70,7 +71,7 @@ class SplitSearch : public Searching {
     std::vector<std::string> saves;
     for (std::uint32_t shard = 1; shard <= shards; ++shard) {
       plan_.shard = Shard{shard, shards};
-      record::Record own = {{.shards = shards}};
+      record::SearchRecord own = {{.shards = shards}};
       for (int start = 0; !own.has_finished(shard); ++start) {
         ScriptedRunner runner(program_number(program));
         if (start < 2) runner.interrupt_after = 1 + random() % 20;
@@ -81,8 +82,8 @@ class SplitSearch : public Searching {
     return saves;
   }
 
-  static record::Record merged(const std::vector<std::string>& saves) {
-    record::Record all = record::parse_record(saves.front(), "part");
+  static record::SearchRecord merged(const std::vector<std::string>& saves) {
+    record::SearchRecord all = record::parse_record(saves.front(), "part");
     for (const std::string& save : saves) record::join(all, record::parse_record(save, "part"));
     return all;
   }
@@ -103,10 +104,10 @@ TEST_F(SplitSearch, EqualsOneMachineInAnyOrderAndWhateverItsSentencesSay) {
     plan_.rounds = rounds;
     std::vector<std::string> saves = saves_of(program, shards, random);
     std::ranges::shuffle(saves, random);
-    const record::Record once = merged(saves);
+    const record::SearchRecord once = merged(saves);
     EXPECT_EQ(conclusions_from(once), conclusions_from(alone.record));
 
-    record::Record twice = once;
+    record::SearchRecord twice = once;
     record::join(twice, merged(saves));
     EXPECT_EQ(record::to_json(twice), record::to_json(once));
 
@@ -126,8 +127,10 @@ TEST_F(SplitSearch, ListsTheTestsThatAnInterruptionHasCutOff) {
   runner.interrupt_after = 3;
   const record::Summary summary = tried(runner).summary;
   EXPECT_EQ(summary.verdict, verdict::Verdict::inconclusive);
-  EXPECT_EQ(std::ranges::count(summary.lines, record::Line::End::passed, &record::Line::end), 2);
-  EXPECT_EQ(std::ranges::count(summary.lines, record::Line::End::not_run, &record::Line::end), 7);
+  EXPECT_EQ(std::ranges::count(summary.lines, record::TestSummary::End::passed, &record::TestSummary::end),
+            2);
+  EXPECT_EQ(std::ranges::count(summary.lines, record::TestSummary::End::not_run, &record::TestSummary::end),
+            7);
   EXPECT_EQ(summary.warning(record::kUnusedEntry), nullptr);
 }
 
@@ -136,12 +139,12 @@ TEST_F(SplitSearch, IsNoPassIfAKnownCrashLeavesNoClusterInAnyRun) {
   const record::Summary summary =
       tried([](const scenario::Scenario& scenario) {
         metrics::Outcome outcome = outcome_with(scenario);
-        add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash", ""}, .mark = "old"});
+        add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash", ""}, .mark = "old"});
         outcome.programs.value().has_fallen = true;
         return outcome;
       }).summary;
   EXPECT_EQ(summary.verdict, verdict::Verdict::inconclusive);
-  EXPECT_THAT(record::counts_of(summary.counts, record::Item::Of::fault), ::testing::IsEmpty());
+  EXPECT_THAT(record::counts_of(summary.counts, record::CoverageItem::Category::fault), ::testing::IsEmpty());
 }
 
 }  // namespace

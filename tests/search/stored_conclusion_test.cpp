@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "compare/standing.hpp"
+#include "compare/relative_result.hpp"
 #include "runner/load.hpp"
 #include "store/store.hpp"
 #include "tests/support/scripted_runner.hpp"
@@ -18,11 +18,11 @@ Value one_among(const std::vector<Value>& values) {
 
 metrics::Finding any_finding() {
   metrics::Finding finding = {
-      .text = "it went wrong", .flaw = {"odd", ""}, .node = one_among<NodeId>({0, 1, kInitiator})};
+      .text = "it went wrong", .kind = {"odd", ""}, .node = one_among<NodeId>({0, 1, kInitiator})};
   finding.mark = one_among<std::string>({"", "one", "two"});
   finding.frame = one_among<std::optional<std::string>>({{}, "main"});
   finding.needs_a_fault = one_among<std::optional<bool>>({{}, true, false});
-  finding.ending = one_among<std::optional<Ending>>({{}, Ending::of_wait(SIGABRT)});
+  finding.exit = one_among<std::optional<ProcessExit>>({{}, ProcessExit::of_wait(SIGABRT)});
   finding.takes_out = one_among<std::optional<NodeId>>({{}, 1});
   finding.scope = {{metrics::Symptom::belief}, {{0}, {1}}, one_among<Tick>({-kSecond, kNever})};
   if (*rc::gen::arbitrary<bool>()) finding.part_of = {"crashes", 1};
@@ -34,13 +34,13 @@ metrics::Outcome any_outcome_of(const scenario::Scenario& scenario) {
   outcome.messages = {};
   for (int left = one_among<int>({0, 1, 3}); left > 0; --left)
     add_finding(outcome, one_among<const char*>({"", "crashes", "reports", "mistaken"}), any_finding());
-  metrics::Programs& programs = outcome.programs.value();
+  metrics::ProgramResult& programs = outcome.programs.value();
   programs.filter_error = one_among<std::string>({"", "the filter failed"});
   programs.unjudged_steps = one_among<std::size_t>({0, 2});
   programs.bounds["the time"] = one_among<std::string>({"", "it never began"});
   programs.inapplicable[one_among<std::string>({"reports", "violations"})] = "nothing reports";
   if (*rc::gen::arbitrary<bool>()) {
-    programs.figures.at(0).erase("mistaken");
+    programs.stats.at(0).erase("mistaken");
     programs.cannot_judge("mistaken", "no node answered");
   }
   return outcome;
@@ -52,8 +52,8 @@ RC_GTEST_PROP(StoredRows, GiveTheSameConclusion, ()) {
       "it.toml", {});
   store::Store store("", {"hearsay", "", "it.toml", "", 1, {{{"seed", "1"}}, {{"seed", "2"}}}},
                      store::Store::InMemory{});
-  report::Comparison measured = {.rows = {}, .has_gate = true};
-  report::Comparison loaded = measured;
+  report::ComparisonResult measured = {.rows = {}, .has_gate = true};
+  report::ComparisonResult loaded = measured;
   for (std::size_t row = 0; row < 2; ++row) {
     const metrics::Outcome outcome = any_outcome_of(scenario);
     store.keep(row, {outcome});

@@ -31,15 +31,15 @@ using ::testing::StartsWith;
 constexpr const char* kMembersByLog = "members = { log = 'up (.+)', gone = 'down (.+)' }\n";
 constexpr const char* kVersionsByLog = "write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n";
 
-Subject server_with(const std::string& keys) {
-  return subject_of(runner::load_text("[nodes]\ncommand = 'new'\nport = 80\n" + keys, "server", {}));
+ProgramUnderTest server_with(const std::string& keys) {
+  return program_of(runner::load_text("[nodes]\ncommand = 'new'\nport = 80\n" + keys, "server", {}));
 }
 
 std::string warning(const std::string& that) {
   return "[[expect]]\nthat = '" + that + "'\nseverity = 'warn'\n";
 }
 
-Subject best_effort() {
+ProgramUnderTest best_effort() {
   return server_with(std::string(kMembersByLog) + kVersionsByLog + warning("missing == 0") +
                      warning("gone == 0"));
 }
@@ -56,7 +56,7 @@ Outcome server_outcome(const Scenario& scenario, std::uint64_t lost = 0) {
   Outcome outcome = outcome_with(scenario, lost);
   outcome.duration = kMinute;
   outcome.messages.sent = outcome.messages.delivered = 100;
-  metrics::Programs& found = outcome.programs.value();
+  metrics::ProgramResult& found = outcome.programs.value();
   for (const char* count : {"false_deaths", "mistaken"}) found.measure(count).add(0);
   for (const char* wait : {"detection", "merge"}) found.measure(wait);
   if (longest_of(scenario, "kill") > 0) found.measure("detection").add(6'150 * kMillisecond);
@@ -68,7 +68,7 @@ class TryServers : public Searching {
  protected:
   TryServers() {
     plan_ = {
-        .subject = server_with(std::string(kMembersByLog) + kVersionsByLog), .time = kHour, .rounds = 11};
+        .program = server_with(std::string(kMembersByLog) + kVersionsByLog), .time = kHour, .rounds = 11};
   }
 };
 
@@ -85,7 +85,7 @@ TEST_F(TryServers, AServerMaySendOnlyBetweenTheFlaps) {
 }
 
 TEST_F(TryServers, AFaultThatNoMemberNoticesLastsLonger) {
-  plan_ = {.subject = server_with(kMembersByLog), .time = kHour, .rounds = 0};
+  plan_ = {.program = server_with(kMembersByLog), .time = kHour, .rounds = 0};
   tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.programs.value()
@@ -121,7 +121,7 @@ TEST_F(TryServers, ASecondStepComesHalfwayToTheDetection) {
 }
 
 TEST_F(TryServers, ARowDoesNotClaimALongerFaultThatHadNoResult) {
-  plan_ = {.subject = server_with(kMembersByLog), .time = kHour, .rounds = 0};
+  plan_ = {.program = server_with(kMembersByLog), .time = kHour, .rounds = 0};
   tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.programs.value().measure("declared_deaths").add(0);
@@ -132,21 +132,21 @@ TEST_F(TryServers, ARowDoesNotClaimALongerFaultThatHadNoResult) {
 }
 
 TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
-  for (Subject subject :
-       {plan_.subject, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})
+  for (ProgramUnderTest subject :
+       {plan_.program, server_with(kMembersByLog), server_with(""), server_with("one_process = true")})
     for (const int variant : {0, 1, 2, 3}) {
       const bool is_one = subject.has_one_process();
       subject.crash = variant % 2 == 1 && !is_one;
       subject.from = variant > 1 && !is_one ? "old" : "";
       subject.nodes = variant == 3 ? std::optional<NodeId>(1) : std::nullopt;
       std::vector<search::Test> all = fixed_tests(subject, 7);
-      const testgen::Menu menu = menu_of(subject, {{80}, {80, 81}});
+      const testgen::FaultCatalog menu = catalog_of(subject, {{80}, {80, 81}});
       for (std::uint64_t round = 0; round < 24; ++round)
         all.push_back(generated_test(subject, menu, testgen::seed_of_run(7, round)));
       for (const search::Test& row : all) {
         EXPECT_NO_THROW(scenario_of(row, subject)) << toml_of(row, subject);
         EXPECT_THAT(toml_of(row, subject), Not(HasSubstr("maelstrom")));
-        const bool kills = std::ranges::count(row.test.steps, "kill", &testgen::Step::kind) > 0;
+        const bool kills = std::ranges::count(row.test.steps, "kill", &testgen::TestStep::kind) > 0;
         EXPECT_FALSE(kills && row.test.versions > 0 && !subject.crash && row.test.is_durable)
             << "only --crash says that versions are stored";
       }
@@ -164,13 +164,13 @@ TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.summary.undecided, IsEmpty());
   EXPECT_THAT(lines_, Contains(StartsWith("- late join: does not apply: the other nodes form no cluster")));
-  plan_.subject = server_with("setup = { run = 'create', on = 'first' }\n");
+  plan_.program = server_with("setup = { run = 'create', on = 'first' }\n");
   tried([](const Scenario& scenario) { return server_outcome(scenario); });
   EXPECT_THAT(lines_, Contains(StartsWith("- late join: does not apply: \"setup\" forms")));
 }
 
 TEST_F(TryServers, AFixedListOfPeersOnlyWarns) {
-  plan_.subject = server_with("env.PEERS = '{peer}'\n");
+  plan_.program = server_with("env.PEERS = '{peer}'\n");
   const Searched trial = tried([](const Scenario& scenario) {
     const bool is_stranger = std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
       return fault.kind == "join" && fault.is("peers", "joined");
@@ -197,7 +197,7 @@ TEST_F(TryServers, ARowThatSpendsItsBudgetIsNoPassAndGapsAreNamed) {
   EXPECT_THAT(gaps,
               ::testing::AllOf(Contains("a partition of 20 minutes: more --runs"),
                                Contains(HasSubstr("\"remove\"")), Not(Contains(HasSubstr("\"members\"")))));
-  EXPECT_GT(coverage.counts.at({record::Item::Of::fault, "partition"}), 0U);
+  EXPECT_GT(coverage.counts.at({record::CoverageItem::Category::fault, "partition"}), 0U);
   EXPECT_THAT(coverage.checks, Contains("who is believed alive"));
 }
 
@@ -233,7 +233,7 @@ TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {
   const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     add_finding(outcome, "false_deaths",
-                {.text = "node 1 declared node 2 dead", .flaw = {"false_deaths", ""}});
+                {.text = "node 1 declared node 2 dead", .kind = {"false_deaths", ""}});
     return outcome;
   });
   EXPECT_FALSE(trial.failures.empty());
@@ -247,7 +247,7 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
   const Searched promised = tried(loses);
   ASSERT_FALSE(promised.failures.empty());
   EXPECT_THAT(promised.example().thresholds, Not(Contains(HasSubstr("Maelstrom"))));
-  plan_.subject = best_effort();
+  plan_.program = best_effort();
   const Searched trial = tried(loses);
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_,
@@ -255,14 +255,14 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
 }
 
 TEST_F(TryServers, KeepsTheExpectationsOnFindingsEachWithItsSeverity) {
-  plan_.subject = server_with(std::string(kMembersByLog) + kVersionsByLog + warning("missing == 0") +
+  plan_.program = server_with(std::string(kMembersByLog) + kVersionsByLog + warning("missing == 0") +
                               warning("crashes == 0") + "[[expect]]\nthat = 'detection <= 1ms'\n");
-  EXPECT_THAT(plan_.subject.left_out, ::testing::ElementsAre("detection <= 1ms"));
+  EXPECT_THAT(plan_.program.left_out, ::testing::ElementsAre("detection <= 1ms"));
   const auto with = [](const char* figure) {
     return [figure](const Scenario& scenario) {
       Outcome outcome = server_outcome(scenario);
       if (scenario.name == "loss")
-        add_finding(outcome, figure, {.text = "it went wrong", .flaw = {"wrong", ""}});
+        add_finding(outcome, figure, {.text = "it went wrong", .kind = {"wrong", ""}});
       return outcome;
     };
   };
@@ -277,7 +277,7 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
     const Searched trial = tried([needed](const Scenario& scenario) {
       Outcome outcome = server_outcome(scenario);
       if (longest_of(scenario, "partition") > 0 && scenario.clients.quiet < needed)
-        add_finding(outcome, "mistaken", {.text = "they stay apart", .flaw = {"never-merges", "try again"}});
+        add_finding(outcome, "mistaken", {.text = "they stay apart", .kind = {"never-merges", "try again"}});
       return outcome;
     });
     EXPECT_EQ(!trial.failures.empty(), needed == kNever);
@@ -293,7 +293,7 @@ TEST_F(TryServers, ARowThatOnlyWarnsAlsoWaitsForASlowServer) {
   tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     if (scenario.name == "turnover" && scenario.clients.quiet < 200 * kSecond)
-      add_finding(outcome, "mistaken", {.text = "it seems alive", .flaw = {"never-seen-dead", "see it"}});
+      add_finding(outcome, "mistaken", {.text = "it seems alive", .kind = {"never-seen-dead", "see it"}});
     return outcome;
   });
   EXPECT_THAT(lines_,
@@ -311,7 +311,7 @@ std::set<std::string> releases_in(Scenario scenario) {
 }
 
 TEST_F(TryServers, AFailureOfTwoReleasesSaysHowEachDoesAlone) {
-  plan_.subject = {.command = "new", .workload = "broadcast", .from = "old"};
+  plan_.program = {.command = "new", .workload = "broadcast", .from = "old"};
   const auto first_failure = [&](auto loses) {
     lines_.clear();
     tried([&](const Scenario& scenario) { return outcome_with(scenario, loses(scenario) ? 1 : 0); });
@@ -330,7 +330,7 @@ TEST_F(TryServers, AFailureOfTwoReleasesSaysHowEachDoesAlone) {
 }
 
 TEST_F(TryServers, ReleasesThatFormNoClusterTogetherFailButOneThatCannotStartIsAnError) {
-  plan_.subject.from = "old";
+  plan_.program.from = "old";
   const auto refusing = [](auto refuses) {
     return [refuses](const Scenario& scenario) {
       if (refuses(releases_in(scenario))) throw CannotRun("the cluster did not form\nits log");
@@ -343,14 +343,14 @@ TEST_F(TryServers, ReleasesThatFormNoClusterTogetherFailButOneThatCannotStartIsA
 }
 
 TEST_F(TryServers, OnlyAKnownServerMustDeliverWithoutFaultsIfLossesWarn) {
-  plan_.subject = best_effort();
+  plan_.program = best_effort();
   EXPECT_TRUE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).failures.empty());
-  plan_.subject.is_known_server = true;
+  plan_.program.is_known_server = true;
   EXPECT_FALSE(tried([](const Scenario& scenario) { return server_outcome(scenario, 1); }).failures.empty());
 }
 
 TEST_F(TryServers, TheSearchOfTwoReleasesMixesUpgradesAndGoesBack) {
-  const Subject subject = {.command = "new", .workload = "broadcast", .from = "old"};
+  const ProgramUnderTest subject = {.command = "new", .workload = "broadcast", .from = "old"};
   std::set<std::string> seen;
   for (std::uint64_t round = 0; round < 33; ++round) {
     const Scenario run = scenario_of(test_named(kSearch, subject, testgen::seed_of_run(1, round)), subject);

@@ -30,7 +30,7 @@ using ::testing::Not;
 
 class Try : public Searching {
  protected:
-  Try() { plan_ = {.subject = {"./node", "broadcast"}, .time = 3'600 * kSecond, .rounds = 33}; }
+  Try() { plan_ = {.program = {"./node", "broadcast"}, .time = 3'600 * kSecond, .rounds = 33}; }
 
   static Duration longest(const Scenario& scenario, const std::string& kind) {
     Duration most = 0;
@@ -42,7 +42,7 @@ class Try : public Searching {
   static Duration quiet_of(const Scenario& scenario) { return scenario.clients.quiet.value_or(kUsualQuiet); }
 
   /// The two durations or numbers of a line "survives … A, fails from B … on".
-  static std::pair<std::string, std::string> bounds_in(const record::Example& failure,
+  static std::pair<std::string, std::string> bounds_in(const record::Reproducer& failure,
                                                        const std::string& begin) {
     for (const std::string& line : failure.thresholds) {
       if (!line.starts_with(begin)) continue;
@@ -56,7 +56,7 @@ class Try : public Searching {
 
 TEST_F(Try, AShardMakesItsOwnRunsOfTheSearchAndGoesOnAfterEarlierOnes) {
   plan_.shard = Shard{2, 3};
-  record::Record earlier;
+  record::SearchRecord earlier;
   earlier.parts[2].rounds = 1;
   plan_.rounds = 4;
   tried([](const Scenario& scenario) { return outcome_with(scenario); }, earlier);
@@ -104,8 +104,8 @@ TEST_F(Try, SaysHowLongAPartitionMustBe) {
     EXPECT_EQ(trial.example().thresholds.back() == "that is no more than Maelstrom can do",
               most < 20 * kSecond);
     EXPECT_GE(failure.waited, 300 * kSecond);
-    const search::Test again = test_named(failure.row.name, plan_.subject, failure.row.test.seed);
-    EXPECT_EQ(toml_of(again, plan_.subject), toml_of(failure.row, plan_.subject))
+    const search::Test again = test_named(failure.test.name, plan_.program, failure.test.test.seed);
+    EXPECT_EQ(toml_of(again, plan_.program), toml_of(failure.test, plan_.program))
         << "the seed repeats the run";
     EXPECT_GE(runner::load_text(failure.smallest.value().toml, "it", {}).clients.quiet, failure.waited);
   }
@@ -119,7 +119,7 @@ TEST_F(Try, SaysHowManyNodesItTakes) {
               ::testing::IsSupersetOf(
                   {"fails without any fault",
                    "survives 5 nodes, fails from 6 nodes on; if it is meant for 5, add --nodes 5"}));
-  plan_.subject.nodes = 3;
+  plan_.program.nodes = 3;
   EXPECT_TRUE(tried(script).failures.empty());
   for (const Scenario& scenario : started_) EXPECT_EQ(scenario.cluster.nodes, 3U);
 }
@@ -186,7 +186,7 @@ TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
   const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     if (scenario.name != "search") return outcome;
-    for (metrics::Evidence& fault : outcome.faults) fault.hit = 0;
+    for (metrics::FaultHits& fault : outcome.faults) fault.hit = 0;
     if (scenario.seed % 4 == 1) throw CannotRun("it needs real time");
     // It would need more time, which the budget does not allow.
     if (scenario.seed % 4 == 2 && quiet_of(scenario) == kUsualQuiet) return outcome_with(scenario, 1);
@@ -231,7 +231,7 @@ TEST_F(Try, AimsAFaultAtRareTrafficAndSaysIfItStillHitsNothing) {
 TEST_F(Try, TellsEachKindOfWarningOnceAndPasses) {
   const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (!scenario.faults.empty()) outcome.programs->add("", {.text = "reads go back", .flaw = {"back", ""}});
+    if (!scenario.faults.empty()) outcome.programs->add("", {.text = "reads go back", .kind = {"back", ""}});
     return outcome;
   });
   EXPECT_TRUE(trial.failures.empty());
@@ -240,7 +240,7 @@ TEST_F(Try, TellsEachKindOfWarningOnceAndPasses) {
 }
 
 TEST_F(Try, TheUsualSearchIsAnAmountOfWork) {
-  plan_ = {plan_.subject};
+  plan_ = {plan_.program};
   const auto rounds_at = [&](std::uint64_t work) {
     return tried([=](const Scenario& scenario) {
              metrics::Outcome outcome = outcome_with(scenario);
@@ -260,7 +260,7 @@ Outcome with_two_bugs(const Scenario& scenario) {
   for (const char* kind : {"pause", "skew"})
     if (std::ranges::count(scenario.faults, kind, &scenario::Fault::kind) > 0 &&
         outcome.programs->findings.empty())
-      add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash", ""}, .mark = kind});
+      add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash", ""}, .mark = kind});
   return outcome;
 }
 
@@ -281,22 +281,22 @@ TEST_F(Try, KeepsGoingAndShrinksEachSignatureOnce) {
 }
 
 TEST_F(Try, GoesOnPastAKnownFailureAndNamesAnEntryThatNeverCame) {
-  plan_.subject.file.search.known = {{"crash: pause", "reported"}, {"crash: old", "mended"}};
+  plan_.program.file.search.known = {{"crash: pause", "reported"}, {"crash: old", "mended"}};
   EXPECT_EQ(tried(with_two_bugs).first_new()->bug.name, "crash: skew");
   EXPECT_THAT(lines_, Contains("! frozen node: known (reported): it crashed"));
-  plan_.subject.file.search.known["crash: skew"] = "reported, too";
+  plan_.program.file.search.known["crash: skew"] = "reported, too";
   EXPECT_EQ(tried(with_two_bugs).first_new(), nullptr);
   EXPECT_THAT(lines_.back(), HasSubstr("no run showed \"crash: old\""));
 }
 
-Subject a_server() {
-  return subject_of(runner::load_text(
+ProgramUnderTest a_server() {
+  return program_of(runner::load_text(
       "[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = 'put {version}' }\nread = { log = 'got (.+)' }",
       "it", {}));
 }
 
 TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
-  plan_ = {.subject = a_server(), .rounds = 90};
+  plan_ = {.program = a_server(), .rounds = 90};
   tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs->traffic.most_named = 0;
@@ -313,7 +313,7 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
 }
 
 TEST_F(Try, RunsAllCheapRowsFirstIfTheServerIsSlow) {
-  plan_ = {.subject = a_server()};
+  plan_ = {.program = a_server()};
   tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs->work = 20'000;
@@ -324,7 +324,7 @@ TEST_F(Try, RunsAllCheapRowsFirstIfTheServerIsSlow) {
 }
 
 TEST_F(Try, RunsOnlyTheChosenTests) {
-  plan_ = {.subject = a_server(), .rounds = 0, .only = {"leave", "loss"}};
+  plan_ = {.program = a_server(), .rounds = 0, .only = {"leave", "loss"}};
   const Searched trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });
   EXPECT_THAT(lines_, ElementsAre(HasSubstr("it ran only to measure"), ::testing::StartsWith("+ loss"),
                                   ::testing::StartsWith("+ leave")));
@@ -339,23 +339,23 @@ TEST_F(Try, RunsOnlyTheChosenTests) {
 }
 
 TEST_F(Try, IsInconclusiveIfAChosenTestDoesNotApply) {
-  plan_ = {.subject = a_server(), .rounds = 0, .only = {"loss"}};
-  plan_.subject.file.search.without = {"drop"};
+  plan_ = {.program = a_server(), .rounds = 0, .only = {"loss"}};
+  plan_.program.file.search.without = {"drop"};
   EXPECT_EQ(tried([](const Scenario& scenario) { return outcome_with(scenario); }).summary.verdict,
             verdict::Verdict::inconclusive);
 }
 
 TEST_F(Try, ConfirmsAFailureOfAShortEndingWithAFullOne) {
-  plan_ = {.subject = a_server(), .rounds = 10};
+  plan_ = {.program = a_server(), .rounds = 10};
   const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    outcome.programs->waits.is_short = scenario.programs.haste.ends_once_settled;
+    outcome.programs->waits.is_short = scenario.programs.shortcuts.ends_once_settled;
     if (outcome.programs->waits.is_short)
-      add_finding(outcome, "crashes", {.text = "too soon", .flaw = {"crash", ""}});
+      add_finding(outcome, "crashes", {.text = "too soon", .kind = {"crash", ""}});
     return outcome;
   });
   EXPECT_TRUE(std::ranges::any_of(
-      started_, [](const Scenario& each) { return each.programs.haste.ends_once_settled; }));
+      started_, [](const Scenario& each) { return each.programs.shortcuts.ends_once_settled; }));
   EXPECT_THAT(trial.failures, IsEmpty());
 }
 

@@ -19,8 +19,8 @@
 namespace hearsay::sim {
 namespace {
 
-constexpr engine::World kWorld = {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
-                                  .least_latency = kMicrosecond};
+constexpr engine::WorldTraits kWorld = {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
+                                        .min_latency = kMicrosecond};
 
 /// Whether the accelerator supports the scenario. If it does, both results must be equal.
 [[nodiscard]] bool takes_and_agrees(const scenario::Scenario& scenario, const std::string& text) {

@@ -33,7 +33,7 @@ TEST(AnyScenarioStatistics, AnythingIsManifold) {
     dropped += outcome.messages.dropped > 0;
     delayed += outcome.messages.delayed > 0;
     crowds += outcome.nodes > 256;
-    for (const metrics::Evidence& fault : outcome.faults) hits[fault.kind] += fault.hit > 0;
+    for (const metrics::FaultHits& fault : outcome.faults) hits[fault.kind] += fault.hit > 0;
   }
   for (const int often : {committed, lost, cut, refused, dropped, delayed}) EXPECT_GT(often, kScenarios / 20);
   for (const auto& [kind, often] : hits) EXPECT_GT(often, kScenarios / 60) << kind;

@@ -44,7 +44,7 @@ std::vector<Scenario> scenarios_to_change() {
 bool remembers(const Scenario& scenario, const Fault& rule) {
   const faults::Kind& kind = faults::kind_of(rule);
   if (kind.on_messages == nullptr) return false;
-  const Key key(scenario.seed, "fault " + rule.name);
+  const RandomKey key(scenario.seed, "fault " + rule.name);
   const auto fault = kind.on_messages({rule, key, scenario.cluster.nodes, scenario.seed});
   return rule.limit.has_value() || fault->remembers();
 }
@@ -62,7 +62,7 @@ struct Overheard {
 
   /// The place of the fault that dropped a message. If none did, the number of faults.
   std::size_t taker(const Event& message) const {
-    return message.fate == kGoesOn ? scenario.faults.size() : std::size_t{message.fate} - 1;
+    return message.fault == kNoFault ? scenario.faults.size() : std::size_t{message.fault} - 1;
   }
   std::size_t find(const std::string& name) const {
     std::size_t place = 0;
@@ -100,7 +100,7 @@ class Comparison {
       ASSERT_EQ(here.to, there.to);
       if (here.at != there.at || (here.copy != 0 && !with_copies)) return;
       hold_taker(here, there);
-      if (here.fate == kGoesOn && there.fate == kGoesOn) hold_traces(here, there);
+      if (here.fault == kNoFault && there.fault == kNoFault) hold_traces(here, there);
       compared_.copies += here.copy != 0 ? 1 : 0;
     });
   }

@@ -69,12 +69,12 @@ TEST(SimInterruption, LeavesABalancedAccountOfWhatWasDone) {
   const scenario::Scenario scenario = testing::written("cluster.nodes = 20000\npublish.versions = 3");
   Impatient observer;
   const metrics::Outcome outcome = run(scenario, observer);
-  const metrics::Messages& messages = outcome.messages;
+  const metrics::MessageCounts& messages = outcome.messages;
   EXPECT_TRUE(outcome.interrupted);
   EXPECT_EQ(messages.sent, messages.delivered + messages.in_flight);
   EXPECT_GT(messages.delivered, 0U);
   EXPECT_LT(messages.sent, 3U * (20'000 * 15 + 3));
-  EXPECT_EQ(outcome.versions.at(0).end, metrics::End::open);
+  EXPECT_EQ(outcome.versions.at(0).end, metrics::VersionEnd::open);
   EXPECT_EQ(observer.last.sent, messages.sent);
   EXPECT_EQ(observer.last.in_flight, messages.in_flight);
 }

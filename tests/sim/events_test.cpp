@@ -43,11 +43,11 @@ TEST(Events, AddUpToTheAccount) {
     std::uint64_t copies = 0;
     for (const Event& event : heard.all) {
       ++counts[event.kind];
-      if (event.kind == Event::Kind::send) dropped += event.fate == kGoesOn ? 0 : 1;
+      if (event.kind == Event::Kind::send) dropped += event.fault == kNoFault ? 0 : 1;
       if (event.kind == Event::Kind::send) copies += event.copy == 0 ? 0 : 1;
       if (event.kind == Event::Kind::deliver) rejected += event.marks == 0 ? 0 : 1;
     }
-    const metrics::Messages& messages = heard.outcome.messages;
+    const metrics::MessageCounts& messages = heard.outcome.messages;
     EXPECT_EQ(counts[Event::Kind::send], messages.sent);
     EXPECT_EQ(counts[Event::Kind::deliver], messages.delivered);
     EXPECT_EQ(counts[Event::Kind::fail], messages.failed);
@@ -80,11 +80,11 @@ TEST(Events, TellEveryLearningAndCommitOfEveryVersion) {
 TEST(Events, OpenAndCloseEachFaultInTurn) {
   std::size_t told = 0;
   for_any_run([&told](const Listener& heard) {
-    std::set<Fate> open;
+    std::set<FaultId> open;
     for (const Event& event : heard.all) {
       if (event.kind != Event::Kind::open && event.kind != Event::Kind::close) continue;
       const bool opens = event.kind == Event::Kind::open;
-      EXPECT_TRUE(opens ? open.insert(event.fate).second : open.erase(event.fate) == 1) << event.at;
+      EXPECT_TRUE(opens ? open.insert(event.fault).second : open.erase(event.fault) == 1) << event.at;
       ++told;
     }
   });

@@ -71,7 +71,8 @@ void expect_costs(const metrics::Outcome& outcome, const Setting& setting) {
   const std::uint64_t of_a_node = std::uint64_t{setting.rounds} * setting.fanout;
   for (const metrics::VersionRecord& version : outcome.versions) {
     ASSERT_EQ(version.sent, version.learnings * of_a_node + setting.fanout) << version.version;
-    ASSERT_EQ(version.end == metrics::End::committed, version.learnings == setting.nodes) << version.version;
+    ASSERT_EQ(version.end == metrics::VersionEnd::committed, version.learnings == setting.nodes)
+        << version.version;
   }
   EXPECT_EQ(outcome.messages.in_flight, 0U);
   EXPECT_EQ(outcome.messages.failed, 0U);
@@ -90,7 +91,7 @@ TEST_P(PushSimStatistics, AgreeWithTheExactLaw) {
   EXPECT_GE(of_commits, kAlpha) << committed << " of " << kVersions << "; the law says " << law.back();
   EXPECT_GE(of_reach, kAlpha);
 
-  const metrics::Evidence& loss = outcome.faults.at(0);
+  const metrics::FaultHits& loss = outcome.faults.at(0);
   EXPECT_EQ(loss.eligible, loss.off ? 0 : outcome.messages.sent);
   EXPECT_EQ(loss.hit, outcome.messages.dropped);
   const double of_loss = two_sided_p_value(loss.hit, outcome.messages.sent, setting.loss);

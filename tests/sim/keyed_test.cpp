@@ -62,7 +62,7 @@ TEST(Keyed, WhatIsSentAnywayIsJudgedAsEver) {
       for_each_in_both(listen_to(cluster(seed) + removed), without,
                        [&](const Event& one, const Event& other) {
                          ASSERT_EQ(one.to, other.to) << removed;
-                         ASSERT_EQ(one.fate, other.fate) << removed;
+                         ASSERT_EQ(one.fault, other.fault) << removed;
                          ASSERT_EQ(one.duration, other.duration) << removed;
                          ++common;
                        });

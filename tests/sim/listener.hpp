@@ -17,7 +17,7 @@ namespace hearsay::sim {
 class Listener final : public engine::Observer, private metrics::EventSink {
  public:
   /// Version, sender, its life, round, index, copy.
-  using Identity = std::tuple<Version, NodeId, Life, Round, std::uint32_t, std::uint32_t>;
+  using Identity = std::tuple<Version, NodeId, Incarnation, Round, std::uint32_t, std::uint32_t>;
 
   std::vector<metrics::Event> all;  // in the order in which they were told
   std::map<Identity, metrics::Event> sent;
@@ -31,7 +31,7 @@ class Listener final : public engine::Observer, private metrics::EventSink {
     using Kind = metrics::Event::Kind;
     all.push_back(event);
     if (event.kind == Kind::send)
-      sent[{event.version, event.from, event.life, event.round, event.index, event.copy}] = event;
+      sent[{event.version, event.from, event.incarnation, event.round, event.index, event.copy}] = event;
     if (event.kind == Kind::up || event.kind == Kind::down) changes.push_back(event);
     late = late || event.at < reached_;
   }

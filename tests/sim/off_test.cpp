@@ -31,9 +31,9 @@ const std::vector<std::string> kOff = {
 void remove_fault(std::size_t place, Listener& from) {
   from.outcome.faults.erase(from.outcome.faults.begin() + static_cast<std::ptrdiff_t>(place));
   for (metrics::VersionRecord& version : from.outcome.versions)
-    for (metrics::Taken& taken : version.taken) taken.fault -= taken.fault > place ? 1 : 0;
+    for (metrics::DroppedMessages& taken : version.dropped) taken.fault -= taken.fault > place ? 1 : 0;
   for (metrics::Event& event : from.all)
-    if (event.fate > place) --event.fate;
+    if (event.fault > place) --event.fault;
 }
 
 TEST(OffFault, ChangesNeitherEventsNorEvidence) {

@@ -50,7 +50,7 @@ std::size_t hits_of_both(const std::string& weak, const std::string& strong, Hit
   return hits;
 }
 
-bool taken_by_the_first(const Event& message) { return message.fate == 1; }
+bool taken_by_the_first(const Event& message) { return message.fault == 1; }
 
 TEST(Paired, WhatIsLostAtALowRateIsLostAtAHigherOne) {
   for (const char* kind : {"drop", "reset"})
@@ -119,7 +119,7 @@ TEST(Paired, AGreaterFanoutOnlyAddsMessages) {
     return [fanout](std::uint64_t seed) { return listen_to_busy(seed, kNone, fanout); };
   };
   hold_pairs(listening(3), listening(4), [](const Event& one, const Event& other) {
-    ASSERT_EQ(one.fate, other.fate);
+    ASSERT_EQ(one.fault, other.fault);
     ASSERT_EQ(one.duration, other.duration);
   });
 }
@@ -129,14 +129,14 @@ TEST(Paired, WhatIsGarbledOrUnansweredAtALowRateIsSoAtAHigherOne) {
     hold_faults(fmt::format("{}\nprobability = \"10%\"", lines),
                 fmt::format("{}\nprobability = \"30%\"", lines), [](const Event& weak, const Event& strong) {
                   ASSERT_EQ(weak.marks & ~strong.marks, 0);
-                  ASSERT_EQ(weak.fate, strong.fate);
+                  ASSERT_EQ(weak.fault, strong.fault);
                   ASSERT_EQ(weak.duration, strong.duration);
                 });
 }
 
 TEST(Paired, WhatIsHeldBackIsHeldBackNoLessByALongerDelayOrMoreOften) {
   const auto no_less = [](const Event& weak, const Event& strong) {
-    ASSERT_EQ(weak.fate, strong.fate);
+    ASSERT_EQ(weak.fault, strong.fault);
     ASSERT_LE(weak.duration, strong.duration);
   };
   hold_faults("kind = \"delay\"\ndelay = \"2ms..4ms\"", "kind = \"delay\"\ndelay = \"2ms..8ms\"", no_less);
@@ -156,7 +156,7 @@ TEST(Paired, WhatIsCopiedAtALowRateIsCopiedAtAHigherOne) {
       const auto there = strong.sent.find(identity);
       ASSERT_NE(there, strong.sent.end());
       ASSERT_EQ(copy.to, there->second.to);
-      ASSERT_EQ(copy.fate, there->second.fate);
+      ASSERT_EQ(copy.fault, there->second.fault);
       ASSERT_EQ(copy.duration, there->second.duration);
       ++copies;
     }

@@ -18,8 +18,8 @@ std::string told(const metrics::Event& event) {
       "{}us {} version {} and {} more, from {} life {} round {} index {} to {} fate {} duration {} copy {} "
       "marks {} left {}",
       event.at, kNames[static_cast<int>(event.kind)], event.version, event.more.size(), event.from,
-      event.life, event.round, event.index, event.to, event.fate, event.duration, event.copy, event.marks,
-      event.left);
+      event.incarnation, event.round, event.index, event.to, event.fault, event.duration, event.copy,
+      event.marks, event.left);
 }
 
 std::string told(const metrics::VersionRecord& version) {
@@ -29,7 +29,7 @@ std::string told(const metrics::VersionRecord& version) {
       version.version, static_cast<int>(version.end), version.published, version.committed, version.required,
       version.holding, version.learnings, version.sent, version.last_learned, version.refused,
       version.coverage.value());
-  for (const metrics::Taken& taken : version.taken)
+  for (const metrics::DroppedMessages& taken : version.dropped)
     line += fmt::format(" fault {} took {}", taken.fault, taken.messages);
   return line;
 }
@@ -42,7 +42,7 @@ metrics::Outcome run_text(const std::string& toml) {
 }
 
 std::string told(const metrics::Outcome& outcome) {
-  const metrics::Messages& messages = outcome.messages;
+  const metrics::MessageCounts& messages = outcome.messages;
   std::string text = fmt::format(
       "duration {}\nunit {}\nsent {} delivered {} dropped {} failed {} in_flight {} delayed {} "
       "duplicated {} rejected {} bytes {}\n",
@@ -50,7 +50,7 @@ std::string told(const metrics::Outcome& outcome) {
       messages.failed, messages.in_flight, messages.delayed, messages.duplicated, messages.rejected,
       messages.bytes);
   for (const metrics::VersionRecord& version : outcome.versions) text += told(version) + '\n';
-  for (const metrics::Evidence& fault : outcome.faults)
+  for (const metrics::FaultHits& fault : outcome.faults)
     text += fmt::format("fault {} eligible {} hit {} off {} opened {} shared {} expected {} times {}\n",
                         fault.name, fault.eligible, fault.hit, fault.off, fault.opened, fault.shared,
                         fault.expected_hits, fmt::join(fault.times, " "));

@@ -16,7 +16,7 @@ class StoreAtOnce : public InAFolder {};
 
 TEST_F(StoreAtOnce, IsFilledAndReadByAnyThread) {
   constexpr std::size_t kRows = 32;
-  Plan plan = three_rows();
+  SweepPlan plan = three_rows();
   plan.rows.clear();
   for (std::size_t row = 0; row < kRows; ++row) plan.rows.push_back(fanout(fmt::to_string(row)));
   Store store(path(), plan);

@@ -30,13 +30,13 @@ class InAFolder : public ::testing::Test {
 };
 
 /// What one row of a store shows.
-inline Measured loaded(Store& store, std::size_t row) { return std::move(store.load({&row, 1}).front()); }
+inline StoredRow loaded(Store& store, std::size_t row) { return std::move(store.load({&row, 1}).front()); }
 
 /// A row of one setting.
 inline Settings fanout(const std::string& value) { return {Setting{"gossip.fanout", value}}; }
 
 /// A plan of three rows.
-inline Plan three_rows() {
+inline SweepPlan three_rows() {
   return {.program = "hearsay 1.0",
           .command = "hearsay sweep it.toml --store it.db",
           .file = "it.toml",
@@ -46,16 +46,16 @@ inline Plan three_rows() {
 }
 
 /// A row with a different value in every field: two runs of two versions, one of them lost, and two faults.
-inline Measured all_kinds(std::uint64_t seed = 7) {
+inline StoredRow all_kinds(std::uint64_t seed = 7) {
   metrics::Outcome outcome;
   outcome.world = "live";
   outcome.seed = seed;
   outcome.runs = 2;
   outcome.nodes = 50;
   outcome.duration = 123'456'789;
-  outcome.unit = metrics::Unit::run;
+  outcome.unit = metrics::SamplingUnit::run;
   for (const std::uint32_t run : {0U, 1U}) {
-    metrics::VersionRecord committed{.run = run, .version = 1, .end = metrics::End::committed};
+    metrics::VersionRecord committed{.run = run, .version = 1, .end = metrics::VersionEnd::committed};
     committed.published = 1'000'000;
     committed.committed = 3'000'001 + run;
     committed.required = committed.holding = 50;
@@ -63,10 +63,10 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
     committed.sent = 753;
     committed.overtaken = 3;
     committed.last_learned = 3'000'001;
-    metrics::VersionRecord lost{.run = run, .version = 2, .end = metrics::End::lost};
+    metrics::VersionRecord lost{.run = run, .version = 2, .end = metrics::VersionEnd::lost};
     lost.published = 2'000'000;
     lost.required = 50;
-    lost.taken = {{0, 31}, {1, 2}};
+    lost.dropped = {{0, 31}, {1, 2}};
     lost.refused = 3 + run;
     lost.down = 4;
     lost.coverage = 0.25;
@@ -76,15 +76,15 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
     outcome.versions.insert(outcome.versions.end(), {committed, lost});
   }
   outcome.messages = {15'030, 10'521, 4'500, 8, 1, 5, 6, 7, 9, 45'090};
-  outcome.facts = {{1.5, std::numeric_limits<double>::infinity()},
-                   {std::numeric_limits<double>::quiet_NaN(), std::numeric_limits<double>::quiet_NaN()}};
+  outcome.run_values = {{1.5, std::numeric_limits<double>::infinity()},
+                        {std::numeric_limits<double>::quiet_NaN(), std::numeric_limits<double>::quiet_NaN()}};
   outcome.phases = {{"warmup", 1, 2, 3, 4}, {"bad wifi", 5, 6, 7, 8}};
-  metrics::Evidence drop{.name = "bad wifi", .kind = "drop", .eligible = 15'030, .hit = 4'500};
+  metrics::FaultHits drop{.name = "bad wifi", .kind = "drop", .eligible = 15'030, .hit = 4'500};
   drop.opened = drop.independent = true;
   drop.expected_hits = 15'030 * 0.3;
   drop.chance = 0.3;
   drop.units = {4'000, 300, 150, 50};
-  metrics::Evidence kill{.name = "crash", .kind = "kill", .eligible = 3, .hit = 2};
+  metrics::FaultHits kill{.name = "crash", .kind = "kill", .eligible = 3, .hit = 2};
   kill.on_nodes = kill.off = kill.shared = true;
   kill.times = {4'000'000, 4'000'000, 5'000'000};
   kill.instants = 4;
@@ -93,14 +93,14 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
   outcome.served = {.apart = {{1, "k1", 70, {4, 2}, 3}, {1, "k2", 80, {9}, 5}},
                     .staleness = {.p50 = 40, .p99 = 50, .max = kNever},
                     .beaten = 2};
-  outcome.programs = metrics::Programs{
+  outcome.programs = metrics::ProgramResult{
       .findings = {{0, "version 1 is gone", {"not-kept", "keep it"}, 1, kInitiator, kNever, {}, "gone"},
                    {0, "node 4 ended", {"crashes", "keep running"}, 0, 4, 60, {}, "crashes"},
                    {1, "node 3 lacks 2", {"not-retried", "send it again"}, 2, 3, 61, {}, "missing"},
                    {1, "reads go backwards", {"reads-go-back", "keep it"}, 0, 2, 62},
                    {1, "of a later check", {"new", "mend it"}, 0, 1, 20, {}, "unknown to this release"}},
-      .figures = {{{"detection", {2, 12, 5, 7, 1, 3}}, {"merge", {1, 0, kNever, kNever}}},
-                  {{"merge", {}}, {"unknown to this release", {1, 1, 1, 1}}}},
+      .stats = {{{"detection", {2, 12, 5, 7, 1, 3}}, {"merge", {1, 0, kNever, kNever}}},
+                {{"merge", {}}, {"unknown to this release", {1, 1, 1, 1}}}},
       .unanswered = 6,
       .busy = true,
       .repeats = "a second run was the same",

@@ -17,7 +17,7 @@ using metrics::Outcome;
 // reminder that the store must keep the field. The store leaves out what foreign clients did, and what
 // versions carried. It also leaves out how a late machine may have changed recovery and messages, since the
 // facts include this. A stored row is never merged with other runs.
-auto parts(const metrics::Taken& taken) {
+auto parts(const metrics::DroppedMessages& taken) {
   const auto& [fault, messages] = taken;
   return std::tuple(fault, messages);
 }
@@ -31,19 +31,19 @@ auto parts(const metrics::VersionRecord& record) {
   static_cast<void>(sure);
   static_cast<void>(down_nodes);
   std::vector<decltype(parts(taken[0]))> by_fault;
-  for (const metrics::Taken& each : taken) by_fault.push_back(parts(each));
+  for (const metrics::DroppedMessages& each : taken) by_fault.push_back(parts(each));
   return std::tuple(run, version, end, published, committed, required, holding, learnings, sent, last_learned,
                     by_fault, refused, down, overtaken, earliest, latest, unsure, coverage, returned, kills);
 }
 
-auto parts(const metrics::Messages& messages) {
+auto parts(const metrics::MessageCounts& messages) {
   const auto& [sent, delivered, dropped, failed, in_flight, duplicated, delayed, rejected, foreign, bytes] =
       messages;
   return std::tuple(sent, delivered, dropped, failed, in_flight, duplicated, delayed, rejected, foreign,
                     bytes);
 }
 
-auto parts(const metrics::Evidence& fault) {
+auto parts(const metrics::FaultHits& fault) {
   const auto& [name, kind, eligible, hit, added, on_nodes, off, opened, shared, expected_hits, chance,
                independent, times, instants, units, victims, began] = fault;
   const auto& [datagrams, packets, requests, responses] = units;
@@ -53,7 +53,7 @@ auto parts(const metrics::Evidence& fault) {
 }
 
 /// As bits, since NaN equals nothing.
-auto parts(const metrics::Fact& fact) {
+auto parts(const metrics::RunValue& fact) {
   const auto& [least, greatest, seen] = fact;
   static_cast<void>(seen);
   return std::tuple(std::bit_cast<std::uint64_t>(least), std::bit_cast<std::uint64_t>(greatest));
@@ -70,19 +70,19 @@ auto parts(const std::optional<metrics::Recovery>& recovery) {
   return std::tuple(longest, unhealed);
 }
 
-auto parts(const std::optional<metrics::Lag>& lag) {
-  const auto& [p50, p99, max] = lag.value_or(metrics::Lag{-1, 0, 0});
+auto parts(const std::optional<metrics::DurationQuantiles>& lag) {
+  const auto& [p50, p99, max] = lag.value_or(metrics::DurationQuantiles{-1, 0, 0});
   return std::tuple(p50, p99, max);
 }
 
-auto parts(const metrics::Apart& apart) {
+auto parts(const metrics::DivergentKey& apart) {
   const auto& [run, key, since, behind, newest] = apart;
   return std::tuple(run, key, since, behind, newest);
 }
 
 auto parts(const metrics::Finding& finding) {
-  return std::tuple(finding.run, finding.text, finding.flaw.kind, finding.flaw.should, finding.version,
-                    finding.node, finding.at, finding.figure);
+  return std::tuple(finding.run, finding.text, finding.kind.name, finding.kind.should, finding.version,
+                    finding.node, finding.at, finding.metric);
 }
 
 template <typename Record>
@@ -92,17 +92,17 @@ auto parts(const std::vector<Record>& records) {
   return all;
 }
 
-auto parts(const std::optional<metrics::Served>& served) {
-  const auto& [apart, staleness, late, beaten] = served.value_or(metrics::Served{});
+auto parts(const std::optional<metrics::ServedValues>& served) {
+  const auto& [apart, staleness, late, beaten] = served.value_or(metrics::ServedValues{});
   static_cast<void>(late);
   return std::tuple(served.has_value(), parts(apart), staleness.p50, staleness.p99, staleness.max, beaten);
 }
 
-auto parts(const std::optional<metrics::Programs>& programs) {
+auto parts(const std::optional<metrics::ProgramResult>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
                precision, maelstrom, unjudged, inapplicable, worst_cases, redefined, traffic, builds, phrases,
                stack, filter_error, healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes,
-               journal, bounds] = programs.value_or(metrics::Programs{});
+               journal, bounds] = programs.value_or(metrics::ProgramResult{});
   static_cast<void>(std::tie(unjudged, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,
@@ -110,7 +110,7 @@ auto parts(const std::optional<metrics::Programs>& programs) {
                     std::tuple(operations, answered, messages, stable, stale, lost, median, p95, p99, max));
 }
 
-void expect_same(const Measured& a, const Measured& b) {
+void expect_same(const StoredRow& a, const StoredRow& b) {
   const auto& [world, seed, runs, added, nodes, duration, interrupted, unit, sequential, versions, foreign,
                meddled, near_windows, messages, phases, faults, recovery, served, programs, facts,
                trace_digest, learned_digest, lag, restarted, clock] = a.outcome;
@@ -129,7 +129,7 @@ void expect_same(const Measured& a, const Measured& b) {
   EXPECT_EQ(parts(served), parts(b.outcome.served));
   EXPECT_EQ(parts(lag), parts(b.outcome.lag));
   EXPECT_EQ(clock.has_value(), b.outcome.clock.has_value());
-  EXPECT_EQ(parts(facts), parts(b.outcome.facts));
+  EXPECT_EQ(parts(facts), parts(b.outcome.run_values));
   EXPECT_EQ(parts(programs), parts(b.outcome.programs));
   EXPECT_EQ(a.theory, b.theory);
   EXPECT_EQ(a.origin, b.origin);
@@ -145,15 +145,15 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 
 // Otherwise this build could not read a store that another build has filled.
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
-  Measured measured = all_kinds();
-  measured.origin.method = metrics::Method::fifth;
+  StoredRow measured = all_kinds();
+  measured.origin.method = metrics::MeasurementMethod::fifth;
   Store(path(), three_rows()).keep(0, measured);
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
             "1049283960a588f9cc9a8ccb30bca6ae");
 }
 
 TEST_F(Rows, MayLackWhatNotEveryRunHas) {
-  Measured bare = all_kinds();
+  StoredRow bare = all_kinds();
   bare.theory.reset();
   bare.outcome.recovery.reset();
   bare.outcome.trace_digest.reset();
@@ -161,7 +161,7 @@ TEST_F(Rows, MayLackWhatNotEveryRunHas) {
   bare.outcome.programs.reset();
   bare.outcome.phases.clear();
   bare.outcome.faults.clear();
-  for (metrics::VersionRecord& version : bare.outcome.versions) version.taken.clear();
+  for (metrics::VersionRecord& version : bare.outcome.versions) version.dropped.clear();
   Store store(path(), three_rows());
   store.keep(0, bare);
   expect_same(loaded(store, 0), bare);

@@ -35,7 +35,7 @@ class Stores : public InAFolder {
     loaded(store, 1);
   }
 
-  std::string refusal(const Plan& plan) const {
+  std::string refusal(const SweepPlan& plan) const {
     return refusal([&] { Store(path(), plan); });
   }
 
@@ -66,7 +66,7 @@ TEST_F(Stores, GoOnWithWhatTheyHave) {
 // If the store or the scenario was moved, the command to continue must use the new names.
 TEST_F(Stores, HaveTheNamesOfTheLastSweep) {
   fill();
-  Plan plan = three_rows();
+  SweepPlan plan = three_rows();
   plan.command = "hearsay sweep that.toml --store that.db";
   plan.file = "that.toml";
   EXPECT_EQ(Store(path(), plan).plan().command, plan.command);
@@ -91,7 +91,7 @@ TEST_F(Stores, AnEmptyFileBecomesOne) {
 
 TEST_F(Stores, GetRoomForMoreRows) {
   fill();
-  Plan plan = three_rows();
+  SweepPlan plan = three_rows();
   plan.rows.insert(plan.rows.begin(), fanout("1"));
   Store store(path(), plan);
   EXPECT_EQ(store.finished(), 1);
@@ -104,10 +104,10 @@ TEST_F(Stores, GetRoomForMoreRows) {
 
 TEST_F(Stores, GoOnUnderAnotherProgram) {
   fill();
-  Plan plan = three_rows();
+  SweepPlan plan = three_rows();
   plan.program = "hearsay 2.0";
   plan.rows.push_back(fanout("5"));
-  Measured newer = all_kinds();
+  StoredRow newer = all_kinds();
   newer.origin.program = plan.program;
   Store(path(), plan).keep(3, newer);
   EXPECT_THAT(Store(path()).origins(), ::testing::ElementsAre(all_kinds().origin, newer.origin));
@@ -115,20 +115,20 @@ TEST_F(Stores, GoOnUnderAnotherProgram) {
 
 TEST_F(Stores, OfAnotherSweepAreRefused) {
   fill();
-  const auto with = [](const std::function<void(Plan&)>& change) {
-    Plan plan = three_rows();
+  const auto with = [](const std::function<void(SweepPlan&)>& change) {
+    SweepPlan plan = three_rows();
     change(plan);
     return plan;
   };
   EXPECT_THAT(
-      refusal(with([](Plan& plan) { plan.scenario = "name = \"it\"\nseed = 8\n"; })),
+      refusal(with([](SweepPlan& plan) { plan.scenario = "name = \"it\"\nseed = 8\n"; })),
       AllOf(HasSubstr("it.db is the store of another sweep: its scenario has `seed = 7` where this one has "
                       "`seed = 8`"),
             HasSubstr("use another --store, or the options that the sweep started with")));
-  EXPECT_THAT(refusal(with([](Plan& plan) { plan.scenario = "name = \"it\"\n"; })),
+  EXPECT_THAT(refusal(with([](SweepPlan& plan) { plan.scenario = "name = \"it\"\n"; })),
               HasSubstr("one has nothing"));
-  EXPECT_THAT(refusal(with([](Plan& plan) { plan.repeat = 3; })), HasSubstr("have --repeat 2, not 3"));
-  EXPECT_THAT(refusal(with([](Plan& plan) { plan.rows.pop_back(); })),
+  EXPECT_THAT(refusal(with([](SweepPlan& plan) { plan.repeat = 3; })), HasSubstr("have --repeat 2, not 3"));
+  EXPECT_THAT(refusal(with([](SweepPlan& plan) { plan.rows.pop_back(); })),
               HasSubstr("it has the row gossip.fanout=4, which this grid does not have"));
   EXPECT_EQ(Store(path()).finished(), 1);
 }

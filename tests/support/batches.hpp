@@ -4,14 +4,14 @@
 
 #include <vector>
 
-#include "base/batch.hpp"
+#include "base/message_batch.hpp"
 
 namespace hearsay::testing {
 
 /// Who sends, in which life and when.
 struct Sender {
   NodeId from = 0;
-  Life life = 0;
+  Incarnation life = 0;
   Tick at = 0;
 };
 
@@ -20,20 +20,20 @@ struct Common {
   std::uint32_t fanout = 1;
   Version version = 1;
   Round round = 1;
-  Content what = 0;
+  ContentId what = 0;
 };
 
 /// First the first message of each sender, then the second of each, and so on.
-inline Batch batch_of(const std::vector<Sender>& senders, const Common& common) {
+inline MessageBatch batch_of(const std::vector<Sender>& senders, const Common& common) {
   std::vector<NodeId> from;
-  std::vector<Life> life;
+  std::vector<Incarnation> life;
   std::vector<Tick> at;
   for (const Sender& sender : senders) {
     from.push_back(sender.from);
     life.push_back(sender.life);
     at.push_back(sender.at);
   }
-  Batch batch;
+  MessageBatch batch;
   batch.start(common.what, common.version, common.round, common.fanout, from, life, at);
   return batch;
 }

@@ -18,29 +18,29 @@ class ScriptedRunner final : public runner::Runner {
  public:
   using Script = std::function<metrics::Outcome(const scenario::Scenario& scenario)>;
 
-  /// This script may recall the lessons of a search.
+  /// This script may recall the hints of a search.
   using LearningScript =
-      std::function<metrics::Outcome(const scenario::Scenario& scenario, metrics::Memory& memory)>;
+      std::function<metrics::Outcome(const scenario::Scenario& scenario, metrics::HintSource& memory)>;
 
   explicit ScriptedRunner(LearningScript script) : script_(std::move(script)) {}
   explicit ScriptedRunner(Script script)
-      : script_([own = std::move(script)](const scenario::Scenario& scenario, metrics::Memory&) {
+      : script_([own = std::move(script)](const scenario::Scenario& scenario, metrics::HintSource&) {
           return own(scenario);
         }) {}
 
-  runner::Runs run(const runner::Job& job, runner::Watch& watch) override {
+  runner::Runs run(const runner::Job& job, runner::RunWatcher& watch) override {
     if (interrupted()) return {};
     return runner::run_all(job.scenario, job.runs, 1, one_run(), watch);
   }
 
-  void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::Take& take,
-                runner::Watch& watch) override {
+  void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::RunsCallback& take,
+                runner::RunWatcher& watch) override {
     for (std::size_t i = 0; i < scenarios.size() && !interrupted() && !watch.interrupted(); ++i)
       if (!take(i, watch.skips(i) ? runner::Runs() : run({scenarios[i]}, watch))) return;
   }
 
   void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
-                const runner::Keep& keep, runner::RowWatch& watch) override {
+                const runner::OutcomeCallback& keep, runner::RowWatch& watch) override {
     if (const auto thrown = runner::run_rows(rows, runs, 1, one_run(), keep, watch))
       std::rethrow_exception(thrown);
   }
@@ -55,7 +55,7 @@ class ScriptedRunner final : public runner::Runner {
     return [this](const scenario::Scenario& scenario, engine::Observer& observer) {
       started.push_back(scenario);
       metrics::Outcome outcome = script_(scenario, observer);
-      outcome.facts = verdict::facts_of(scenario, outcome);
+      outcome.run_values = verdict::run_values_of(scenario, outcome);
       return outcome;
     };
   }
@@ -75,14 +75,14 @@ inline metrics::Outcome outcome_with(const scenario::Scenario& scenario, std::ui
   outcome.world = scenario.world;
   outcome.seed = scenario.seed;
   outcome.nodes = scenario.cluster.nodes;
-  outcome.unit = metrics::Unit::run;
+  outcome.unit = metrics::SamplingUnit::run;
   outcome.messages.sent = outcome.messages.delivered = 10 * scenario.publish.versions;
-  metrics::Programs& programs = outcome.programs.emplace();
+  metrics::ProgramResult& programs = outcome.programs.emplace();
   programs.work = 1'000;
   for (Version version = 1; static_cast<std::uint64_t>(version) <= scenario.publish.versions; ++version) {
     const bool is_lost = static_cast<std::uint64_t>(version) <= lost;
     outcome.versions.push_back({.version = version,
-                                .end = is_lost ? metrics::End::lost : metrics::End::committed,
+                                .end = is_lost ? metrics::VersionEnd::lost : metrics::VersionEnd::committed,
                                 .committed = is_lost ? kNever : 5 * kMillisecond,
                                 .required = outcome.nodes,
                                 .holding = outcome.nodes - (is_lost ? 1 : 0),
@@ -90,7 +90,7 @@ inline metrics::Outcome outcome_with(const scenario::Scenario& scenario, std::ui
     if (!is_lost) continue;
     ++programs.lacking;
     programs.add("missing",
-                 {.text = "node 0 lacks a version", .flaw = {"lacks", ""}, .version = version, .node = 0});
+                 {.text = "node 0 lacks a version", .kind = {"lacks", ""}, .version = version, .node = 0});
   }
   for (const char* figure : {"gone", "missing", "crashes", "read_only"})
     programs.measure(figure).add(static_cast<std::int64_t>(programs.count_of(figure)));

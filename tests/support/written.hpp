@@ -11,8 +11,8 @@
 namespace hearsay::testing {
 
 /// All fault kinds and protocols of this build.
-inline scenario::Known all_known() {
-  scenario::Known known;
+inline scenario::Registry all_known() {
+  scenario::Registry known;
   for (const faults::Kind& kind : faults::kinds()) known.faults.push_back(kind.known);
   for (const protocol::Kind& protocol : protocol::protocols())
     known.protocols.push_back(protocol.declaration);

@@ -41,8 +41,8 @@ class FailsIf final : public Oracle {
   std::function<bool(const TestCase&)> fails_;
 };
 
-const Step* step_named(const TestCase& test, const std::string& name) {
-  const auto found = std::ranges::find(test.steps, name, &Step::name);
+const TestStep* step_named(const TestCase& test, const std::string& name) {
+  const auto found = std::ranges::find(test.steps, name, &TestStep::name);
   return found == test.steps.end() ? nullptr : &*found;
 }
 
@@ -63,7 +63,7 @@ RC_GTEST_PROP(Minimize, ReachesTheThreeStepsThatMatterAmongFortyInFortyRuns, ())
   const std::array kinds = {"pause", "kill", "stop", "partition", "drop",
                             "delay", "skew", "hold", "reset",     "slow"};
   const auto variety = *rc::gen::resize(100, rc::gen::inRange<std::size_t>(1, kinds.size() + 1));
-  for (Step& step : test.steps)
+  for (TestStep& step : test.steps)
     step.kind = kinds.at(*rc::gen::resize(100, rc::gen::inRange<std::size_t>(0, variety)));
   RC_ASSERT(minimize(test, oracle, {.is_expensive = true}).test.steps.size() == 3U);
   RC_ASSERT(oracle.runs_until.at(3) <= 40U);
@@ -78,7 +78,7 @@ TEST(Minimize, NeverMovesADeathToTheOnlyBroker) {
   TestCase test = {.nodes = 3, .steps = {step_of("death", "kill", "nodes = { count = 1 }", kSecond)}};
   while (deaths_in(test).contains(0)) ++test.seed;
   FailsIf oracle([](const TestCase& smaller) { return !smaller.steps.empty(); });
-  const Minimal found =
+  const MinimalTestCase found =
       minimize(test, oracle, {.is_expensive = true, .needs_all_nodes = true, .program = file.programs});
   EXPECT_THAT(deaths_in(found.test), ::testing::ElementsAre(1));
 }
@@ -106,11 +106,11 @@ TEST(Minimize, MakesNodesAndParametersMilderButNotTheQuietTime) {
   test.steps.push_back(step_of("off", "power-off", "nodes = '*'\nstate = 'wipe'", 2 * kMinute, 9 * kSecond));
   test.quiet = 5 * kMinute;
   FailsIf oracle([](const TestCase& each) {
-    const Step* const cut = step_named(each, "cut");
+    const TestStep* const cut = step_named(each, "cut");
     return cut != nullptr && cut->length() > 15 * kSecond && step_named(each, "off") != nullptr &&
            each.nodes >= 3;
   });
-  const Minimal found = minimize(test, oracle, {.is_expensive = true});
+  const MinimalTestCase found = minimize(test, oracle, {.is_expensive = true});
   EXPECT_EQ(found.test.nodes, 3U);
   ASSERT_EQ(found.test.steps.size(), 2U);
   EXPECT_LE(found.test.steps[0].length(), 19 * kSecond);
@@ -130,9 +130,9 @@ TEST(Minimize, GivesTheThresholdsOfTheSmallestRun) {
     return !each.steps.empty() && each.nodes >= 2 &&
            each.steps[0].length() >= (each.nodes == 2 ? 4 * kSecond : 20 * kSecond);
   });
-  const Minimal found = minimize(test, oracle, {.is_expensive = true});
+  const MinimalTestCase found = minimize(test, oracle, {.is_expensive = true});
   ASSERT_EQ(found.test.nodes, 2U);
-  const auto length = std::ranges::find(found.thresholds, Threshold::Of::length, &Threshold::of);
+  const auto length = std::ranges::find(found.thresholds, Threshold::Category::length, &Threshold::of);
   ASSERT_NE(length, found.thresholds.end());
   EXPECT_EQ(length->passes, 3 * kSecond);
   EXPECT_EQ(length->fails, 4 * kSecond);
@@ -148,8 +148,8 @@ TEST(Minimize, FindsThresholdsWithTheNodesThatTheUserHasAskedFor) {
   TestCase test = with_pauses(3);
   test.nodes = 6;
   FailsIf oracle([](const TestCase& each) { return step_named(each, "1") != nullptr; });
-  const Minimal found = minimize(test, oracle, {.is_expensive = true, .keeps_nodes = true});
-  EXPECT_EQ(std::ranges::count(found.thresholds, Threshold::Of::nodes, &Threshold::of), 0);
+  const MinimalTestCase found = minimize(test, oracle, {.is_expensive = true, .keeps_nodes = true});
+  EXPECT_EQ(std::ranges::count(found.thresholds, Threshold::Category::nodes, &Threshold::of), 0);
   EXPECT_EQ(found.test.steps.size(), 1U);
 }
 

@@ -9,22 +9,22 @@
 namespace hearsay::triage {
 namespace {
 
-using metrics::Journal;
+using metrics::RunLog;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 /// Two nodes print a banner as they start.
-Journal with_lines(const std::vector<Journal::Line>& lines) {
-  Journal journal = {
+RunLog with_lines(const std::vector<RunLog::Line>& lines) {
+  RunLog journal = {
       .lines = {{-kSecond, 0, "Ring starts with pid 7"}, {-kSecond, 1, "Ring starts with pid 8"}}};
   journal.lines.insert(journal.lines.end(), lines.begin(), lines.end());
   return journal;
 }
 
-std::vector<std::string> differing(const Journal& failing, const Journal& passing) {
+std::vector<std::string> differing(const RunLog& failing, const RunLog& passing) {
   std::vector<std::string> all;
-  for (const Happened& each :
-       Contrast(failing, 0, kNever).differences({"", std::make_shared<Journal>(passing), kMinute}, 0))
+  for (const LogEvent& each :
+       Contrast(failing, 0, kNever).differences({"", std::make_shared<RunLog>(passing), kMinute}, 0))
     all.push_back(each.sign + each.text);
   return all;
 }
@@ -64,12 +64,12 @@ TEST(Contrast, KeepsTheOrderOfOneInstant) {
 }
 
 TEST(Contrast, TheLastLinesIncludeARestartThatIsLongAgo) {
-  Journal journal = with_lines({{3 * kSecond, 0, "Ring starts with pid 9"}});
-  journal.lives = {{0, -kSecond, -kSecond, 2 * kSecond}, {0, 3 * kSecond}};
+  RunLog journal = with_lines({{3 * kSecond, 0, "Ring starts with pid 9"}});
+  journal.processes = {{0, -kSecond, -kSecond, 2 * kSecond}, {0, 3 * kSecond}};
   for (char letter = 'a'; letter <= 'z'; ++letter)
     journal.lines.push_back({kMinute, 0, fmt::format("step {}", letter)});
   std::vector<std::string> lines;
-  for (const Happened& each : Contrast(journal, -kNever, kNever).last_lines(0)) lines.push_back(each.text);
+  for (const LogEvent& each : Contrast(journal, -kNever, kNever).last_lines(0)) lines.push_back(each.text);
   ASSERT_EQ(lines.size(), 22U);
   EXPECT_EQ(lines[0], "(the node starts again)");
   EXPECT_EQ(lines[1], "Ring starts with pid 9");
@@ -77,19 +77,19 @@ TEST(Contrast, TheLastLinesIncludeARestartThatIsLongAgo) {
 }
 
 TEST(Contrast, FoldsALineThatRepeats) {
-  std::vector<Journal::Line> lines;
+  std::vector<RunLog::Line> lines;
   for (int second = 1; second <= 50; ++second) lines.push_back({second * kSecond, 0, "tries again"});
   EXPECT_THAT(differing(with_lines(lines), with_lines({})),
               ElementsAre("+tries again", "+tries again", "+tries again  (and 47 more like this)"));
 }
 
 TEST(Contrast, ConnectionsDoNotBuryTheLog) {
-  Journal failing = with_lines({{50 * kSecond, 0, "forgets its peer"}});
+  RunLog failing = with_lines({{50 * kSecond, 0, "forgets its peer"}});
   for (int peer = 1; peer <= 40; ++peer)
     failing.messages.push_back({.from = "n0",
                                 .to = fmt::format("n{}", peer),
                                 .sent = peer * kSecond,
-                                .connection = {metrics::Connection::What::resets, true, 80, kMinute}});
+                                .connection = {metrics::Connection::Type::resets, true, 80, kMinute}});
   const std::vector<std::string> lines = differing(failing, with_lines({}));
   ASSERT_EQ(lines.size(), 13U);
   EXPECT_EQ(lines.front(), "+(n0 resets its connection to n1, port 80)");

@@ -1,4 +1,4 @@
-// The story of servers tells only what their programs did.
+// The timeline of servers tells only what their programs did.
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "runner/load.hpp"
-#include "triage/story.hpp"
+#include "triage/failure_timeline.hpp"
 
 namespace hearsay::triage {
 namespace {
@@ -16,9 +16,9 @@ class PacketsInStories : public ::testing::Test {
  protected:
   using Kind = metrics::Event::Kind;
 
-  /// The story of node 1, with these events.
+  /// The timeline of node 1, with these events.
   static std::vector<std::string> story_of(const std::vector<metrics::Event>& events) {
-    Story story;
+    FailureTimeline story;
     for (const metrics::Event& event : events) story.happened(event);
     return story.lines(
         runner::load_text("cluster.nodes = 2\nnodes = { command = 'it', port = 80 }", "it", {}), {.node = 1});
@@ -30,7 +30,7 @@ class PacketsInStories : public ::testing::Test {
             .from = from,
             .to = to,
             .is_packet = true,
-            .connection = {metrics::Connection::What::resets, true, 80, kMinute}};
+            .connection = {metrics::Connection::Type::resets, true, 80, kMinute}};
   }
 
   const metrics::Event death_ = {.at = kSecond, .kind = Kind::down, .to = 1};

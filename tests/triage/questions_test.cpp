@@ -54,7 +54,7 @@ TEST(AskingForTheLimit, RunsAProgramSeldomFarFromTheBreakingPoint) {
     const Setting loss = {"fault.loss.probability", std::to_string(percent) + "%"};
     rows.push_back({{loss}, lossy_program({loss.key + "=" + loss.value})});
   }
-  const report::Limit limit =
+  const report::LimitResult limit =
       compare::search_limit(runner, "fault.loss.probability", rows, {.few_runs = true});
   for (const report::LimitRow& row : limit.rows)
     EXPECT_EQ(row.verdict, std::stoi(row.value) <= 30 ? verdict::Verdict::pass : verdict::Verdict::fail)
@@ -92,13 +92,13 @@ fault = [{ name = "loss", kind = "drop", probability = "10%" },
          { name = "cut", kind = "partition", between = ["6..7", [8]], for = "5s" }]
 expect = [{ that = "messages.sent <= 1000" }])",
                                            "large.toml", {});
-  const Smallest found = shrink(runner, large).value();
+  const ShrinkResult found = shrink(runner, large).value();
   const Scenario small = runner::load_text(found.toml, "small.toml", {});
   EXPECT_EQ(small.cluster.nodes, 2U);
   EXPECT_THAT(scenario::names(small.faults), ElementsAre("cut"));
   EXPECT_EQ(small.expectations.front().that, "messages.sent <= 1000");
-  EXPECT_EQ(found.story.back(), "messages.sent <= 1000 fails: it is 1000000.");
-  const Cause cause = explain(runner, large).value().cause.value();
+  EXPECT_EQ(found.timeline.back(), "messages.sent <= 1000 fails: it is 1000000.");
+  const FailureCause cause = explain(runner, large).value().cause.value();
   EXPECT_THAT(cause.needs, ElementsAre("cut"));
   EXPECT_THAT(cause.spares, ElementsAre("loss"));
 }
@@ -132,12 +132,12 @@ TEST(AskingWhatGotWorse, RunsTheOlderProgramFirstAndGoesOnAfterAnError) {
     if (scenario.programs.command == "./broken") throw CannotRun("it does not start");
     return outcome_with(scenario, scenario.programs.command == "./node" ? 20 : 0);
   });
-  std::vector<compare::Comparison> all;
+  std::vector<compare::CheckJob> all;
   for (const char* older : {"./older", "./broken", "./node"}) {
     all.push_back({.scenario = lossy_program(), .keys = {}, .runs = 50, .against = true});
     all.back().older.emplace(lossy_program()).programs.command = older;
   }
-  const std::vector<compare::Checked> checked = compare::check(runner, all, {});
+  const std::vector<compare::CheckJobResult> checked = compare::check(runner, all, {});
   EXPECT_EQ(checked[0].check.value().verdict, verdict::Verdict::fail);
   EXPECT_THROW(std::rethrow_exception(checked[1].thrown), CannotRun);
   EXPECT_NE(checked[2].check.value().verdict, verdict::Verdict::fail);

@@ -60,9 +60,9 @@ TEST_F(ShrinkTarget, AFailureOfAnotherKindInASmallerClusterDoesNotCount) {
     metrics::Outcome outcome = passing(each);
     if (each.cluster.nodes > 3)
       add_finding(outcome, "forbidden",
-                  {.text = "it went wrong", .flaw = {"forbidden-line"}, .node = 1, .mark = "ERROR too many"});
+                  {.text = "it went wrong", .kind = {"forbidden-line"}, .node = 1, .mark = "ERROR too many"});
     else
-      add_finding(outcome, "crashes", {.text = "it went wrong", .flaw = {"crash"}, .node = 1});
+      add_finding(outcome, "crashes", {.text = "it went wrong", .kind = {"crash"}, .node = 1});
     return outcome;
   });
   EXPECT_EQ(small.cluster.nodes, 4U);
@@ -73,7 +73,7 @@ TEST_F(ShrinkTarget, APanicWithTheSameWordsInAnotherFunctionDoesNotCount) {
     metrics::Outcome outcome = passing(each);
     add_finding(outcome, "crashes",
                 {.text = "it went wrong",
-                 .flaw = {"crash"},
+                 .kind = {"crash"},
                  .node = 1,
                  .mark = "panic: no peer",
                  .frame = each.cluster.nodes > 4 ? "main.spread" : "main.choose"});
@@ -88,10 +88,10 @@ TEST_F(ShrinkTarget, ANewFailureComesBeforeAKnownOneOfTheSameRun) {
       [](const scenario::Scenario& each) {
         metrics::Outcome outcome = passing(each);
         add_finding(outcome, "forbidden",
-                    {.text = "it went wrong", .flaw = {"forbidden-line"}, .node = 0, .mark = "ERROR old"});
+                    {.text = "it went wrong", .kind = {"forbidden-line"}, .node = 0, .mark = "ERROR old"});
         if (has(each, "cut"))
           add_finding(outcome, "forbidden",
-                      {.text = "it went wrong", .flaw = {"forbidden-line"}, .node = 1, .mark = "ERROR new"});
+                      {.text = "it went wrong", .kind = {"forbidden-line"}, .node = 1, .mark = "ERROR new"});
         return outcome;
       });
   EXPECT_THAT(scenario::names(small.faults), ::testing::ElementsAre("cut"));
@@ -101,10 +101,10 @@ TEST_F(ShrinkTarget, ExplainNamesEachFaultThatTheFailureNeeds) {
   ScriptedRunner runner([](const scenario::Scenario& each) {
     metrics::Outcome outcome = passing(each);
     if (has(each, "death") && has(each, "cut"))
-      add_finding(outcome, "mistaken", {.text = "it went wrong", .flaw = {"never-merges"}, .node = 1});
+      add_finding(outcome, "mistaken", {.text = "it went wrong", .kind = {"never-merges"}, .node = 1});
     return outcome;
   });
-  const Cause cause = explain(runner, with_three_faults()).value().cause.value();
+  const FailureCause cause = explain(runner, with_three_faults()).value().cause.value();
   EXPECT_THAT(cause.needs, ::testing::ElementsAre("death", "cut"));
   EXPECT_THAT(cause.spares, ::testing::ElementsAre("copies"));
 }

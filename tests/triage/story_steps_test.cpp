@@ -1,10 +1,10 @@
-// The story of a failure has each step of its run.
+// The timeline of a failure has each step of its run.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "runner/load.hpp"
-#include "triage/story.hpp"
+#include "triage/failure_timeline.hpp"
 
 namespace hearsay::triage {
 namespace {
@@ -13,14 +13,14 @@ TEST(StepsOfAStory, IncludeAnEarlyActionOnAnotherNodeAmongManyLaterEvents) {
   using Kind = metrics::Event::Kind;
   const scenario::Scenario scenario = runner::load_text(
       "[nodes]\ncommand = 'it'\nport = 80\nmembers = { log = 'up (.+)', gone = 'down (.+)' }", "it", {});
-  Story story;
+  FailureTimeline story;
   story.happened({.at = kSecond, .kind = Kind::change, .to = 1, .type = "is told \"rebalance\""});
   for (int second = 5; second < 65; ++second)
     story.happened({.at = second * kSecond,
                     .kind = second % 2 == 0 ? Kind::believes_alive : Kind::believes_dead,
                     .from = 0,
                     .to = 2});
-  EXPECT_THAT(story.lines(scenario, {.node = 0, .at = 70 * kSecond, .figure = "crashes"}),
+  EXPECT_THAT(story.lines(scenario, {.node = 0, .at = 70 * kSecond, .metric = "crashes"}),
               ::testing::Contains(::testing::HasSubstr("rebalance")));
 }
 

@@ -47,7 +47,7 @@ TEST(IntervalOfARate, IsTheOneThatDecidedAPass) {
 
 TEST(RunsForAVerdict, AreWorthMakingOnlyIfTheyCanGiveOne) {
   metrics::Outcome run = outcome_of(20, 0);
-  run.unit = metrics::Unit::run;
+  run.unit = metrics::SamplingUnit::run;
   const scenario::Scenario strict = expecting({"commit_rate >= 99%"});
   EXPECT_GT(runs_for_verdict(strict, run, 1, 1'000), 299U);
   EXPECT_EQ(runs_for_verdict(strict, run, 1, 100), 0U);

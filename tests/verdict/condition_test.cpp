@@ -11,7 +11,7 @@ namespace {
 const Location kWhere{"x.toml", 31, 9};
 
 Condition parse(const std::string& text) {
-  return scenario::parse_condition(text, kWhere, {"bad wifi", "kill-1"}, checks::figures());
+  return scenario::parse_condition(text, kWhere, {"bad wifi", "kill-1"}, checks::metric_specs());
 }
 
 std::string error_of(const std::string& text) {
@@ -25,8 +25,8 @@ std::string error_of(const std::string& text) {
 
 TEST(Condition, CommitRate) {
   const Condition condition = parse("commit_rate >= 99%");
-  EXPECT_EQ(condition.metric, Metric::commit_rate);
-  EXPECT_EQ(condition.comparison, Comparison::at_least);
+  EXPECT_EQ(condition.metric, MetricId::commit_rate);
+  EXPECT_EQ(condition.comparison, CompareOp::at_least);
   EXPECT_EQ(condition.bound, 0.99);
   EXPECT_FALSE(condition.within);
   EXPECT_TRUE(condition.is_rate());
@@ -35,18 +35,18 @@ TEST(Condition, CommitRate) {
 TEST(Condition, CommitRateWithinATime) {
   const Condition condition = parse("commit_rate(within = \"5s\") <= 0.5");
   EXPECT_EQ(condition.within, 5 * kSecond);
-  EXPECT_EQ(condition.comparison, Comparison::at_most);
+  EXPECT_EQ(condition.comparison, CompareOp::at_most);
   EXPECT_EQ(condition.bound, 0.5);
   EXPECT_EQ(parse("commit_rate( within=1.5s )>=1%").within, 1'500'000);
 }
 
 TEST(Condition, WhatNodesServe) {
   const Condition converged = parse("converged");
-  EXPECT_EQ(converged.metric, Metric::converged);
+  EXPECT_EQ(converged.metric, MetricId::converged);
   EXPECT_FALSE(converged.is_rate());
   EXPECT_EQ(error_of("converged >= 1"), "x.toml:31:19: expected nothing more after \"converged\"");
   const Condition staleness = parse("staleness.p99 <= 5s");
-  EXPECT_EQ(staleness.metric, Metric::staleness);
+  EXPECT_EQ(staleness.metric, MetricId::staleness);
   EXPECT_EQ(staleness.field, "p99");
   EXPECT_EQ(staleness.bound, 5'000'000);
   EXPECT_FALSE(staleness.is_rate());
@@ -55,7 +55,7 @@ TEST(Condition, WhatNodesServe) {
 TEST(Condition, LatencyQuantiles) {
   for (const auto& [text, share] : {std::pair{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"p99.9", 0.999}}) {
     const Condition condition = parse(std::string("commit_latency.") + text + " <= 8s");
-    EXPECT_EQ(condition.metric, Metric::commit_latency);
+    EXPECT_EQ(condition.metric, MetricId::commit_latency);
     EXPECT_EQ(condition.field, text);
     EXPECT_EQ(condition.quantile, share);
     EXPECT_EQ(condition.bound, 8'000'000);
@@ -64,12 +64,12 @@ TEST(Condition, LatencyQuantiles) {
 }
 
 TEST(Condition, LatencyExtremesAreFacts) {
-  EXPECT_EQ(parse("commit_latency.max < 250ms").comparison, Comparison::below);
+  EXPECT_EQ(parse("commit_latency.max < 250ms").comparison, CompareOp::below);
   EXPECT_FALSE(parse("commit_latency.min > 0s").is_rate());
 }
 
 TEST(Condition, Facts) {
-  EXPECT_EQ(parse("lost == 0").metric, Metric::lost);
+  EXPECT_EQ(parse("lost == 0").metric, MetricId::lost);
   EXPECT_EQ(parse("  coverage>99.5%  ").bound, 0.995);
   EXPECT_EQ(parse("messages.redundancy <= 14.5").bound, 14.5);
   EXPECT_EQ(parse("messages.in_flight == 0").field, "in_flight");
@@ -84,14 +84,14 @@ TEST(Condition, OnlyRatiosOfMessagesHaveFractions) {
 
 TEST(Condition, Recovery) {
   const Condition condition = parse("recovery <= 1.5s");
-  EXPECT_EQ(condition.metric, Metric::recovery);
+  EXPECT_EQ(condition.metric, MetricId::recovery);
   EXPECT_EQ(condition.bound, 1'500'000);
   EXPECT_FALSE(condition.is_rate());
 }
 
 TEST(Condition, FaultsByNamesWithSpaces) {
   const Condition condition = parse("fault.bad wifi.hit >= 10");
-  EXPECT_EQ(condition.metric, Metric::fault);
+  EXPECT_EQ(condition.metric, MetricId::fault);
   EXPECT_EQ(condition.fault, "bad wifi");
   EXPECT_EQ(condition.field, "hit");
   EXPECT_EQ(condition.bound, 10);

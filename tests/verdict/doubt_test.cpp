@@ -20,7 +20,7 @@ TEST(Doubt, OpenVersionsMayStillBeLost) {
   Outcome outcome = outcome_of(299, 0);
   outcome.versions.emplace_back();
   outcome.interrupted = true;
-  const Judgement judgement =
+  const ScenarioResult judgement =
       judge(expecting({"commit_rate >= 99%", "lost == 0", "commit_rate >= 90%"}), outcome);
   EXPECT_EQ(
       judgement.expectations[0].why,
@@ -34,7 +34,7 @@ TEST(Doubt, OpenVersionsMayStillBeLost) {
 /// In real time: on a machine that is never late, the last of these versions may have committed by 900 ms.
 Outcome late() {
   Outcome outcome = outcome_of(20, 1);
-  outcome.lag = metrics::Lag{.p99 = kSecond, .max = kSecond};
+  outcome.lag = metrics::DurationQuantiles{.p99 = kSecond, .max = kSecond};
   for (metrics::VersionRecord& version : outcome.versions) version.earliest = 900 * kMillisecond;
   return outcome;
 }
@@ -58,7 +58,7 @@ TEST(Doubt, ALateMachineCanOnlyMakeThingsSlower) {
 
 TEST(Doubt, ACommitMayHaveComeLaterOnAMachineThatIsOnTime) {
   Outcome outcome = outcome_of(20, 0);
-  outcome.lag = metrics::Lag{.max = kSecond};
+  outcome.lag = metrics::DurationQuantiles{.max = kSecond};
   outcome.versions.front().latest = outcome.versions.front().published + 20 * kSecond;
   EXPECT_EQ(judge_one("commit_latency.max <= 19s", outcome).verdict, Verdict::inconclusive);
   EXPECT_EQ(judge_one("commit_latency.max <= 21s", outcome).verdict, Verdict::pass);
@@ -66,14 +66,14 @@ TEST(Doubt, ACommitMayHaveComeLaterOnAMachineThatIsOnTime) {
 
 TEST(Doubt, WhatNeverCommittedIsLostOnAnyMachine) {
   Outcome outcome = outcome_of(0, 60);
-  outcome.lag = metrics::Lag{.max = kSecond};
+  outcome.lag = metrics::DurationQuantiles{.max = kSecond};
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome).verdict, Verdict::fail);
   EXPECT_EQ(judge_one("lost == 0", outcome).verdict, Verdict::fail);
 }
 
 TEST(Doubt, AVersionThatMetAFaultWithinTheLagIsNeitherGoodNorBad) {
   Outcome outcome = outcome_of(20, 0);
-  outcome.lag = metrics::Lag{.max = kSecond};
+  outcome.lag = metrics::DurationQuantiles{.max = kSecond};
   EXPECT_EQ(judge_one("lost == 0", outcome).verdict, Verdict::pass);
   outcome.versions.front().latest = kNever;
   outcome.versions.front().sure = 0;
@@ -85,7 +85,7 @@ TEST(Doubt, AVersionThatMetAFaultWithinTheLagIsNeitherGoodNorBad) {
 
 TEST(Doubt, ARateThatALateMachineDecidedTakesNoMoreRunsOfIt) {
   Outcome outcome = outcome_of(9, 11);
-  outcome.lag = metrics::Lag{.max = kSecond};
+  outcome.lag = metrics::DurationQuantiles{.max = kSecond};
   for (metrics::VersionRecord& version : outcome.versions) version.earliest = 100 * kMillisecond;
   EXPECT_THAT(judge_one("commit_latency.p50 <= 1s", outcome).why,
               HasSubstr("the machine was too slow to tell"));
@@ -94,14 +94,14 @@ TEST(Doubt, ARateThatALateMachineDecidedTakesNoMoreRunsOfIt) {
 /// In real time: 1,000 messages were sent, of which a fault took 300.
 Outcome in_real_time() {
   Outcome outcome = with_fault({.name = "split", .kind = "partition", .hit = 300, .opened = true}).second;
-  outcome.lag = metrics::Lag{.max = 350 * kMillisecond};
+  outcome.lag = metrics::DurationQuantiles{.max = 350 * kMillisecond};
   outcome.messages.sent = 1'000;
   outcome.messages.dropped = 300;
   for (metrics::VersionRecord& version : outcome.versions) version.sent = 50;
   return outcome;
 }
 
-Judged judge_split(const std::string& that, const Outcome& outcome) {
+ExpectationResult judge_split(const std::string& that, const Outcome& outcome) {
   scenario::Scenario scenario = with_fault({.name = "split", .kind = "partition"}).first;
   scenario.expectations = expecting({that}).expectations;
   return judge(scenario, outcome).expectations.at(0);
@@ -150,10 +150,10 @@ TEST(Doubt, MessagesOfForeignVersionsDecideNothing) {
 
 TEST(Doubt, WhatForeignClientsSpreadIsNeitherGoodNorBad) {
   Outcome outcome = outcome_of(2, 18);
-  outcome.lag = metrics::Lag{.max = kMillisecond};
-  outcome.meddled = 2;
+  outcome.lag = metrics::DurationQuantiles{.max = kMillisecond};
+  outcome.told_externally = 2;
   for (metrics::VersionRecord& version : outcome.versions)
-    if (version.end == metrics::End::committed) {
+    if (version.end == metrics::VersionEnd::committed) {
       version.latest = kNever;
       version.sure = 0;
     }

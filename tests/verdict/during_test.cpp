@@ -42,12 +42,12 @@ metrics::Outcome thirty() {
   return outcome;
 }
 
-Judged judged_during(const std::string& that) {
+ExpectationResult judged_during(const std::string& that) {
   return judge(during_wifi(that), thirty()).expectations.at(0);
 }
 
 TEST(During, RatesAreOfTheVersionsPublishedInThePhase) {
-  const Judged rate = judged_during("commit_rate >= 99%");
+  const ExpectationResult rate = judged_during("commit_rate >= 99%");
   EXPECT_EQ(rate.during, "wifi");
   EXPECT_THAT(rate.observed, Optional(0.1));
   EXPECT_EQ(rate.verdict, Verdict::fail);
@@ -81,7 +81,7 @@ TEST(During, APhaseThatNoVersionFellIntoDecidesNothing) {
   for (metrics::VersionRecord& version : outcome.versions) version.published = 20 * kSecond;
   for (const std::string that :
        {"commit_rate >= 1%", "lost == 0", "coverage >= 1%", "messages.per_version <= 1"}) {
-    const Judged judged = judge(during_wifi(that), outcome).expectations.at(0);
+    const ExpectationResult judged = judge(during_wifi(that), outcome).expectations.at(0);
     EXPECT_EQ(judged.verdict, Verdict::inconclusive) << that;
     EXPECT_EQ(judged.observed, std::nullopt) << that;
     EXPECT_EQ(judged.why, "no version was published during \"wifi\"");

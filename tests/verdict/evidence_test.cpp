@@ -11,9 +11,9 @@
 namespace hearsay::verdict {
 namespace {
 
-std::string reason(const metrics::Evidence& evidence, Tick at = 0) {
+std::string reason(const metrics::FaultHits& evidence, Tick at = 0) {
   const auto [scenario, outcome] = with_fault(evidence, at);
-  const Judgement judgement = judge(scenario, outcome);
+  const ScenarioResult judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.verdict, judgement.reasons.empty() ? Verdict::pass : Verdict::inconclusive);
   return judgement.reasons.empty() ? "none" : judgement.reasons[0];
 }
@@ -49,18 +49,18 @@ TEST(Judge, OnlyRunsThatWereAskedForShowThatAFaultHit) {
   added.added = 1;
   outcome.seed = 10;
   metrics::merge(outcome, std::move(added));
-  const Judgement judgement = judge(scenario, outcome);
+  const ScenarioResult judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
   EXPECT_EQ(judgement.reasons.at(0),
             "fault \"hiccup\" never hit in seed 10; added runs count only for rates");
 }
 
-Judgement judged(const metrics::Evidence& evidence) {
+ScenarioResult judged(const metrics::FaultHits& evidence) {
   const auto [scenario, outcome] = with_fault(evidence);
   return judge(scenario, outcome);
 }
 
-metrics::Evidence dropping(std::uint64_t eligible, std::uint64_t hit) {
+metrics::FaultHits dropping(std::uint64_t eligible, std::uint64_t hit) {
   return {.name = "wifi",
           .kind = "drop",
           .eligible = eligible,
@@ -73,7 +73,7 @@ metrics::Evidence dropping(std::uint64_t eligible, std::uint64_t hit) {
 
 // 400 of 1,000 at 20 % are 15.8 standard deviations too many.
 TEST(Judge, AFaultFarOffItsChanceIsABug) {
-  const Judgement judgement = judged(dropping(1'000, 400));
+  const ScenarioResult judgement = judged(dropping(1'000, 400));
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
   ASSERT_EQ(judgement.bugs.size(), 1U);
   EXPECT_EQ(
@@ -104,7 +104,7 @@ TEST(Judge, AMismatchIsJudgedOverAllRunsOfAResult) {
 }
 
 TEST(Judge, FaultsWithoutIndependentDrawsAreHeldToNoChance) {
-  metrics::Evidence evidence = dropping(1'000, 400);
+  metrics::FaultHits evidence = dropping(1'000, 400);
   evidence.independent = false;
   EXPECT_TRUE(judged(evidence).bugs.empty());
 }

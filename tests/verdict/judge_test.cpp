@@ -12,7 +12,7 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 TEST(Judge, WithoutExpectationsPasses) {
-  const Judgement judgement = judge(expecting({}), outcome_of(0, 20));
+  const ScenarioResult judgement = judge(expecting({}), outcome_of(0, 20));
   EXPECT_EQ(judgement.verdict, Verdict::pass);
   EXPECT_THAT(judgement.reasons, IsEmpty());
 }
@@ -24,7 +24,7 @@ TEST(Judge, TheWorstExpectationDecides) {
   EXPECT_EQ(judge(expecting({"lost <= 5", "commit_rate >= 50%"}), outcome_of(19, 1)).verdict, Verdict::pass);
 }
 
-Outcome serving(metrics::Served served) {
+Outcome serving(metrics::ServedValues served) {
   Outcome outcome = outcome_of(20, 0);
   outcome.served = std::move(served);
   return outcome;
@@ -32,7 +32,7 @@ Outcome serving(metrics::Served served) {
 
 TEST(Judge, WhatNodesServe) {
   EXPECT_EQ(judge_one("converged", serving({})).verdict, Verdict::pass);
-  const Judged apart =
+  const ExpectationResult apart =
       judge_one("converged",
                 serving({.apart = {{.key = "mode", .since = 2 * kSecond, .behind = {3, 5}, .newest = 9}}}));
   EXPECT_EQ(apart.verdict, Verdict::fail);
@@ -132,21 +132,21 @@ TEST(Judge, AsManyRunsAsItSaysAreEnough) {
 }
 
 TEST(Judge, RatesShowTheObservedAndItsInterval) {
-  const Judged judged = judge_one("commit_rate >= 99%", outcome_of(19, 1));
+  const ExpectationResult judged = judge_one("commit_rate >= 99%", outcome_of(19, 1));
   EXPECT_EQ(judged.observed, 0.95);
   EXPECT_NEAR(judged.interval.value().low, 0.7512672, 1e-7);
   EXPECT_NEAR(judged.interval.value().high, 0.9987349, 1e-7);
 }
 
 TEST(Judge, AQuantileOnALostVersionIsInfinite) {
-  const Judged judged = judge_one("commit_latency.p99 <= 1000h", outcome_of(90, 10));
+  const ExpectationResult judged = judge_one("commit_latency.p99 <= 1000h", outcome_of(90, 10));
   EXPECT_EQ(judged.verdict, Verdict::fail);
   EXPECT_EQ(judged.observed, std::nullopt);
   EXPECT_EQ(judge_one("commit_latency.p50 <= 2s", outcome_of(90, 10)).observed, 1000.0);
 }
 
 TEST(Judge, TheLatestCommitOfALostVersionIsInfinite) {
-  const Judged judged = judge_one("commit_latency.max <= 1000h", outcome_of(99, 1));
+  const ExpectationResult judged = judge_one("commit_latency.max <= 1000h", outcome_of(99, 1));
   EXPECT_EQ(judged.verdict, Verdict::fail);
   EXPECT_EQ(judged.observed, std::nullopt);
   EXPECT_EQ(judged.why, "it is infinite, since a version was lost");
@@ -182,7 +182,7 @@ TEST(Judge, FaultsByTheirEvidence) {
   auto [scenario, outcome] = with_fault({.name = "bad wifi", .kind = "drop", .eligible = 100, .hit = 30});
   scenario.expectations =
       expecting({"fault.bad wifi.hit >= 31", "fault.bad wifi.eligible == 100"}).expectations;
-  const Judgement judgement = judge(scenario, outcome);
+  const ScenarioResult judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::fail);
   EXPECT_EQ(judgement.expectations[1].verdict, Verdict::pass);
 }
@@ -191,7 +191,7 @@ TEST(Judge, AnInterruptionIsInconclusiveAtBest) {
   Outcome outcome = outcome_of(299, 0);
   outcome.versions.emplace_back();
   outcome.interrupted = true;
-  const Judgement judgement = judge(expecting({"lost == 0"}), outcome);
+  const ScenarioResult judgement = judge(expecting({"lost == 0"}), outcome);
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
   EXPECT_THAT(judgement.reasons,
               ElementsAre("interrupted: 1 of 300 published versions could not be checked"));
@@ -200,7 +200,7 @@ TEST(Judge, AnInterruptionIsInconclusiveAtBest) {
 
 TEST(Judge, ARunWithoutVersionsIsInconclusive) {
   for (const auto& texts : std::vector<std::vector<std::string>>{{}, {"messages.sent >= 0"}}) {
-    const Judgement judgement = judge(expecting(texts), outcome_of(0, 0));
+    const ScenarioResult judgement = judge(expecting(texts), outcome_of(0, 0));
     EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
     EXPECT_THAT(judgement.reasons, ElementsAre("nothing was checked: no version was published"));
   }
@@ -208,10 +208,10 @@ TEST(Judge, ARunWithoutVersionsIsInconclusive) {
 
 TEST(Judge, AProgramThatAcknowledgedNothingDoesNotPassButMayFail) {
   Outcome outcome = outcome_of(0, 0);
-  outcome.programs = metrics::Programs{.unanswered = 5};
+  outcome.programs = metrics::ProgramResult{.unanswered = 5};
   outcome.programs->measure("crashes").add(0);
   const scenario::Scenario scenario = expecting({"gone == 0", "missing == 0", "crashes == 0"});
-  const Judgement judgement = judge(scenario, outcome);
+  const ScenarioResult judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
   EXPECT_THAT(judgement.reasons, ElementsAre("nothing was checked: no node acknowledged a write"));
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::inconclusive);
@@ -226,7 +226,7 @@ TEST(Judge, WithNothingSettledNothingIsJudged) {
   outcome.interrupted = true;
   for (const char* that :
        {"commit_rate >= 0%", "commit_latency.p50 <= 1s", "commit_latency.max <= 1s", "coverage > 0"}) {
-    const Judged judged = judge_one(that, outcome);
+    const ExpectationResult judged = judge_one(that, outcome);
     EXPECT_EQ(judged.verdict, Verdict::inconclusive) << that;
     EXPECT_EQ(judged.observed, std::nullopt) << that;
     EXPECT_EQ(judged.why, "no version was committed or lost yet") << that;
@@ -235,12 +235,12 @@ TEST(Judge, WithNothingSettledNothingIsJudged) {
 
 TEST(Judge, WhereVersionsShareTheirLuckEachRunIsOneObservation) {
   Outcome outcome;
-  outcome.unit = metrics::Unit::run;
+  outcome.unit = metrics::SamplingUnit::run;
   outcome.runs = 2;
   for (std::uint32_t run = 0; run < outcome.runs; ++run) add(outcome, 0, 20, run);
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome).verdict, Verdict::fail) << "two runs are enough";
   outcome = outcome_of(1'000, 0);
-  outcome.unit = metrics::Unit::run;
+  outcome.unit = metrics::SamplingUnit::run;
   EXPECT_EQ(judge_one("commit_rate >= 50%", outcome).verdict, Verdict::inconclusive) << "one run is not";
   EXPECT_EQ(judge_one("lost == 0", outcome).verdict, Verdict::pass);
 }
@@ -252,7 +252,7 @@ Outcome runs_that_lost(const std::vector<std::uint64_t>& lost, const scenario::S
     Outcome run = outcome_of(20 - each, each);
     run.seed = 7;
     run.messages.sent = run.messages.delivered = 100 * (20 - each);
-    run.facts = facts_of(scenario, run);
+    run.run_values = run_values_of(scenario, run);
     if (all.versions.empty())
       all = run;
     else
@@ -264,7 +264,7 @@ Outcome runs_that_lost(const std::vector<std::uint64_t>& lost, const scenario::S
 TEST(Judge, CountsAreThoseOfTheWorstRun) {
   const scenario::Scenario scenario =
       expecting({"lost <= 2", "messages.sent >= 1800", "lost == 0", "lost <= 1"});
-  const Judgement judgement = judge(scenario, runs_that_lost({0, 2, 0, 1}, scenario));
+  const ScenarioResult judgement = judge(scenario, runs_that_lost({0, 2, 0, 1}, scenario));
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::pass)
       << "three are lost in all, but no more than two in a run";
   EXPECT_EQ(judgement.expectations[0].why,
@@ -279,7 +279,7 @@ TEST(Judge, RunsThatWereNotAskedForDecideNoFact) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   Outcome outcome = runs_that_lost({0, 3, 0}, scenario);
   outcome.added = 2;
-  const Judged judged = judge(scenario, outcome).expectations.at(0);
+  const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
   EXPECT_EQ(judged.verdict, Verdict::pass);
   EXPECT_EQ(
       judged.why,
@@ -295,7 +295,7 @@ TEST(Judge, WhatOftenFailsInAddedRunsDoesNotHold) {
   for (std::size_t run = 4; run < lost.size(); run += 4) lost[run] = 1;
   Outcome outcome = runs_that_lost(lost, scenario);
   outcome.added = 100;
-  const Judged judged = judge(scenario, outcome).expectations.at(0);
+  const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
   EXPECT_EQ(judged.verdict, Verdict::fail);
   EXPECT_EQ(judged.why, "it is 0 (seed 7); of the 100 runs that were added to decide rates, 25 fail this");
 }
@@ -346,8 +346,8 @@ RC_GTEST_PROP(Judge, OneMoreCommitNeverWorsensALowerBound, ()) {
   const auto versions = *rc::gen::inRange<std::uint64_t>(1, 200);
   const auto committed = *rc::gen::inRange<std::uint64_t>(0, versions);
   const std::string that = "commit_rate >= " + std::to_string(*rc::gen::inRange(0, 100)) + "%";
-  const Judged before = judge_one(that, outcome_of(committed, versions - committed));
-  const Judged after = judge_one(that, outcome_of(committed + 1, versions - committed - 1));
+  const ExpectationResult before = judge_one(that, outcome_of(committed, versions - committed));
+  const ExpectationResult after = judge_one(that, outcome_of(committed + 1, versions - committed - 1));
   RC_ASSERT(after.verdict >= before.verdict);
 }
 
@@ -371,7 +371,7 @@ TEST(Judge, ABoundOnAQuantileShowsThatQuantile) {
 
 TEST(Judge, ATimeThatWasInterruptedIsOnlyALowerBound) {
   metrics::Outcome outcome = outcome_of(1, 0);
-  metrics::Tally& detection = outcome.programs.emplace().figures.emplace_back()["detection"];
+  metrics::MetricStats& detection = outcome.programs.emplace().stats.emplace_back()["detection"];
   detection.censor(2 * kSecond);
   EXPECT_EQ(judge_one("detection <= 1s", outcome).why, "it is more than 2s");
   detection.add(3 * kSecond);
@@ -383,7 +383,7 @@ TEST(Judge, TheLeastOfSeveralInterruptedTimesIsALowerBoundToo) {
   const auto interrupted_after = [&](Duration time) {
     Outcome run = outcome_of(1, 0);
     run.programs.emplace().measure("detection").censor(time);
-    run.facts = facts_of(scenario, run);
+    run.run_values = run_values_of(scenario, run);
     return run;
   };
   Outcome outcome = interrupted_after(5 * kSecond);

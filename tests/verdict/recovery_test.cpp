@@ -7,14 +7,15 @@
 namespace hearsay::verdict {
 namespace {
 
-Judged judged_recovery(const metrics::Recovery& recovery, const std::string& that = "recovery <= 10s") {
+ExpectationResult judged_recovery(const metrics::Recovery& recovery,
+                                  const std::string& that = "recovery <= 10s") {
   metrics::Outcome outcome = outcome_of(20, 0);
   outcome.recovery = recovery;
   return judge(expecting({that}), outcome).expectations.at(0);
 }
 
 TEST(JudgeRecovery, IsAFactInMilliseconds) {
-  const Judged in_time = judged_recovery({.longest = 10 * kSecond});
+  const ExpectationResult in_time = judged_recovery({.longest = 10 * kSecond});
   EXPECT_EQ(in_time.verdict, Verdict::pass);
   EXPECT_EQ(in_time.observed, 10'000);
   EXPECT_EQ(in_time.why, "it is 10s");
@@ -22,7 +23,7 @@ TEST(JudgeRecovery, IsAFactInMilliseconds) {
 }
 
 TEST(JudgeRecovery, InfiniteIfItNeverCame) {
-  const Judged never = judged_recovery({.longest = kNever});
+  const ExpectationResult never = judged_recovery({.longest = kNever});
   EXPECT_EQ(never.verdict, Verdict::fail);
   EXPECT_EQ(never.observed, std::nullopt);
   EXPECT_EQ(never.why,
@@ -32,7 +33,7 @@ TEST(JudgeRecovery, InfiniteIfItNeverCame) {
 }
 
 TEST(JudgeRecovery, InconclusiveWhereARunEndedBeforeTheFaultsHealed) {
-  const Judged unseen = judged_recovery({.longest = kSecond, .unhealed = 1});
+  const ExpectationResult unseen = judged_recovery({.longest = kSecond, .unhealed = 1});
   EXPECT_EQ(unseen.verdict, Verdict::inconclusive);
   EXPECT_EQ(unseen.observed, std::nullopt);
   EXPECT_EQ(unseen.why, "the run ended before the faults had healed");

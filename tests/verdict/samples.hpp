@@ -18,7 +18,7 @@ inline scenario::Scenario expecting(const std::vector<std::string>& texts) {
   scenario.cluster.nodes = 10;
   for (const std::string& text : texts) {
     scenario.expectations.push_back(scenario::expectation_that(
-        text, Location{"x.toml", 31, 9}, {"wifi", "bad wifi", "loss", "split"}, checks::figures()));
+        text, Location{"x.toml", 31, 9}, {"wifi", "bad wifi", "loss", "split"}, checks::metric_specs()));
   }
   return scenario;
 }
@@ -26,7 +26,7 @@ inline scenario::Scenario expecting(const std::vector<std::string>& texts) {
 inline metrics::VersionRecord committed_after(Duration latency, std::uint32_t run = 0) {
   metrics::VersionRecord version;
   version.run = run;
-  version.end = metrics::End::committed;
+  version.end = metrics::VersionEnd::committed;
   version.committed = latency;
   version.required = version.holding = 10;
   version.learnings = 10;
@@ -36,7 +36,7 @@ inline metrics::VersionRecord committed_after(Duration latency, std::uint32_t ru
 inline metrics::VersionRecord lost(std::uint32_t run = 0) {
   metrics::VersionRecord version;
   version.run = run;
-  version.end = metrics::End::lost;
+  version.end = metrics::VersionEnd::lost;
   version.required = 10;
   version.holding = 9;
   version.learnings = 9;
@@ -58,12 +58,12 @@ inline metrics::Outcome outcome_of(std::uint64_t committed, std::uint64_t missin
   return outcome;
 }
 
-inline Judged judge_one(const std::string& that, const metrics::Outcome& outcome) {
+inline ExpectationResult judge_one(const std::string& that, const metrics::Outcome& outcome) {
   return judge(expecting({that}), outcome).expectations.at(0);
 }
 
 /// A result with one fault, whose scenario and evidence agree.
-inline std::pair<scenario::Scenario, metrics::Outcome> with_fault(const metrics::Evidence& evidence,
+inline std::pair<scenario::Scenario, metrics::Outcome> with_fault(const metrics::FaultHits& evidence,
                                                                   Tick at = 0) {
   scenario::Scenario scenario = expecting({});
   scenario::Fault fault;

@@ -14,7 +14,7 @@ scenario::Scenario warning(const std::string& that) {
 }
 
 TEST(Severity, AWarningIsJudgedButHasNoSay) {
-  const Judgement failing = judge(warning("lost == 0"), outcome_of(19, 1));
+  const ScenarioResult failing = judge(warning("lost == 0"), outcome_of(19, 1));
   EXPECT_EQ(failing.expectations[0].verdict, Verdict::fail);
   EXPECT_EQ(failing.expectations[0].severity, scenario::Severity::warn);
   EXPECT_EQ(failing.expectations[1].severity, scenario::Severity::fail);

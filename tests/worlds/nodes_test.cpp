@@ -42,8 +42,8 @@ TEST_P(FaultOnNodes, HasTheSameEvidenceInBothWorlds) {
   engine::Observer observer;
   const metrics::Outcome sim = sim::run(scenario(), observer);
   const metrics::Outcome live = http_nodes::run(scenario(), observer);
-  const metrics::Evidence& here = sim.faults.at(1);
-  const metrics::Evidence& there = live.faults.at(1);
+  const metrics::FaultHits& here = sim.faults.at(1);
+  const metrics::FaultHits& there = live.faults.at(1);
   EXPECT_GT(here.hit, 0U);
   EXPECT_EQ(here.eligible, there.eligible);
   EXPECT_EQ(here.hit, there.hit);

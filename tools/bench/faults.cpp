@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 #include "tools/bench/exchange.hpp"
 
 namespace hearsay::bench {
@@ -37,8 +37,9 @@ Fault drop(const std::string& name = "drop") {
 
 std::vector<Fault> without_memory() {
   const DurationModel range{.low = kMillisecond, .high = 5 * kMillisecond};
-  const scenario::Sides halves{{.kind = scenario::Selector::Kind::ids, .ranges = {{0, kNodes / 2 - 1}}},
-                               {.kind = scenario::Selector::Kind::ids, .ranges = {{kNodes / 2, kNodes - 1}}}};
+  const scenario::PartitionSides halves{
+      {.kind = scenario::Selector::Kind::ids, .ranges = {{0, kNodes / 2 - 1}}},
+      {.kind = scenario::Selector::Kind::ids, .ranges = {{kNodes / 2, kNodes - 1}}}};
   return {drop(),
           rule("delay", {{"delay", range}, {"correlation", 0.0}}),
           rule("corrupt", {{"probability", 0.1}}),
@@ -65,7 +66,7 @@ class Load {
     for (std::uint32_t i = 0; i < senders * kFanout; ++i) to_.push_back((i * 331 + 13) % kNodes);
   }
 
-  Batch& next() {
+  MessageBatch& next() {
     now_ = (now_ + kMillisecond) % (100 * kWindow);
     std::ranges::fill(at_, now_);
     batch_.start(0, 1, 1, kFanout, from_, life_, at_);
@@ -75,10 +76,10 @@ class Load {
 
  private:
   std::vector<NodeId> from_;
-  std::vector<Life> life_;
+  std::vector<Incarnation> life_;
   std::vector<Tick> at_;
   std::vector<NodeId> to_;
-  Batch batch_;
+  MessageBatch batch_;
   Tick now_ = 0;
 };
 
@@ -99,12 +100,12 @@ double nanoseconds(std::uint32_t senders, Work work) {
 
 /// What a fault layer with these rules adds to the cost of a batch.
 double cost(const std::vector<Fault>& rules, std::uint32_t senders) {
-  faults::Layer layer(rules, 1, kNodes);
-  const double alone = nanoseconds(senders, [](Batch&) {});
-  Batch gone;
-  const double judged = nanoseconds(senders, [&](Batch& batch) {
-    layer.judge(batch);
-    if (batch.marked()) layer.holds().keep(batch);
+  faults::FaultLayer layer(rules, 1, kNodes);
+  const double alone = nanoseconds(senders, [](MessageBatch&) {});
+  MessageBatch gone;
+  const double judged = nanoseconds(senders, [&](MessageBatch& batch) {
+    layer.apply(batch);
+    if (batch.has_marks()) layer.holds().keep(batch);
     while (layer.next_copies() != nullptr) continue;
     while (layer.holds().depart(gone)) continue;
   });

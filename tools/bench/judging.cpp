@@ -29,18 +29,18 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
       "judging", {});
   const auto begin = std::chrono::steady_clock::now();
   history::History history(scenario, true);
-  metrics::Programs found;
+  metrics::ProgramResult found;
   checks::Checks checks(scenario, history, found);
   harness::Timeline timeline(scenario, history);
   history.tell(timeline);
   for (NodeId node = 0; node < kJudgedNodes; ++node)
-    for (const auto what : {history::NodeChange::What::starts, history::NodeChange::What::ready})
+    for (const auto what : {history::NodeChange::Type::starts, history::NodeChange::Type::ready})
       history.add(history::NodeChange{0, node, what});
   history.add(history::PhaseChange{0, history::Phase::load});
-  std::map<std::uint32_t, Slot> served;
+  std::map<std::uint32_t, VersionIndex> served;
   workload::KeyChooser keys(scenario, kJudgedNodes);
   Tick now = 0;
-  for (Slot slot = 0; slot < operations; ++slot, now += scenario.publish.interval) {
+  for (VersionIndex slot = 0; slot < operations; ++slot, now += scenario.publish.interval) {
     history::Operation write = {.function = history::Operation::Function::write,
                                 .node = slot % kJudgedNodes,
                                 .number = slot + 1U,
@@ -53,12 +53,12 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
     history.add(write);
     served[write.key] = slot;
     if (write.deletes) served.erase(write.key);
-    std::vector<Slot> shown;
+    std::vector<VersionIndex> shown;
     shown.reserve(served.size());
     for (const auto& [key, value] : served) shown.push_back(value);
     for (NodeId node = 0; node < kJudgedNodes; ++node)
       history.add(history::Sample{now + 1, node, shown, is_map});
-    history.add(history::Step{now + 1});
+    history.add(history::InstantEnd{now + 1});
   }
   history.add(history::PhaseChange{now, history::Phase::end});
   checks.conclude();

@@ -21,7 +21,7 @@ fault = [{{ name = "never", kind = "drop", probability = 1e-9 }}]
 
 scenario::Scenario scenario_of(unsigned nodes, std::uint64_t messages) {
   scenario::Scenario scenario = runner::load_text(fmt::format(kAlwaysBusy, nodes), "live", {});
-  const scenario::Gossip& gossip = scenario.gossip;
+  const scenario::GossipConfig& gossip = scenario.gossip;
   const std::uint64_t a_version =
       nodes * gossip.get<std::uint64_t>("rounds") * gossip.get<std::uint64_t>("fanout");
   scenario.publish.versions = messages / a_version + 1;

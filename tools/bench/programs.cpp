@@ -71,7 +71,7 @@ void measure_shares(const ProgramsPlan& plan, const std::string& file) {
     const double own_before = processor_seconds(RUSAGE_SELF);
     const double nodes_before = processor_seconds(RUSAGE_CHILDREN);
     for (scenario.seed = 1; scenario.seed <= plan.runs; ++scenario.seed) {
-      const metrics::Messages sent = harness::run(scenario, nobody).messages;
+      const metrics::MessageCounts sent = harness::run(scenario, nobody).messages;
       messages += sent.sent;
       bytes += sent.bytes;
     }

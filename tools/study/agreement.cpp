@@ -9,7 +9,7 @@
 
 #include "cli/input/load.hpp"
 #include "http_nodes/cluster.hpp"
-#include "report/figures.hpp"
+#include "report/metric_cells.hpp"
 #include "report/table.hpp"
 #include "runner/load.hpp"
 #include "tools/study/pair.hpp"

@@ -11,7 +11,7 @@
 #include "base/random.hpp"
 #include "cli/print.hpp"
 #include "compare/compare.hpp"
-#include "compare/standing.hpp"
+#include "compare/relative_result.hpp"
 #include "regression/decide.hpp"
 #include "regression/samples.hpp"
 #include "runner/at_once.hpp"
@@ -127,7 +127,7 @@ std::vector<std::string> worse(const scenario::Scenario& before, const metrics::
        regression::compare(figures, {now, today, verdict::judge(now, today)},
                            {error / static_cast<double>(regression::parts_of_error(figures, today)),
                             regression::rules_of(now)}))
-    if (change.is_worse()) all.push_back(change.subject);
+    if (change.is_worse()) all.push_back(change.name);
   return all;
 }
 
@@ -162,15 +162,15 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
   runner::for_each_at_once(comparisons, 1, [&](std::size_t number) {
     std::vector<compare::Variant> rows(3, {{}, scenario});
     for (std::size_t i = 0; i < rows.size(); ++i)
-      rows[i].scenario.seed = 1 + (number * rows.size() + i) * compare::kMostComparedRuns;
+      rows[i].scenario.seed = 1 + (number * rows.size() + i) * compare::kMaxComparedRuns;
     runner::LocalRunner local(1);
-    report::Comparison comparison = {.rows = {}, .looks = compare::kLooks};
+    report::ComparisonResult comparison = {.rows = {}, .looks = compare::kLooks};
     for (const runner::Runs& row : compare::run_until_decided(local, rows, {.error = kError}))
       comparison.rows.push_back(
           {.result = {scenario, row.outcome.value(), verdict::judge(scenario, row.outcome.value())}});
     compare::set_against(comparison, 0, kError);
-    const auto is_worse = [](const report::Row& row) {
-      return row.standing && row.standing->is == report::Standing::Is::worse;
+    const auto is_worse = [](const report::VariantResult& row) {
+      return row.relative && row.relative->is == report::RelativeResult::Status::worse;
     };
     alarms[number] = std::ranges::any_of(comparison.rows, is_worse) ? 1 : 0;
     extended[number] = comparison.rows.front().result.outcome.runs > compare::kFirstLook ? 1 : 0;

@@ -10,7 +10,7 @@ namespace hearsay::study {
 namespace {
 
 std::uint64_t commits(const metrics::Outcome& outcome) {
-  return static_cast<std::uint64_t>(std::ranges::count(outcome.versions, metrics::End::committed,
+  return static_cast<std::uint64_t>(std::ranges::count(outcome.versions, metrics::VersionEnd::committed,
                                                        [](const auto& version) { return version.end; }));
 }
 

@@ -30,11 +30,12 @@ Pool pool_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome
   for (const metrics::VersionRecord& version : outcome.versions)
     pool.latencies[version.run].push_back(version.latency());
   // Rows that cannot differ only cost time.
-  std::erase_if(pool.figures.facts, [](const auto& each) { return std::ranges::min(each.second) == 1; });
+  std::erase_if(pool.figures.held_bounds,
+                [](const auto& each) { return std::ranges::min(each.second) == 1; });
   return pool;
 }
 
-/// Returns the pool with every `period`th run changed by a factor: in the figures with this prefix, or in its
+/// Returns the pool with every `period`th run changed by a factor: in the metrics with this prefix, or in its
 /// latencies.
 Pool scaled(Pool pool, std::string_view prefix, std::size_t period, double factor) {
   const auto scale = [factor]<typename Value>(Value& value) {
@@ -50,18 +51,18 @@ Pool scaled(Pool pool, std::string_view prefix, std::size_t period, double facto
   return pool;
 }
 
-/// Returns the figures of some runs. With `before`, they are those to compare with it.
+/// Returns the metrics of some runs. With `before`, they are those to compare with it.
 Samples figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, const Samples* before) {
   Samples figures = pool.figures;
-  const auto pick = [&](Samples::Row& row) {
-    Samples::Row some(picks.size());
+  const auto pick = [&](Samples::PerRun& row) {
+    Samples::PerRun some(picks.size());
     std::ranges::transform(picks, some.begin(), [&](std::size_t run) { return row[run]; });
     row = std::move(some);
   };
-  for (Samples::Row* row :
+  for (Samples::PerRun* row :
        {&figures.committed, &figures.reached, &figures.acknowledged, &figures.sent, &figures.slowest})
     pick(*row);
-  for (auto* rows : {&figures.facts, &figures.named, &figures.findings.value()})
+  for (auto* rows : {&figures.held_bounds, &figures.named, &figures.findings.value()})
     for (auto& [name, row] : *rows) pick(row);
   figures.within.clear();
   figures.pace.clear();
@@ -71,7 +72,7 @@ Samples figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, c
   if (all.empty()) return figures;
   std::ranges::sort(all);
   const auto within = [&](double time) {
-    Samples::Row row;
+    Samples::PerRun row;
     for (const std::size_t run : picks)
       row.push_back(figures.versions - static_cast<std::uint64_t>(
                                            std::ranges::count_if(pool.latencies[run], [time](Duration each) {
@@ -99,11 +100,11 @@ struct Design {
   std::size_t scenarios = 1;
 };
 
-constexpr Design kFullBaseline = {"baseline 200", regression::kMostRuns, regression::kFirstRuns,
-                                  regression::kMostRuns};
-constexpr Design kGate = {"gate", 0, regression::kFirstRuns, regression::kMostRuns};
+constexpr Design kFullBaseline = {"baseline 200", regression::kMaxRuns, regression::kFirstRuns,
+                                  regression::kMaxRuns};
+constexpr Design kGate = {"gate", 0, regression::kFirstRuns, regression::kMaxRuns};
 constexpr Design kSmallBaseline = {"baseline 50", regression::kFirstRuns, regression::kFirstRuns,
-                                   regression::kMostRuns};
+                                   regression::kMaxRuns};
 constexpr Design kFolder = {"folder of 12", regression::kFirstRuns, 6, regression::kFirstRuns, 12};
 
 struct Drawn {
@@ -113,7 +114,7 @@ struct Drawn {
 
 Drawn draw_check(const Pool& old_pool, const Pool& new_pool, const Design& design, std::mt19937_64& random) {
   const auto draw = [&](const Pool& pool) {
-    Picks picks(regression::kMostRuns);
+    Picks picks(regression::kMaxRuns);
     for (std::size_t& each : picks) each = random() % pool.latencies.size();
     return picks;
   };

@@ -79,7 +79,7 @@ std::vector<std::optional<std::pair<double, double>>> search_along(const Curve& 
   std::vector<std::optional<std::pair<double, double>>> all;
   for (std::uint32_t i = 0; i < searches; ++i) {
     for (compare::Variant& row : rows) row.scenario.seed = 1 + i * kSeeds;
-    const report::Limit limit =
+    const report::LimitResult limit =
         compare::search_limit(local, axis.key, rows, {.until = curve.until, .next_fanout = false});
     const auto found = report::breaking(limit.rows);
     all.emplace_back();

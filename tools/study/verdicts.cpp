@@ -26,7 +26,7 @@ void add_run(metrics::Outcome& outcome, double chance, bool shared, std::mt19937
   for (std::uint32_t i = 0; i < kVersions; ++i) {
     metrics::VersionRecord version{.run = outcome.runs - 1};
     const bool committed = shared ? all : commits(random);
-    version.end = committed ? metrics::End::committed : metrics::End::lost;
+    version.end = committed ? metrics::VersionEnd::committed : metrics::VersionEnd::lost;
     version.committed = committed ? 0 : kNever;
     outcome.versions.push_back(version);
   }
@@ -36,7 +36,7 @@ void add_run(metrics::Outcome& outcome, double chance, bool shared, std::mt19937
 Verdict command(double chance, bool shared, std::mt19937_64& random) {
   const verdict::Condition condition = scenario::parse_condition("commit_rate >= 95%", {}, {});
   metrics::Outcome outcome;
-  outcome.unit = shared ? metrics::Unit::run : metrics::Unit::version;
+  outcome.unit = shared ? metrics::SamplingUnit::run : metrics::SamplingUnit::version;
   outcome.sequential = true;
   for (std::uint32_t next = 1; outcome.runs <= kMostRuns; ++outcome.runs) {
     add_run(outcome, chance, shared, random);

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
@@ -45,7 +45,7 @@ namespace hearsay::cli {
 namespace {
 
 using baseline::Baseline;
-using compare::Comparison;
+using compare::CheckJob;
 using scenario::Scenario;
 
 constexpr std::uint32_t kRunsOfACheck = 1'000;
@@ -56,7 +56,7 @@ const std::set<std::string> kNoKeys = {
 
 /// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from
 /// the baseline.
-void tell_namesakes_apart(std::vector<Scenario>& scenarios, const std::string& baseline) {
+void print_namesakes_apart(std::vector<Scenario>& scenarios, const std::string& baseline) {
   namespace fs = std::filesystem;
   std::map<std::string, int> uses;
   for (const Scenario& each : scenarios) ++uses[each.name];
@@ -66,13 +66,13 @@ void tell_namesakes_apart(std::vector<Scenario>& scenarios, const std::string& b
       each.name = (fs::proximate(fs::absolute(each.file).parent_path(), base) / each.name).lexically_normal();
 }
 
-std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Overrides& overrides,
-                                const CheckOptions& options) {
-  std::vector<Comparison> all;
-  std::vector<Problem> problems;
+std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overrides& overrides,
+                              const CheckOptions& options) {
+  std::vector<CheckJob> all;
+  std::vector<InputProblem> problems;
   std::map<std::string, std::string> files;
   std::vector<Scenario> scenarios = load(paths, overrides);
-  if (options.is_recursive) tell_namesakes_apart(scenarios, options.baseline);
+  if (options.is_recursive) print_namesakes_apart(scenarios, options.baseline);
   for (Scenario& scenario : scenarios) {
     const bool simulated = runner::world_named(scenario.world).deterministic;
     regression::Keys keys =
@@ -101,9 +101,9 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
 }
 
 /// A scenario that the baseline lacks stops the command only if nothing else would be compared.
-void tell_added(const std::vector<Comparison>& all, const CheckOptions& options) {
-  std::vector<Problem> problems;
-  for (const Comparison& work : all)
+void print_added(const std::vector<CheckJob>& all, const CheckOptions& options) {
+  std::vector<InputProblem> problems;
+  for (const CheckJob& work : all)
     if (work.lacks_baseline()) problems.push_back({{work.scenario.file}, why_not_in_baseline(work, options)});
   if (problems.empty()) return;
   if (options.dry_run || problems.size() == all.size()) throw InputError(std::move(problems));
@@ -111,10 +111,10 @@ void tell_added(const std::vector<Comparison>& all, const CheckOptions& options)
 }
 
 /// Throws before anything is measured if the baseline could not be written, or not be read again.
-void check_storable(const std::vector<Comparison>& all, const CheckOptions& options) {
+void check_storable(const std::vector<CheckJob>& all, const CheckOptions& options) {
   baseline::check_writable(options.baseline);
   if (std::filesystem::exists(options.baseline)) static_cast<void>(baseline::read(options.baseline));
-  for (const Comparison& work : all) {
+  for (const CheckJob& work : all) {
     try {
       static_cast<void>(baseline::to_text(
           {{work.scenario.name, {.program = "", .world = "", .commit = "", .keys = work.keys}}}));
@@ -125,10 +125,10 @@ void check_storable(const std::vector<Comparison>& all, const CheckOptions& opti
 }
 
 /// The same scenarios, to be compared with --against.
-std::vector<Comparison> work_against(std::vector<Comparison> all, const CheckOptions& options) {
-  if (std::ranges::any_of(all, [](const Comparison& work) { return work.scenario.programs.command.empty(); }))
+std::vector<CheckJob> work_against(std::vector<CheckJob> all, const CheckOptions& options) {
+  if (std::ranges::any_of(all, [](const CheckJob& work) { return work.scenario.programs.command.empty(); }))
     need_hearsay(options.against);
-  for (Comparison& work : all) {
+  for (CheckJob& work : all) {
     work.against = true;
     if (work.scenario.programs.command.empty()) {
       work.measure_older = [&options, scenario = work.scenario, runs = work.runs] {
@@ -146,11 +146,11 @@ std::vector<Comparison> work_against(std::vector<Comparison> all, const CheckOpt
 }
 
 /// Without --world, a model runs in real time if its baseline did.
-void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::vector<Comparison>& all) {
+void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::vector<CheckJob>& all) {
   if (options.overrides.world_given) return;
   Overrides live = options.overrides;
   live.world = "live";
-  for (Comparison& work : all) {
+  for (CheckJob& work : all) {
     const auto found = baseline.find(work.scenario.name);
     if (found == baseline.end() || found->second.world != "live" || work.scenario.world != "sim") continue;
     work = work_of({work.scenario.file}, live, options).front();
@@ -159,12 +159,12 @@ void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::v
 }
 
 /// Reports scenarios that are in the baseline but no longer in the folders that are checked.
-void tell_missing(const Baseline& baseline, const std::vector<Comparison>& all, const CheckOptions& options) {
+void print_missing(const Baseline& baseline, const std::vector<CheckJob>& all, const CheckOptions& options) {
   const auto is_folder = [](const std::string& path) { return std::filesystem::is_directory(path); };
   if (std::ranges::none_of(options.paths, is_folder)) return;
   std::vector<std::string_view> names;
   for (const auto& [name, block] : baseline)
-    if (std::ranges::find(all, name, [](const Comparison& work) { return work.scenario.name; }) == all.end())
+    if (std::ranges::find(all, name, [](const CheckJob& work) { return work.scenario.name; }) == all.end())
       names.emplace_back(name);
   if (!names.empty())
     options.outputs.say_line(fmt::format("{} also has {}, which {} not checked", options.baseline,
@@ -172,36 +172,36 @@ void tell_missing(const Baseline& baseline, const std::vector<Comparison>& all, 
 }
 
 /// A dry run and a small update name each scenario, since no results follow.
-void tell_heading_of_check(const std::vector<Comparison>& all, const CheckOptions& options) {
-  constexpr std::size_t kMostNamed = 4;
-  if (all.size() > kMostNamed && !options.dry_run && options.update)
+void print_heading_of_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
+  constexpr std::size_t kMaxNamed = 4;
+  if (all.size() > kMaxNamed && !options.dry_run && options.update)
     return options.outputs.say_line(fmt::format("{} scenarios into {}", all.size(), options.baseline));
   if (all.size() > 1 && !options.dry_run && !options.update) {
     const std::string both = options.baseline.empty() || options.against.empty() ? "" : " and ";
     return options.outputs.say_line(
         fmt::format("{} scenarios against {}{}{}", all.size(), options.baseline, both, options.against));
   }
-  for (const Comparison& work : all)
+  for (const CheckJob& work : all)
     options.outputs.say_line(fmt::format(
         "{}, {}, {} {}", report::heading_of(work.scenario),
-        !work.adds_runs  ? shown_count(work.runs, "run")
-        : options.update ? fmt::format("{} to {} runs", regression::kFirstRuns, regression::kMostRuns)
+        !work.adds_runs  ? format_count(work.runs, "run")
+        : options.update ? fmt::format("{} to {} runs", regression::kFirstRuns, regression::kMaxRuns)
                          : fmt::format("{} or more runs", work.runs),
         options.update ? "into" : "against", work.against ? options.against : options.baseline));
 }
 
 int check(const CheckOptions& options) {
-  std::vector<Comparison> all = work_of(options.suite(), options.overrides, options);
-  for (const Comparison& work : all) tell_notices(work.scenario);
+  std::vector<CheckJob> all = work_of(options.suite(), options.overrides, options);
+  for (const CheckJob& work : all) print_notices(work.scenario);
   std::vector<std::string> files;
-  for (const Comparison& work : all)
+  for (const CheckJob& work : all)
     files.insert(files.end(), work.scenario.files.begin(), work.scenario.files.end());
   std::error_code error;
   for (const std::string& file : files)
     if (std::filesystem::equivalent(file, options.baseline, error))
       throw InputError(options.baseline + ": is a scenario file; give --baseline another file");
-  const std::vector<Comparison> others =
-      options.against.empty() ? std::vector<Comparison>() : work_against(all, options);
+  const std::vector<CheckJob> others =
+      options.against.empty() ? std::vector<CheckJob>() : work_against(all, options);
   if (options.update) {
     check_storable(all, options);
   } else if (options.baseline.empty()) {
@@ -210,22 +210,22 @@ int check(const CheckOptions& options) {
     const Baseline baseline = baseline::read(options.baseline);
     follow_worlds(baseline, options, all);
     compare::attach_baseline(baseline, options, all);
-    tell_missing(baseline, all, options);
+    print_missing(baseline, all, options);
   }
   all.insert(all.end(), others.begin(), others.end());
-  if (!options.update) tell_added(all, options);
+  if (!options.update) print_added(all, options);
   for (const std::string& file : {options.baseline, options.against})
     if (!file.empty()) files.push_back(file);
   options.outputs.check(files);
   runner::catch_interrupts();
-  tell_heading_of_check(all, options);
+  print_heading_of_check(all, options);
   if (const std::string note = options.note_on_subfolders(); !note.empty()) options.outputs.say_line(note);
   if (options.dry_run) {
-    for (const Comparison& work : all) runner::check_that_it_fits(work.scenario, work.runs);
+    for (const CheckJob& work : all) runner::check_that_it_fits(work.scenario, work.runs);
     return kPass;
   }
   std::vector<const Scenario*> scenarios;
-  for (const Comparison& work : all) scenarios.insert(scenarios.end(), work.against ? 2 : 1, &work.scenario);
+  for (const CheckJob& work : all) scenarios.insert(scenarios.end(), work.against ? 2 : 1, &work.scenario);
   options.outputs.say(runner::real_time_notice(
       scenarios,
       all.front().adds_runs ? std::max(all.front().runs, regression::kFirstRuns) : all.front().runs));
@@ -262,7 +262,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   add_repeat(command, options->repeat,
              fmt::format("Run each scenario N times, with seed, seed + 1, …, but never more often than in "
                          "the baseline; default: {}, {} for live nodes, and up to {} for programs",
-                         kRunsOfACheck, regression::kFirstRuns, regression::kMostRuns));
+                         kRunsOfACheck, regression::kFirstRuns, regression::kMaxRuns));
   add_jobs(command, options->jobs);
   command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");
   command.add_flag("--quiet", options->quiet, "Do not show progress");

@@ -32,9 +32,9 @@
 namespace hearsay::cli {
 namespace {
 
-struct CompareOptions : GridMeasuring {
+struct CompareOptions : GridOptionsOfRuns {
   std::vector<std::string> paths;
-  RowOptions rows;
+  ComparisonOptions rows;
 };
 
 bool by_scenario(const std::vector<Variant>& variants) {
@@ -79,11 +79,11 @@ bool adds_runs(const std::vector<Variant>& variants, const CompareOptions& optio
 std::uint32_t runs_for(runner::Runner& runner, const scenario::Scenario& scenario, std::size_t rows,
                        bool quiet) {
   constexpr std::uint64_t kMessages = 20'000'000;
-  constexpr std::uint64_t kMostOfARow = 1'000;
+  constexpr std::uint64_t kMaxOfARow = 1'000;
   const auto once = runner::run_merged(runner, scenario, 1, progress_line(quiet));
   if (!once) return 1;
   const std::uint64_t messages = std::max<std::uint64_t>(once->messages.sent, 1);
-  return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(kMessages / (messages * rows), 1, kMostOfARow));
+  return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(kMessages / (messages * rows), 1, kMaxOfARow));
 }
 
 /// After an error or an interruption, the remaining runs are left out.
@@ -114,9 +114,9 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     added[i] = compare::watch_traffic(variants[i].scenario);
   std::vector<runner::Runs> all = run_variants(variants, reference, options);
 
-  report::Comparison comparison = {.rows = {},
-                                   .by_scenario = by_scenario(variants),
-                                   .looks = adds_runs(variants, options) ? compare::kLooks : 1};
+  report::ComparisonResult comparison = {.rows = {},
+                                         .by_scenario = by_scenario(variants),
+                                         .looks = adds_runs(variants, options) ? compare::kLooks : 1};
   std::optional<std::size_t> reference_row;
   int exit_code = kPass;
   for (std::size_t i = 0; i < variants.size(); ++i) {
@@ -155,14 +155,14 @@ void announce_work(const std::vector<Variant>& variants, const CompareOptions& o
       !variants.front().scenario.programs.command.empty())
     return options.rows.outputs.say_line(
         fmt::format("adding runs while a row looks worse: in virtual time {} to {} of each row",
-                    regression::kFirstRuns, regression::kMostRuns));
+                    regression::kFirstRuns, regression::kMaxRuns));
   if (adds_runs(variants, options))
     return options.rows.outputs.say_line(fmt::format(
         "adding runs until the rows are decided: up to {} of each row, within a budget of {} runs{}",
-        compare::kFirstLook << (compare::kLooks - 1), compare::kMostComparedRuns,
+        compare::kFirstLook << (compare::kLooks - 1), compare::kMaxComparedRuns,
         variants.front().scenario.programs.server
             ? ""
-            : fmt::format(", and of {} for runs in real time", format_duration(compare::kMostRealTime))));
+            : fmt::format(", and of {} for runs in real time", format_duration(compare::kMaxRealTime))));
   std::vector<const scenario::Scenario*> scenarios;
   scenarios.reserve(variants.size());
   for (const Variant& variant : variants) scenarios.push_back(&variant.scenario);
@@ -193,7 +193,7 @@ int compare(const CompareOptions& options) {
   const std::vector<Variant> all = variants(options.paths, options.overrides, options.grid.rows());
   check(all, options);
   const std::size_t reference = reference_of(all, options.rows.reference);
-  for (const Variant& variant : all) tell_notices(variant.scenario);
+  for (const Variant& variant : all) print_notices(variant.scenario);
   runner::catch_interrupts();
   options.rows.outputs.say_line(in_force(all, options));
   announce_work(all, options);

@@ -40,9 +40,9 @@ struct ExplainOptions {
 
 /// "3, 7 and 12". If there are many, the first ones and the number of others.
 std::string some_versions(const std::vector<Version>& versions) {
-  constexpr std::size_t kMost = 8;
+  constexpr std::size_t kMax = 8;
   if (versions.empty()) return "none";
-  const std::size_t shown = versions.size() > kMost ? kMost - 1 : versions.size();
+  const std::size_t shown = versions.size() > kMax ? kMax - 1 : versions.size();
   std::string text =
       fmt::format("{}", fmt::join(versions.begin(), versions.begin() + std::ptrdiff_t(shown), ", "));
   return shown == versions.size() ? text : text + fmt::format(" and {} more", versions.size() - shown);
@@ -56,27 +56,29 @@ std::string node(NodeId id, const Scenario& scenario) {
 }
 
 std::string why_missed(const triage::MissedMessage& missed, const Scenario& scenario) {
-  if (missed.fate != kGoesOn) return "dropped by " + quote(scenario.faults.at(missed.fate - 1U).name);
+  if (missed.dropped_by != kNoFault)
+    return "dropped by " + quote(scenario.faults.at(missed.dropped_by - 1U).name);
   return missed.garbled ? "it arrived corrupted" : "the node was down, or the connection broke";
 }
 
 void say_missed(const Scenario& scenario, const std::vector<triage::MissedMessage>& missed,
                 const Outputs& outputs) {
-  constexpr std::size_t kMostShown = 10;
+  constexpr std::size_t kMaxShown = 10;
   if (missed.empty()) return;
   report::Table table({{"", report::Align::left}, {"", report::Align::left}});
-  for (std::size_t i = missed.size() > kMostShown ? missed.size() - kMostShown : 0; i < missed.size(); ++i) {
+  for (std::size_t i = missed.size() > kMaxShown ? missed.size() - kMaxShown : 0; i < missed.size(); ++i) {
     table.add({format_duration(missed[i].at),
                fmt::format("{} to {}: {}", node(missed[i].from, scenario), node(missed[i].to, scenario),
                            why_missed(missed[i], scenario))});
   }
-  if (missed.size() > kMostShown)
-    table.add({"", fmt::format("and {} earlier messages", missed.size() - kMostShown)});
+  if (missed.size() > kMaxShown)
+    table.add({"", fmt::format("and {} earlier messages", missed.size() - kMaxShown)});
   outputs.say("these messages would have brought the version to more nodes:\n" +
               table.text("  ", outputs.style().width));
 }
 
-void say_followed(const Scenario& scenario, const triage::Followed& followed, const ExplainOptions& options) {
+void say_followed(const Scenario& scenario, const triage::VersionSpread& followed,
+                  const ExplainOptions& options) {
   const auto& [version, record, last, wrong, missed] = followed;
   options.outputs.say("\n");
   if (!record) return options.outputs.say_line(fmt::format("no node acknowledged version {}", version));
@@ -149,14 +151,14 @@ void say_live(const Scenario& scenario, const std::vector<Version>& live, const 
                         scenario.world, some_versions(live)));
 }
 
-void say_cause(const triage::Cause& cause, const Outputs& outputs) {
+void say_cause(const triage::FailureCause& cause, const Outputs& outputs) {
   const auto any_of = [](const std::vector<std::string>& faults) {
     return listed(std::vector<std::string_view>(faults.begin(), faults.end()), "or");
   };
   if (!cause.needs.empty())
     outputs.say_line(fmt::format("without {}, the run does not fail like this", any_of(cause.needs)));
   if (!cause.spares.empty()) outputs.say_line(fmt::format("without {}, it still does", any_of(cause.spares)));
-  if (!cause.story.empty()) outputs.say(fmt::format("\n{}\n", fmt::join(cause.story, "\n")));
+  if (!cause.timeline.empty()) outputs.say(fmt::format("\n{}\n", fmt::join(cause.timeline, "\n")));
 }
 
 void say_failures(const triage::Explanation& found, const ExplainOptions& options) {

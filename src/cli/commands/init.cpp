@@ -21,7 +21,7 @@
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
-#include "cli/try/subject.hpp"
+#include "cli/try/probe_program.hpp"
 #include "cli/try/test_files.hpp"
 #include "discovery/compose_draft.hpp"
 #include "discovery/draft.hpp"
@@ -126,17 +126,17 @@ struct InitOptions {
   std::string like;
   std::string node;
   std::string row;  // empty: "loss"
-  SubjectOptions subject;
+  ProgramOptions program;
   std::uint64_t seed = 1;
 };
 
-using discovery::Drafted;
+using discovery::DescriptionDraft;
 
 discovery::DraftNames names_in_draft(const std::string& file) {
   return {std::string(program_name()), printable(shell_file(file))};
 }
 
-Drafted text_for_compose(const std::string& compose, const std::string& file) {
+DescriptionDraft text_for_compose(const std::string& compose, const std::string& file) {
   const scenario::Scenario scenario = load(std::vector{compose}, std::vector<std::string>()).front();
   runner::LocalRunner runner(1, progress_line());
   std::string path = compose.starts_with('/') && !is_in_working_folder(compose)
@@ -155,28 +155,29 @@ std::filesystem::path place_of(const std::string& name) {
 }
 
 /// The scenario in which `hearsay try` tries a program. For an unknown server, a description to start from.
-Drafted text_for_program(const InitOptions& options) {
+DescriptionDraft text_for_program(const InitOptions& options) {
   const std::string command = checked_command(options.node);
   const std::string file = options.name == "-" ? kFile : options.name;
   try {
     if (options.row.empty() && is_plain_node(command)) refuse_server(command);
-    const std::optional<Probed> probed = probe_subject(command, options.subject);
+    const std::optional<ProbeResult> probed = probe_program(command, options.program);
     if (!probed) throw runner::Interrupted();
     const std::string row = options.row.empty() ? "loss" : options.row;
     runner::LocalRunner runner(1);
     search::Test written =
         search::entry_of(row).servers == search::UsedBy::standard
-            ? search::standard_test(runner, probed->subject, options.seed, row, progress_line())
-            : search::test_named(row, probed->subject, options.seed);
+            ? search::standard_test(runner, probed->program, options.seed, row, progress_line())
+            : search::test_named(row, probed->program, options.seed);
     if (runner::interrupted()) throw runner::Interrupted();
-    written.test.is_timed |= probed->subject.is_polled();  // for check and compare
-    if (options.row.empty()) return {search::toml_of(written, probed->subject), ""};
-    return {TestFiles(command, probed->subject).text_of(written, place_of(options.name)), ""};
+    written.test.is_timed |= probed->program.is_polled();  // for check and compare
+    if (options.row.empty()) return {search::toml_of(written, probed->program), ""};
+    return {TestFiles(command, probed->program).text_of(written, place_of(options.name)), ""};
   } catch (const UnknownServer& server) {
-    if (!options.row.empty() || !options.subject.from.empty()) throw;
+    if (!options.row.empty() || !options.program.from.empty()) throw;
     runner::LocalRunner runner(1, progress_line());
-    Drafted drafted = discovery::draft_description(runner, command, server.ports, names_in_draft(file));
-    if (!options.subject.set.empty())
+    DescriptionDraft drafted =
+        discovery::draft_description(runner, command, server.ports, names_in_draft(file));
+    if (!options.program.set.empty())
       drafted.remarks += "--set does not change a draft; write those keys into the file\n";
     return drafted;
   }
@@ -188,14 +189,14 @@ void init_standard_suite(const InitOptions& options) {
     throw InputError(fmt::format(
         "--with standard writes several files, so {} cannot take them; name a folder, such as resilience",
         quote(folder)));
-  if (!options.subject.from.empty())
+  if (!options.program.from.empty())
     throw InputError(
         "--with standard cannot be combined with --from; `check --against` compares two releases");
   const std::string command = checked_command(options.node);
   if (const std::string file = description_named_by(command); lower_case(file).ends_with(".toml")) {
-    const scenario::Scenario scenario = load({file}, options.subject.set).front();
+    const scenario::Scenario scenario = load({file}, options.program.set).front();
     if (scenario.programs.command.empty()) {
-      if (!options.subject.options().empty() || !options.subject.set.empty() || options.subject.crash)
+      if (!options.program.options().empty() || !options.program.set.empty() || options.program.crash)
         throw InputError(
             fmt::format("the suite for built-in nodes follows {}, so --set, --nodes, --workload and --crash "
                         "do not apply; write the keys into that file",
@@ -204,9 +205,9 @@ void init_standard_suite(const InitOptions& options) {
                                  options.seed == 1 ? std::nullopt : std::optional(options.seed));
     }
   }
-  const std::optional<Probed> probed = probe_subject(command, options.subject);
+  const std::optional<ProbeResult> probed = probe_program(command, options.program);
   if (!probed) throw runner::Interrupted();
-  TestFiles(command, probed->subject).write_standard_suite(folder, options.seed);
+  TestFiles(command, probed->program).write_standard_suite(folder, options.seed);
 }
 
 void init(InitOptions options) {
@@ -219,16 +220,16 @@ void init(InitOptions options) {
   const auto text = [&] {
     if (scenario::is_yaml(options.node) && options.row.empty() && std::filesystem::exists(options.node))
       return text_for_compose(options.node, name == "-" ? kFile : name);
-    return options.node.empty() ? Drafted{text_for(name == "-" ? kFile : name, options.like), ""}
+    return options.node.empty() ? DescriptionDraft{text_for(name == "-" ? kFile : name, options.like), ""}
                                 : text_for_program(options);
   };
-  if (name == "-") return print(Verbatim{text().text});
+  if (name == "-") return print(VerbatimText{text().text});
   const auto refuse = [&](const std::string& why) {
     throw InputError(fmt::format("{}: cannot be created: {}", name, why));
   };
   if (is_taken(name)) refuse("it exists already; give another name");
   if (const std::string why = why_not_replaceable(name); !why.empty()) refuse(why);
-  const Drafted drafted = text();
+  const DescriptionDraft drafted = text();
   write_scenario(name, drafted.text);
   print(fmt::format("{}created {}; edit it, then run: {} run {}\n", drafted.remarks, printable(name),
                     program_name(), printable(shell_file(name))));
@@ -273,14 +274,14 @@ void add_init(CLI::App& app, int&) {
                                 })
                       .description(""))
       ->needs(node);
-  command.add_flag("--crash", options->subject.crash, "Random faults also kill nodes, as with `try --crash`")
+  command.add_flag("--crash", options->program.crash, "Random faults also kill nodes, as with `try --crash`")
       ->needs(node);
   command.add_option("--seed", options->seed, "The seed of the scenario; it also chooses the random faults")
       ->needs(node);
-  for (CLI::Option* option : options->subject.add_to(command)) option->needs(node);
+  for (CLI::Option* option : options->program.add_to(command)) option->needs(node);
   command.callback([options] {
     init(*options);
-    if (options->name != "-") tell_of_given_secrets();
+    if (options->name != "-") print_given_secrets();
   });
 }
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/load.hpp"
@@ -92,8 +92,8 @@ class Keeper {
         as_comment("A regression test for this bug: " + name) +
         as_comment(capitalized(scenario::without_secrets(bug_.shown->text(), secrets)) + '.');
     path_ = path_of_test(options_.to, name);
-    write(about, triage::kLeastRunsOfTest);
-    const std::optional<triage::Strength> strength =
+    write(about, triage::kMinRunsOfTest);
+    const std::optional<triage::ReproductionRate> strength =
         triage::strength_of(runner_, load_program(path_), signature, progress_line());
     if (!strength) {
       complain(fmt::format("interrupted; {} is written, but not checked\n", path_.string()));
@@ -102,7 +102,7 @@ class Keeper {
     write(about + as_comment(fmt::format("Before the fix, {} of its {} runs failed this way.",
                                          strength->showing, strength->runs)),
           strength->runs);
-    tell_result(signature, *strength);
+    print_result(signature, *strength);
     return strength->showing > 0 ? kPass : kInconclusive;
   }
 
@@ -128,7 +128,7 @@ class Keeper {
     print(fmt::format("created {}, the scenario that found the bug\n", unshrunk_.string()));
   }
 
-  void tell_command() const {
+  void print_command() const {
     print("to run it: " + command_to_run(path_) + (unshrunk_.empty() ? "" : ' ' + shell_file(unshrunk_)) +
           '\n');
   }
@@ -138,14 +138,14 @@ class Keeper {
   int keep_without_proof() {
     path_ = path_of_test(options_.to, bug_.signature);
     write(as_comment("A regression test. Its failure no longer showed when it was written."),
-          triage::kLeastRunsOfTest);
+          triage::kMinRunsOfTest);
     print(fmt::format("created {}\n", path_.string()));
     say(fmt::format(
         "{} does not fail now, so Hearsay cannot show that the test finds the bug. To see that, run the test "
         "with the program from before the fix.",
         failure_.file));
     write_unshrunk();
-    tell_command();
+    print_command();
     return kInconclusive;
   }
 
@@ -165,7 +165,7 @@ class Keeper {
     return keys;
   }
 
-  void tell_result(const std::string& signature, const triage::Strength& strength) {
+  void print_result(const std::string& signature, const triage::ReproductionRate& strength) {
     print(fmt::format("created {}\n{} of its {} runs fail with this bug: {}\n", path_.string(),
                       strength.showing, strength.runs, signature));
     for (const auto& [other, runs] : strength.others)
@@ -183,7 +183,7 @@ class Keeper {
           "delete that from the test.",
           listed(keys, "and")));
     write_unshrunk();
-    tell_command();
+    print_command();
   }
 
   const KeepOptions& options_;

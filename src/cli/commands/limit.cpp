@@ -50,7 +50,7 @@ bool takes(const LimitOptions& options, const Setting& setting) {
 }
 
 /// If versions are lost at every value: the command that explains it at the best one.
-std::string what_would_help(const report::Limit& limit, const LimitOptions& options) {
+std::string what_would_help(const report::LimitResult& limit, const LimitOptions& options) {
   const auto holds = [](const report::LimitRow& row) { return row.verdict != verdict::Verdict::fail; };
   const auto lost = [](const report::LimitRow& row) { return row.versions - row.committed; };
   const bool is_late = !report::time_limit_of(limit).empty();
@@ -85,7 +85,7 @@ int search(const LimitOptions& options) {
   if (rows.size() != axis.values.size()) throw InputError(options.path + ": limit takes one scenario");
   options.outputs.check(rows.front().scenario.files);
   compare::validate_search(rows, options.search);
-  tell_notices(rows.front().scenario);
+  print_notices(rows.front().scenario);
   if (rows.front().scenario.run.judges_measured)
     complain(
         "notice: `limit` proves the rate of each row, so run.bounds = \"measured\" has no effect on its "
@@ -102,7 +102,7 @@ int search(const LimitOptions& options) {
   options.outputs.say(runner::real_time_notice({&rows.front().scenario},
                                                search.few_runs ? compare::kRunsOfASearch : kAboutRuns));
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
-  const report::Limit limit =
+  const report::LimitResult limit =
       compare::search_limit(local, axis.key, rows, search, progress_line(options.quiet));
   const report::Conclusion conclusion = report::conclude(limit);
   options.outputs.say(report::to_text(limit, {conclusion, options.outputs.style()}));

@@ -22,8 +22,8 @@
 #include "report/layout.hpp"
 #include "report/limit.hpp"
 #include "report/report.hpp"
+#include "report/search_result.hpp"
 #include "report/table.hpp"
-#include "report/tried.hpp"
 #include "runner/load.hpp"
 #include "scenario/condition.hpp"
 #include "search/list.hpp"
@@ -32,9 +32,9 @@ namespace hearsay::cli {
 namespace {
 
 std::string whole_number(Range range) {
-  if (range.most == kAllNodes) return fmt::format("whole number from {} to the number of nodes", range.least);
-  if (range.most == kNoBound) return fmt::format("whole number from {}", range.least);
-  return fmt::format("whole number from {} to {}", range.least, range.most);
+  if (range.max == kAllNodes) return fmt::format("whole number from {} to the number of nodes", range.min);
+  if (range.max == kNoBound) return fmt::format("whole number from {}", range.min);
+  return fmt::format("whole number from {} to {}", range.min, range.max);
 }
 
 std::string how_written(const Parameter& parameter) {
@@ -43,7 +43,7 @@ std::string how_written(const Parameter& parameter) {
       return "percentage from 0% to 100%: \"30%\" or 0.3";
     case ParameterType::duration:
       return fmt::format("duration{}: \"100ms\" (us, ms, s, m, h)",
-                         parameter.limits().least > 0 ? " above 0" : "");
+                         parameter.limits().min > 0 ? " above 0" : "");
     case ParameterType::duration_range:
       return "duration: \"100ms\", range: \"10ms..50ms\", or "
              "{ distribution = \"normal|lognormal|exponential|pareto\", mean, jitter, min, max }";
@@ -162,13 +162,13 @@ void list_checks() {
                        {"unit", report::Align::left},
                        {"expected", report::Align::left},
                        {"meaning", report::Align::left}});
-  for (const checks::Figure* figure : checks::figures()) {
-    table.add({std::string(figure->name), kUnits.at(static_cast<std::size_t>(figure->unit)),
-               figure->zero == checks::Figure::Zero::always ? "== 0"
-               : figure->counts_findings()                  ? "warns"
-                                                            : "",
-               std::string(figure->plain)});
-    table.add({"", "", "", fmt::format("value: {}", figure->meaning)});
+  for (const checks::MetricSpec* metric : checks::metric_specs()) {
+    table.add({std::string(metric->name), kUnits.at(static_cast<std::size_t>(metric->unit)),
+               metric->zero == checks::MetricSpec::Zero::always ? "== 0"
+               : metric->counts_findings()                      ? "warns"
+                                                                : "",
+               std::string(metric->plain)});
+    table.add({"", "", "", fmt::format("value: {}", metric->meaning)});
   }
   const Outputs out;
   out.say(table.text("", out.style().width));
@@ -177,8 +177,8 @@ void list_checks() {
 void list_metrics() {
   report::Table table({{"metric", Align::left}, {"nodes", Align::left}, {"meaning", Align::left}});
   for (const auto& [name, meaning] : scenario::listed_metrics()) table.add({name, "all", meaning});
-  for (const checks::Figure* figure : checks::figures())
-    table.add({std::string(figure->name), "programs", std::string(figure->meaning)});
+  for (const checks::MetricSpec* metric : checks::metric_specs())
+    table.add({std::string(metric->name), "programs", std::string(metric->meaning)});
   const Outputs out;
   out.say(table.text("", out.style().width));
 }

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/kept_run.hpp"
@@ -25,7 +25,7 @@
 #include "cli/runs/stored.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "cli/shards/sweep_parts.hpp"
-#include "report/tried.hpp"
+#include "report/search_result.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -35,7 +35,7 @@ struct MergeOptions {
   std::string store;
   std::string nights;
   std::string label;
-  RowOptions rows;
+  ComparisonOptions rows;
 };
 
 /// Throws InputError if a format was asked for that is not among these.
@@ -54,35 +54,36 @@ std::int64_t date_of(const std::string& path) {
 }
 
 /// Each scenario gets the command that repeats it from the file of nights.
-std::vector<record::History> histories_in(const record::Nights& nights, const std::string& path) {
-  std::vector<record::History> histories = record::histories_of(nights);
-  for (record::History& history : histories)
+std::vector<record::NightHistory> histories_in(const record::Nights& nights, const std::string& path) {
+  std::vector<record::NightHistory> histories = record::histories_of(nights);
+  for (record::NightHistory& history : histories)
     for (record::Trend& trend : history.trends) {
-      trend.example.repeat =
-          trend.example.scenario.empty() ? "" : command_to_run(scenario_in(path, trend.key));
-      if (trend.may_be_hidden && !trend.example.repeat.empty())
-        trend.text += ". To replay it: " + trend.example.repeat;
+      trend.reproducer.repeat =
+          trend.reproducer.scenario.empty() ? "" : command_to_run(scenario_in(path, trend.key));
+      if (trend.may_be_hidden && !trend.reproducer.repeat.empty())
+        trend.text += ". To replay it: " + trend.reproducer.repeat;
     }
   return histories;
 }
 
-void tell_nights(const record::Nights& nights, const std::vector<record::History>& histories,
-                 const MergeOptions& options) {
+void print_nights(const record::Nights& nights, const std::vector<record::NightHistory>& histories,
+                  const MergeOptions& options) {
   std::uint64_t runs = 0;
-  for (const record::History& history : histories) runs += history.runs;
+  for (const record::NightHistory& history : histories) runs += history.runs;
   const std::string& label = nights.all.back().label;
-  options.rows.outputs.say(fmt::format("{}: {} in {}{}\n{}", options.nights, shown_count(runs, "run"),
-                                       shown_count(nights.all.size(), "night"),
-                                       label.empty() ? "" : ", the last one with the label " + shown(label),
-                                       report::to_text(histories, columns_of(1))));
+  options.rows.outputs.say(
+      fmt::format("{}: {} in {}{}\n{}", options.nights, format_count(runs, "run"),
+                  format_count(nights.all.size(), "night"),
+                  label.empty() ? "" : ", the last one with the label " + quoted_output(label),
+                  report::to_text(histories, columns_of(1))));
 }
 
 int show_nights(const MergeOptions& options) {
   const Outputs& outputs = options.rows.outputs;
   allow_only(outputs, {"html"}, "a file of nights alone");
   const record::Nights nights = read_nights(options.nights);
-  const std::vector<record::History> histories = histories_in(nights, options.nights);
-  tell_nights(nights, histories, options);
+  const std::vector<record::NightHistory> histories = histories_in(nights, options.nights);
+  print_nights(nights, histories, options);
   return outputs.write(
       [&](std::size_t format) { return report::to_html(nights, histories, outputs.file_of(format)); });
 }
@@ -97,7 +98,7 @@ std::vector<record::Night> searches_in(const MergeOptions& options) {
       take_parts(given.all.front().record, part);
   }
   if (options.store.empty()) return given.all;
-  record::Record& search = given.all.front().record;
+  record::SearchRecord& search = given.all.front().record;
   open_search(search, options.store);
   search = with_names_in(options.store, save_search(search, options.store));
   return given.all;
@@ -110,24 +111,24 @@ int merge_search(const MergeOptions& options) {
   std::vector<record::Night> searches = searches_in(options);
   const record::Nights nights =
       options.nights.empty() ? record::Nights() : add_nights(options.nights, searches);
-  const std::vector<record::History> histories = histories_in(nights, options.nights);
+  const std::vector<record::NightHistory> histories = histories_in(nights, options.nights);
   int exit_code = kPass;
-  report::Tried last;
+  report::SearchResult last;
   report::Conclusion conclusion;
   for (const record::Night& search : searches) {
     last = {record::summarize(search.record), search.record};
     conclusion = report::conclude(last.summary);
-    const record::Identity& identity = search.record.identity;
+    const record::SearchIdentity& identity = search.record.identity;
     outputs.say(fmt::format(
-        "{}: a search in {}\n\n{}{}", identity.program, shown_count(identity.shards, "shard"),
+        "{}: a search in {}\n\n{}{}", identity.program, format_count(identity.shards, "shard"),
         text_of_search(search.record, outputs.style()), report::summary_of(last.summary, outputs.style())));
     exit_code = worse(exit_code, exit_code_of(conclusion));
   }
-  for (const record::History& history : histories)
+  for (const record::NightHistory& history : histories)
     if (history.name == record::history_of(last.summary.identity.program)) last.trends = history.trends;
   if (!options.nights.empty()) {
     outputs.say("\n");
-    tell_nights(nights, histories, options);
+    print_nights(nights, histories, options);
   }
   const int written = outputs.write([&](std::size_t format) {
     return report::comparison_formats()[format].name == "html" && !options.nights.empty()
@@ -185,8 +186,8 @@ void add_merge(CLI::App& app, int& exit_code, const std::string& program) {
   command.add_option("--label", options->label, "Your own name for this night, such as a commit")
       ->type_name("TEXT")
       ->check([](const std::string& label) {
-        constexpr std::size_t kMostBytes = 200;
-        return label.size() <= kMostBytes ? "" : fmt::format("takes at most {} bytes", kMostBytes);
+        constexpr std::size_t kMaxBytes = 200;
+        return label.size() <= kMaxBytes ? "" : fmt::format("takes at most {} bytes", kMaxBytes);
       });
   options->rows.add_to(command);
   command.footer(

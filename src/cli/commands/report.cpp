@@ -12,7 +12,7 @@ namespace {
 
 struct ReportOptions {
   std::string path;
-  RowOptions rows;
+  ComparisonOptions rows;
 };
 
 int report_on(const ReportOptions& options, const std::string& program) {

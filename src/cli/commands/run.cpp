@@ -40,7 +40,7 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
         "nodes",
         scenarios.at(0).file, options.stop ? "--stop-at" : "--keep");
     if (options.stop) throw InputError(why);
-    tell(why + '\n');
+    print_notice(why + '\n');
   }
   std::vector<std::string> files;
   for (const scenario::Scenario& scenario : scenarios) {
@@ -66,7 +66,7 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
   options.outputs.check(files);
 }
 
-scenario::Stop stop_of(const std::string& text) {
+scenario::DebugStop stop_of(const std::string& text) {
   std::uint64_t message = 0;
   const char* const end = text.data() + text.size();
   if (std::from_chars(text.data(), end, message).ptr == end && message > 0) return {.message = message};
@@ -79,7 +79,7 @@ scenario::Stop stop_of(const std::string& text) {
 int run(const RunOptions& options) {
   const std::vector<scenario::Scenario> scenarios = load(options.suite(), options.overrides);
   check(scenarios, options);
-  for (const scenario::Scenario& scenario : scenarios) tell_notices(scenario);
+  for (const scenario::Scenario& scenario : scenarios) print_notices(scenario);
   if (options.dry_run || options.old.plan) {
     for (const scenario::Scenario& scenario : scenarios) {
       options.outputs.say_line(options_in_force(scenario, options));

@@ -36,10 +36,10 @@ int shrink(const ShrinkOptions& options) {
   const auto shrunk_to = [&](const std::string& signature) {
     return triage::shrink(
         local, scenarios.front(), progress_line(),
-        {.signature = signature, .undisturbed = [] { return std::make_shared<runner::Undisturbed>(); }});
+        {.signature = signature, .undisturbed = [] { return std::make_shared<runner::InterruptShield>(); }});
   };
   const std::string saved = saved_signature_of(scenarios.front().file);
-  std::optional<triage::Smallest> found = shrunk_to(saved);
+  std::optional<triage::ShrinkResult> found = shrunk_to(saved);
   // The folder may be that of a warning, or have the signature of an earlier release.
   if (!found && !saved.empty() && !runner::interrupted()) {
     found = shrunk_to("");
@@ -55,9 +55,10 @@ int shrink(const ShrinkOptions& options) {
   }
   std::string text = fmt::format("# The smallest failure like {}, found in {} runs:\n#\n",
                                  printable(options.path), found->runs);
-  for (const std::string& line : found->story) text += "# " + masked_for(report::Reader::people, line) + '\n';
+  for (const std::string& line : found->timeline)
+    text += "# " + masked_for(report::Audience::people, line) + '\n';
   print(text + '\n');
-  print(Verbatim{found->toml});
+  print(VerbatimText{found->toml});
   return runner::interrupted() ? kInterrupted : kPass;
 }
 

@@ -49,10 +49,10 @@
 namespace hearsay::cli {
 namespace {
 
-struct SweepOptions : GridMeasuring {
+struct SweepOptions : GridOptionsOfRuns {
   std::string path;
   std::string store;
-  RowOptions rows;
+  ComparisonOptions rows;
   ShardOptions shards;
 };
 
@@ -69,10 +69,10 @@ std::string command_of(const SweepOptions& options) {
 /// A checksum of the program in [nodes], as a comment. A changed program gives other results, so it cannot
 /// continue a sweep. The program is the first file that its command names, except an interpreter before
 /// another file.
-std::string checksum_of_programs(const std::vector<Variant>& rows) {
+std::string checksum_of_programs(const std::vector<Variant>& variants) {
   std::set<std::string> files;
-  for (const Variant& row : rows) {
-    scenario::Scenario scenario = row.scenario;
+  for (const Variant& variant : variants) {
+    scenario::Scenario scenario = variant.scenario;
     for (const std::string* command : scenario::commands_in(scenario)) {
       const std::filesystem::path found = program_file(*command, scenario.programs.folder);
       if (!found.empty()) files.insert(found);
@@ -88,9 +88,9 @@ std::string checksum_of_programs(const std::vector<Variant>& rows) {
 }
 
 /// A warning if the command of [nodes] names no file. Then nobody knows whether the program has changed.
-std::string unknown_program(const std::vector<Variant>& rows, const SweepOptions& options) {
-  const bool runs_programs = !rows.front().scenario.programs.command.empty();
-  if (!runs_programs || !checksum_of_programs(rows).empty()) return "";
+std::string unknown_program(const std::vector<Variant>& variants, const SweepOptions& options) {
+  const bool runs_programs = !variants.front().scenario.programs.command.empty();
+  if (!runs_programs || !checksum_of_programs(variants).empty()) return "";
   return fmt::format("; if the program has changed since, remove {} and start again", options.store);
 }
 
@@ -109,47 +109,47 @@ Settings respelled(Settings row) {
   return row;
 }
 
-bool depends_on_spelling(const Variant& row) { return respelled(row.settings) != row.settings; }
+bool depends_on_spelling(const Variant& variant) { return respelled(variant.settings) != variant.settings; }
 
-std::string marks_for(const SweepOptions& options, const std::vector<Variant>& rows) {
+std::string marks_for(const SweepOptions& options, const std::vector<Variant>& variants) {
   std::string marks;
-  if (std::ranges::any_of(rows, compare::uses_preset, &Variant::scenario) &&
+  if (std::ranges::any_of(variants, compare::uses_preset, &Variant::scenario) &&
       takes_mark(options, kMarkOfPresets))
     marks += kMarkOfPresets;
-  if (std::ranges::any_of(rows, depends_on_spelling) && takes_mark(options, kMarkOfSpelling))
+  if (std::ranges::any_of(variants, depends_on_spelling) && takes_mark(options, kMarkOfSpelling))
     marks += kMarkOfSpelling;
   return marks;
 }
 
 /// Gives the rows of a store without kMarkOfSpelling their earlier meaning. Returns a sentence on that.
-std::optional<std::string> keep_numbers_of(const store::Plan& plan, const SweepOptions& options,
+std::optional<std::string> keep_numbers_of(const store::SweepPlan& plan, const SweepOptions& options,
                                            std::vector<Variant>& rows) {
   if (plan.scenario.find(kMarkOfSpelling) != std::string::npos) return {};
-  std::optional<std::string> told;
-  for (Variant& row : rows) {
-    if (!depends_on_spelling(row)) continue;
-    const Settings numbers = respelled(row.settings);
-    row.scenario = variants({options.path}, options.overrides, {numbers}).front().scenario;
-    told = fmt::format(
+  std::optional<std::string> notes;
+  for (Variant& variant : rows) {
+    if (!depends_on_spelling(variant)) continue;
+    const Settings numbers = respelled(variant.settings);
+    variant.scenario = variants({options.path}, options.overrides, {numbers}).front().scenario;
+    notes = fmt::format(
         "This store reads varied values as numbers, so {} means {}. To pass on what you typed, sweep with "
         "another --store.",
-        store::to_string(row.settings), store::to_string(numbers));
+        store::to_string(variant.settings), store::to_string(numbers));
   }
-  return told;
+  return notes;
 }
 
-store::Plan plan_of(const SweepOptions& options, const std::string& program,
-                    const std::vector<Variant>& rows) {
-  store::Plan plan{.program = program,
-                   .command = scenario::concealed_options(command_of(options)),
-                   .file = options.path,
-                   .scenario = marks_for(options, rows) + checksum_of_programs(rows) +
-                               text_of_sweep(options.path, options.overrides),
-                   .repeat = options.repeat.value_or(1),
-                   .rows = {}};
+store::SweepPlan plan_of(const SweepOptions& options, const std::string& program,
+                         const std::vector<Variant>& variants) {
+  store::SweepPlan plan{.program = program,
+                        .command = scenario::concealed_options(command_of(options)),
+                        .file = options.path,
+                        .scenario = marks_for(options, variants) + checksum_of_programs(variants) +
+                                    text_of_sweep(options.path, options.overrides),
+                        .repeat = options.repeat.value_or(1),
+                        .rows = {}};
   std::set<Settings> seen;
-  for (const Variant& row : rows) {
-    plan.rows.push_back(row.settings);
+  for (const Variant& variant : variants) {
+    plan.rows.push_back(variant.settings);
     if (!seen.insert(plan.rows.back()).second)
       throw InputError(
           fmt::format("two rows have the same settings: {}", store::to_string(plan.rows.back())));
@@ -184,30 +184,30 @@ class SweepWatch final : public runner::RowWatch {
 
 /// The signatures of earlier releases may spell out a secret. They only serve to find an entry of [[known]],
 /// so that entry takes their place.
-void remove_secrets(const scenario::Scenario& scenario, metrics::Programs& programs) {
+void remove_secrets(const scenario::Scenario& scenario, metrics::ProgramResult& programs) {
   for (metrics::Finding& finding : programs.findings) {
     const std::string entry = checks::entry_for(finding, scenario.search);
     finding.old_signatures.clear();
     if (!entry.empty()) finding.old_signatures.insert(entry);
     if (finding.old_mark) finding.old_mark = "***";
   }
-  programs = masked_for(report::Reader::programs, std::move(programs));
+  programs = masked_for(report::Audience::programs, std::move(programs));
 }
 
-using KeepRow = std::function<void(std::size_t row, const store::Measured& measured)>;
+using KeepRow = std::function<void(std::size_t row, const store::StoredRow& measured)>;
 
 /// Measures the rows that the store lacks: all of them, or those of the shard.
-void measure_missing(const SweepOptions& options, const std::vector<Variant>& rows, const store::Store& store,
-                     const std::string& program, const KeepRow& keep) {
+void measure_missing(const SweepOptions& options, const std::vector<Variant>& variants,
+                     const store::Store& store, const std::string& program, const KeepRow& keep) {
   std::size_t own = 0;
   std::vector<std::size_t> missing;
   std::vector<const scenario::Scenario*> scenarios;
-  for (std::size_t row = 0; row < rows.size(); ++row) {
+  for (std::size_t row = 0; row < variants.size(); ++row) {
     if (!options.shards.shard.value_or(Shard{}).has(row)) continue;
     ++own;
     if (store.has(row)) continue;
     missing.push_back(row);
-    scenarios.push_back(&rows[row].scenario);
+    scenarios.push_back(&variants[row].scenario);
   }
   if (missing.empty()) return;
   const std::uint32_t runs = store.plan().repeat;
@@ -233,25 +233,28 @@ Failure try_filling(const std::function<void()>& fill) {
   }
 }
 
-std::string maker_of_rows(const std::vector<Variant>& rows, const std::string& program) {
+std::string maker_of_rows(const std::vector<Variant>& variants, const std::string& program) {
   std::vector<std::string> commands;
-  for (const Variant& row : rows) {
-    if (row.scenario.programs.command.empty()) continue;
-    scenario::Scenario scenario = row.scenario;
+  for (const Variant& variant : variants) {
+    if (variant.scenario.programs.command.empty()) continue;
+    scenario::Scenario scenario = variant.scenario;
     for (const std::string* command : scenario::commands_in(scenario)) commands.push_back(*command);
   }
-  return maker_of(program, commands, rows.front().scenario.programs.folder);
+  return maker_of(program, commands, variants.front().scenario.programs.folder);
 }
 
 /// Slurm's signal to end a task reaches the user's programs, too. So rows that end after it do not count.
-int sweep_shard(const SweepOptions& options, const std::vector<Variant>& rows, const store::Plan& plan) {
+int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variants,
+                const store::SweepPlan& plan) {
   const Shard shard = options.shards.shard.value();
-  store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of_rows(rows, plan.program)}));
-  options.rows.outputs.say_line(headline(plan, rows));
+  store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of_rows(variants, plan.program)}));
+  options.rows.outputs.say_line(headline(plan, variants));
   const Failure filled = try_filling([&] {
     measure_missing(
-        options, rows, part.store(), plan.program, [&](std::size_t row, const store::Measured& measured) {
-          if (measured.outcome.programs && measured.outcome.lag && rows[row].scenario.programs.time != "real")
+        options, variants, part.store(), plan.program,
+        [&](std::size_t row, const store::StoredRow& measured) {
+          if (measured.outcome.programs && measured.outcome.lag &&
+              variants[row].scenario.programs.time != "real")
             throw CannotRun(
                 "the program has no virtual time on this machine, so its results would not fit those of "
                 "other "
@@ -262,28 +265,28 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& rows, c
   part.save();
   std::size_t own = 0;
   std::size_t finished = 0;
-  for (; shard.piece(own) < rows.size(); ++own)
+  for (; shard.piece(own) < variants.size(); ++own)
     if (part.store().has(shard.piece(own))) ++finished;
   options.rows.outputs.say_line(
       fmt::format("part {}: {} of its {} rows are in {}", to_string(shard), finished, own, options.store));
   const int shown =
-      options.rows.outputs.any() ? show(part.store(), rows, 0, options.rows, filled.why) : kPass;
+      options.rows.outputs.any() ? show(part.store(), variants, 0, options.rows, filled.why) : kPass;
   return worse(filled.exit_code == kPass && finished < own ? kInterrupted : filled.exit_code, shown);
 }
 
-Failure fill_store(const SweepOptions& options, const std::vector<Variant>& rows, store::Store& store,
+Failure fill_store(const SweepOptions& options, const std::vector<Variant>& variants, store::Store& store,
                    const std::string& program) {
-  if (store.finished() == rows.size()) return {kPass, ""};
+  if (store.finished() == variants.size()) return {kPass, ""};
   const Failure filled = try_filling([&] {
     if (!options.shards.on_slurm)
       return measure_missing(
-          options, rows, store, program,
-          [&](std::size_t row, const store::Measured& measured) { store.keep(row, measured); });
+          options, variants, store, program,
+          [&](std::size_t row, const store::StoredRow& measured) { store.keep(row, measured); });
     sweep_on_slurm({"sweep " + shell_file(options.path) + options.measuring(), options.store,
-                    maker_of_rows(rows, program)},
-                   rows, store, options.shards, options.quiet);
+                    maker_of_rows(variants, program)},
+                   variants, store, options.shards, options.quiet);
   });
-  return filled.exit_code == kPass && store.finished() < rows.size() ? Failure{kInterrupted, ""} : filled;
+  return filled.exit_code == kPass && store.finished() < variants.size() ? Failure{kInterrupted, ""} : filled;
 }
 
 std::vector<Variant> read_rows(const SweepOptions& options) {
@@ -296,9 +299,9 @@ std::vector<Variant> read_rows(const SweepOptions& options) {
   return rows;
 }
 
-std::string sweep_in_force(const store::Plan& plan, const std::vector<Variant>& rows,
+std::string sweep_in_force(const store::SweepPlan& plan, const std::vector<Variant>& variants,
                            const SweepOptions& options) {
-  std::string line = headline(plan, rows);
+  std::string line = headline(plan, variants);
   for (const std::string& setting : options.overrides.set) line += ", " + setting;
   return line;
 }
@@ -320,13 +323,15 @@ bool continues_in_own_world(const SweepOptions& options) {
 }
 
 bool has_rows_of_the_first_release(store::Store& store) {
-  return std::ranges::any_of(
-      store.origins(), [](const store::Origin& origin) { return origin.method == metrics::Method::first; });
+  return std::ranges::any_of(store.origins(), [](const store::Origin& origin) {
+    return origin.method == metrics::MeasurementMethod::first;
+  });
 }
 
 /// A reference in one plan may stand where the other one has a plain setting. A gate must not guess that both
 /// mean the same. Before 0.10, a store spelled its secrets out.
-void refuse_other_setting(const store::Plan& stored, const store::Plan& asked, const SweepOptions& options) {
+void refuse_other_setting(const store::SweepPlan& stored, const store::SweepPlan& asked,
+                          const SweepOptions& options) {
   if (stored.scenario == asked.scenario ||
       scenario::with_references(stored.scenario, scenario::given_secrets()) == asked.scenario)
     return;
@@ -338,25 +343,25 @@ void refuse_other_setting(const store::Plan& stored, const store::Plan& asked, c
 int sweep(const SweepOptions& options, const std::string& program) {
   if (options.shards.shard && !options.rows.judging().empty())
     throw InputError("a shard has only some of the rows; give --gate and --reference to `hearsay merge`");
-  std::vector<Variant> rows = read_rows(options);
-  tell_notices(rows.front().scenario);
-  const std::size_t reference = reference_of(rows, options.rows.reference);
-  const store::Plan plan = plan_of(options, program, rows);
+  std::vector<Variant> variants = read_rows(options);
+  print_notices(variants.front().scenario);
+  const std::size_t reference = reference_of(variants, options.rows.reference);
+  const store::SweepPlan plan = plan_of(options, program, variants);
   if (options.dry_run) {
-    options.rows.outputs.say_line(sweep_in_force(plan, rows, options));
-    for (const Variant& row : rows) runner::check_that_it_fits(row.scenario, plan.repeat);
+    options.rows.outputs.say_line(sweep_in_force(plan, variants, options));
+    for (const Variant& variant : variants) runner::check_that_it_fits(variant.scenario, plan.repeat);
     return kPass;
   }
   runner::catch_interrupts();
-  if (options.shards.shard) return sweep_shard(options, rows, plan);
+  if (options.shards.shard) return sweep_shard(options, variants, plan);
   store::Store store(options.store, plan);
   if (options.rows.gate && store.finished() > 0) refuse_other_setting(store.plan(), plan, options);
-  const std::optional<std::string> of_numbers = keep_numbers_of(store.plan(), options, rows);
-  for (Variant& row : rows) row.scenario.file = store.plan().file;
-  options.rows.outputs.say_line(sweep_in_force(store.plan(), rows, options));
+  const std::optional<std::string> of_numbers = keep_numbers_of(store.plan(), options, variants);
+  for (Variant& variant : variants) variant.scenario.file = store.plan().file;
+  options.rows.outputs.say_line(sweep_in_force(store.plan(), variants, options));
   if (store.finished() > 0)
     options.rows.outputs.say(fmt::format("{} of {} rows were measured before{}\n", store.finished(),
-                                         rows.size(), unknown_program(rows, options)));
+                                         variants.size(), unknown_program(variants, options)));
   for (const std::string& name : scenario::references_in(store.plan().scenario + plan.scenario))
     if (store.finished() > 0)
       options.rows.outputs.say_line(
@@ -364,19 +369,19 @@ int sweep(const SweepOptions& options, const std::string& program) {
                       "value. If that matters, use another --store.",
                       name));
   for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
-  const std::optional<std::string> told = keep_presets_of(store.plan(), rows);
-  for (const std::optional<std::string>& line : {told, of_numbers})
+  const std::optional<std::string> notes = keep_presets_of(store.plan(), variants);
+  for (const std::optional<std::string>& line : {notes, of_numbers})
     if (line) options.rows.outputs.say_line(*line);
-  if (options.shards.on_slurm && store.finished() < rows.size() &&
-      (told || of_numbers || !other_origins(store, program).empty()))
+  if (options.shards.on_slurm && store.finished() < variants.size() &&
+      (notes || of_numbers || !other_origins(store, program).empty()))
     throw InputError(options.store +
                      " is of another release; continue it without --on, or use another --store");
   if (has_rows_of_the_first_release(store))
-    for (Variant& row : rows) compare::set_retry_as_at_first(row.scenario);
+    for (Variant& variant : variants) compare::set_retry_as_at_first(variant.scenario);
   if (options.rows.gate)
-    for (Variant& row : rows) compare::watch_traffic(row.scenario);
-  const Failure filled = fill_store(options, rows, store, program);
-  return worse(filled.exit_code, show(store, rows, reference, options.rows, filled.why));
+    for (Variant& variant : variants) compare::watch_traffic(variant.scenario);
+  const Failure filled = fill_store(options, variants, store, program);
+  return worse(filled.exit_code, show(store, variants, reference, options.rows, filled.why));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// `hearsay test`: takes the command line of `maelstrom test`, and prints Maelstrom's figures and verdict.
+// `hearsay test`: takes the command line of `maelstrom test`, and prints Maelstrom's metrics and verdict.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,7 +17,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/signature.hpp"
 #include "cli/commands/commands.hpp"
@@ -41,7 +41,7 @@
 namespace hearsay::cli {
 namespace {
 
-constexpr NodeId kMostTestNodes = 200;
+constexpr NodeId kMaxTestNodes = 200;
 
 struct TestOptions {
   search::MaelstromTest test;
@@ -68,17 +68,17 @@ void check_workload(const std::string& name) {
 
 /// "10", or "2n" for two on each node.
 std::uint32_t clients_of(const std::string& concurrency, NodeId nodes) {
-  constexpr std::uint64_t kMost = 10'000;
+  constexpr std::uint64_t kMax = 10'000;
   const bool is_for_each = concurrency.ends_with('n');
   const char* const end = concurrency.data() + concurrency.size() - (is_for_each ? 1 : 0);
   std::uint32_t number = 0;
   const bool is_number = std::from_chars(concurrency.data(), end, number).ptr == end;
   const std::uint64_t clients = std::uint64_t{number} * (is_for_each ? nodes : 1);
-  if (!is_number || clients == 0 || clients > kMost)
+  if (!is_number || clients == 0 || clients > kMax)
     throw InputError(
         fmt::format("--concurrency takes 1 to {} clients, such as 10, or 2n for two on each "
                     "node; not {}",
-                    kMost, quote(concurrency)));
+                    kMax, quote(concurrency)));
   return static_cast<std::uint32_t>(clients);
 }
 
@@ -109,34 +109,34 @@ search::MaelstromTest test_of(const TestOptions& options) {
   return test;
 }
 
-void tell_logs(const std::string& folder, NodeId nodes) {
+void print_logs(const std::string& folder, NodeId nodes) {
   for (NodeId node = 0; node < nodes; ++node) {
     std::ifstream log(fmt::format("{}/n{}.log", folder, node));
-    for (std::string line; std::getline(log, line);) tell(fmt::format("n{}: {}\n", node, line));
+    for (std::string line; std::getline(log, line);) print_notice(fmt::format("n{}: {}\n", node, line));
   }
 }
 
 /// The rows have the names that Maelstrom's results have.
-std::string table_of(const search::MaelstromTest& test, const metrics::MaelstromFigures& figures) {
+std::string table_of(const search::MaelstromTest& test, const metrics::MaelstromMetrics& metrics) {
   report::Table table({{"", report::Align::left}, {"", report::Align::left}});
   std::vector<std::string> partitions;
   for (const search::Partition& each : search::partitions_of(test))
     partitions.push_back(fmt::format("{} from {} to {}", each.shape, format_duration(each.at),
                                      format_duration(each.at + each.lasts)));
   if (!partitions.empty()) table.add({"nemesis", fmt::format("{}", fmt::join(partitions, ", "))});
-  table.add({"ok-fraction", fmt::format("{:.4g}: {} of {} operations", search::ok_fraction(figures),
-                                        figures.answered, figures.operations)});
-  const auto operations = static_cast<double>(std::max<std::uint64_t>(figures.operations, 1));
+  table.add({"ok-fraction", fmt::format("{:.4g}: {} of {} operations", search::ok_fraction(metrics),
+                                        metrics.answered, metrics.operations)});
+  const auto operations = static_cast<double>(std::max<std::uint64_t>(metrics.operations, 1));
   table.add(
       {"msgs-per-op", fmt::format("{:.2f}: {} messages between servers",
-                                  static_cast<double>(figures.messages) / operations, figures.messages)});
+                                  static_cast<double>(metrics.messages) / operations, metrics.messages)});
   if (!workload::kind_named(test.workload).is_sum())
-    table.add({"values", fmt::format("{} stable, {} of them stale; {} lost", figures.stable, figures.stale,
-                                     figures.lost)});
-  if (figures.stable > 0)
+    table.add({"values", fmt::format("{} stable, {} of them stale; {} lost", metrics.stable, metrics.stale,
+                                     metrics.lost)});
+  if (metrics.stable > 0)
     table.add({"stable-latencies", fmt::format("median {}ms, p95 {}ms, p99 {}ms, max {}ms",
-                                               figures.median / kMillisecond, figures.p95 / kMillisecond,
-                                               figures.p99 / kMillisecond, figures.max / kMillisecond)});
+                                               metrics.median / kMillisecond, metrics.p95 / kMillisecond,
+                                               metrics.p99 / kMillisecond, metrics.max / kMillisecond)});
   return table.text("  ", columns_of(1));
 }
 
@@ -152,7 +152,7 @@ class Tests {
     for (; summary_.runs < options_.count && summary_.verdict == Verdict::pass; ++summary_.runs) {
       test_.seed = summary_.identity.seed + summary_.runs;
       if (summary_.runs > 0) outputs_.say("\n");
-      if (!run_seed()) return outputs_.conclude(tried_);
+      if (!run_seed()) return outputs_.conclude(result_);
     }
     if (summary_.verdict == Verdict::fail) examine();
     const std::string nodes =
@@ -162,12 +162,12 @@ class Tests {
           "\n{}: {} try --workload {}{} {}\n",
           summary_.verdict == Verdict::pass ? "for harder faults" : "for how much it takes to fail",
           program_name(), test_.workload, nodes, test_.command));
-    return outputs_.conclude(tried_);
+    return outputs_.conclude(result_);
   }
 
  private:
   using Verdict = verdict::Verdict;
-  using End = record::Line::End;
+  using End = record::TestSummary::End;
 
   scenario::Scenario loaded() const { return runner::load_text(search::scenario_of(test_), "test", {}); }
 
@@ -180,19 +180,19 @@ class Tests {
                             test_.nodes, test_.nodes == 1 ? "" : "s", test_.seconds, test_.seed));
     outputs_.say("\n");
     const std::optional<metrics::Outcome> outcome = runner::run_merged(local_, scenario, 1, progress_line());
-    tell_logs(logs.path(), test_.nodes);
+    print_logs(logs.path(), test_.nodes);
     if (outcome) judge(*outcome);
     return outcome.has_value();
   }
 
   void judge(const metrics::Outcome& outcome) {
-    const metrics::Programs& found = outcome.programs.value();
+    const metrics::ProgramResult& found = outcome.programs.value();
     if (found.cut_short && checks::mistakes_in(found).empty())
       return give_up(
           fmt::format("the nodes exceeded the budget of the run after {} messages. Do they reply to replies? "
                       "To continue, add --print-scenario, raise the budget in that scenario, and run it.",
                       outcome.messages.sent + found.service_messages));
-    tried_.figures = found.maelstrom;
+    result_.maelstrom_metrics = found.maelstrom;
     outputs_.say(table_of(test_, found.maelstrom) + '\n');
     const std::vector<metrics::Finding> objections = search::objections(test_, found);
     for (const metrics::Finding& warning : found.findings_of(checks::kWarning))
@@ -217,11 +217,11 @@ class Tests {
   }
 
   void keep(const metrics::Finding& objection, const std::string& more) {
-    summary_.bugs = {{.example = {.signature = checks::signature_of(objection),
-                                  .kind = objection.flaw.kind,
-                                  .test = name_of_row(),
-                                  .text = objection.text + more,
-                                  .scenario = search::scenario_of(test_)}}};
+    summary_.bugs = {{.reproducer = {.signature = checks::signature_of(objection),
+                                     .kind = objection.kind.name,
+                                     .test = name_of_row(),
+                                     .text = objection.text + more,
+                                     .scenario = search::scenario_of(test_)}}};
     outputs_.keep_scenario(failure());
   }
 
@@ -233,20 +233,20 @@ class Tests {
 
   void examine() {
     constexpr std::uint64_t kToShrink = 200'000;  // steps of work
-    const std::optional<triage::Smallest> smallest =
-        can_shrink_ ? triage::shrink(local_, loaded(), progress_line(), {.most = kToShrink}) : std::nullopt;
-    if (runner::interrupted()) outputs_.save(tried_);
+    const std::optional<triage::ShrinkResult> smallest =
+        can_shrink_ ? triage::shrink(local_, loaded(), progress_line(), {.max = kToShrink}) : std::nullopt;
+    if (runner::interrupted()) outputs_.save(result_);
     if (smallest) {
-      failure().story = smallest->story;
+      failure().timeline = smallest->timeline;
       failure().scenario = smallest->toml;
       outputs_.say(fmt::format("\nThe smallest run that fails like that:\n  {}\n",
-                               fmt::join(failure().story, "\n  ")));
+                               fmt::join(failure().timeline, "\n  ")));
     }
     outputs_.keep_run_of(failure());
     if (!failure().folder.empty()) outputs_.say('\n' + steps_for_folder(failure(), outputs_.style()));
   }
 
-  record::Example& failure() { return summary_.bugs.front().example; }
+  record::Reproducer& failure() { return summary_.bugs.front().reproducer; }
   std::string name_of_row() const { return fmt::format("seed {}", test_.seed); }
   void add_row(End end, const std::string& text) { summary_.lines.push_back({end, name_of_row(), text}); }
   void say_wrapped(const std::string& text) const {
@@ -259,8 +259,8 @@ class Tests {
   const TestOptions& options_;
   const TrialOutputs& outputs_;
   search::MaelstromTest test_;
-  report::Tried tried_;
-  record::Summary& summary_ = tried_.summary;
+  report::SearchResult result_;
+  record::Summary& summary_ = result_.summary;
   runner::LocalRunner local_;
   bool can_shrink_ = false;
 };
@@ -270,27 +270,27 @@ int test_program(const TestOptions& options) {
   const std::string toml = search::scenario_of(test);
   runner::load_text(toml, "test", {});
   if (options.print_scenario) {
-    print(Verbatim{toml});
+    print(VerbatimText{toml});
     return kPass;
   }
   options.outputs.check({});
   be_guarded();
   runner::catch_interrupts();
-  const harness::Found found = harness::probe({test.command, test.nodes, test.workload, runner::interrupted});
+  const harness::WorkloadProbe found =
+      harness::probe({test.command, test.nodes, test.workload, runner::interrupted});
   if (found.interrupted) return kInterrupted;
   if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(test.command));
   return Tests(options, test).run();
 }
 
 /// CLI::Range lets "nan" pass, and prints six decimals.
-CLI::Validator number_from(double least, double most) {
-  return {
-      [least, most](const std::string& text) {
-        double number = 0;
-        const bool is_right = CLI::detail::lexical_cast(text, number) && number >= least && number <= most;
-        return is_right ? "" : fmt::format("takes a number from {} to {}, not {}", least, most, quote(text));
-      },
-      ""};
+CLI::Validator number_from(double min, double max) {
+  return {[min, max](const std::string& text) {
+            double number = 0;
+            const bool is_right = CLI::detail::lexical_cast(text, number) && number >= min && number <= max;
+            return is_right ? "" : fmt::format("takes a number from {} to {}, not {}", min, max, quote(text));
+          },
+          ""};
 }
 
 /// Options that change nothing for these workloads, in Maelstrom too; and those that get an error.
@@ -315,7 +315,7 @@ void add_test(CLI::App& app, int& exit_code) {
   add("--bin", options->bin, "FILE", "The program of a node")->required();
   add("arguments", options->arguments, "TEXT", "For the program; write -- before those that begin with -");
   add("--node-count", options->nodes, "N", "How many nodes; default: 5")
-      ->check(number_from(1, kMostTestNodes));
+      ->check(number_from(1, kMaxTestNodes));
   add("--nodes", options->names, "LIST", "As many nodes as this list has names; they are called n0, n1, …")
       ->delimiter(',')
       ->allow_extra_args(false);

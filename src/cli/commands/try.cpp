@@ -19,7 +19,7 @@
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "cli/shards/shards.hpp"
-#include "cli/try/subject.hpp"
+#include "cli/try/probe_program.hpp"
 #include "cli/try/try_printer.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
@@ -32,25 +32,26 @@
 namespace hearsay::cli {
 namespace {
 
-int try_here(const search::TryPlan& plan, const TryOptions& options, record::Record record) {
+int try_here(const search::TryPlan& plan, const TryOptions& options, record::SearchRecord record) {
   runner::LocalRunner local(options.jobs);
-  TryPrinter printer(options, plan.subject, record);
-  search::Trial trial = search::try_program(local, plan, record, printer);
+  TryPrinter printer(options, plan.program, record);
+  search::LocalSearchState trial = search::try_program(local, plan, record, printer);
   if (!options.warning.empty()) return printer.keep_warning();
   search::Counterexample* const failure = trial.first_new();
   if (local.interrupted() && failure != nullptr && !failure->is_examined) {
     options.outputs.save(printer.result());
-    tell("\ninterrupted; the failure still gets its timeline and its logs, unless you interrupt again\n");
-    const runner::Undisturbed undisturbed;
+    print_notice(
+        "\ninterrupted; the failure still gets its timeline and its logs, unless you interrupt again\n");
+    const runner::InterruptShield undisturbed;
     failure->can_shrink &= trial.has_virtual_time;
-    search::examine(local, plan.subject, *failure, record.examples.at(failure->bug), printer, 0);
+    search::examine(local, plan.program, *failure, record.examples.at(failure->bug), printer, 0);
     printer.examined(*failure, record.examples.at(failure->bug));
   }
   return printer.conclude(trial);
 }
 
 /// The file may also have the parts of other shards.
-int try_shard(search::TryPlan plan, const TryOptions& options, record::Record saved) {
+int try_shard(search::TryPlan plan, const TryOptions& options, record::SearchRecord saved) {
   const std::uint32_t shard = plan.shard.value().number;
   if (!saved.parts.contains(shard)) return try_here(plan, options, {saved.identity});
   std::erase_if(saved.parts, [&](const auto& each) { return each.first != shard; });
@@ -58,14 +59,15 @@ int try_shard(search::TryPlan plan, const TryOptions& options, record::Record sa
   if (!saved.has_finished(shard)) return try_here(plan, options, std::move(saved));
 
   const TrialOutputs& outputs = options.outputs;
-  const report::Tried tried = {record::summarize(saved, record::Scope::own_part), saved};
+  const report::SearchResult result = {record::summarize(saved, record::SummaryScope::own_part), saved};
   outputs.say(fmt::format("{} has this part already:\n{}", options.store,
-                          report::text_of_lines(tried.summary.lines, outputs.style())));
-  outputs.say(report::summary_of(tried.summary, outputs.style()));
-  return outputs.conclude(tried);
+                          report::text_of_lines(result.summary.lines, outputs.style())));
+  outputs.say(report::summary_of(result.summary, outputs.style()));
+  return outputs.conclude(result);
 }
 
-int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inputs, record::Record search) {
+int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inputs,
+                 record::SearchRecord search) {
   int exit_code = kPass;
   try {
     search_on_slurm(search, options.command, inputs, options.shards);
@@ -75,58 +77,58 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
     exit_code = kCannotRun;
   }
   if (!options.store.empty()) search = with_names_in(options.store, save_search(search, options.store));
-  std::vector<record::Example*> failures;
+  std::vector<record::Reproducer*> failures;
   for (const record::Bug& bug : record::summarize(search).bugs)
-    if (bug.is_distinct()) failures.push_back(&search.examples[{bug.standing, bug.example.signature}]);
-  for (record::Example* failure : failures) failure->folder.clear();
-  for (record::Example* failure : failures) options.outputs.keep_scenario(*failure, search.examples);
+    if (bug.is_distinct()) failures.push_back(&search.examples[{bug.standing, bug.reproducer.signature}]);
+  for (record::Reproducer* failure : failures) failure->folder.clear();
+  for (record::Reproducer* failure : failures) options.outputs.keep_scenario(*failure, search.examples);
   options.outputs.say(text_of_search(search, options.outputs.style()));
-  for (record::Example* failure : failures)
+  for (record::Reproducer* failure : failures)
     if (!runner::interrupted()) options.outputs.keep_run_of(*failure);
-  const report::Tried tried = {record::summarize(search), search};
-  options.outputs.say(report::summary_of(tried.summary, options.outputs.style()));
-  return worse(exit_code, options.outputs.conclude(tried));
+  const report::SearchResult result = {record::summarize(search), search};
+  options.outputs.say(report::summary_of(result.summary, options.outputs.style()));
+  return worse(exit_code, options.outputs.conclude(result));
 }
 
 /// Returns a checksum of all that decides what a run can show. Entries of [[known]] change no run.
-std::string conditions_of(const search::Subject& subject, const TryOptions& options) {
+std::string conditions_of(const search::ProgramUnderTest& program, const TryOptions& options) {
   scenario::Table keys =
-      subject.file.written ? scenario::without_date_of_mounts(*subject.file.written) : scenario::Table();
+      program.file.written ? scenario::without_date_of_mounts(*program.file.written) : scenario::Table();
   keys.erase("known");
   keys = scenario::with_given_secrets(std::move(keys));  // The nights of earlier releases have this checksum.
   std::string command;
   std::istringstream words(tried_command(options.command));
   for (std::string word; words >> word;)  // The folder of a program may change from night to night.
     command += ' ' + (word.find('=') == std::string::npos ? word.substr(word.rfind('/') + 1) : word);
-  return short_checksum(fmt::format("{}\n{} {} {} {} {}", scenario::to_toml(keys), command, subject.workload,
-                                    subject.nodes.value_or(0), subject.crash, subject.from));
+  return short_checksum(fmt::format("{}\n{} {} {} {} {}", scenario::to_toml(keys), command, program.workload,
+                                    program.nodes.value_or(0), program.crash, program.from));
 }
 
 int try_program(const TryOptions& options, const std::string& hearsay) {
   const std::string command = tried_command(options.command);
   const ShardOptions& shards = options.shards;
-  const std::optional<Probed> probed = probe_subject(command, options.subject);
+  const std::optional<ProbeResult> probed = probe_program(command, options.program);
   if (!probed) return kInterrupted;
-  const search::Subject& subject = probed->subject;
-  tell_heading(command, *probed, options);
-  const search::TryPlan plan = {subject,
+  const search::ProgramUnderTest& program = probed->program;
+  print_heading(command, *probed, options);
+  const search::TryPlan plan = {program,
                                 options.seed,
                                 options.time,
                                 options.searches() ? options.runs : 0,
                                 options.keeps_going,
                                 shards.shard,
                                 options.warning,
-                                conditions_of(subject, options),
+                                conditions_of(program, options),
                                 options.only};
-  const std::vector commands = {command, subject.command, subject.from};
+  const std::vector commands = {command, program.command, program.from};
   const std::string description =
-      subject.file.written
-          ? scenario::to_toml(scenario::without_date_of_mounts(*subject.file.written)) + subject.from
+      program.file.written
+          ? scenario::to_toml(scenario::without_date_of_mounts(*program.file.written)) + program.from
           : "";
   const std::uint32_t count = shards.shard      ? shards.shard->count
                               : shards.on_slurm ? shards.tasks.value_or(kUsualTasksOfSearch)
                                                 : 1;
-  record::Record search = {
+  record::SearchRecord search = {
       {command, options_of(options), options.seed, maker_of(hearsay, commands, "", description), count}};
   if ((!shards.shard && !shards.on_slurm) || !options.warning.empty())
     return try_here(plan, options, std::move(search));
@@ -144,7 +146,7 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
   auto options = std::make_shared<TryOptions>();
   CLI::App& command = *app.add_subcommand(
       "try", "Test your own program: run it as a cluster under faults, and say what it does wrong");
-  command.add_flag("--crash", options->subject.crash,
+  command.add_flag("--crash", options->program.crash,
                    "Also kill nodes and start them again: for programs that write to disk");
   command
       .add_option("--seed", options->seed, "Another seed drops other messages, and generates other faults")
@@ -169,7 +171,7 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
           "--warning", options->warning,
           "Search until this warning comes, and keep its run in a folder; default of --keep: hearsay-warning")
       ->type_name("SIGNATURE");
-  options->subject.add_to(command);
+  options->program.add_to(command);
   add_jobs(command, options->jobs);
   options->outputs.add_all_to(command, true);
   options->shards.add_to(

@@ -50,7 +50,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
   explicit Printer(bool every_node) : every_node_(every_node) {}
 
   /// `fault` returns the name of a fault, given its number in an event.
-  void tell_faults(std::function<std::string(Fate)> fault) { fault_ = std::move(fault); }
+  void print_faults(std::function<std::string(FaultId)> fault) { fault_ = std::move(fault); }
 
   /// On a terminal, this line stays below all others.
   void keep_in_view(std::string line) {
@@ -94,24 +94,25 @@ class Printer final : public engine::Observer, private metrics::EventSink {
       case Kind::open:
       case Kind::close:
         if (fault_)
-          say(fmt::format("Fault {} {}\n", quote(fault_(event.fate)),
+          say(fmt::format("Fault {} {}\n", quote(fault_(event.fault)),
                           event.kind == Kind::open ? "opens" : "closes"));
         return;
       case Kind::down:
         say(fmt::format("Node {} goes down\n", event.to));
         down_.insert(event.to);
         for (auto& [version, lacking] : lacking_) {
-          if (event.life != lives_[event.to]) lacking.insert(event.to);  // the node forgot all versions
-          if (lacking.contains(event.to)) tell_if_waits(version, lacking);
+          if (event.incarnation != lives_[event.to])
+            lacking.insert(event.to);  // the node forgot all versions
+          if (lacking.contains(event.to)) print_if_waits(version, lacking);
         }
-        lives_[event.to] = event.life;
+        lives_[event.to] = event.incarnation;
         return;
       case Kind::up:
         if (down_.erase(event.to) > 0) say(fmt::format("Node {} comes up\n", event.to));
         return;
       case Kind::publish:
         lacking_[event.version] = all_;
-        if (lacking_.size() > kMostWatched) lacking_.erase(lacking_.begin());
+        if (lacking_.size() > kMaxWatched) lacking_.erase(lacking_.begin());
         return;
       case Kind::commit:
         lacking_.erase(event.version);
@@ -119,7 +120,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
       case Kind::learn:
         if (const auto found = lacking_.find(event.version); found != lacking_.end()) {
           found->second.erase(event.to);
-          tell_if_waits(event.version, found->second);
+          print_if_waits(event.version, found->second);
         }
         return;
       default:
@@ -140,7 +141,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
   }
 
   /// Prints a line if only nodes that are down still lack the version.
-  void tell_if_waits(Version version, const std::set<NodeId>& lacking) const {
+  void print_if_waits(Version version, const std::set<NodeId>& lacking) const {
     const auto is_down = [this](NodeId node) { return down_.contains(node); };
     if (!every_node_ || lacking.empty() || lacking.size() > down_.size()) return;
     if (!std::ranges::all_of(lacking, is_down)) return;
@@ -149,29 +150,29 @@ class Printer final : public engine::Observer, private metrics::EventSink {
             : fmt::format("Version {} waits for {} nodes, which are down\n", version, lacking.size()));
   }
 
-  static constexpr std::size_t kMostWatched = 1'000;  // versions; the oldest ones are forgotten
+  static constexpr std::size_t kMaxWatched = 1'000;  // versions; the oldest ones are forgotten
 
   std::string last_line_;
   bool full_ = false;
   Duration next_warning_ = 2 * kSecond;
-  std::function<std::string(Fate)> fault_;
+  std::function<std::string(FaultId)> fault_;
   std::set<NodeId> all_;
   bool every_node_;
   std::set<NodeId> down_;
-  std::map<NodeId, Life> lives_;
+  std::map<NodeId, Incarnation> lives_;
   std::map<Version, std::set<NodeId>> lacking_;  // for each uncommitted version
 };
 
-/// An environment variable of the original program: a whole number from `least` to `most`. Nothing if it is
+/// An environment variable of the original program: a whole number from `min` to `max`. Nothing if it is
 /// not set.
-std::optional<std::int64_t> environment(const char* name, std::int64_t least, std::int64_t most) {
+std::optional<std::int64_t> environment(const char* name, std::int64_t min, std::int64_t max) {
   const char* text = std::getenv(name);
   if (text == nullptr || *text == '\0') return std::nullopt;
   char* end = nullptr;
   const std::int64_t value = std::strtoll(text, &end, 10);
-  if (*end != '\0' || value < least || value > most)
+  if (*end != '\0' || value < min || value > max)
     throw InputError(fmt::format("{}=\"{}\" in the environment: must be a whole number from {} to {}", name,
-                                 text, least, most));
+                                 text, min, max));
   return value;
 }
 
@@ -222,9 +223,9 @@ std::vector<Flag> flags(const UpOptions& options) {
   return flags;
 }
 
-std::vector<Problem> as_typed(std::vector<Problem> problems, const std::vector<Flag>& flags,
-                              const std::vector<Flag>& beneath) {
-  for (Problem& problem : problems) {
+std::vector<InputProblem> as_typed(std::vector<InputProblem> problems, const std::vector<Flag>& flags,
+                                   const std::vector<Flag>& beneath) {
+  for (InputProblem& problem : problems) {
     Location& where = problem.where;
     for (const Flag& flag : flags)
       if (where.file == "--set " + flag.setting) where.file = flag.typed;
@@ -234,8 +235,8 @@ std::vector<Problem> as_typed(std::vector<Problem> problems, const std::vector<F
 }
 
 /// What a scenario may name if it publishes for ever.
-scenario::Known endless() {
-  scenario::Known known = known_with_servers();
+scenario::Registry endless() {
+  scenario::Registry known = known_with_servers();
   known.endless = true;
   return known;
 }
@@ -307,7 +308,7 @@ void open_to_control(http_nodes::Cluster& cluster, const UpOptions& options, con
   const std::uint16_t port = cluster.open_to_control(control);
   const std::string address =
       fmt::format("Watch it on http://127.0.0.1:{}/#token={}", port, own_token ? "TOKEN" : control.token);
-  tell(address + '\n');
+  print_notice(address + '\n');
   if (!options.control.empty()) print(fmt::format("Control on http://127.0.0.1:{}\n", port));
   if (!options.control.empty() && !own_token) print(fmt::format("Control token {}\n", control.token));
   printer.keep_in_view(address);
@@ -317,8 +318,8 @@ void open_to_control(http_nodes::Cluster& cluster, const UpOptions& options, con
 std::string latency_summary(const metrics::CommitLatencies& latencies, bool has_outsiders) {
   if (latencies.committed() == 0) return "Commit latency: no version was committed\n";
   std::vector<std::string> quantiles;
-  quantiles.reserve(metrics::kLatencyFigures.size());
-  for (const auto& [name, share] : metrics::kLatencyFigures) {
+  quantiles.reserve(metrics::kLatencyQuantiles.size());
+  for (const auto& [name, share] : metrics::kLatencyQuantiles) {
     const std::optional<Duration> time = latencies.at(share);
     quantiles.push_back(fmt::format("{} {}", name, time ? rounded_duration(*time) : "lost"));
   }
@@ -342,14 +343,14 @@ void up(const UpOptions& options) {
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
   page::Recorder recorder(printer, scenario.cluster.nodes);
   http_nodes::Cluster cluster(scenario, recorder, http_nodes::ClockMode::wall);
-  printer.tell_faults([&cluster](Fate fate) { return cluster.fault(fate); });
+  printer.print_faults([&cluster](FaultId dropped_by) { return cluster.fault(dropped_by); });
   open_to_control(cluster, options, token, recorder, printer);
   const metrics::Outcome outcome = cluster.run();
   printer.keep_in_view("");
   const metrics::Summary summary = metrics::summarize(outcome);
-  tell(fmt::format("{} versions published, {} committed, {} messages sent\n", summary.published,
-                   summary.committed, outcome.messages.sent));
-  tell(latency_summary(cluster.latencies(), !outcome.foreign.empty()));
+  print_notice(fmt::format("{} versions published, {} committed, {} messages sent\n", summary.published,
+                           summary.committed, outcome.messages.sent));
+  print_notice(latency_summary(cluster.latencies(), !outcome.foreign.empty()));
 }
 
 }  // namespace

@@ -42,7 +42,7 @@ std::string schema_of(const scenario::ListedTable& table, const ListedTables& al
 
 /// A request has no "type", since false takes one away.
 std::string schema_of(const scenario::ListedKey& listed, const ListedTables& all) {
-  const scenario::About& about = listed.key.about;
+  const scenario::KeyDocumentation& about = listed.key.about;
   const auto inner =
       about.holds.empty() ? all.end() : std::ranges::find(all, about.holds, &scenario::ListedTable::path);
   if (listed.meanings.empty()) return inner == all.end() ? "{}" : schema_of(*inner, all);
@@ -67,7 +67,7 @@ std::string heading(const scenario::ListedTable& table) {
 std::vector<std::string> described(const scenario::ListedKey& key) {
   std::vector<std::string> lines;
   lines.reserve(key.meanings.size() + 1);
-  for (const scenario::Meaning& meaning : key.meanings)
+  for (const scenario::KeyMeaning& meaning : key.meanings)
     lines.push_back(fmt::format("{}{}{}; {}", meaning.of, meaning.of.empty() ? "" : ": ", meaning.text,
                                 meaning.fallback.empty() ? "required" : "default: " + meaning.fallback));
   lines.push_back("takes " + key.allowed.text);

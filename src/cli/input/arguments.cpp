@@ -12,7 +12,7 @@
 namespace hearsay::cli {
 namespace {
 
-constexpr std::uint32_t kMostRuns = 1'000'000;
+constexpr std::uint32_t kMaxRuns = 1'000'000;
 
 std::string name_of_program = "hearsay";
 std::string name_of_release = "hearsay";
@@ -43,8 +43,8 @@ CLI::Option* add_repeatable(CLI::App& command, const std::string& name, std::vec
 
 std::uint32_t runs_of(const std::string& option, const std::string& text) {
   std::uint32_t runs = 0;
-  if (!CLI::detail::lexical_cast(without_leading_zeros(text), runs) || runs < 1 || runs > kMostRuns)
-    throw CLI::ValidationError(option, fmt::format("takes a number of runs from 1 to {}{}", kMostRuns,
+  if (!CLI::detail::lexical_cast(without_leading_zeros(text), runs) || runs < 1 || runs > kMaxRuns)
+    throw CLI::ValidationError(option, fmt::format("takes a number of runs from 1 to {}{}", kMaxRuns,
                                                    text == "auto" ? "; leave it out for the default" : ""));
   return runs;
 }

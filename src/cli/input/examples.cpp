@@ -23,9 +23,10 @@ std::string own_or_example(const std::string& path) {
   const fs::path share = own_path().parent_path().parent_path() / "share/hearsay";
   if (!fs::exists(share / plain, error)) return path;
   static std::mutex mutex;
-  static std::set<std::string> told;
-  if (const std::scoped_lock lock(mutex); told.insert(folder).second)
-    tell(fmt::format("there is no folder \"{}\" here; using {}\n", folder, (share / folder).string()));
+  static std::set<std::string> notes;
+  if (const std::scoped_lock lock(mutex); notes.insert(folder).second)
+    print_notice(
+        fmt::format("there is no folder \"{}\" here; using {}\n", folder, (share / folder).string()));
   return (share / plain).string();
 }
 

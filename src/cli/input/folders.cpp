@@ -98,12 +98,12 @@ std::vector<std::string> SuiteOptions::suite() const {
 }
 
 std::string SuiteOptions::note_on_subfolders() const {
-  constexpr std::size_t kMostNamed = 10;
+  constexpr std::size_t kMaxNamed = 10;
   std::vector<std::string> left_out = is_recursive ? std::vector<std::string>() : subfolders_of(paths);
   if (left_out.empty()) return "";
-  if (const std::size_t all = left_out.size(); all > kMostNamed) {
-    left_out.resize(kMostNamed);
-    left_out.back() = fmt::format("and {} more", all - kMostNamed + 1);
+  if (const std::size_t all = left_out.size(); all > kMaxNamed) {
+    left_out.resize(kMaxNamed);
+    left_out.back() = fmt::format("and {} more", all - kMaxNamed + 1);
   }
   return printable(fmt::format("left out the scenarios in these subfolders: {}; --recursive includes them",
                                fmt::join(left_out, ", ")));

@@ -19,22 +19,23 @@ namespace hearsay::cli {
 std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   be_guarded();
   note_secrets(read);
-  static std::map<std::string, discovery::Completion> completed;
+  static std::map<std::string, discovery::CompletedDescription> completed;
   const std::string key = scenario::to_toml(tree);
   if (runner::LocalRunner runner(1, progress_line()); !completed.contains(key))
     completed.emplace(key, discovery::complete(runner, discovery::with_images(tree, read), read,
                                                discovery::programs_of_images(read)));
-  const discovery::Completion& completion = completed.at(key);
-  for (const std::string& notice : completion.notices) tell_once(notice);
-  for (const std::string& caveat : completion.caveats) tell_once(caveat);
+  const discovery::CompletedDescription& completion = completed.at(key);
+  for (const std::string& notice : completion.notices) print_once(notice);
+  for (const std::string& caveat : completion.caveats) print_once(caveat);
   if (!completion.refusal.empty()) throw CannotRun(completion.refusal);
   tree = completion.tree;
   return completion.caveats;
 }
 
-void tell_once(const std::string& sentence) {
-  static std::set<std::string> told;
-  if (told.insert(sentence).second) tell(report::wrapped(sentence, 2, columns_of(STDERR_FILENO)) + '\n');
+void print_once(const std::string& sentence) {
+  static std::set<std::string> notes;
+  if (notes.insert(sentence).second)
+    print_notice(report::wrapped(sentence, 2, columns_of(STDERR_FILENO)) + '\n');
 }
 
 }  // namespace hearsay::cli

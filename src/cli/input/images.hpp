@@ -12,6 +12,6 @@ namespace hearsay::cli {
 std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read);
 
 /// Prints a sentence to standard error, unless it was printed before.
-void tell_once(const std::string& sentence);
+void print_once(const std::string& sentence);
 
 }  // namespace hearsay::cli

@@ -89,7 +89,7 @@ std::optional<std::string> known_description(const std::string& command, bool ne
   if (known == nullptr) return {};
   const std::filesystem::path program = program_to_start(*known, written.program);
   if (needs_program && has_common_name(written.program))
-    tell_once(notice_on_namesake(written.program, *known, installed_file(program)));
+    print_once(notice_on_namesake(written.program, *known, installed_file(program)));
   if (needs_program && installed_file(program).empty())
     throw CannotRun(
         program == known->runs
@@ -108,7 +108,7 @@ std::optional<std::string> known_description(const std::string& command, bool ne
   return fmt::format("name = \"{}\"\n{}", known->program, scenario::to_toml(tree));
 }
 
-bool is_known_server(const scenario::Programs& programs) {
+bool is_known_server(const scenario::ProgramConfig& programs) {
   if (std::ranges::any_of(scenario::servers_in(programs),
                           [](const scenario::Server* each) { return scenario::is_recognized(*each); }))
     return true;
@@ -124,15 +124,15 @@ bool is_known_server(const scenario::Programs& programs) {
          });
 }
 
-const scenario::Known& known_with_servers() {
-  static const scenario::Known all = [] {
-    scenario::Known known = runner::known();
+const scenario::Registry& known_with_servers() {
+  static const scenario::Registry all = [] {
+    scenario::Registry known = runner::known();
     known.servers = known_servers();
     known.describe_server = [](const std::string& program, bool needs_program) {
       return known_description(shell_word(program), needs_program);
     };
     known.complete_images = complete_images;
-    known.tell = tell_once;
+    known.notify = print_once;
     return known;
   }();
   return all;

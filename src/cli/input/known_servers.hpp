@@ -23,10 +23,10 @@ bool has_common_name(const std::string& word);
 std::optional<std::string> known_description(const std::string& command, bool needs_program = true);
 
 /// Whether the nodes run a known server, or clients write and read as those of a known server do.
-bool is_known_server(const scenario::Programs& programs);
+bool is_known_server(const scenario::ProgramConfig& programs);
 
 /// All that a scenario file may name. Its `extends` may name a known server.
-const scenario::Known& known_with_servers();
+const scenario::Registry& known_with_servers();
 
 /// The description of a plain HTTP node with this command.
 std::string plain_description(const std::string& command);

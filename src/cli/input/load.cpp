@@ -36,7 +36,7 @@ std::vector<fs::path> files_of(const std::string& path) {
 }
 
 template <typename Work>
-void collect(std::vector<Problem>& problems, Work work) {
+void collect(std::vector<InputProblem>& problems, Work work) {
   try {
     work();
   } catch (const InputError& error) {
@@ -56,7 +56,7 @@ std::optional<std::string> text_behind(const std::string& name) {
 
 std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
                                      const std::vector<std::string>& settings) {
-  std::vector<Problem> problems;
+  std::vector<InputProblem> problems;
   std::vector<scenario::Scenario> scenarios;
   const auto load_one = [&](const fs::path& file) {
     const std::optional<std::string> text = text_behind(file);
@@ -65,7 +65,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
     runner::validate(scenarios.back());
     if (!scenarios.back().missing_secrets.empty()) throw InputError(scenarios.back().missing_secrets);
     note_secrets(scenarios.back());
-    tell_of_other_environment(file);
+    print_of_other_environment(file);
     if (scenario::has_containers(scenarios.back().programs)) return;
     for (std::string* command : scenario::commands_in(scenarios.back()))
       *command = checked_command(*command, scenarios.back().programs.folder);

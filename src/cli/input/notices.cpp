@@ -19,9 +19,9 @@ namespace hearsay::cli {
 namespace {
 
 /// Whether each pair also reads as a list of nodes, and no two of these lists share a node.
-bool looks_like_sides(const std::vector<scenario::Sides>& pairs) {
+bool looks_like_sides(const std::vector<scenario::PartitionSides>& pairs) {
   std::vector<scenario::NodeRange> all;
-  for (const scenario::Sides& pair : pairs)
+  for (const scenario::PartitionSides& pair : pairs)
     for (const scenario::Selector* side : {&pair.a, &pair.b}) {
       if (side->ranges.empty()) return false;
       all.insert(all.end(), side->ranges.begin(), side->ranges.end());
@@ -33,7 +33,7 @@ bool looks_like_sides(const std::vector<scenario::Sides>& pairs) {
 
 std::string notice_on_pairs(const scenario::Fault& fault) {
   if (fault.effect != scenario::Effect::separates ||
-      !looks_like_sides(fault.get<std::vector<scenario::Sides>>("between")))
+      !looks_like_sides(fault.get<std::vector<scenario::PartitionSides>>("between")))
     return "";
   const auto& pairs = *fault.written.find("between")->node.as<scenario::Array>();
   std::vector<std::string> cuts;
@@ -43,13 +43,13 @@ std::string notice_on_pairs(const scenario::Fault& fault) {
     for (const scenario::Node* earlier = pairs.data(); earlier != &pair; ++earlier)
       cuts.push_back(fmt::format("[{}, {}]", scenario::toml_value(*earlier), scenario::toml_value(pair)));
   }
-  constexpr std::size_t kMostCuts = 6;
+  constexpr std::size_t kMaxCuts = 6;
   return fmt::format(
       "\"between\" in fault {} is a list of {} pairs, so it cuts only the links within each pair{}",
       quote(fault.name), pairs.size(),
-      cuts.size() > kMostCuts ? ""
-                              : fmt::format(". To cut all links between these sides, write between = [{}]",
-                                            fmt::join(cuts, ", ")));
+      cuts.size() > kMaxCuts ? ""
+                             : fmt::format(". To cut all links between these sides, write between = [{}]",
+                                           fmt::join(cuts, ", ")));
 }
 
 std::string notice_on_world(const scenario::Scenario& scenario) {
@@ -93,21 +93,21 @@ std::vector<std::string> notices_on_lists(const scenario::Scenario& scenario) {
 
 }  // namespace
 
-void tell_notices_on_command(const std::string& command) {
+void print_notices_on_command(const std::string& command) {
   if (const std::string notice = notice_on_list(command, true); !notice.empty())
     complain(fmt::format("notice: {}\n", printable(notice)));
 }
 
-void tell_notices(const scenario::Scenario& scenario) {
-  static std::set<std::string> told;
-  const auto tell_once = [&](const std::string& notice) {
+void print_notices(const scenario::Scenario& scenario) {
+  static std::set<std::string> notes;
+  const auto print_once = [&](const std::string& notice) {
     const std::string line = fmt::format("{}: notice: {}\n", printable(scenario.file), printable(notice));
-    if (!notice.empty() && told.insert(line).second) complain(line);
+    if (!notice.empty() && notes.insert(line).second) complain(line);
   };
-  tell_old_keys(scenario);
-  tell_once(notice_on_world(scenario));
-  std::ranges::for_each(notices_on_lists(scenario), tell_once);
-  for (const scenario::Fault& fault : scenario.faults) tell_once(notice_on_pairs(fault));
+  print_old_keys(scenario);
+  print_once(notice_on_world(scenario));
+  std::ranges::for_each(notices_on_lists(scenario), print_once);
+  for (const scenario::Fault& fault : scenario.faults) print_once(notice_on_pairs(fault));
 }
 
 }  // namespace hearsay::cli

@@ -63,7 +63,7 @@ void take_old_value(const OldWord& word, const std::string& text, OldOptions& ol
   if (word.takes == OldWord::Takes::duration && !parse_duration(text))
     throw CLI::ValidationError(name, "takes a duration, such as 20ms");
   if (word.takes == OldWord::Takes::nothing) old.plan = true;
-  if (!word.instead.empty()) tell(fmt::format("{} {}\n", name, word.instead));
+  if (!word.instead.empty()) print_notice(fmt::format("{} {}\n", name, word.instead));
 }
 
 }  // namespace
@@ -80,15 +80,16 @@ void add_old_options(CLI::App& command, OldOptions& old) {
   }
 }
 
-void tell_old_keys(const scenario::Scenario& scenario) {
-  static std::set<std::string_view> told;
+void print_old_keys(const scenario::Scenario& scenario) {
+  static std::set<std::string_view> notes;
   const auto keys = scenario::keys_of(*scenario.written);
   for (const OldWord& word : kOldWords) {
     const auto is_it = [&](const auto& key) {
       return key.first.starts_with("expect.") && key.first.ends_with(fmt::format(".{}", word.name));
     };
-    if (word.of == kOfExpect && std::ranges::any_of(keys, is_it) && told.insert(word.name).second)
-      tell(fmt::format("{}: \"{}\" in {} {}\n", printable(scenario.file), word.name, word.of, word.instead));
+    if (word.of == kOfExpect && std::ranges::any_of(keys, is_it) && notes.insert(word.name).second)
+      print_notice(
+          fmt::format("{}: \"{}\" in {} {}\n", printable(scenario.file), word.name, word.of, word.instead));
   }
 }
 

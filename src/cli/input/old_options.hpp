@@ -22,6 +22,6 @@ struct OldOptions {
 void add_old_options(CLI::App& command, OldOptions& old);
 
 /// Prints such a line for each old key that the scenario has. Prints each line only once in a process.
-void tell_old_keys(const scenario::Scenario& scenario);
+void print_old_keys(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::cli

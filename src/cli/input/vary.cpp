@@ -16,7 +16,7 @@
 namespace hearsay::cli {
 namespace {
 
-constexpr std::size_t kMostRows = 10'000;
+constexpr std::size_t kMaxRows = 10'000;
 constexpr std::string_view kForm =
     "write KEY=VALUE,VALUE,… or KEY=FROM..TO:STEP, such as gossip.fanout=2,3,4 or "
     "'fault.bad wifi.probability=0..70%:10%'";
@@ -31,7 +31,7 @@ struct Written {
 };
 
 std::optional<Written> read_number(std::string_view text) {
-  constexpr std::size_t kMostDigits = 12;
+  constexpr std::size_t kMaxDigits = 12;
   text = trimmed(text);
   Written number;
   bool point = false;
@@ -43,7 +43,7 @@ std::optional<Written> read_number(std::string_view text) {
     } else if (letter >= '0' && letter <= '9') {
       number.digits = number.digits * 10 + (letter - '0');
       number.places += point ? 1 : 0;
-      if (++count > kMostDigits) return {};
+      if (++count > kMaxDigits) return {};
     } else {
       break;
     }
@@ -120,8 +120,8 @@ bool whole(const Range& range) {
 
 /// The step of a range of whole numbers: 1, or more if there would be more than a thousand steps.
 Written whole_step(const Range& range) {
-  constexpr std::int64_t kMostSteps = 1'000;
-  return {(range.to.digits - range.from.digits + kMostSteps - 1) / kMostSteps, 0, {}};
+  constexpr std::int64_t kMaxSteps = 1'000;
+  return {(range.to.digits - range.from.digits + kMaxSteps - 1) / kMaxSteps, 0, {}};
 }
 
 /// The unit of the parts that have one. Nothing if their units differ.
@@ -142,8 +142,8 @@ std::vector<std::string> values_of(const Range& range, const Written& by, const 
   const std::int64_t step = scaled(by, places);
   const std::int64_t from = scaled(range.from, places);
   if (!unit || step == 0 || from > to) fail(where, std::string(kRangeForm));
-  if (static_cast<std::size_t>((to - from) / step) >= kMostRows)
-    fail(where, fmt::format("a range has at most {} values", kMostRows));
+  if (static_cast<std::size_t>((to - from) / step) >= kMaxRows)
+    fail(where, fmt::format("a range has at most {} values", kMaxRows));
   std::vector<std::string> values;
   for (std::int64_t value = from; value <= to; value += step)
     values.push_back(range.has_units
@@ -154,7 +154,8 @@ std::vector<std::string> values_of(const Range& range, const Written& by, const 
 }
 
 /// The values of a range without a step.
-Axis search_axis_of(const std::string& key, const Range& range, const Location& where, const Taken& taken) {
+Axis search_axis_of(const std::string& key, const Range& range, const Location& where,
+                    const TakesValue& taken) {
   Axis axis{key, values_of(range, thousandth(range), where)};
   if (whole(range) && axis.values.size() > 1 && !taken({key, axis.values[1]}))
     axis.values = values_of(range, whole_step(range), where);
@@ -222,7 +223,7 @@ bool are_mixed_up(const std::vector<std::string>& values) {
 
 }  // namespace
 
-Axis parse_search_axis(const std::string& text, const Taken& taken) {
+Axis parse_search_axis(const std::string& text, const TakesValue& taken) {
   const std::string what = "--vary " + shortened(text);
   const std::size_t equals = text.find('=');
   const auto range =
@@ -243,8 +244,8 @@ std::vector<Settings> grid(const std::vector<Axis>& axes) {
   for (const Axis& axis : axes) {
     for (const Setting& other : rows.front())
       if (other.key == axis.key) throw InputError(fmt::format("{} is varied twice", quote(axis.key)));
-    if (rows.size() * axis.values.size() > kMostRows)
-      throw InputError(fmt::format("these values make more than {} rows", kMostRows));
+    if (rows.size() * axis.values.size() > kMaxRows)
+      throw InputError(fmt::format("these values make more than {} rows", kMaxRows));
     std::vector<Settings> longer;
     for (const auto& row : rows) {
       for (const std::string& value : axis.values) {

@@ -22,11 +22,11 @@ struct Axis {
 Axis parse_axis(const std::string& text, const std::string& option = "--vary");
 
 /// Returns whether the scenario takes this value for this key.
-using Taken = std::function<bool(const Setting& setting)>;
+using TakesValue = std::function<bool(const Setting& setting)>;
 
 /// The same for a search along the values. A range needs no step: it is divided into 1,000 steps. If the key
 /// takes only whole numbers, the step is 1, or larger if there would be more than 1,000 steps.
-Axis parse_search_axis(const std::string& text, const Taken& taken);
+Axis parse_search_axis(const std::string& text, const TakesValue& taken);
 
 /// Reads only values, such as "0,10%,50%" or "0..70%:10%". Errors begin with `what`: the option and its text.
 std::vector<std::string> parse_values(const std::string& text, const std::string& what);

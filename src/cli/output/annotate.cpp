@@ -13,14 +13,14 @@ bool in_github_actions() {
   return told != nullptr && *told != '\0' && std::string_view(told) != "false";
 }
 
-Verbatim annotations_of_failure() {
+VerbatimText annotations_of_failure() {
   if (!in_github_actions()) return {};
   try {
     throw;
   } catch (const InputError& error) {
     return {report::annotations(error)};
   } catch (...) {
-    return {report::annotation(masked_for(report::Reader::people, failure().why))};
+    return {report::annotation(masked_for(report::Audience::people, failure().why))};
   }
 }
 

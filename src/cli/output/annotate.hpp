@@ -14,13 +14,13 @@ bool in_github_actions();
 
 /// Whole lines. Print them together with the text for people.
 template <typename Subject>
-Verbatim annotations_of(const Subject& subject, const report::Conclusion& conclusion) {
+VerbatimText annotations_of(const Subject& program, const report::Conclusion& conclusion) {
   return {in_github_actions()
-              ? report::write_masked(report::kAnnotations<Subject>, subject, {conclusion}, noted_secrets())
+              ? report::write_masked(report::kAnnotations<Subject>, program, {conclusion}, noted_secrets())
               : ""};
 }
 
 /// The same for the exception that is being handled.
-Verbatim annotations_of_failure();
+VerbatimText annotations_of_failure();
 
 }  // namespace hearsay::cli

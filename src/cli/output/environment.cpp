@@ -30,13 +30,13 @@ std::string digest_of_environment() {
   return fmt::format("{:016x}\n", digest);
 }
 
-void tell_of_other_environment(const std::filesystem::path& scenario) {
+void print_of_other_environment(const std::filesystem::path& scenario) {
   std::string kept;
   if (scenario.filename() != "scenario.toml" ||
       !std::getline(std::ifstream(scenario.parent_path() / kEnvironmentFile), kept))
     return;
   if (!digest_of_environment().starts_with(kept.substr(0, 16)))
-    tell(
+    print_notice(
         fmt::format("{}: the environment variables differ from those of the kept run. Nodes inherit them, so "
                     "this run may differ, too\n",
                     printable(scenario.string())));

@@ -27,10 +27,10 @@
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "harness/images/image.hpp"
-#include "metrics/journal.hpp"
-#include "report/journal.hpp"
+#include "metrics/run_log.hpp"
 #include "report/layout.hpp"
 #include "report/markdown.hpp"
+#include "report/run_log_files.hpp"
 #include "report/table.hpp"
 #include "runner/counting.hpp"
 #include "runner/interrupt.hpp"
@@ -59,19 +59,19 @@ std::map<std::string, std::string> files_of_scenario(const std::string& toml, co
   return files;
 }
 
-std::string scenario_with_story(const record::Example& failure) {
-  std::string story;
+std::string scenario_with_timeline(const record::Reproducer& failure) {
+  std::string timeline;
   std::istringstream lines(
-      masked_for(report::Reader::people, fmt::format("{}", fmt::join(failure.story, "\n"))));
-  for (std::string line; std::getline(lines, line);) story += "# " + printable(line) + '\n';
-  return story + (story.empty() ? "" : "\n") + failure.scenario;
+      masked_for(report::Audience::people, fmt::format("{}", fmt::join(failure.timeline, "\n"))));
+  for (std::string line; std::getline(lines, line);) timeline += "# " + printable(line) + '\n';
+  return timeline + (timeline.empty() ? "" : "\n") + failure.scenario;
 }
 
 struct KeptRun {
   std::vector<verdict::Failure> failures;
   bool has_real_time;
   bool is_not_reproduced;
-  metrics::Effort effort;
+  metrics::SearchEffort effort;
 };
 
 /// The failure or the warning with this signature, or else the gravest bug. Nothing if the run has none.
@@ -108,24 +108,25 @@ constexpr const char* kNotReproduced =
 
 /// Whether the replay of a failure lacks it.
 bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcome& run,
-                       const record::Example& told, const Shrinking& shrinking) {
-  return shrinking.has_failed && !verdict::failure_with(told.signature, scenario, run);
+                       const record::Reproducer& reproducer, const ShrinkReport& shrinking) {
+  return shrinking.has_failed && !verdict::failure_with(reproducer.signature, scenario, run);
 }
 
 /// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
 std::string report_of_run(const report::Result& judged, const metrics::Outcome& run,
-                          const record::Example& told, const Shrinking& shrinking, metrics::Effort& effort) {
+                          const record::Reproducer& reproducer, const ShrinkReport& shrinking,
+                          metrics::SearchEffort& effort) {
   const scenario::Scenario& scenario = judged.scenario;
-  if (is_not_reproduced(scenario, run, told, shrinking))
+  if (is_not_reproduced(scenario, run, reproducer, shrinking))
     return fmt::format("# A failure that did not reproduce\n{}\n{}\n{}",
-                       report::markdown_block(masked_for(report::Reader::people, told.text)), kNotReproduced,
-                       how_to_accept(told.signature, {}));
-  const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, told.signature);
+                       report::markdown_block(masked_for(report::Audience::people, reproducer.text)),
+                       kNotReproduced, how_to_accept(reproducer.signature, {}));
+  const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, reproducer.signature);
   if (!bug) return "";
   runner::LocalRunner local;
   runner::CountingRunner counting(local, effort);
-  const triage::Examined examined = {
-      told.thresholds, told.story,
+  const triage::FailureDetails examined = {
+      reproducer.thresholds, reproducer.timeline,
       run.lag
           ? std::nullopt
           : triage::nearest_passing(counting, scenario, run, *bug, shrinking.thresholds, shrinking.work_left),
@@ -140,14 +141,14 @@ std::string report_of_run(const report::Result& judged, const metrics::Outcome& 
 }
 
 /// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
-std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded recorded,
-                                    const Shrinking& shrinking) {
-  const std::string& folder = told.folder;
-  const std::string toml = scenario_with_story(told);
+std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, RecordedRun recorded,
+                                    const ShrinkReport& shrinking) {
+  const std::string& folder = reproducer.folder;
+  const std::string toml = scenario_with_timeline(reproducer);
   const std::string file = folder + '/' + kScenarioFile;
   const scenario::Scenario scenario = runner::load_text(toml, file, {});
-  runner::Watch watch;
-  metrics::Effort effort;
+  runner::RunWatcher watch;
+  metrics::SearchEffort effort;
   if (!recorded.outcome) {
     const auto wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); };
     runner::LocalRunner local;
@@ -159,17 +160,17 @@ std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded record
   const metrics::Outcome& outcome = *recorded.outcome;
   effort +=
       keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
-               recorded, told, shrinking);
+               recorded, reproducer, shrinking);
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(),
-                 is_not_reproduced(scenario, outcome, told, shrinking), effort};
+                 is_not_reproduced(scenario, outcome, reproducer, shrinking), effort};
 }
 
 /// The record of a search says by itself whether that has come to its end.
-void mind_interruption(report::Tried& tried) {
+void mind_interruption(report::SearchResult& result) {
   if (!runner::interrupted()) return;
-  record::Summary& summary = tried.summary;
-  summary.lines.push_back({record::Line::End::untested, "interrupted", "not all runs were made"});
-  if (summary.verdict == verdict::Verdict::pass && !tried.record)
+  record::Summary& summary = result.summary;
+  summary.lines.push_back({record::TestSummary::End::untested, "interrupted", "not all runs were made"});
+  if (summary.verdict == verdict::Verdict::pass && !result.record)
     summary.verdict = verdict::Verdict::inconclusive;
 }
 
@@ -196,7 +197,7 @@ std::string file_stem_of(const std::string& signature) {
 
 std::string command_to_run(const std::string& file) { return program_name() + " run " + shell_file(file); }
 
-std::string steps_for_folder(const record::Example& kept, const report::TextStyle& style) {
+std::string steps_for_folder(const record::Reproducer& kept, const report::TextStyle& style) {
   return report::report_in(kept.folder) + report::next_step("Reproduce", kept.repeat, style);
 }
 
@@ -209,29 +210,32 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
       });
 }
 
-metrics::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-                         const Recorded& recorded, const record::Example& told, const Shrinking& shrinking) {
-  const metrics::Journal& journal = *recorded.outcome.value().programs.value().journal;
-  std::map<std::string, std::string> files = files_of_scenario(toml, told.signature);
-  metrics::Effort effort;
+metrics::SearchEffort keep_run(const std::string& folder, const std::string& toml,
+                               const report::Result& result, const RecordedRun& recorded,
+                               const record::Reproducer& reproducer, const ShrinkReport& shrinking) {
+  const metrics::RunLog& run_log = *recorded.outcome.value().programs.value().run_log;
+  std::map<std::string, std::string> files = files_of_scenario(toml, reproducer.signature);
+  metrics::SearchEffort effort;
   // The report comes first, since its runs need much memory, and so do the other files.
-  if (std::string report = report_of_run(result, *recorded.outcome, told, shrinking, effort); !report.empty())
+  if (std::string report = report_of_run(result, *recorded.outcome, reproducer, shrinking, effort);
+      !report.empty())
     files["report.md"] = std::move(report);
   images::pin_used_images();
   if (!shrinking.original.empty()) files[std::string(kScenarioFile) + kEndingOfOriginal] = shrinking.original;
 
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
-    files[fmt::format("n{}.log", node)] = report::timed_log(journal, node);
-  files["messages.jsonl"] = report::message_lines(journal, result.scenario);
-  files["history.jsonl"] = journal.history;
-  if (!journal.pcap.empty()) files["traffic.pcap"] = journal.pcap;
-  files["result.json"] = report::to_json({masked_for(report::Reader::programs, result)});
+    files[fmt::format("n{}.log", node)] = report::timed_log(run_log, node);
+  files["messages.jsonl"] = report::message_lines(run_log, result.scenario);
+  files["history.jsonl"] = run_log.history;
+  if (!run_log.pcap.empty()) files["traffic.pcap"] = run_log.pcap;
+  files["result.json"] = report::to_json({masked_for(report::Audience::programs, result)});
   files["page.html"] = page_of(result, recorded);
   fill_own_folder(folder, std::move(files));
-  tell_of_given_secrets();
-  if (!journal.is_whole)
-    tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
-                     folder, metrics::Journal::kMostBytes >> 20));
+  print_given_secrets();
+  if (!run_log.is_whole)
+    print_notice(
+        fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
+                    folder, metrics::RunLog::kMaxBytes >> 20));
   return effort;
 }
 
@@ -248,13 +252,13 @@ void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
           folder_);
 }
 
-void TrialOutputs::keep_scenario(record::Example& failure,
-                                 const std::map<record::Item, record::Example>& others) const try {
+void TrialOutputs::keep_scenario(record::Reproducer& failure,
+                                 const std::map<record::CoverageItem, record::Reproducer>& others) const try {
   std::set<std::string> taken;
   for (const auto& [bug, each] : others) taken.insert(each.folder);
   const bool is_first = !taken.contains(folder_);
   const std::string path = is_first ? folder_ : free_subfolder(folder_, taken);
-  fill_own_folder(path, files_of_scenario(scenario_with_story(failure), failure.signature),
+  fill_own_folder(path, files_of_scenario(scenario_with_timeline(failure), failure.signature),
                   is_first ? Subfolders::replace : Subfolders::keep);
   images::pin_used_images();
   failure.folder = path;
@@ -263,13 +267,13 @@ void TrialOutputs::keep_scenario(record::Example& failure,
   complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
 }
 
-metrics::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
-                                          const Shrinking& shrinking) const {
+metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, RecordedRun recorded,
+                                                const ShrinkReport& shrinking) const {
   const std::string& path = failure.folder;
   if (path.empty()) return {};
   std::optional<KeptRun> kept;
   try {
-    const runner::Undisturbed undisturbed;
+    const runner::InterruptShield undisturbed;
     kept = run_and_keep(failure, std::move(recorded), shrinking);
   } catch (const CannotRun& error) {
     complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
@@ -280,7 +284,7 @@ metrics::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded rec
     say('\n' + report::wrapped(kNotReproduced, 0, columns_of(1)) + '\n');
   } else if (!kept->failures.empty()) {
     const metrics::Finding& finding = kept->failures.front().finding;
-    if (failure.kind.empty()) failure.kind = finding.flaw.kind;
+    if (failure.kind.empty()) failure.kind = finding.kind.name;
     failure.log = finding.log;
     say(report::end_of_log(finding));
   }
@@ -288,14 +292,14 @@ metrics::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded rec
   return kept->effort;
 }
 
-void TrialOutputs::keep_warnings(std::map<record::Item, record::Example>& examples) const try {
+void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproducer>& examples) const try {
   const std::string folder = folder_ == kUsualFolder
                                  ? "hearsay-warnings"
                                  : folder_.substr(0, folder_.find_last_not_of('/') + 1) + "-warnings";
   std::map<std::string, std::string> files;
-  std::map<std::string, record::Example*> saved;
+  std::map<std::string, record::Reproducer*> saved;
   for (auto& [item, example] : examples) {
-    if (item.of != record::Item::Of::warning || example.scenario.empty()) continue;
+    if (item.of != record::CoverageItem::Category::warning || example.scenario.empty()) continue;
     const std::string signature = scenario::without_secrets(item.name, noted_secrets());
     std::string name = file_stem_of(signature) + ".toml";
     for (int number = 2; !saved.emplace(name, &example).second; ++number)
@@ -312,19 +316,19 @@ void TrialOutputs::keep_warnings(std::map<record::Item, record::Example>& exampl
   complain(fmt::format("the warnings are not saved: {}\n", error.what()));
 }
 
-void TrialOutputs::save(report::Tried tried) const {
-  mind_interruption(tried);
-  const report::Conclusion conclusion = report::conclude(tried.summary);
+void TrialOutputs::save(report::SearchResult result) const {
+  mind_interruption(result);
+  const report::Conclusion conclusion = report::conclude(result.summary);
   write([&](std::size_t format) {
-    return is_regular(format) ? text_of(format, report::search_formats(), tried, conclusion) : "";
+    return is_regular(format) ? text_of(format, report::search_formats(), result, conclusion) : "";
   });
 }
 
-int TrialOutputs::conclude(report::Tried tried) const {
-  mind_interruption(tried);
-  const report::Conclusion conclusion = report::conclude(tried.summary);
-  const int written = write(report::search_formats(), tried, conclusion);
-  say(annotations_of(tried, conclusion));
+int TrialOutputs::conclude(report::SearchResult result) const {
+  mind_interruption(result);
+  const report::Conclusion conclusion = report::conclude(result.summary);
+  const int written = write(report::search_formats(), result, conclusion);
+  say(annotations_of(result, conclusion));
   if (runner::interrupted()) return kInterrupted;
   return worse(exit_code_of(conclusion), written);
 }

@@ -14,7 +14,7 @@
 #include "cli/output/output.hpp"
 #include "cli/output/recorded.hpp"
 #include "report/report.hpp"
-#include "report/tried.hpp"
+#include "report/search_result.hpp"
 #include "testgen/minimize.hpp"
 
 namespace hearsay::cli {
@@ -25,7 +25,7 @@ inline constexpr const char* kEndingOfOriginal = ".orig";
 inline constexpr const char* kUsualFolder = "hearsay-failure";
 
 /// What shrinking has shown of a failure.
-struct Shrinking {
+struct ShrinkReport {
   std::string original = {};  ///< The scenario before shrinking. It is empty if there was none.
   std::vector<testgen::Threshold> thresholds = {};
   std::uint64_t work_left = 200'000;  ///< The report may use so many steps to find a similar run that passes.
@@ -43,17 +43,17 @@ std::string file_stem_of(const std::string& signature);
 std::string command_to_run(const std::string& file);
 
 /// Returns the lines that lead to the folder of a run, and to the command that reproduces it.
-std::string steps_for_folder(const record::Example& kept, const report::TextStyle& style);
+std::string steps_for_folder(const record::Reproducer& kept, const report::TextStyle& style);
 
 /// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
 
-/// Fills the folder. The recorded run must have a journal. If it fails, its report is about the failure or
+/// Fills the folder. The recorded run must have a run log. If it fails, its report is about the failure or
 /// the warning that is `told`, or else about the gravest failure. Returns the effort of the runs that the
 /// report has needed. Throws CannotRun.
-metrics::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-                         const Recorded& recorded, const record::Example& told = {},
-                         const Shrinking& shrinking = {});
+metrics::SearchEffort keep_run(const std::string& folder, const std::string& toml,
+                               const report::Result& result, const RecordedRun& recorded,
+                               const record::Reproducer& reproducer = {}, const ShrinkReport& shrinking = {});
 
 /// What `try` and `test` write besides their text.
 class TrialOutputs : public Outputs {
@@ -66,26 +66,26 @@ class TrialOutputs : public Outputs {
   /// Gives a failure its folder, and writes its scenario there. That takes no run. Unless one of the
   /// `others` has it, the failure gets the folder of --keep, in place of all that an earlier search left.
   /// Each further one gets a subfolder. If the folder cannot be written, only says so.
-  void keep_scenario(record::Example& failure,
-                     const std::map<record::Item, record::Example>& others = {}) const;
+  void keep_scenario(record::Reproducer& failure,
+                     const std::map<record::CoverageItem, record::Reproducer>& others = {}) const;
 
   /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
   /// unless `recorded` has it. Shows the log of a crash. Does nothing if the failure has no
   /// folder.
   /// Returns the effort of its runs.
-  metrics::Effort keep_run_of(record::Example& failure, Recorded recorded = {},
-                              const Shrinking& shrinking = {}) const;
+  metrics::SearchEffort keep_run_of(record::Reproducer& failure, RecordedRun recorded = {},
+                                    const ShrinkReport& shrinking = {}) const;
 
   /// Saves the scenario of each warning, in the place of those of an earlier search, and gives each the
   /// command that shows it. If the folder cannot be written, the warnings keep their commands.
-  void keep_warnings(std::map<record::Item, record::Example>& examples) const;
+  void keep_warnings(std::map<record::CoverageItem, record::Reproducer>& examples) const;
 
   /// Writes the formats that were asked for, and returns the exit code. After an interruption, that is
   /// never 0.
-  int conclude(report::Tried tried) const;
+  int conclude(report::SearchResult search_result) const;
 
   /// Writes only those that go to regular files, in case there is no time left to conclude.
-  void save(report::Tried tried) const;
+  void save(report::SearchResult search_result) const;
 
  private:
   std::string folder_ = kUsualFolder;

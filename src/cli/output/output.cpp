@@ -184,9 +184,11 @@ File Outputs::open_trace() const {
   return file;
 }
 
-void Outputs::say(const std::string& text) const { say(Verbatim{harmless(text, style().colour)}); }
+void Outputs::say(const std::string& text) const { say(VerbatimText{harmless(text, style().colour)}); }
 
-void Outputs::say(const Verbatim& verbatim) const { to_stdout() ? tell(verbatim) : print(verbatim); }
+void Outputs::say(const VerbatimText& verbatim) const {
+  to_stdout() ? print_notice(verbatim) : print(verbatim);
+}
 
 void Outputs::say_line(const std::string& sentence) const {
   say(report::wrapped(printable(sentence, "\n"), 2, style().width) + '\n');
@@ -201,7 +203,7 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
     has_written_ = true;
 
     if (files_[i] == kStdout) {
-      print(Verbatim{std::move(written)});
+      print(VerbatimText{std::move(written)});
     } else if (const std::string wrong = write_file(files_[i], written); !wrong.empty()) {
       complain(fmt::format("cannot write {}: {}\n", files_[i], wrong));
       exit_code = kCannotRun;
@@ -217,9 +219,9 @@ int Outputs::reporting_errors(const std::vector<std::string>& inputs,
   const Failure failed = failure();
   if (has_written_ || failed.exit_code == kBadUsage || failed.exit_code == kInterrupted) throw;
   check(inputs);
-  report::Missing missing = {.why = masked_for(report::Reader::people, failed.why)};
+  report::MissingResult missing = {.why = masked_for(report::Audience::people, failed.why)};
   missing.scenario.file = missing.scenario.name = inputs.empty() ? "" : inputs.front();
-  const report::Results results = {{}, {masked_for(report::Reader::people, missing)}};
+  const report::Results results = {{}, {masked_for(report::Audience::people, missing)}};
   const report::Conclusion conclusion = report::conclude(results);
   write([&](std::size_t format) {
     const std::string& name = formats_[format];

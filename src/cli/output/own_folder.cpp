@@ -169,7 +169,7 @@ void move_aside(const std::filesystem::path& folder, const std::string& name, co
   std::error_code error;
   std::filesystem::rename(folder / name, folder / aside, error);
   if (error) throw CannotRun(fmt::format("cannot rename {}/{}: {}", path, name, error.message()));
-  tell(fmt::format("your {0}/{1} is now {0}/{2}\n", path, name, aside));
+  print_notice(fmt::format("your {0}/{1} is now {0}/{2}\n", path, name, aside));
 }
 
 }  // namespace

@@ -14,9 +14,9 @@ namespace {
 
 constexpr std::uintmax_t kLookedAt = 4096;  // bytes at each end of a file
 
-std::string bytes_at(const std::string& path, std::uintmax_t offset, std::uintmax_t most = kLookedAt) {
+std::string bytes_at(const std::string& path, std::uintmax_t offset, std::uintmax_t max = kLookedAt) {
   std::ifstream file(path, std::ios::binary);
-  std::string bytes(most, '\0');
+  std::string bytes(max, '\0');
   file.seekg(static_cast<std::streamoff>(offset));
   file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(file.gcount()));
@@ -38,7 +38,7 @@ bool names_schema_of_baseline(std::string json) {
 
 /// A tool may have changed the blanks of a file of nights, and the order of its keys.
 bool names_schema_of_nights(const std::string& path, std::uintmax_t size) {
-  if (size > kMostBytesOfSearch || !looks_like_search(path)) return false;
+  if (size > kMaxBytesOfSearch || !looks_like_search(path)) return false;
   const std::string json = bytes_at(path, 0, size);
   for (const std::string_view schema : {R"("hearsay/nights/)", R"("hearsay\/nights\/)"})
     for (std::size_t at = json.find(schema); at != std::string::npos; at = json.find(schema, at + 1))

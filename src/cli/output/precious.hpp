@@ -11,7 +11,7 @@ namespace hearsay::cli {
 inline constexpr std::string_view kFileOfNights = "a file of nights";
 
 /// The file of a search, and a file of nights, have at most this size.
-inline constexpr std::uintmax_t kMostBytesOfSearch = std::uintmax_t{256} << 20;
+inline constexpr std::uintmax_t kMaxBytesOfSearch = std::uintmax_t{256} << 20;
 
 /// Whether a file begins as that of a search does.
 bool looks_like_search(const std::string& path);

@@ -27,13 +27,13 @@ namespace {
 
 /// A script is not asked, since it might take that word for something else.
 std::string ask_for_version(const std::filesystem::path& file) {
-  constexpr std::size_t kMostBytes = 120;
+  constexpr std::size_t kMaxBytes = 120;
   static const scenario::Pattern number(R"(\d\.\d)");
   std::string magic(4, '\0');
   if (!std::ifstream(file, std::ios::binary).read(magic.data(), 4) || magic != "\177ELF") return "";
   for (const std::string& line :
        drafting::output_of(shell_word(file.string()) + " --version", runner::interrupted))
-    if (number.is_in(line)) return printable(trimmed(line).substr(0, kMostBytes));
+    if (number.is_in(line)) return printable(trimmed(line).substr(0, kMaxBytes));
   return "";
 }
 
@@ -69,15 +69,16 @@ std::string file_in_words(const NamedFile& file, const std::string& version = ""
 
 /// Fills in the placeholders of a node. Its folder and its address name no file that outlasts the run.
 StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command) {
-  const scenario::Programs& programs = scenario.programs;
+  const scenario::ProgramConfig& programs = scenario.programs;
   const scenario::Group* const group = scenario::group_of(programs, node);
-  const scenario::Filling with = {.values = scenario::values_of(programs, node),
-                                  .server = programs.server ? &scenario::server_of(programs, node) : nullptr,
-                                  .nodes = scenario.cluster.nodes,
-                                  .node = node,
-                                  .dir = scenario::name_of_node,
-                                  .address = scenario::name_of_node,
-                                  .programs = &programs};
+  const scenario::PlaceholderValues with = {
+      .values = scenario::values_of(programs, node),
+      .server = programs.server ? &scenario::server_of(programs, node) : nullptr,
+      .nodes = scenario.cluster.nodes,
+      .node = node,
+      .dir = scenario::name_of_node,
+      .address = scenario::name_of_node,
+      .programs = &programs};
   std::vector<std::string> variables = group != nullptr ? group->environment : programs.environment;
   for (std::string& variable : variables) variable = scenario::filled(variable, with);
   return program_started_by(scenario::filled_command(command, with),

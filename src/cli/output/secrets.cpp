@@ -29,11 +29,11 @@ void note_secrets(const scenario::Scenario& scenario) {
   std::ranges::stable_sort(all, std::greater(), &std::string::size);
 }
 
-void tell_of_given_secrets() {
-  static std::set<std::string> told;
+void print_given_secrets() {
+  static std::set<std::string> notes;
   for (const auto& [name, value] : scenario::given_secrets())
-    if (told.insert(name).second)
-      tell(fmt::format(
+    if (notes.insert(name).second)
+      print_notice(fmt::format(
           "the secret {0} is not saved; give the same --set again, or set the environment variable "
           "{0} for a scenario that has <secret:{0}>. If it is no secret, write it into the scenario\n",
           name));

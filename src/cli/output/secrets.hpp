@@ -13,15 +13,15 @@ namespace hearsay::cli {
 void note_secrets(const scenario::Scenario& scenario);
 
 /// Says how to supply the secrets that a written file leaves out.
-void tell_of_given_secrets();
+void print_given_secrets();
 
 /// Longer ones come first.
 const std::vector<std::string>& noted_secrets();
 
 /// Returns a sentence or a result without the noted secrets.
 template <typename Value>
-Value masked_for(report::Reader reader, Value value) {
-  return report::Masking(noted_secrets(), reader).masked(std::move(value));
+Value masked_for(report::Audience reader, Value value) {
+  return report::SecretMasker(noted_secrets(), reader).masked(std::move(value));
 }
 
 }  // namespace hearsay::cli

@@ -9,17 +9,17 @@ namespace hearsay::cli {
 namespace {
 
 /// Passes everything on to another observer, and notes how versions spread.
-class SpreadObserver final : public runner::Forwarding<> {
+class SpreadObserver final : public runner::ForwardingObserver<> {
  public:
-  SpreadObserver(engine::Observer& observer, NodeId nodes, Spreading& spreading)
-      : Forwarding(observer), nodes_(nodes), spreading_(spreading) {}
+  SpreadObserver(engine::Observer& observer, NodeId nodes, SpreadByVersion& spreading)
+      : ForwardingObserver(observer), nodes_(nodes), spreading_(spreading) {}
 
   void learned(Version version, Tick at, NodeId holders, bool commits) override {
-    constexpr Version kMost = 1'000;
+    constexpr Version kMax = 1'000;
     next_.learned(version, at, holders, commits);
-    if (version > kMost) return;
+    if (version > kMax) return;
     const auto [own, is_new] = spreading_.try_emplace(version);
-    Eighths& eighths = own->second;
+    SpreadTimes& eighths = own->second;
     if (is_new) eighths.fill(kNever);
     for (std::size_t i = std::size_t{holders} * eighths.size() / nodes_; i-- > 0 && eighths[i] == kNever;)
       eighths[i] = at;
@@ -27,12 +27,12 @@ class SpreadObserver final : public runner::Forwarding<> {
 
  private:
   NodeId nodes_;
-  Spreading& spreading_;
+  SpreadByVersion& spreading_;
 };
 
 }  // namespace
 
-runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spreading) {
+runner::Run noting_spread(runner::Run run, std::uint64_t seed, SpreadByVersion& spreading) {
   return
       [run = std::move(run), seed, &spreading](const scenario::Scenario& scenario, engine::Observer& watch) {
         if (scenario.seed != seed) return run(scenario, watch);
@@ -41,15 +41,15 @@ runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spread
       };
 }
 
-std::vector<Duration> median_spread(const metrics::Outcome& run, const Spreading& spreading) {
+std::vector<Duration> median_spread(const metrics::Outcome& run, const SpreadByVersion& spreading) {
   std::vector<const metrics::VersionRecord*> committed;
   for (const metrics::VersionRecord& version : run.versions)
-    if (version.end == metrics::End::committed && spreading.contains(version.version))
+    if (version.end == metrics::VersionEnd::committed && spreading.contains(version.version))
       committed.push_back(&version);
   if (committed.empty()) return {};
   const auto median = committed.begin() + static_cast<std::ptrdiff_t>((committed.size() - 1) / 2);
   std::ranges::nth_element(committed, median, {}, [](const auto* version) { return version->latency(); });
-  const Eighths& eighths = spreading.at((*median)->version);
+  const SpreadTimes& eighths = spreading.at((*median)->version);
   if (eighths[eighths.size() / 2 - 1] == kNever) return {};
   std::vector<Duration> spread;
   for (const Tick at : eighths) spread.push_back(at == kNever ? kNever : at - (*median)->published);

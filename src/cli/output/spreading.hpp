@@ -14,16 +14,16 @@ namespace hearsay::cli {
 
 /// When one eighth of the nodes held a version, when two eighths did, … and when all did. kNever: never in
 /// the run.
-using Eighths = std::array<Tick, 8>;
+using SpreadTimes = std::array<Tick, 8>;
 
 /// By version. Has only the first thousand versions.
-using Spreading = std::map<Version, Eighths>;
+using SpreadByVersion = std::map<Version, SpreadTimes>;
 
 /// Wraps `run` to note in `spreading` how versions spread under this seed. `spreading` must outlive the runs.
-runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spreading);
+runner::Run noting_spread(runner::Run run, std::uint64_t seed, SpreadByVersion& spreading);
 
 /// For the version of median latency: how long it took until one eighth, two eighths, … of the nodes held it.
 /// Empty if no version committed, or if fewer than half of the nodes held it.
-std::vector<Duration> median_spread(const metrics::Outcome& run, const Spreading& spreading);
+std::vector<Duration> median_spread(const metrics::Outcome& run, const SpreadByVersion& spreading);
 
 }  // namespace hearsay::cli

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <span>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "cli/output/own_folder.hpp"
 #include "runner/worlds.hpp"
@@ -19,8 +19,8 @@ constexpr std::uint64_t kMessagesOfSimulations = 100'000'000;  // 10 to 40 s of 
 constexpr std::uint64_t kCallsOfPrograms = 1'200'000;          // about a processor minute
 constexpr Duration kTimeOfLiveRuns = 30 * kSecond;             // scenario time, for each scenario
 
-constexpr std::uint32_t kMostSimulatedRuns = 1'000'000;
-constexpr std::uint32_t kMostOtherRuns = 10'000;  // This is also the only limit of --repeat auto.
+constexpr std::uint32_t kMaxSimulatedRuns = 1'000'000;
+constexpr std::uint32_t kMaxOtherRuns = 10'000;  // This is also the only limit of --repeat auto.
 constexpr std::uint32_t kStepOfPrograms = 4;
 
 bool is_program(const scenario::Scenario& scenario) { return !scenario.programs.command.empty(); }
@@ -62,33 +62,32 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
   const scenario::Scenario& scenario = scenarios_[index];
   if (!may_add(scenario)) return;
   const bool is_simulated = !options_.until_sure && !is_costly(scenario);
-  const std::uint32_t most =
-      options_.old.max_runs.value_or(is_simulated ? kMostSimulatedRuns : kMostOtherRuns);
-  job.most_runs = most;
+  const std::uint32_t max = options_.old.max_runs.value_or(is_simulated ? kMaxSimulatedRuns : kMaxOtherRuns);
+  job.max_runs = max;
   // All runs write to the same logs, so a run that fails must be the last one.
   if (is_program(scenario) && is_costly(scenario))
     job.step = scenario.programs.logs.empty() ? kStepOfPrograms : 1;
 
   if (is_simulated) {
-    job.enough = [this, &scenario, &plan, index, most](const metrics::Outcome& merged) {
+    job.enough = [this, &scenario, &plan, index, max](const metrics::Outcome& merged) {
       const std::uint64_t budget = kMessagesOfSimulations / scenarios_.size();
       const std::uint64_t per_run = std::max<std::uint64_t>(merged.messages.sent / merged.runs, 1);
-      plan.expect(index, std::min<std::uint64_t>(budget / per_run + 1, most));
-      plan.set_estimate(runner::Estimate::at_most);
+      plan.expect(index, std::min<std::uint64_t>(budget / per_run + 1, max));
+      plan.set_estimate(runner::EstimateKind::at_most);
       return merged.messages.sent >= budget || verdict::rates_decided(scenario, merged, rates_);
     };
     return;
   }
-  job.enough = [this, &scenario, &plan, index, most,
+  job.enough = [this, &scenario, &plan, index, max,
                 expected = std::uint64_t{0}](metrics::Outcome merged) mutable {
     if (is_costly(scenario)) merged.sequential = merged.runs > 1;
-    const std::uint64_t limit = is_costly(scenario) ? affordable_runs(index, merged) : most;
+    const std::uint64_t limit = is_costly(scenario) ? affordable_runs(index, merged) : max;
     const std::uint64_t needed =
-        verdict::runs_for_verdict(scenario, merged, rates_, std::min<std::uint64_t>(limit, most));
+        verdict::runs_for_verdict(scenario, merged, rates_, std::min<std::uint64_t>(limit, max));
     // The estimate is a multiple of the runs so far. An earlier one is finer, as long as it agrees.
     if (expected > needed || expected + merged.runs <= needed || expected <= merged.runs) expected = needed;
     plan.expect(index, expected);
-    plan.set_estimate(runner::Estimate::about);
+    plan.set_estimate(runner::EstimateKind::about);
     return is_costly(scenario) ? needed == 0 : verdict::rates_decided(scenario, merged, rates_);
   };
 }
@@ -105,16 +104,16 @@ std::string cost_of_decision(const report::Result& result, Duration spent) {
       result.judgement.verdict != verdict::Verdict::inconclusive)
     return "";
   std::uint64_t runs = 0;
-  for (const verdict::Judged& judged : result.judgement.expectations)
+  for (const verdict::ExpectationResult& judged : result.judgement.expectations)
     if (judged.severity == scenario::Severity::fail) runs = std::max(runs, judged.runs_to_decide);
   if (runs == 0) return "";
-  const metrics::Effort& effort = outcome.programs->effort;
+  const metrics::SearchEffort& effort = outcome.programs->effort;
   const double share_of_run = static_cast<double>(effort.unshared().calls) /
                               static_cast<double>(std::max<std::uint64_t>(effort.total().calls, 1)) /
                               outcome.runs;
   return fmt::format(
       "{}: a decision needs about {} in all, which take about {} of processor time",
-      printable(result.scenario.file), shown_count(runs, "run"),
+      printable(result.scenario.file), format_count(runs, "run"),
       runner::in_words(static_cast<double>(spent) / kSecond * share_of_run * static_cast<double>(runs)));
 }
 

@@ -16,10 +16,10 @@
 namespace hearsay::cli {
 namespace {
 
-using compare::Comparison;
+using compare::CheckJob;
 
 /// Gives each option that has changed a key its value from the baseline.
-CheckOptions as_in_baseline(CheckOptions options, const Comparison& work) {
+CheckOptions as_in_baseline(CheckOptions options, const CheckJob& work) {
   const regression::Keys& before = work.before.value().keys;
   std::vector<std::string> settings;
   for (const std::string& setting : options.overrides.set) {
@@ -37,14 +37,14 @@ CheckOptions as_in_baseline(CheckOptions options, const Comparison& work) {
   return options;
 }
 
-std::string remark_on_accepting(const report::Checks& all) {
+std::string remark_on_accepting(const report::CheckResults& all) {
   const auto is_fix = [](const regression::Change& each) {
     return each.kind == regression::Kind::signature && each.status == regression::Status::better;
   };
-  for (const report::Check& check : all.all) {
+  for (const report::CheckResult& check : all.all) {
     if (checks::storm_in(check.result.outcome) != nullptr)
       return "An update ends no storm, so it may take hours.";
-    if (const regression::Change* const worst = report::most_telling(check.changes);
+    if (const regression::Change* const worst = report::most_informative(check.changes);
         worst != nullptr && worst->kind != regression::Kind::signature &&
         std::ranges::any_of(check.changes, is_fix))
       return "What is worse may be the price of the fix.";
@@ -53,7 +53,7 @@ std::string remark_on_accepting(const report::Checks& all) {
 }
 
 /// Alone, a scenario would lose the folder that tells it from its namesakes.
-std::string command_to_add(const Comparison& work, CheckOptions options) {
+std::string command_to_add(const CheckJob& work, CheckOptions options) {
   if (std::exchange(options.is_recursive, false) && work.scenario.name.find('/') != std::string::npos)
     options.overrides.set.push_back("name=" + scenario::toml_string(work.scenario.name));
   options.paths = {work.scenario.file};
@@ -63,15 +63,15 @@ std::string command_to_add(const Comparison& work, CheckOptions options) {
 
 /// Keeps the scenarios that are undecided, and those whose gain may pay for their traffic. Alone, a scenario
 /// would lose the folder that tells it from its namesakes.
-CheckOptions only_undecided(CheckOptions options, const report::Checks& checks) {
-  const auto has_open_traffic = [](const report::Check& check) {
+CheckOptions only_undecided(CheckOptions options, const report::CheckResults& checks) {
+  const auto has_open_traffic = [](const report::CheckResult& check) {
     return std::ranges::any_of(check.changes, [](const regression::Change& each) {
       return each.is_any_traffic() && each.wants_more_runs();
     });
   };
   const bool needs_gains = std::ranges::any_of(checks.all, has_open_traffic);
   std::vector<std::string> files;
-  for (const report::Check& check : checks.all) {
+  for (const report::CheckResult& check : checks.all) {
     const scenario::Scenario& scenario = check.result.scenario;
     const bool pays = std::ranges::any_of(check.changes, [](const auto& each) { return each.pays_for > 0; });
     if (check.verdict == verdict::Verdict::pass && !(needs_gains && pays)) continue;
@@ -97,7 +97,7 @@ std::string command_of(const CheckOptions& options, std::uint64_t runs) {
   return command + (runs > 0 ? fmt::format(" --repeat {}", runs) : "");
 }
 
-std::string command_to_show(const Comparison& work, const CheckOptions& options) {
+std::string command_to_show(const CheckJob& work, const CheckOptions& options) {
   Overrides alone = options.overrides;
   alone.world = work.scenario.programs.command.empty() ? std::optional(work.scenario.world) : std::nullopt;
   alone.seed.reset();
@@ -105,26 +105,26 @@ std::string command_to_show(const Comparison& work, const CheckOptions& options)
   return program_name() + " run " + shell_file(work.scenario.file) + alone.options(true) + " --repeat 1";
 }
 
-std::vector<report::NextStep> next_steps(const std::vector<Comparison>& all, const report::Checks& checks,
+std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const report::CheckResults& checks,
                                          const report::Conclusion& conclusion, const CheckOptions& options) {
   std::uint64_t advised = 0;
   std::uint64_t to_accept = 0;
   bool needs_baseline = false;
   bool looks_worse = false;
   bool has_improved = false;
-  for (const Comparison& work : all)
+  for (const CheckJob& work : all)
     if (work.before && options.repeat)
-      to_accept = std::max<std::uint64_t>({to_accept, *options.repeat, work.before->figures.runs()});
-  for (const report::Check& check : checks.all) {
+      to_accept = std::max<std::uint64_t>({to_accept, *options.repeat, work.before->samples.runs()});
+  for (const report::CheckResult& check : checks.all) {
     advised = std::max(advised, check.advised_runs);
     needs_baseline |= check.advised_runs > 0 && check.needs_larger_baseline;
     has_improved |=
         std::ranges::count(check.changes, regression::Status::better, &regression::Change::status) > 0;
-    looks_worse |= report::most_telling(check.changes) != nullptr;
+    looks_worse |= report::most_informative(check.changes) != nullptr;
     for (const metrics::Finding& failure :
          checks::judge(check.result.scenario, check.result.outcome).failures())
       if (failure.run >= regression::kFirstRuns && !options.repeat)
-        to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, regression::kMostRuns});
+        to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, regression::kMaxRuns});
   }
   std::vector<report::NextStep> steps;
   if (conclusion.verdict != verdict::Verdict::pass) steps.push_back({"Reproduce", command_of(options)});
@@ -134,8 +134,8 @@ std::vector<report::NextStep> next_steps(const std::vector<Comparison>& all, con
         needs_baseline
             ? report::NextStep{"Decide",
                                command_of(
-                                   as_in_baseline(undecided, *std::ranges::find(all, false,
-                                                                                &Comparison::lacks_baseline)),
+                                   as_in_baseline(undecided,
+                                                  *std::ranges::find(all, false, &CheckJob::lacks_baseline)),
                                    advised) +
                                    " --update",
                                "Run it with the code and the settings from before the change. Then check "
@@ -146,7 +146,7 @@ std::vector<report::NextStep> next_steps(const std::vector<Comparison>& all, con
   else if (has_improved && options.against.empty())
     steps.push_back({"Lock in", command_of(options, to_accept) + " --update",
                      "Commit the new baseline. Until then, losing this improvement would pass."});
-  for (const Comparison& work : all)
+  for (const CheckJob& work : all)
     if (work.lacks_baseline()) steps.push_back({"Add", command_to_add(work, options)});
   return steps;
 }

@@ -30,12 +30,12 @@ struct CheckOptions : compare::CheckTerms, SuiteOptions {
 std::string command_of(const CheckOptions& options, std::uint64_t runs = 0);
 
 /// The command that shows a run of the scenario, without its seed.
-std::string command_to_show(const compare::Comparison& work, const CheckOptions& options);
+std::string command_to_show(const compare::CheckJob& work, const CheckOptions& options);
 
 /// Returns the commands that repeat the check, decide it, accept its changes, and add new scenarios. The new
 /// baseline must have each seed that failed, or that failure would be new again.
-std::vector<report::NextStep> next_steps(const std::vector<compare::Comparison>& all,
-                                         const report::Checks& checks, const report::Conclusion& conclusion,
-                                         const CheckOptions& options);
+std::vector<report::NextStep> next_steps(const std::vector<compare::CheckJob>& all,
+                                         const report::CheckResults& checks,
+                                         const report::Conclusion& conclusion, const CheckOptions& options);
 
 }  // namespace hearsay::cli

@@ -15,10 +15,10 @@
 namespace hearsay::cli {
 namespace {
 
-using compare::Comparison;
+using compare::CheckJob;
 
 /// Complains of an exception that a scenario ended with.
-Failure complained(const Comparison& work, const std::exception_ptr& thrown) {
+Failure complained(const CheckJob& work, const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (...) {
@@ -29,8 +29,8 @@ Failure complained(const Comparison& work, const std::exception_ptr& thrown) {
 }
 
 /// Returns the exit code of an error that the scenario ended with.
-int add_to_report(const Comparison& work, compare::Checked checked, const CheckOptions& options,
-                  report::Checks& checks) {
+int add_to_report(const CheckJob& work, compare::CheckJobResult checked, const CheckOptions& options,
+                  report::CheckResults& checks) {
   const std::string command = command_of(options) + (options.update ? " --update" : "");
   if (checked.check) {
     checked.check->result.command = command;
@@ -49,29 +49,31 @@ int add_to_report(const Comparison& work, compare::Checked checked, const CheckO
   return failed.exit_code;
 }
 
-void say_checks(const report::Checks& checks, const report::Conclusion& conclusion, const Outputs& outputs) {
+void say_checks(const report::CheckResults& checks, const report::Conclusion& conclusion,
+                const Outputs& outputs) {
   outputs.say(annotations_of(checks, conclusion));
   outputs.say(report::to_text(checks, {conclusion, outputs.style()}));
 }
 
 }  // namespace
 
-std::string why_not_in_baseline(const Comparison& work, const CheckOptions& options) {
+std::string why_not_in_baseline(const CheckJob& work, const CheckOptions& options) {
   return fmt::format("{} has no scenario called {}; --update adds it", options.baseline,
                      quote(work.scenario.name));
 }
 
-int run_check(const std::vector<Comparison>& all, const CheckOptions& options) {
+int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
   const runner::Stopwatch stopwatch;
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
-  std::vector<compare::Checked> checked = compare::check(local, all, options, progress_line(options.quiet));
-  report::Checks checks;
+  std::vector<compare::CheckJobResult> checked =
+      compare::check(local, all, options, progress_line(options.quiet));
+  report::CheckResults checks;
   int exit_code = runner::interrupted() ? kInterrupted : kPass;
   for (std::size_t i = 0; i < all.size(); ++i)
     exit_code = worse(exit_code, add_to_report(all[i], std::move(checked[i]), options, checks));
   const report::Conclusion conclusion = report::conclude(checks);
   exit_code = worse(exit_code, exit_code_of(conclusion));
-  if (exit_code != kFailed && std::ranges::any_of(all, &Comparison::lacks_baseline))
+  if (exit_code != kFailed && std::ranges::any_of(all, &CheckJob::lacks_baseline))
     exit_code = worse(exit_code, kBadUsage);
   if (exit_code != kInterrupted) checks.steps = next_steps(all, checks, conclusion, options);
   say_checks(checks, conclusion, options.outputs);
@@ -79,22 +81,22 @@ int run_check(const std::vector<Comparison>& all, const CheckOptions& options) {
   return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
 }
 
-int run_update(const std::vector<Comparison>& all, const CheckOptions& options) {
+int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
   const bool exists = std::filesystem::exists(options.baseline);
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
   std::vector<compare::NewBaseline> made =
       compare::measure_baseline(local, all, exists ? baseline::read(options.baseline) : baseline::Baseline(),
                                 options, progress_line(options.quiet));
   if (runner::interrupted()) std::ranges::fill(made, compare::NewBaseline());
-  report::Checks checks = {.all = {}, .is_update = true};
+  report::CheckResults checks = {.all = {}, .is_update = true};
   baseline::Baseline blocks;
   int exit_code = runner::interrupted() ? kInterrupted : kPass;
   for (std::size_t i = 0; i < all.size(); ++i) {
     exit_code =
         worse(exit_code, add_to_report(all[i], {std::move(made[i].check), made[i].thrown}, options, checks));
-    blocks[all[i].scenario.name] = std::move(made[i].block);
+    blocks[all[i].scenario.name] = std::move(made[i].entry);
   }
-  for (const report::Check& check : checks.all)
+  for (const report::CheckResult& check : checks.all)
     for (const std::string& why : check.reasons) {
       complain(fmt::format("{}: this result cannot be a baseline: {}\n", check.result.scenario.file, why));
       exit_code = worse(exit_code, kInconclusive);
@@ -105,7 +107,7 @@ int run_update(const std::vector<Comparison>& all, const CheckOptions& options) 
     say_checks(checks, conclusion, options.outputs);
     options.outputs.say_line(
         fmt::format("{} was written: measured {} of its {} scenarios", options.baseline, all.size(), count));
-    tell_of_given_secrets();
+    print_given_secrets();
   } else {
     complain(fmt::format("{} was not {}\n", options.baseline, exists ? "changed" : "written"));
   }

@@ -9,12 +9,12 @@
 
 namespace hearsay::cli {
 
-int run_check(const std::vector<compare::Comparison>& all, const CheckOptions& options);
+int run_check(const std::vector<compare::CheckJob>& all, const CheckOptions& options);
 
 /// Writes the baseline only if each scenario has a sound result.
-int run_update(const std::vector<compare::Comparison>& all, const CheckOptions& options);
+int run_update(const std::vector<compare::CheckJob>& all, const CheckOptions& options);
 
 /// Says that the baseline lacks a scenario.
-std::string why_not_in_baseline(const compare::Comparison& work, const CheckOptions& options);
+std::string why_not_in_baseline(const compare::CheckJob& work, const CheckOptions& options);
 
 }  // namespace hearsay::cli

@@ -56,10 +56,10 @@ class OtherHearsay {
 
   /// The beginning of what it printed.
   std::string said() const {
-    constexpr std::streamsize kMostSaid = 1'000;
-    std::string text(kMostSaid, '\0');
+    constexpr std::streamsize kMaxSaid = 1'000;
+    std::string text(kMaxSaid, '\0');
     std::ifstream file(output());
-    text.resize(static_cast<std::size_t>(file.read(text.data(), kMostSaid).gcount()));
+    text.resize(static_cast<std::size_t>(file.read(text.data(), kMaxSaid).gcount()));
     return text.substr(0, text.find_last_not_of('\n') + 1);
   }
 
@@ -103,9 +103,10 @@ void need_hearsay(const std::string& path) {
 }
 
 // Every release must understand these words.
-std::optional<baseline::Block> measure_with(const std::string& path, const scenario::Scenario& scenario,
-                                            const Overrides& overrides, std::uint32_t runs,
-                                            std::uint32_t jobs) {
+std::optional<baseline::BaselineEntry> measure_with(const std::string& path,
+                                                    const scenario::Scenario& scenario,
+                                                    const Overrides& overrides, std::uint32_t runs,
+                                                    std::uint32_t jobs) {
   const OtherHearsay other;
   std::vector<std::string> words = {path, "check", std::filesystem::absolute(scenario.file), "--update",
                                     "--quiet"};

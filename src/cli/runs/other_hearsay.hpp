@@ -17,8 +17,9 @@ void need_hearsay(const std::string& path);
 
 /// Lets the program at `path` measure the file of `scenario`, with the same seeds and `overrides`. Returns
 /// nothing after ^C. Throws InputError if that program refuses the scenario, and CannotRun if it fails.
-std::optional<baseline::Block> measure_with(const std::string& path, const scenario::Scenario& scenario,
-                                            const Overrides& overrides, std::uint32_t runs,
-                                            std::uint32_t jobs);
+std::optional<baseline::BaselineEntry> measure_with(const std::string& path,
+                                                    const scenario::Scenario& scenario,
+                                                    const Overrides& overrides, std::uint32_t runs,
+                                                    std::uint32_t jobs);
 
 }  // namespace hearsay::cli

@@ -12,7 +12,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
-#include "compare/standing.hpp"
+#include "compare/relative_result.hpp"
 #include "report/notes_text.hpp"
 #include "report/test_suite.hpp"
 #include "verdict/verdict.hpp"
@@ -36,7 +36,7 @@ bool has_names(const Variant& variant, const std::vector<std::string>& asked) {
 
 }  // namespace
 
-void GridMeasuring::add_measuring_to(CLI::App& command, std::string_view each) {
+void GridOptionsOfRuns::add_measuring_to(CLI::App& command, std::string_view each) {
   grid.add_to(command);
   overrides.add_simulated_to(command);
   add_repeat(command, repeat,
@@ -47,11 +47,11 @@ void GridMeasuring::add_measuring_to(CLI::App& command, std::string_view each) {
   add_old_options(command, old);
 }
 
-std::string GridMeasuring::measuring() const {
+std::string GridOptionsOfRuns::measuring() const {
   return grid.options() + overrides.options() + (repeat ? fmt::format(" --repeat {}", *repeat) : "");
 }
 
-void RowOptions::add_to(CLI::App& command) {
+void ComparisonOptions::add_to(CLI::App& command) {
   add_repeatable(command, "--reference", reference,
                  "The row that the others are compared with: its file, or its setting, gossip.fanout=3; "
                  "default: the first row")
@@ -66,7 +66,7 @@ void RowOptions::add_to(CLI::App& command) {
                          "Also print the rules of the statistics, and write all columns in Markdown");
 }
 
-std::string RowOptions::judging() const {
+std::string ComparisonOptions::judging() const {
   std::string options;
   for (const std::string& row : reference) options += " --reference " + shell_file(row);
   return options + (gate ? " --gate" : "");
@@ -85,25 +85,25 @@ std::size_t reference_of(const std::vector<Variant>& variants, const std::vector
       listed({allowed.begin(), allowed.end()}, "and")));
 }
 
-report::Row row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
-                   const std::string& command) {
+report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
+                             const std::string& command) {
   scenario::Scenario scenario = variant.scenario;
-  if (const std::size_t facts = outcome.facts.size() / std::max(outcome.runs, 1U);
+  if (const std::size_t facts = outcome.run_values.size() / std::max(outcome.runs, 1U);
       facts > 0 && facts < scenario.expectations.size())
     scenario.expectations.resize(facts);  // the release that stored the row lacked the later checks
-  verdict::Judgement judgement = verdict::judge(scenario, outcome);
+  verdict::ScenarioResult judgement = verdict::judge(scenario, outcome);
   return {.settings = variant.settings,
           .result = {std::move(scenario), std::move(outcome), std::move(judgement), command},
           .theory = theory};
 }
 
-int show_comparison(report::Comparison comparison, std::optional<std::size_t> reference,
-                    const RowOptions& options, std::optional<Duration> spent) {
+int show_comparison(report::ComparisonResult comparison, std::optional<std::size_t> reference,
+                    const ComparisonOptions& options, std::optional<Duration> spent) {
   if (reference) compare::set_against(comparison, *reference);
   if (reference) compare::compare_at_equal_loss(comparison, *reference);
   if (comparison.missing.empty() && options.outputs.any())
     compare::mark_winner(comparison);  // only files show it
-  const compare::Undecided open = compare::find_undecided(comparison);
+  const compare::OpenComparisons open = compare::find_undecided(comparison);
   comparison.advice =
       open.runs == 0
           ? open.obstacle

@@ -21,7 +21,7 @@
 namespace hearsay::cli {
 
 /// The options of compare and sweep that say what to measure, and how.
-struct GridMeasuring {
+struct GridOptionsOfRuns {
   Overrides overrides;
   GridOptions grid;
   std::optional<std::uint32_t> repeat;
@@ -33,11 +33,11 @@ struct GridMeasuring {
   /// Adds these options to `command`. `each` is the command's word for one setting.
   void add_measuring_to(CLI::App& command, std::string_view each);
 
-  /// The options that affect the figures, as text: " --vary gossip.fanout=2,3,4 --repeat 20".
+  /// The options that affect the metrics, as text: " --vary gossip.fanout=2,3,4 --repeat 20".
   std::string measuring() const;
 };
 
-struct RowOptions {
+struct ComparisonOptions {
   std::vector<std::string> reference;
   bool gate = false;
   Outputs outputs;
@@ -54,12 +54,12 @@ struct RowOptions {
 std::size_t reference_of(const std::vector<Variant>& variants, const std::vector<std::string>& asked);
 
 /// A row that has not been compared with the reference yet. `command` repeats it.
-report::Row row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
-                   const std::string& command);
+report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
+                             const std::string& command);
 
 /// Compares the rows with the reference, and prints and writes the results. `reference` is its index, or
 /// nothing if it has not been measured. Returns the worst exit code of bugs found, of writing, and of --gate.
-int show_comparison(report::Comparison comparison, std::optional<std::size_t> reference,
-                    const RowOptions& options, std::optional<Duration> spent = {});
+int show_comparison(report::ComparisonResult comparison, std::optional<std::size_t> reference,
+                    const ComparisonOptions& options, std::optional<Duration> spent = {});
 
 }  // namespace hearsay::cli

@@ -29,32 +29,32 @@ std::vector<std::string> files_of_store(const std::string& path) {
   return {path, path + "-wal", path + "-shm"};
 }
 
-std::string headline(const store::Plan& plan, const std::vector<Variant>& rows) {
-  return fmt::format("{}: {} {}{}", plan.file, rows.size(), rows.size() == 1 ? "row" : "rows",
-                     in_common(rows, plan.repeat));
+std::string headline(const store::SweepPlan& plan, const std::vector<Variant>& variants) {
+  return fmt::format("{}: {} {}{}", plan.file, variants.size(), variants.size() == 1 ? "row" : "rows",
+                     in_common(variants, plan.repeat));
 }
 
 std::vector<std::string> other_origins(store::Store& store, const std::string& program) {
-  std::map<std::pair<metrics::Method, std::string>, std::size_t> rows;
+  std::map<std::pair<metrics::MeasurementMethod, std::string>, std::size_t> rows;
   for (const store::Origin& origin : store.origins())
-    if (origin.program != program || origin.method != metrics::Method::present)
+    if (origin.program != program || origin.method != metrics::MeasurementMethod::present)
       ++rows[{origin.method, origin.program}];
   std::vector<std::string> lines;
   for (const auto& [origin, count] : rows) {
     const auto& [method, other] = origin;
     lines.push_back(fmt::format("Another release, {}, measured {} of {} rows.", printable(other), count,
                                 store.plan().rows.size()));
-    if (method == metrics::Method::first)
+    if (method == metrics::MeasurementMethod::first)
       lines.back() += " So this sweep has publish.retry = false in all rows.";
-    if (method == metrics::Method::third)
+    if (method == metrics::MeasurementMethod::third)
       lines.back() += " Its commits and latencies of programs have another meaning than today.";
-    if (method < metrics::Method::third)
+    if (method < metrics::MeasurementMethod::third)
       lines.back() += " Its coverage, and its metrics of programs, may have another meaning than today.";
-    if (method < metrics::Method::fifth)
+    if (method < metrics::MeasurementMethod::fifth)
       lines.back() +=
           " For built-in nodes, its live latencies may hold the machine's lag, and its coverage after a "
           "restart may be lower.";
-    if (method == metrics::Method::fifth)
+    if (method == metrics::MeasurementMethod::fifth)
       lines.back() +=
           " If its servers restart, they owed fewer writes. If its built-in nodes pause over HTTP, they sent "
           "fewer messages.";
@@ -62,30 +62,32 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
   return lines;
 }
 
-std::optional<std::string> keep_presets_of(const store::Plan& plan, std::vector<Variant>& rows) {
+std::optional<std::string> keep_presets_of(const store::SweepPlan& plan, std::vector<Variant>& variants) {
   if (plan.scenario.starts_with(kMarkOfPresets)) return {};
-  std::optional<std::string> told;
-  for (Variant& row : rows) {
-    if (!compare::uses_preset(row.scenario)) continue;
-    compare::use_earlier_preset(row.scenario);
-    told =
+  std::optional<std::string> notes;
+  for (Variant& variant : variants) {
+    if (!compare::uses_preset(variant.scenario)) continue;
+    compare::use_earlier_preset(variant.scenario);
+    notes =
         "This store began without today's built-in protocol for Serf and Consul. So `like` means the simpler "
         "protocol swim in all rows. For today's protocol, sweep with another --store.";
   }
-  return told;
+  return notes;
 }
 
 namespace {
 
-std::string command_from_here(const store::Plan& plan) {
+std::string command_from_here(const store::SweepPlan& plan) {
   const std::string here = to_this_folder();
   return scenario::concealed_options(plan.command.substr(plan.command.starts_with(here) ? here.size() : 0));
 }
 
 /// Makes a row of a stored result. Removes line numbers, since they belong to the text in the store, not to
 /// the user's file.
-report::Row row_of_stored(store::Measured measured, const store::Plan& plan, const Variant& variant) {
-  report::Row row = row_of(variant, std::move(measured.outcome), measured.theory, command_from_here(plan));
+report::VariantResult row_of_stored(store::StoredRow measured, const store::SweepPlan& plan,
+                                    const Variant& variant) {
+  report::VariantResult row =
+      row_of(variant, std::move(measured.outcome), measured.theory, command_from_here(plan));
   row.method = measured.origin.method;
   row.has_signatures = measured.has_details;
   if (measured.has_details) row.result.scenario.caveats = std::move(measured.caveats);
@@ -94,53 +96,54 @@ report::Row row_of_stored(store::Measured measured, const store::Plan& plan, con
 }
 
 /// Loads a few rows at a time: only one thread at once can read from a store.
-std::vector<report::Row> rows_of_stored(store::Store& store, std::span<const std::size_t> finished,
-                                        const std::vector<Variant>& rows) {
+std::vector<report::VariantResult> rows_of_stored(store::Store& store, std::span<const std::size_t> finished,
+                                                  const std::vector<Variant>& variants) {
   constexpr std::size_t kAtATime = 16;
-  std::vector<report::Row> loaded(finished.size());
+  std::vector<report::VariantResult> loaded(finished.size());
   runner::for_each_at_once((finished.size() + kAtATime - 1) / kAtATime, 1, [&](std::size_t part) {
     const std::size_t first = part * kAtATime;
     const auto some = finished.subspan(first, std::min(kAtATime, finished.size() - first));
-    std::vector<store::Measured> measured = store.load(some);
+    std::vector<store::StoredRow> measured = store.load(some);
     for (std::size_t i = 0; i < some.size(); ++i)
-      loaded[first + i] = row_of_stored(std::move(measured[i]), store.plan(), rows[some[i]]);
+      loaded[first + i] = row_of_stored(std::move(measured[i]), store.plan(), variants[some[i]]);
   });
   return loaded;
 }
 
 }  // namespace
 
-int show(store::Store& store, const std::vector<Variant>& rows, std::size_t reference,
-         const RowOptions& options, const std::string& error) {
-  report::Comparison comparison;
+int show(store::Store& store, const std::vector<Variant>& variants, std::size_t reference,
+         const ComparisonOptions& options, const std::string& error) {
+  report::ComparisonResult comparison;
   std::vector<std::size_t> finished;
-  for (std::size_t row = 0; row < rows.size(); ++row) {
+  for (std::size_t row = 0; row < variants.size(); ++row) {
     if (store.has(row))
       finished.push_back(row);
     else
-      comparison.missing.push_back({rows[row].scenario, command_from_here(store.plan()),
+      comparison.missing.push_back({variants[row].scenario, command_from_here(store.plan()),
                                     comparison.missing.empty() ? error : "",
-                                    report::name_of_row("", rows[row].settings)});
+                                    report::name_of_row("", variants[row].settings)});
   }
-  comparison.rows = rows_of_stored(store, finished, rows);
+  comparison.rows = rows_of_stored(store, finished, variants);
   const auto found = std::find(finished.begin(), finished.end(), reference);
   const auto reference_row = found == finished.end() ? std::nullopt : std::optional(found - finished.begin());
   const int exit_code = show_comparison(std::move(comparison), reference_row, options);
-  if (finished.size() == rows.size()) return exit_code;
+  if (finished.size() == variants.size()) return exit_code;
   options.outputs.say(fmt::format("{} of {} rows are finished; to continue: {}\n", finished.size(),
-                                  rows.size(), command_from_here(store.plan())));
+                                  variants.size(), command_from_here(store.plan())));
   return exit_code;
 }
 
-int show_store(const std::string& path, const RowOptions& options, const std::string& program) {
+int show_store(const std::string& path, const ComparisonOptions& options, const std::string& program) {
   store::Store store(path);
-  std::vector<Variant> rows = variants_of_text(store.plan().scenario, store.plan().file, store.plan().rows);
-  for (const Variant& row : rows) note_secrets(row.scenario);
-  const std::size_t reference = reference_of(rows, options.reference);
-  options.outputs.say_line(headline(store.plan(), rows));
+  std::vector<Variant> variants =
+      variants_of_text(store.plan().scenario, store.plan().file, store.plan().rows);
+  for (const Variant& variant : variants) note_secrets(variant.scenario);
+  const std::size_t reference = reference_of(variants, options.reference);
+  options.outputs.say_line(headline(store.plan(), variants));
   for (const std::string& line : other_origins(store, program)) options.outputs.say_line(line);
-  if (const auto told = keep_presets_of(store.plan(), rows)) options.outputs.say_line(*told);
-  return show(store, rows, reference, options);
+  if (const auto notes = keep_presets_of(store.plan(), variants)) options.outputs.say_line(*notes);
+  return show(store, variants, reference, options);
 }
 
 }  // namespace hearsay::cli

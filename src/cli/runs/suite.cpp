@@ -57,7 +57,7 @@ bool may_be_luck(const report::Result& result) {
          verdict::count_rates(result.scenario) < result.scenario.expectations.size();
 }
 
-runner::Run stopping(runner::Run run, const scenario::Stop& stop) {
+runner::Run stopping(runner::Run run, const scenario::DebugStop& stop) {
   return [run = std::move(run), stop](scenario::Scenario scenario, engine::Observer& observer) {
     scenario.programs.stop = stop;
     return run(scenario, observer);
@@ -96,7 +96,7 @@ class Suite {
     };
     exit_code_ = worse(exit_code_, options_.outputs.write(text));
     options_.outputs.say(annotations_of(all_, conclusion));
-    tell_end(conclusion);
+    print_end(conclusion);
     return exit_code_;
   }
 
@@ -106,14 +106,14 @@ class Suite {
   }
 
   /// The only run of built-in nodes may end long before its deadline.
-  runner::Estimate first_estimate(const scenario::Scenario& scenario) const {
-    if (added_.may_add(scenario)) return runner::Estimate::at_least;
+  runner::EstimateKind first_estimate(const scenario::Scenario& scenario) const {
+    if (added_.may_add(scenario)) return runner::EstimateKind::at_least;
     const bool is_only_run = !all_.several && options_.repeat_of(scenario).value_or(1) == 1;
-    return is_only_run && scenario.programs.command.empty() ? runner::Estimate::at_most
-                                                            : runner::Estimate::about;
+    return is_only_run && scenario.programs.command.empty() ? runner::EstimateKind::at_most
+                                                            : runner::EstimateKind::about;
   }
 
-  void tell_end(const report::Conclusion& conclusion) const {
+  void print_end(const report::Conclusion& conclusion) const {
     const report::TextStyle style = options_.outputs.style();
     std::string text = '\n' + evidence_.next_steps();
     for (const std::string& command : to_repeat_) text += report::next_step("Reproduce", command, style);
@@ -167,7 +167,7 @@ class Suite {
     const std::uint32_t asked = options_.repeat_of(scenario).value_or(1);
     runner::Run run = world;
     if (options_.page)  // Runs that are added to decide a rate get no page.
-      run = [world, on_page = runner::noting_facts(run_on_a_page, scenario, asked), seed = scenario.seed,
+      run = [world, on_page = runner::noting_run_values(run_on_a_page, scenario, asked), seed = scenario.seed,
              asked](const scenario::Scenario& each, engine::Observer& observer) {
         return (each.seed - seed < asked ? on_page : world)(each, observer);
       };
@@ -187,7 +187,7 @@ class Suite {
   }
 
   /// The runs of one scenario, merged.
-  runner::Runs measure_all(const scenario::Scenario& scenario, runner::Watch& watch) {
+  runner::Runs measure_all(const scenario::Scenario& scenario, runner::RunWatcher& watch) {
     const bool is_exact = lies_in_own_folder(scenario.file) || scenario::is_regression_test(scenario);
     runner::Job job = {.scenario = harness::prepare(scenario, {.trusts_workload = !is_exact}),
                        .runs = options_.repeat_of(scenario).value_or(1),
@@ -231,7 +231,7 @@ class Suite {
   report::Results all_;
   std::vector<std::string> to_repeat_;
   SuiteEvidence evidence_{scenarios_, options_};
-  Spreading spreading_;  // of the current scenario
+  SpreadByVersion spreading_;  // of the current scenario
   runner::Stopwatch stopwatch_;
   int exit_code_ = kPass;
 };

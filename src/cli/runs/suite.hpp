@@ -30,7 +30,7 @@ struct RunOptions : SuiteOptions {
   std::optional<Duration> timeout;
   Outputs outputs;
   std::string keep;  ///< a folder; empty: none
-  std::optional<scenario::Stop> stop;
+  std::optional<scenario::DebugStop> stop;
 
   /// Returns the number of runs that the options or the scenario ask for, if they do.
   std::optional<std::uint32_t> repeat_of(const scenario::Scenario& scenario) const {

@@ -73,7 +73,7 @@ std::string SuiteEvidence::folder_of_pages() const {
 }
 
 void SuiteEvidence::add(std::size_t index, const report::Result& result) {
-  const Recorded recorded = std::exchange(recorded_, {});
+  const RecordedRun recorded = std::exchange(recorded_, {});
   if (!recorded.outcome) return;
   const std::string name = unique_name(result.scenario);
   if (options_.wants_page()) {
@@ -102,15 +102,15 @@ void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::str
       (!is_suite_ && !kept_files_.empty()))
     return;
   fill_own_folder(is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep,
-                  {{"error.txt", masked_for(report::Reader::people, why) + '\n'}});
+                  {{"error.txt", masked_for(report::Audience::people, why) + '\n'}});
 } catch (const CannotRun& error) {
   complain(fmt::format("{}\n", error.what()));
 }
 
 std::string SuiteEvidence::finish(const report::Results& results, const report::Conclusion& conclusion) {
   const auto index_at = [&](const std::string& path, const auto& files) {
-    return report::index_page(results, files,
-                              masked_for(report::Reader::people, report::WriteContext{conclusion, {}, path}));
+    return report::index_page(
+        results, files, masked_for(report::Audience::people, report::WriteContext{conclusion, {}, path}));
   };
   if (is_suite_ && has_programs_ && !options_.keep.empty())
     fill_own_folder(options_.keep, {{"index.html", index_at(options_.keep + "/index.html", kept_files_)}});

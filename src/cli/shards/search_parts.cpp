@@ -20,8 +20,8 @@
 #include "cli/output/precious.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
+#include "report/search_result.hpp"
 #include "report/table.hpp"
-#include "report/tried.hpp"
 #include "runner/slurm.hpp"
 #include "scenario/given_secrets.hpp"
 #include "store/record/files.hpp"
@@ -31,7 +31,7 @@ namespace {
 
 class SearchTasks final : public runner::SlurmWork {
  public:
-  explicit SearchTasks(record::Record& search) : search_(search) {}
+  explicit SearchTasks(record::SearchRecord& search) : search_(search) {}
 
  private:
   std::uint32_t count_shards() override { return search_.identity.shards; }
@@ -39,8 +39,8 @@ class SearchTasks final : public runner::SlurmWork {
 
   bool collect(Shard shard, const std::string& file) override {
     const auto progress = [&] {
-      const record::Part part =
-          search_.parts.contains(shard.number) ? search_.parts.at(shard.number) : record::Part();
+      const record::ShardRecord part =
+          search_.parts.contains(shard.number) ? search_.parts.at(shard.number) : record::ShardRecord();
       return std::tuple(part.is_finished, part.rounds, part.found.size());
     };
     const auto before = progress();
@@ -50,10 +50,10 @@ class SearchTasks final : public runner::SlurmWork {
 
   void notice(const std::string& sentence) override {
     progress_line().progress("");
-    tell(sentence + "\n");
+    print_notice(sentence + "\n");
   }
 
-  record::Record& search_;
+  record::SearchRecord& search_;
 };
 
 /// Whether there is no file, or an empty one.
@@ -70,8 +70,8 @@ std::string text_of_json(const std::string& path, std::string_view what) {
   if (!looks_like_search(path))
     throw InputError(fmt::format(
         "{}: is not {}, or is damaged: it does not begin with {{, as JSON in UTF-8 does", path, what));
-  if (size > kMostBytesOfSearch)
-    throw InputError(fmt::format("{}: {} has at most {} MiB", path, what, kMostBytesOfSearch >> 20));
+  if (size > kMaxBytesOfSearch)
+    throw InputError(fmt::format("{}: {} has at most {} MiB", path, what, kMaxBytesOfSearch >> 20));
   std::ostringstream text;  // Another process may have replaced the file since its size was read.
   text << std::ifstream(path).rdbuf();
   return std::move(text).str();
@@ -79,14 +79,14 @@ std::string text_of_json(const std::string& path, std::string_view what) {
 
 void write_json(const std::string& path, const std::string& json) {
   const std::string why =
-      json.size() > kMostBytesOfSearch
-          ? fmt::format("it would have more than {} MiB; name another file", kMostBytesOfSearch >> 20)
+      json.size() > kMaxBytesOfSearch
+          ? fmt::format("it would have more than {} MiB; name another file", kMaxBytesOfSearch >> 20)
           : replace_file(path, json);
   if (!why.empty()) throw CannotRun(fmt::format("{}: cannot be written: {}", path, why));
 }
 
 /// The files of earlier releases spell out the secrets from --set.
-record::Record with_references(record::Record search) {
+record::SearchRecord with_references(record::SearchRecord search) {
   for (auto& [bug, example] : search.examples) {
     example.scenario = scenario::concealed_scenario(example.scenario, search.identity.options);
     example.repeat = scenario::concealed_options(example.repeat);
@@ -95,7 +95,7 @@ record::Record with_references(record::Record search) {
   return search;
 }
 
-record::Record search_as_saved(const std::string& path) {
+record::SearchRecord search_as_saved(const std::string& path) {
   return record::parse_record(text_of_json(path, "a part of a search"), path);
 }
 
@@ -104,11 +104,11 @@ record::Nights nights_as_saved(const std::string& path) {
 }
 
 /// Returns the examples in the file of a search, or in a file of nights, by their names for `scenario_in`.
-std::map<std::string, record::Example> examples_in(const std::string& path) {
-  std::map<std::string, record::Example> all;
+std::map<std::string, record::Reproducer> examples_in(const std::string& path) {
+  std::map<std::string, record::Reproducer> all;
   if (precious(path) == kFileOfNights) {
-    for (const record::History& history : record::histories_of(nights_as_saved(path)))
-      for (const record::Trend& trend : history.trends) all.emplace(trend.key, trend.example);
+    for (const record::NightHistory& history : record::histories_of(nights_as_saved(path)))
+      for (const record::Trend& trend : history.trends) all.emplace(trend.key, trend.reproducer);
   } else {
     for (const auto& [bug, example] : search_as_saved(path).examples) all.emplace(bug.name, example);
   }
@@ -118,7 +118,7 @@ std::map<std::string, record::Example> examples_in(const std::string& path) {
 
 }  // namespace
 
-record::Record read_search(const std::string& path) { return with_references(search_as_saved(path)); }
+record::SearchRecord read_search(const std::string& path) { return with_references(search_as_saved(path)); }
 
 record::Nights read_nights(const std::string& path) {
   record::Nights nights = nights_as_saved(path);
@@ -132,7 +132,7 @@ record::Nights add_nights(const std::string& path, std::vector<record::Night>& s
   for (record::Night& search : searches) {
     const std::size_t index = nights.add(search);
     if (index + 1 < nights.all.size())
-      tell(fmt::format("{} has this search already, as night {}\n", path, index + 1));
+      print_notice(fmt::format("{} has this search already, as night {}\n", path, index + 1));
     search = nights.all[index];
   }
   nights.forget_details();
@@ -140,16 +140,16 @@ record::Nights add_nights(const std::string& path, std::vector<record::Night>& s
   return nights;
 }
 
-void take_parts(record::Record& search, const std::string& path) {
-  const record::Record other = read_search(path);
+void take_parts(record::SearchRecord& search, const std::string& path) {
+  const record::SearchRecord other = read_search(path);
   if (const std::string why = search.identity.difference(other.identity); !why.empty())
     throw InputError(fmt::format("{} belongs to another search: {}", path, why));
   record::join(search, other);
 }
 
-void open_search(record::Record& search, const std::string& path) {
+void open_search(record::SearchRecord& search, const std::string& path) {
   if (!holds_nothing(path)) {
-    const record::Record earlier = read_search(path);
+    const record::SearchRecord earlier = read_search(path);
     if (const std::string why = search.identity.difference(earlier.identity); !why.empty())
       throw InputError(fmt::format(
           "{} belongs to another search: {}; delete it, or name another file with --store", path, why));
@@ -159,10 +159,10 @@ void open_search(record::Record& search, const std::string& path) {
     throw InputError(fmt::format("{}: cannot be written: {}", path, why));
 }
 
-record::Record save_search(record::Record search, const std::string& path) {
+record::SearchRecord save_search(record::SearchRecord search, const std::string& path) {
   const FolderLock lock(path);
   if (!holds_nothing(path)) take_parts(search, path);
-  write_json(path, record::to_json(masked_for(report::Reader::programs, search)));
+  write_json(path, record::to_json(masked_for(report::Audience::programs, search)));
   return search;
 }
 
@@ -182,18 +182,18 @@ std::optional<std::string> read_scenario_in_search(const std::string& name) {
                                names.empty() ? " none" : ":" + names));
 }
 
-record::Record with_names_in(const std::string& path, record::Record search) {
+record::SearchRecord with_names_in(const std::string& path, record::SearchRecord search) {
   for (auto& [bug, example] : search.examples)
     if (!example.scenario.empty()) example.repeat = command_to_run(scenario_in(path, bug.name));
   return search;
 }
 
-std::string text_of_search(const record::Record& search, const report::TextStyle& style) {
+std::string text_of_search(const record::SearchRecord& search, const report::TextStyle& style) {
   const record::Summary summary = record::summarize(search);
   std::string text = report::text_of_lines(summary.lines, style);
   for (const record::Bug& bug : summary.bugs) {
     if (!bug.is_distinct()) continue;
-    const record::Example& failure = bug.example;
+    const record::Reproducer& failure = bug.reproducer;
     const auto shards = std::ranges::count_if(
         search.parts, [&](const auto& part) { return part.second.found.contains(failure.signature); });
     text += fmt::format("\n{} of {} shards found a failure with the signature {}.\n", shards,
@@ -203,12 +203,12 @@ std::string text_of_search(const record::Record& search, const report::TextStyle
   return text;
 }
 
-void search_on_slurm(record::Record& search, const std::vector<std::string>& words,
+void search_on_slurm(record::SearchRecord& search, const std::vector<std::string>& words,
                      const std::vector<std::string>& inputs, const ShardOptions& options) {
   std::string program;
   for (const std::string& word : words) program += (program.empty() ? "" : " ") + shell_word(word);
   SearchTasks tasks(search);
-  const record::Identity identity = search.identity;
+  const record::SearchIdentity identity = search.identity;
   runner::run_on_slurm({.name = options.job_name({identity.program, identity.options, identity.maker}),
                         .maker = identity.maker,
                         .command = "try" + identity.options,

@@ -17,7 +17,7 @@ namespace hearsay::cli {
 inline constexpr std::uint32_t kUsualTasksOfSearch = 10;
 
 /// Throws InputError unless the file holds a search.
-record::Record read_search(const std::string& path);
+record::SearchRecord read_search(const std::string& path);
 record::Nights read_nights(const std::string& path);
 
 /// Adds searches to the file of nights, which need not exist, and returns all that it then has. Each search
@@ -25,15 +25,15 @@ record::Nights read_nights(const std::string& path);
 record::Nights add_nights(const std::string& path, std::vector<record::Night>& searches);
 
 /// Joins the parts of a file with `search`. Throws InputError if the file holds something else.
-void take_parts(record::Record& search, const std::string& path);
+void take_parts(record::SearchRecord& search, const std::string& path);
 
 /// Call this before anything starts. Adds the parts of the file that `save_search` will write, if there is
 /// one. Throws InputError if it holds something else, or cannot be written.
-void open_search(record::Record& search, const std::string& path);
+void open_search(record::SearchRecord& search, const std::string& path);
 
 /// Joins the search with what the file has by now, replaces the file as a whole, and returns what it then
 /// has. Other processes may do the same at the same time. Throws CannotRun.
-record::Record save_search(record::Record search, const std::string& path);
+record::SearchRecord save_search(record::SearchRecord search, const std::string& path);
 
 /// The name of the scenario of a failure within the file of a search: "FILE#ID". `run` takes it for a file.
 std::string scenario_in(const std::string& path, std::string_view signature);
@@ -43,14 +43,14 @@ std::string scenario_in(const std::string& path, std::string_view signature);
 std::optional<std::string> read_scenario_in_search(const std::string& name);
 
 /// Returns the search with commands that repeat its failures from the file at `path`.
-record::Record with_names_in(const std::string& path, record::Record search);
+record::SearchRecord with_names_in(const std::string& path, record::SearchRecord search);
 
-/// Returns the lines of a search, and each new failure with its story and the command that repeats it.
-std::string text_of_search(const record::Record& search, const report::TextStyle& style);
+/// Returns the lines of a search, and each new failure with its timeline and the command that repeats it.
+std::string text_of_search(const record::SearchRecord& search, const report::TextStyle& style);
 
 /// Lets Slurm do the shards that `search` lacks. `words` are the program and its arguments. `inputs`
 /// are the files that must not change meanwhile. Throws as runner::run_on_slurm does.
-void search_on_slurm(record::Record& search, const std::vector<std::string>& words,
+void search_on_slurm(record::SearchRecord& search, const std::vector<std::string>& words,
                      const std::vector<std::string>& inputs, const ShardOptions& options);
 
 }  // namespace hearsay::cli

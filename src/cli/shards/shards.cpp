@@ -53,8 +53,7 @@ void ShardOptions::add_to(CLI::App& command, const std::string& usual_tasks) {
     shard = parse_shard(text);
     if (!shard)
       throw CLI::ValidationError(
-          "--shard",
-          fmt::format("takes K/N, such as 2/8, with K from 1 to N, and N at most {}", kMostShards));
+          "--shard", fmt::format("takes K/N, such as 2/8, with K from 1 to N, and N at most {}", kMaxShards));
   };
   CLI::Option* const one =
       command
@@ -73,7 +72,7 @@ void ShardOptions::add_to(CLI::App& command, const std::string& usual_tasks) {
                               ->group(group);
   command.add_option("--tasks", tasks, "With --on: so many shards; default: " + usual_tasks)
       ->type_name("N")
-      ->check(CLI::Range(std::uint32_t{1}, kMostShards).description(""))
+      ->check(CLI::Range(std::uint32_t{1}, kMaxShards).description(""))
       ->needs(on)
       ->group(group);
   add_repeatable(command, "--sbatch", sbatch,

@@ -33,7 +33,8 @@ struct OpenPart {
   }
 
   /// Throws InputError unless this is a part of that sweep, which errors call `whose`.
-  void must_belong_to(const store::Plan& whole, const std::string& maker, const std::string& whose) const {
+  void must_belong_to(const store::SweepPlan& whole, const std::string& maker,
+                      const std::string& whose) const {
     std::optional<std::string> why = store::difference(plan, whole);
     if (mark.maker != maker) why = fmt::format("it was made by {}, not by {}", mark.maker, maker);
     if (!why && plan.rows != whole.rows) why = "its grid has fewer rows, or another order";
@@ -42,7 +43,7 @@ struct OpenPart {
 
   std::string path;
   store::Store results;
-  store::Plan plan;  ///< of the whole sweep
+  store::SweepPlan plan;  ///< of the whole sweep
   store::PartMark mark;
 };
 
@@ -55,34 +56,34 @@ std::string command_of_whole(const std::string& of_part, const std::string& path
 
 class SweepTasks final : public runner::SlurmWork {
  public:
-  SweepTasks(const SweepToShare& sweep, const std::vector<Variant>& rows, store::Store& store,
+  SweepTasks(const SweepToShare& sweep, const std::vector<Variant>& variants, store::Store& store,
              std::optional<std::uint32_t> tasks)
-      : sweep_(sweep), rows_(rows), store_(store), tasks_(tasks) {}
+      : sweep_(sweep), variants_(variants), store_(store), tasks_(tasks) {}
 
  private:
   static constexpr double kSecondsOfTask = 30;  // Slurm starts only some tasks in a second
 
   std::uint32_t count_shards() override {
-    constexpr double kMostUsualTasks = 1'000;  // Slurm's default limit for an array
-    const auto rows = static_cast<double>(rows_.size());
-    if (tasks_) return std::min(*tasks_, static_cast<std::uint32_t>(rows_.size()));
+    constexpr double kMaxUsualTasks = 1'000;  // Slurm's default limit for an array
+    const auto rows = static_cast<double>(variants_.size());
+    if (tasks_) return std::min(*tasks_, static_cast<std::uint32_t>(variants_.size()));
     const double seconds =
         seconds_of_run() * store_.plan().repeat * (rows - static_cast<double>(store_.finished()));
     return static_cast<std::uint32_t>(
-        std::clamp(std::floor(seconds / kSecondsOfTask), 1.0, std::min(rows, kMostUsualTasks)));
+        std::clamp(std::floor(seconds / kSecondsOfTask), 1.0, std::min(rows, kMaxUsualTasks)));
   }
 
   /// Times one run of a few rows on this machine. If that takes too long, a run is worth a task.
   double seconds_of_run() const {
-    const std::size_t samples = std::min<std::size_t>(5, rows_.size());
+    const std::size_t samples = std::min<std::size_t>(5, variants_.size());
     runner::LocalRunner local(1);
     runner::TimeLimit limit(5 * kSecond);
     const auto begin = std::chrono::steady_clock::now();
     std::chrono::duration<double> took = {};
     std::size_t done = 0;
     for (; done < samples; ++done) {
-      const runner::Runs run =
-          local.run({.scenario = rows_[(2 * done + 1) * rows_.size() / (2 * samples)].scenario}, limit);
+      const runner::Runs run = local.run(
+          {.scenario = variants_[(2 * done + 1) * variants_.size() / (2 * samples)].scenario}, limit);
       if (!run.outcome || run.outcome->interrupted) break;
       took = std::chrono::steady_clock::now() - begin;
     }
@@ -92,7 +93,7 @@ class SweepTasks final : public runner::SlurmWork {
   /// How many rows of a shard the store has, or lacks.
   std::size_t count_rows(Shard shard, bool finished) const {
     std::size_t count = 0;
-    for (std::size_t i = 0; shard.piece(i) < rows_.size(); ++i)
+    for (std::size_t i = 0; shard.piece(i) < variants_.size(); ++i)
       if (store_.has(shard.piece(i)) == finished) ++count;
     return count;
   }
@@ -114,11 +115,11 @@ class SweepTasks final : public runner::SlurmWork {
 
   void notice(const std::string& sentence) override {
     progress_line().progress("");
-    tell(sentence + "\n");
+    print_notice(sentence + "\n");
   }
 
   const SweepToShare& sweep_;
-  const std::vector<Variant>& rows_;
+  const std::vector<Variant>& variants_;
   store::Store& store_;
   std::optional<std::uint32_t> tasks_;
 };
@@ -136,7 +137,7 @@ bool merge_sweep(const std::vector<std::string>& parts, const std::string& path,
       throw InputError(fmt::format("{} cannot take parts of {}. {} Use another --store.", path,
                                    first.plan.program, others.front()));
   }
-  store::Plan plan = first.plan;
+  store::SweepPlan plan = first.plan;
   plan.command = command_of_whole(plan.command, path);
   store::Store whole(path, plan);
   std::size_t copied = 0;
@@ -157,10 +158,10 @@ bool merge_sweep(const std::vector<std::string>& parts, const std::string& path,
   return missing.empty();
 }
 
-void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& rows, store::Store& store,
+void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& variants, store::Store& store,
                     const ShardOptions& options, bool quiet) {
-  SweepTasks tasks(sweep, rows, store, options.tasks);
-  scenario::Scenario first = rows.front().scenario;
+  SweepTasks tasks(sweep, variants, store, options.tasks);
+  scenario::Scenario first = variants.front().scenario;
   std::vector<std::string> inputs = first.files;
   for (const std::string* command : scenario::commands_in(first))
     for (const std::filesystem::path& file : program_files({*command}, first.programs.folder))

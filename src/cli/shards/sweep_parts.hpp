@@ -26,7 +26,7 @@ struct SweepToShare {
 };
 
 /// Lets Slurm measure the rows that `store` lacks. Throws as runner::run_on_slurm does.
-void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& rows, store::Store& store,
+void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& variants, store::Store& store,
                     const ShardOptions& options, bool quiet);
 
 }  // namespace hearsay::cli

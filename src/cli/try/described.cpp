@@ -36,19 +36,19 @@ std::optional<std::string> text_of_known_server(const std::string& command) {
   return has_common_name(program) && placing.is_in(command) ? std::nullopt : known_description(command);
 }
 
-search::Subject subject_of_description(const scenario::Scenario& scenario) {
-  search::Subject subject = search::subject_of(scenario);
-  subject.is_known_server = is_known_server(scenario.programs);
-  return subject;
+search::ProgramUnderTest program_of_description(const scenario::Scenario& scenario) {
+  search::ProgramUnderTest program = search::program_of(scenario);
+  program.is_known_server = is_known_server(scenario.programs);
+  return program;
 }
 
-search::Subject subject_of_file(const std::string& path, const std::vector<std::string>& settings) {
+search::ProgramUnderTest program_of_file(const std::string& path, const std::vector<std::string>& settings) {
   const scenario::Scenario scenario = load({own_or_example(path)}, settings).front();
   if (scenario.programs.command.empty())
     throw InputError(fmt::format(
         "{0} has no [nodes], so there is no program to try; to run its built-in protocol: {1} run {0}",
         shell_word(path), program_name()));
-  return subject_of_description(scenario);
+  return program_of_description(scenario);
 }
 
 }  // namespace
@@ -69,25 +69,25 @@ bool is_plain_node(const std::string& command) {
   return command.find("{port}") != std::string::npos && command.find("{peer") != std::string::npos;
 }
 
-std::optional<search::Subject> described_subject(const std::string& command,
-                                                 const std::vector<std::string>& settings) {
+std::optional<search::ProgramUnderTest> described_program(const std::string& command,
+                                                          const std::vector<std::string>& settings) {
   const ProgramInCommand written = program_in(command);
   if (names_a_description(written.program)) {
-    search::Subject subject = subject_of_file(written.program, settings);
-    tell_notices(subject.file);
+    search::ProgramUnderTest program = program_of_file(written.program, settings);
+    print_notices(program.file);
     const std::string_view arguments = trimmed(written.after);
-    subject.command =
-        fmt::format("{}{}{}{}", written.before, subject.command, arguments.empty() ? "" : " ", arguments);
-    return subject;
+    program.command =
+        fmt::format("{}{}{}{}", written.before, program.command, arguments.empty() ? "" : " ", arguments);
+    return program;
   }
-  tell_notices_on_command(command);
+  print_notices_on_command(command);
   std::optional<std::string> text = text_of_known_server(command);
   if (!text && is_plain_node(command)) text = plain_description(command);
   if (!text) return {};
-  return subject_of_description(runner::load_text(*text, written.program, settings));
+  return program_of_description(runner::load_text(*text, written.program, settings));
 }
 
-std::string why_undescribed(const std::string& command, const drafting::Listening& seen) {
+std::string why_undescribed(const std::string& command, const drafting::ListeningPorts& seen) {
   return fmt::format(
       "{0} listens on {1}: it is a server. Hearsay knows {2}. Any other one needs a short description of how "
       "to "

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "discovery/drafting/first_look.hpp"
-#include "search/suite/subject.hpp"
+#include "search/suite/program_under_test.hpp"
 
 namespace hearsay::cli {
 
@@ -16,8 +16,8 @@ namespace hearsay::cli {
 /// Its further words go to the end of the described command. A command with {port} and {peer} is a plain HTTP
 /// node. A program that is really called "redis" is no known server. Throws InputError for a bad file, and
 /// CannotRun if a known server is not installed.
-std::optional<search::Subject> described_subject(const std::string& command,
-                                                 const std::vector<std::string>& settings);
+std::optional<search::ProgramUnderTest> described_program(const std::string& command,
+                                                          const std::vector<std::string>& settings);
 
 /// Returns the file or the known server that a command begins with. It is empty for any other command.
 std::string description_named_by(const std::string& command);
@@ -25,10 +25,10 @@ std::string description_named_by(const std::string& command);
 /// Whether a command begins with a program that exists, or with the name of a scenario file.
 bool names_a_program(const std::string& command);
 
-/// Whether the command has placeholders, and so is a plain HTTP node for `described_subject`.
+/// Whether the command has placeholders, and so is a plain HTTP node for `described_program`.
 bool is_plain_node(const std::string& command);
 
 /// The error for a server that nobody has described.
-std::string why_undescribed(const std::string& command, const drafting::Listening& seen);
+std::string why_undescribed(const std::string& command, const drafting::ListeningPorts& seen);
 
 }  // namespace hearsay::cli

@@ -25,42 +25,42 @@ constexpr std::array<std::string_view, 15> kKeysOfStart = {
 /// A search takes these parts of a description, besides [nodes].
 constexpr std::array<std::string_view, 3> kPartsThatJudge = {"expect", "known", "search"};
 
-const scenario::Table& written_description(const search::Subject& subject) {
+const scenario::Table& written_description(const search::ProgramUnderTest& program) {
   static const scenario::Table none;
-  return subject.file.written ? *subject.file.written : none;
+  return program.file.written ? *program.file.written : none;
 }
 
-const scenario::Table& written_nodes(const search::Subject& subject) {
-  const scenario::Member* const nodes = written_description(subject).find("nodes");
-  return nodes != nullptr ? std::get<scenario::Table>(nodes->node.value) : subject.keys;
+const scenario::Table& written_nodes(const search::ProgramUnderTest& program) {
+  const scenario::Member* const nodes = written_description(program).find("nodes");
+  return nodes != nullptr ? std::get<scenario::Table>(nodes->node.value) : program.keys;
 }
 
 /// Returns all that a key says, with the values of its description filled in.
 std::string meaning_of_key(const scenario::Table& table, std::string_view key,
-                           const search::Subject& subject) {
+                           const search::ProgramUnderTest& program) {
   const scenario::Member* const member = table.find(key);
   return member == nullptr
              ? ""
-             : scenario::filled(scenario::toml_lines({{*member}}), {subject.file.programs.values});
+             : scenario::filled(scenario::toml_lines({{*member}}), {program.file.programs.values});
 }
 
-std::set<std::string_view> differing_keys_of_nodes(const search::Subject& old,
-                                                   const search::Subject& subject) {
+std::set<std::string_view> differing_keys_of_nodes(const search::ProgramUnderTest& old,
+                                                   const search::ProgramUnderTest& program) {
   std::set<std::string_view> keys;
-  for (const search::Subject* each : {&old, &subject})
+  for (const search::ProgramUnderTest* each : {&old, &program})
     for (const scenario::Member& member : written_nodes(*each).members)
       if (meaning_of_key(written_nodes(old), member.key, old) !=
-          meaning_of_key(written_nodes(subject), member.key, subject))
+          meaning_of_key(written_nodes(program), member.key, program))
         keys.insert(member.key);
   return keys;
 }
 
 /// Returns the old command behind words that turn the variables of the new description into the old ones.
 /// `own` are the values that differ.
-std::string with_old_variables(const search::Subject& old, const search::Subject& subject,
+std::string with_old_variables(const search::ProgramUnderTest& old, const search::ProgramUnderTest& program,
                                const scenario::Values& own) {
   const std::vector<std::string>& before = old.file.programs.environment;
-  const std::vector<std::string>& now = subject.file.programs.environment;
+  const std::vector<std::string>& now = program.file.programs.environment;
   const auto name_of = [](const std::string& variable) { return variable.substr(0, variable.find('=')); };
   // `env` would reach only the first part of a compound command, and nothing that the shell does itself.
   const bool is_simple =
@@ -77,8 +77,9 @@ std::string with_old_variables(const search::Subject& old, const search::Subject
 
 }  // namespace
 
-std::string command_of_old_description(const search::Subject& old, const search::Subject& subject) {
-  for (const std::string_view key : differing_keys_of_nodes(old, subject))
+std::string command_of_old_description(const search::ProgramUnderTest& old,
+                                       const search::ProgramUnderTest& program) {
+  for (const std::string_view key : differing_keys_of_nodes(old, program))
     if (std::ranges::count(kKeysOfStart, key) > 0)
       throw InputError(fmt::format(
           "--from: the two descriptions differ in {} of [nodes], or in a value that it uses. That changes "
@@ -88,27 +89,28 @@ std::string command_of_old_description(const search::Subject& old, const search:
           quote(key)));
   scenario::Values own = old.file.programs.values;
   std::erase_if(own, [&](const auto& each) {
-    const auto same = subject.file.programs.values.find(each.first);
-    return same != subject.file.programs.values.end() && same->second == each.second;
+    const auto same = program.file.programs.values.find(each.first);
+    return same != program.file.programs.values.end() && same->second == each.second;
   });
-  return scenario::filled_command(with_old_variables(old, subject, own), {own});
+  return scenario::filled_command(with_old_variables(old, program, own), {own});
 }
 
-std::string command_of_old_server(const search::Subject& old, const search::Subject& subject) {
+std::string command_of_old_server(const search::ProgramUnderTest& old,
+                                  const search::ProgramUnderTest& program) {
   scenario::Values own = old.file.programs.values;
-  std::erase_if(own, [&](const auto& each) { return subject.file.programs.values.contains(each.first); });
+  std::erase_if(own, [&](const auto& each) { return program.file.programs.values.contains(each.first); });
   return scenario::filled_command(old.command, {own});
 }
 
-std::vector<std::string_view> keys_that_do_not_count(const search::Subject& old,
-                                                     const search::Subject& subject) {
+std::vector<std::string_view> keys_that_do_not_count(const search::ProgramUnderTest& old,
+                                                     const search::ProgramUnderTest& program) {
   std::vector<std::string_view> keys;
-  for (const std::string_view key : differing_keys_of_nodes(old, subject))
+  for (const std::string_view key : differing_keys_of_nodes(old, program))
     if (std::ranges::count(kKeysInOldCommand, key) + std::ranges::count(kKeysOfStart, key) == 0)
       keys.push_back(key);
   for (const std::string_view key : kPartsThatJudge)
     if (meaning_of_key(written_description(old), key, old) !=
-        meaning_of_key(written_description(subject), key, subject))
+        meaning_of_key(written_description(program), key, program))
       keys.push_back(key);
   return keys;
 }

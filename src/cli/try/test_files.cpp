@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
+#include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -31,17 +31,17 @@
 namespace hearsay::cli {
 namespace {
 
-std::string file_of_test(const search::Test& row) {
-  std::string name = row.name;
+std::string file_of_test(const search::Test& test) {
+  std::string name = test.name;
   std::ranges::replace(name, ' ', '-');
   return name + ".toml";
 }
 
 std::string remark_on_test(const search::StandardTest& test) {
   std::vector<std::string> parts;
-  if (!test.row.why_not.empty()) parts.push_back("left out: " + test.row.why_not);
+  if (!test.test.why_not.empty()) parts.push_back("left out: " + test.test.why_not);
   if (!test.failures.empty()) parts.push_back(fmt::format("fails today: {}", fmt::join(test.failures, "; ")));
-  if (parts.empty()) parts.push_back(test.row.comment());
+  if (parts.empty()) parts.push_back(test.test.comment());
   return printable(fmt::format("{}", fmt::join(parts, "; it ")));
 }
 
@@ -49,16 +49,16 @@ std::string overview_of(const search::StandardSuite& suite) {
   report::Table table({{"", report::Align::left}, {"", report::Align::left}, {"", report::Align::left}});
   bool has_failures = false;
   for (const search::StandardTest& test : suite.tests) {
-    table.add({!test.row.why_not.empty() ? "-"
-               : test.failures.empty()   ? "✓"
-                                         : "!",
-               file_of_test(test.row), remark_on_test(test)});
-    has_failures |= test.row.why_not.empty() && !test.failures.empty();
+    table.add({!test.test.why_not.empty() ? "-"
+               : test.failures.empty()    ? "✓"
+                                          : "!",
+               file_of_test(test.test), remark_on_test(test)});
+    has_failures |= test.test.why_not.empty() && !test.failures.empty();
   }
   std::string text = table.text("  ", columns_of(1)) + '\n';
   for (const search::StandardTest& test : suite.tests)
     if (!test.error.empty())
-      text += fmt::format("{} could not run: {}\n\n", file_of_test(test.row), printable(test.error, "\n"));
+      text += fmt::format("{} could not run: {}\n\n", file_of_test(test.test), printable(test.error, "\n"));
   if (suite.detection)
     text += fmt::format("The durations fit the measured failure detection time, {}.\n",
                         rounded_duration(*suite.detection));
@@ -102,7 +102,7 @@ std::string next_steps(std::uint64_t scenarios, const std::filesystem::path& fol
   return fmt::format(
       "created {0} in {1}. Measure the baseline, and commit the folder:\n  {2} --update\nThen "
       "check each change:\n  {2}\n",
-      shown_count(scenarios, "scenario"), printable(folder.string()),
+      format_count(scenarios, "scenario"), printable(folder.string()),
       printable(fmt::format("{} check {} --baseline {}", program_name(), shell_file(folder),
                             shell_file(folder / "baseline.json"))));
 }
@@ -149,13 +149,13 @@ class NewFiles {
 
 }  // namespace
 
-TestFiles::TestFiles(const std::string& command, const search::Subject& subject)
-    : subject_(subject), name_(description_named_by(command)) {
+TestFiles::TestFiles(const std::string& command, const search::ProgramUnderTest& program)
+    : program_(program), name_(description_named_by(command)) {
   if (!name_.empty()) description_ = load({name_}, std::vector<std::string>()).front();
 }
 
-std::string TestFiles::text_of(const search::Test& row, const std::filesystem::path& path) const {
-  std::string whole = search::toml_of(row, subject_);
+std::string TestFiles::text_of(const search::Test& test, const std::filesystem::path& path) const {
+  std::string whole = search::toml_of(test, program_);
   if (!description_) return whole;
   const bool is_absolute = name_.starts_with('/');
   // No relative path is right wherever a pipe may lead. A copy of containers would pin today's images, so
@@ -174,32 +174,32 @@ std::string TestFiles::text_of(const search::Test& row, const std::filesystem::p
                     "test to commit, give `init` the name of its file\n",
                     printable(name_)));
   const std::string name = is_lost_in_pipe ? (std::filesystem::current_path() / name_).string() : name_;
-  return as_comment(row.comment()) + line_of_extends(name, move_together ? path : "") +
-         triage::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, row.name)},
-                             subject_.command);
+  return as_comment(test.comment()) + line_of_extends(name, move_together ? path : "") +
+         triage::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, test.name)},
+                             program_.command);
 }
 
 void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const {
-  for (const search::Test& row : search::standard_tests(subject_, seed))
-    NewFiles::need_free(folder / file_of_test(row));
+  for (const search::Test& entry : search::standard_tests(program_, seed))
+    NewFiles::need_free(folder / file_of_test(entry));
   NewFiles files;
   files.make_folder(folder);
 
   runner::LocalRunner runner(1);
   search::SuiteCostMeter meter(runner);
   const auto measure_cost = [&](const search::Test& test, std::size_t tests) {
-    meter.measure(search::scenario_of(test, subject_));
+    meter.measure(search::scenario_of(test, program_));
     if (meter.measured() == 1 && !runner::interrupted())
       progress_line().notice(early_estimate(meter.cost_of(tests)));
   };
   const search::StandardSuite suite =
-      search::standard_suite(runner, subject_, seed, progress_line(), measure_cost);
+      search::standard_suite(runner, program_, seed, progress_line(), measure_cost);
   if (runner::interrupted()) throw runner::Interrupted();
   std::uint64_t written = 0;
   for (const search::StandardTest& test : suite.tests) {
-    if (!test.row.why_not.empty()) continue;
-    const std::filesystem::path path = folder / file_of_test(test.row);
-    files.write(path, text_of(test.row, path));
+    if (!test.test.why_not.empty()) continue;
+    const std::filesystem::path path = folder / file_of_test(test.test);
+    files.write(path, text_of(test.test, path));
     ++written;
   }
   if (written > 0) files.keep();
@@ -223,11 +223,11 @@ void write_builtin_suite(const std::string& description, const scenario::Scenari
                fits ? file.purpose.substr(0, file.purpose.find('.')) : "left out: " + file.why_not});
     if (!fits) continue;
     const std::filesystem::path path = folder / file.name;
-    const bool is_calm = file.name == search::kCalmFile;
-    files.write(path,
-                as_comment(file.purpose) +
-                    (is_calm ? line_of_extends(description, path) : line_of_extends(search::kCalmFile, "")) +
-                    (is_calm && seed ? fmt::format("seed = {}\n", *seed) : "") + file.keys);
+    const bool is_fault_free = file.name == search::kFaultFreeFile;
+    files.write(path, as_comment(file.purpose) +
+                          (is_fault_free ? line_of_extends(description, path)
+                                         : line_of_extends(search::kFaultFreeFile, "")) +
+                          (is_fault_free && seed ? fmt::format("seed = {}\n", *seed) : "") + file.keys);
     written.push_back(path.string());
   }
   try {

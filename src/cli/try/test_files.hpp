@@ -13,17 +13,17 @@ namespace hearsay::cli {
 class TestFiles {
  public:
   /// The user has named the subject with this command. The subject must outlive this object.
-  TestFiles(const std::string& command, const search::Subject& subject);
+  TestFiles(const std::string& command, const search::ProgramUnderTest& program);
 
   /// `path` is where the file will be. It is empty if that is not known.
-  std::string text_of(const search::Test& row, const std::filesystem::path& path) const;
+  std::string text_of(const search::Test& test, const std::filesystem::path& path) const;
 
   /// Measures the program, writes the standard suite, and tells what to do next. It replaces no file, and
   /// writes all files or none.
   void write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const;
 
  private:
-  const search::Subject& subject_;
+  const search::ProgramUnderTest& program_;
   std::string name_;  // of the description
   std::optional<scenario::Scenario> description_;
 };

@@ -23,10 +23,10 @@ void take_old_release(TryOptions& options) {
   std::vector<std::string> words = options.command;
   if (words.size() == 2 && words[1].starts_with("--from="))
     words = {words[0], "--from", words[1].substr(words[1].find('=') + 1)};
-  if (words.size() != 3 || words[1] != "--from" || !options.subject.from.empty() ||
+  if (words.size() != 3 || words[1] != "--from" || !options.program.from.empty() ||
       !names_a_program(words[2]))
     return;
-  options.subject.from = words[2];
+  options.program.from = words[2];
   options.command.resize(1);
 }
 
@@ -65,7 +65,7 @@ std::string tried_command(const std::vector<std::string>& words) {
 std::string options_of(const TryOptions& options) {
   std::string only;
   for (const std::string& test : options.only) only += " --only " + shell_word(test);
-  return options.subject.options() + only + (options.subject.crash ? " --crash" : "") +
+  return options.program.options() + only + (options.program.crash ? " --crash" : "") +
          (options.seed == 1 ? "" : fmt::format(" --seed {}", options.seed)) +
          (options.time ? " --for " + format_duration(*options.time) : "") +
          (options.runs ? fmt::format(" --runs {}", *options.runs) : "") +
@@ -85,7 +85,7 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   if (!options.only.empty() && options.searches() && options.runs == 0U)
     throw InputError(
         fmt::format("--runs 0 leaves out the test {}, which --only asks for", quote(search::kSearch)));
-  for (const std::string& test : options.only) options.subject.crash |= test.starts_with("crash");
+  for (const std::string& test : options.only) options.program.crash |= test.starts_with("crash");
   const ShardOptions& shards = options.shards;
   if (!options.store.empty() && !shards.shard && !shards.on_slurm)
     throw InputError("--store needs --shard or --on; for the result of one machine, use --json");

@@ -12,14 +12,14 @@
 
 #include "cli/output/kept_run.hpp"
 #include "cli/shards/shards.hpp"
-#include "cli/try/subject.hpp"
+#include "cli/try/probe_program.hpp"
 #include "runner/local.hpp"
 #include "search/suite/test.hpp"
 
 namespace hearsay::cli {
 
 struct TryOptions {
-  SubjectOptions subject;
+  ProgramOptions program;
   std::uint64_t seed = 1;
   std::optional<Duration> time;       // to look for failures
   std::optional<std::uint64_t> runs;  // of the search

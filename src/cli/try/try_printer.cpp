@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/exit_code.hpp"
@@ -31,27 +31,28 @@
 
 namespace hearsay::cli {
 
-TryPrinter::TryPrinter(const TryOptions& options, const search::Subject& subject, record::Record& record)
+TryPrinter::TryPrinter(const TryOptions& options, const search::ProgramUnderTest& program,
+                       record::SearchRecord& record)
     : options_(options),
       outputs_(options.outputs),
-      subject_(subject),
+      program_(program),
       record_(record),
       part_(record.parts[options.shards.shard.value_or(Shard{}).number]) {
   heartbeat_.completed(runner::Completion());
 }
 
 void TryPrinter::advanced(double share) {
-  constexpr double kLeastToTell = 0.03;
+  constexpr double kMinToTell = 0.03;
   share_done_ = std::clamp(share, share_done_, 1.0);
   runner::Completion completion = {.share = share_done_};
-  if (share_done_ >= kLeastToTell)
+  if (share_done_ >= kMinToTell)
     completion.left =
         static_cast<Duration>(static_cast<double>(stopwatch_.passed()) * (1 - share_done_) / share_done_);
   heartbeat_.completed(completion);
 }
 
-report::Tried TryPrinter::result() const {
-  return {record::summarize(record_, record::Scope::own_part), record_};
+report::SearchResult TryPrinter::result() const {
+  return {record::summarize(record_, record::SummaryScope::own_part), record_};
 }
 
 /// A disk that is full now may have room in the end, so the search goes on.
@@ -64,17 +65,20 @@ void TryPrinter::save_part() try {
   complain(fmt::format("{}\n", error.what()));
 }
 
-void TryPrinter::found(const record::Item& bug, const search::Test& row, record::Example& example) {
-  if (example.scenario.empty()) return;
-  if (bug.of == record::Item::Of::warning && row.name == search::kShrinking)
-    example.repeat = command_to_repeat(row);  // A search for a warning shrinks nothing.
-  else if (bug.of == record::Item::Of::warning)
-    example.repeat = command_of_search(options_.time ? rounds_until(row) : options_.runs, bug.name);
+void TryPrinter::found(const record::CoverageItem& bug, const search::Test& test,
+                       record::Reproducer& reproducer) {
+  if (reproducer.scenario.empty()) return;
+  if (bug.of == record::CoverageItem::Category::warning && test.name == search::kShrinking)
+    reproducer.repeat = command_to_repeat(test);  // A search for a warning shrinks nothing.
+  else if (bug.of == record::CoverageItem::Category::warning)
+    reproducer.repeat = command_of_search(options_.time ? rounds_until(test) : options_.runs, bug.name);
   else
-    example.repeat =
-        saves_a_part() ? command_to_run(scenario_in(options_.store, bug.name)) : command_to_repeat(row);
-  if ((bug.of == record::Item::Of::failure || bug.of == record::Item::Of::evidence) && options_.keeps_failure)
-    heartbeat_.between([&] { outputs_.keep_scenario(example, record_.examples); });
+    reproducer.repeat =
+        saves_a_part() ? command_to_run(scenario_in(options_.store, bug.name)) : command_to_repeat(test);
+  if ((bug.of == record::CoverageItem::Category::failure ||
+       bug.of == record::CoverageItem::Category::evidence) &&
+      options_.keeps_failure)
+    heartbeat_.between([&] { outputs_.keep_scenario(reproducer, record_.examples); });
 }
 
 void TryPrinter::recorded(bool has_news) {
@@ -84,12 +88,12 @@ void TryPrinter::recorded(bool has_news) {
   if (has_news) print_new(part_.is_finished ? result().summary.lines : record::lines_of_runs(record_));
 }
 
-void TryPrinter::print_new(const std::vector<record::Line>& lines) {
-  std::vector<record::Line> fresh;
+void TryPrinter::print_new(const std::vector<record::TestSummary>& lines) {
+  std::vector<record::TestSummary> fresh;
   decltype(printed_) all;
-  for (const record::Line& line : lines) {
+  for (const record::TestSummary& line : lines) {
     // The counts tell of the tests that a failure has cut off.
-    if (line.end == record::Line::End::not_run && part_.has_stopped && !outputs_.style().has_details)
+    if (line.end == record::TestSummary::End::not_run && part_.has_stopped && !outputs_.style().has_details)
       continue;
     if (const std::tuple key(line.test, line.signature, line.end); ++all[key] > printed_[key]) {
       ++printed_[key];
@@ -106,52 +110,55 @@ void TryPrinter::progress(const std::string& line) { heartbeat_.progress(line); 
 
 void TryPrinter::takes_long(const std::string& sentence) { heartbeat_.notice(sentence); }
 
-void tell_heading(const std::string& command, const Probed& probed, const TryOptions& options) {
-  const search::Subject& subject = probed.subject;
-  std::string heading = fmt::format("{}: {}", command, subject.profile().title(subject));
+void print_heading(const std::string& command, const ProbeResult& probed, const TryOptions& options) {
+  const search::ProgramUnderTest& program_under_test = probed.program;
+  std::string heading =
+      fmt::format("{}: {}", command, program_under_test.profile().title(program_under_test));
   for (const std::string& other : probed.other_workloads)
     heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
-  if (!subject.from.empty()) heading += "; the old release is " + options.subject.from;
+  if (!program_under_test.from.empty()) heading += "; the old release is " + options.program.from;
   options.outputs.say(report::wrapped(fmt::format("{}; seed {}", heading, options.seed), 2, columns_of(1)) +
                       '\n');
-  if (const std::string program = subject.server() ? name_and_version(subject.file, subject.command) : "";
+  if (const std::string program = program_under_test.server()
+                                      ? name_and_version(program_under_test.file, program_under_test.command)
+                                      : "";
       !program.empty())
     options.outputs.say(report::wrapped("program: " + program, 2, columns_of(1)) + '\n');
-  if (!subject.left_out.empty())
+  if (!program_under_test.left_out.empty())
     options.outputs.say(report::wrapped(fmt::format("These expectations hold for the file's own faults, so "
                                                     "the tests with other faults leave them out: {}.",
-                                                    fmt::join(subject.left_out, ", ")),
+                                                    fmt::join(program_under_test.left_out, ", ")),
                                         2, columns_of(1)) +
                         '\n');
   options.outputs.say("\n");
 }
 
 /// Returns how many runs this shard has drawn when it has judged the row.
-std::uint64_t TryPrinter::rounds_until(const search::Test& row) const {
-  return row.name == search::kSearch ? testgen::number_of_run(row.test.seed) / record_.identity.shards + 1
-                                     : part_.rounds;
+std::uint64_t TryPrinter::rounds_until(const search::Test& test) const {
+  return test.name == search::kSearch ? testgen::number_of_run(test.test.seed) / record_.identity.shards + 1
+                                      : part_.rounds;
 }
 
 /// A command that writes the scenario of a fixed row, and runs it. The search draws from what it has seen of
 /// the program, so only `try` itself repeats one of its runs.
-std::string TryPrinter::command_to_repeat(const search::Test& row) const {
-  if (!row.is_fixed()) return command_of_search(rounds_until(row));
-  const search::Test written = search::test_named(row.name, subject_, row.test.seed);
-  std::string with = shell_word(row.name) + options_.subject.options();
-  if (subject_.crash && row.name != "crash") with += " --crash";
-  if (row.test.seed != 1) with += fmt::format(" --seed {}", row.test.seed);
+std::string TryPrinter::command_to_repeat(const search::Test& test) const {
+  if (!test.is_fixed()) return command_of_search(rounds_until(test));
+  const search::Test written = search::test_named(test.name, program_, test.test.seed);
+  std::string with = shell_word(test.name) + options_.program.options();
+  if (program_.crash && test.name != "crash") with += " --crash";
+  if (test.test.seed != 1) with += fmt::format(" --seed {}", test.test.seed);
   std::string settings;
-  for (const std::string& setting : options_.subject.set)  // The written scenario lacks their secrets.
+  for (const std::string& setting : options_.program.set)  // The written scenario lacks their secrets.
     if (scenario::concealed_setting(setting) != setting) settings += " --set " + shell_word(setting);
   const auto set = [&](const std::string& key, std::optional<Duration> time, std::optional<Duration> usual) {
     if (time && time != usual) settings += " --set " + shell_word(key + '=' + format_duration(*time));
   };
-  set("publish.deadline", row.test.deadline, written.test.deadline);
-  set("clients.quiet", row.quiet(), written.quiet());
-  set("publish.interval", row.test.interval, written.test.interval);
-  if (subject_.is_polled() && !row.test.is_timed) settings += " --set clients.timed=false";
-  for (std::size_t i = 0; i < row.test.steps.size(); ++i) {
-    const testgen::Step& step = row.test.steps[i];
+  set("publish.deadline", test.test.deadline, written.test.deadline);
+  set("clients.quiet", test.quiet(), written.quiet());
+  set("publish.interval", test.test.interval, written.test.interval);
+  if (program_.is_polled() && !test.test.is_timed) settings += " --set clients.timed=false";
+  for (std::size_t i = 0; i < test.test.steps.size(); ++i) {
+    const testgen::TestStep& step = test.test.steps[i];
     set(fmt::format("fault.{}.{}", step.name, faults::kind_named(step.kind).length_key), step.length(),
         written.test.steps.at(i).length());
     set(fmt::format("fault.{}.at", step.name), step.at(), written.test.steps.at(i).at());
@@ -181,10 +188,10 @@ std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
 }
 
 /// Returns the command that makes a regression test of a failure. It is empty if that has no folder.
-std::string TryPrinter::command_to_keep(const record::Example& failure) const {
+std::string TryPrinter::command_to_keep(const record::Reproducer& failure) const {
   if (failure.folder.empty()) return "";
   const std::string command = tried_command(options_.command);
-  const bool is_described = !subject_.file.files.empty() || (subject_.server() && !is_plain_node(command));
+  const bool is_described = !program_.file.files.empty() || (program_.server() && !is_plain_node(command));
   return fmt::format("{} keep {}{}", program_name(), shell_file(failure.folder),
                      is_described ? ' ' + shell_file(program_in(command).program) : "");
 }
@@ -197,22 +204,22 @@ runner::Run TryPrinter::playing(const runner::Run& world) {
   };
 }
 
-void TryPrinter::examined(const search::Counterexample& failure, record::Example& told) {
+void TryPrinter::examined(const search::Counterexample& failure, record::Reproducer& reproducer) {
   progress("");
   heartbeat_.advance_aside({});
   save_part();
-  outputs_.say(report::text_of_failure(told, outputs_.style()));
-  Recorded played = std::exchange(played_, {});
+  outputs_.say(report::text_of_failure(reproducer, outputs_.style()));
+  RecordedRun played = std::exchange(played_, {});
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
-        told, failure.smallest ? std::move(played) : Recorded(),
+        reproducer, failure.smallest ? std::move(played) : RecordedRun(),
         {failure.original,
          failure.smallest ? failure.smallest->thresholds : std::vector<testgen::Threshold>(),
          failure.work_left, failure.finding.places, !failure.smallest});
   if (options_.keeps_going) outputs_.say("\n");
 }
 
-void TryPrinter::joined(record::Example& symptom, const record::Example& failure) {
+void TryPrinter::joined(record::Reproducer& symptom, const record::Reproducer& failure) {
   heartbeat_.advance_aside({});
   if (symptom.folder.empty() || failure.folder.empty() || symptom.folder == failure.folder) return;
   remove_own_folder(symptom.folder);
@@ -220,27 +227,27 @@ void TryPrinter::joined(record::Example& symptom, const record::Example& failure
   symptom.repeat = failure.repeat;
 }
 
-int TryPrinter::conclude(const search::Trial& trial) {
+int TryPrinter::conclude(const search::LocalSearchState& trial) {
   if (options_.keeps_failure) outputs_.keep_warnings(record_.examples);
   part_.spent = spent_before_ + stopwatch_.passed();
-  report::Tried tried = result();
-  tried.effort = trial.effort;
-  tried.effort += effort_of_reports_;
+  report::SearchResult search_result = result();
+  search_result.effort = trial.effort;
+  search_result.effort += effort_of_reports_;
   progress("");
-  tried.spent = trial.spent;
-  print_new(tried.summary.lines);
+  search_result.spent = trial.spent;
+  print_new(search_result.summary.lines);
 
   const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped &&
                            (part_.rounds > 0 || options_.only.empty());
-  outputs_.say(
-      report::summary_of(tried.summary, outputs_.style(),
-                         {.repeat = is_by_clock ? command_of_search(part_.rounds) : "",
-                          .keep = [this](const record::Example& failure) { return command_to_keep(failure); },
-                          .spent = stopwatch_.passed(),
-                          .has_images = scenario::has_containers(subject_.file.programs)}));
-  if (tried.summary.first_new() != nullptr)
+  outputs_.say(report::summary_of(
+      search_result.summary, outputs_.style(),
+      {.repeat = is_by_clock ? command_of_search(part_.rounds) : "",
+       .keep = [this](const record::Reproducer& failure) { return command_to_keep(failure); },
+       .spent = stopwatch_.passed(),
+       .has_images = scenario::has_containers(program_.file.programs)}));
+  if (search_result.summary.first_new() != nullptr)
     images::pin_used_images();  // JSON and parts hold its scenario, too.
-  const int exit_code = outputs_.conclude(tried);
+  const int exit_code = outputs_.conclude(search_result);
   if (saves_a_part()) save_search(record_, options_.store);
   return exit_code;
 }
@@ -248,12 +255,12 @@ int TryPrinter::conclude(const search::Trial& trial) {
 int TryPrinter::keep_warning() {
   progress("");
   if (runner::interrupted()) return kInterrupted;
-  const auto found = record_.examples.find({record::Item::Of::warning, options_.warning});
+  const auto found = record_.examples.find({record::CoverageItem::Category::warning, options_.warning});
   if (found == record_.examples.end() || found->second.scenario.empty()) {
-    complain(fmt::format("no run showed the warning {}\n", hearsay::shown(options_.warning)));
+    complain(fmt::format("no run showed the warning {}\n", hearsay::quoted_output(options_.warning)));
     return kInconclusive;
   }
-  record::Example warning = found->second;
+  record::Reproducer warning = found->second;
   outputs_.keep_scenario(warning);
   outputs_.keep_run_of(warning);
   if (warning.folder.empty()) return kCannotRun;

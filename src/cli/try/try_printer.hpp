@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "cli/heartbeat.hpp"
-#include "cli/try/subject.hpp"
+#include "cli/try/probe_program.hpp"
 #include "cli/try/try_options.hpp"
-#include "report/tried.hpp"
+#include "report/search_result.hpp"
 #include "search/try.hpp"
 
 namespace hearsay::cli {
@@ -21,53 +21,55 @@ namespace hearsay::cli {
 class TryPrinter final : public search::TryListener {
  public:
   /// All arguments must outlive it. The record has only the part of this process.
-  TryPrinter(const TryOptions& options, const search::Subject& subject, record::Record& record);
+  TryPrinter(const TryOptions& options, const search::ProgramUnderTest& program,
+             record::SearchRecord& record);
 
-  report::Tried result() const;
+  report::SearchResult result() const;
 
   /// Prints the summary, writes the formats and the part, and returns the exit code.
-  int conclude(const search::Trial& trial);
+  int conclude(const search::LocalSearchState& trial);
 
   /// After a trial with --warning: keeps the run of that warning in a folder. Returns the exit code.
   int keep_warning();
 
-  void examined(const search::Counterexample& failure, record::Example& example) override;
+  void examined(const search::Counterexample& failure, record::Reproducer& reproducer) override;
 
  private:
   void advanced(double share) override;
   void shrinks(double share) override { heartbeat_.advance_aside(share); }
-  void found(const record::Item& bug, const search::Test& row, record::Example& example) override;
+  void found(const record::CoverageItem& bug, const search::Test& test,
+             record::Reproducer& reproducer) override;
   void recorded(bool has_news) override;
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
   runner::Run playing(const runner::Run& world) override;
-  void joined(record::Example& symptom, const record::Example& failure) override;
+  void joined(record::Reproducer& symptom, const record::Reproducer& failure) override;
 
   bool saves_a_part() const { return options_.shards.shard && options_.warning.empty(); }
   void save_part();
-  void print_new(const std::vector<record::Line>& lines);
-  std::uint64_t rounds_until(const search::Test& row) const;
-  std::string command_to_keep(const record::Example& failure) const;
-  std::string command_to_repeat(const search::Test& row) const;
+  void print_new(const std::vector<record::TestSummary>& lines);
+  std::uint64_t rounds_until(const search::Test& test) const;
+  std::string command_to_keep(const record::Reproducer& failure) const;
+  std::string command_to_repeat(const search::Test& test) const;
   std::string command_of_search(std::optional<std::uint64_t> rounds, const std::string& warning = "") const;
 
   const TryOptions& options_;
   const TrialOutputs& outputs_;
-  const search::Subject& subject_;
-  record::Record& record_;
-  record::Part& part_;
+  const search::ProgramUnderTest& program_;
+  record::SearchRecord& record_;
+  record::ShardRecord& part_;
   Duration spent_before_ = part_.spent;
   Duration next_save_ = 0;
   std::size_t saved_signatures_ = 0;
-  std::map<std::tuple<std::string, std::string, record::Line::End>, int> printed_;
+  std::map<std::tuple<std::string, std::string, record::TestSummary::End>, int> printed_;
   runner::Stopwatch stopwatch_;
   double share_done_ = 0;
   Heartbeat& heartbeat_ = heartbeat();
-  metrics::Effort effort_of_reports_;
-  Recorded played_;
+  metrics::SearchEffort effort_of_reports_;
+  RecordedRun played_;
 };
 
 /// Says what the program is, and which of its expectations are left out.
-void tell_heading(const std::string& command, const Probed& probed, const TryOptions& options);
+void print_heading(const std::string& command, const ProbeResult& probed, const TryOptions& options);
 
 }  // namespace hearsay::cli

@@ -22,38 +22,38 @@
 namespace hearsay::drafting {
 namespace {
 
-using harness::Causes;
+using harness::FailureCauses;
 using host::net::Protocol;
 
-class Look final : Trial {
+class Look final : ServerTrial {
  public:
-  Look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted)
-      : Trial(programs, is_interrupted), server_(programs.server.value()) {}
+  Look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted)
+      : ServerTrial(programs, is_interrupted), server_(programs.server.value()) {}
 
-  Listening alone() {
+  ListeningPorts alone() {
     harness::Json init = harness::init(0, 1);
     init["msg_id"] = 1;
     cluster().start(0);
     wait(100 * kMillisecond);
     const std::vector<std::string_view> lines(seen_.log.begin(), seen_.log.end());
     const std::optional<checks::CrashReport> trace =
-        ending_ ? checks::crash_report_of(*ending_, lines) : std::nullopt;
-    seen_.ends_unasked = ending_ && !ending_->could_not_start() && !(trace && trace->is_panic);
+        exit_ ? checks::crash_report_of(*exit_, lines) : std::nullopt;
+    seen_.ends_unasked = exit_ && !exit_->could_not_start() && !(trace && trace->is_panic);
     cluster().send(0, harness::line_of("c1", harness::name_of(0), init));
     wait(5 * kSecond);
-    return speaks_maelstrom_ ? Listening() : conclude();
+    return speaks_maelstrom_ ? ListeningPorts() : conclude();
   }
 
-  Listening to_its_end() {
+  ListeningPorts to_its_end() {
     cluster().start(0);
     wait(kSecond);
-    return ending_ && ending_->has_status(0) ? seen_ : Listening();
+    return exit_ && exit_->has_status(0) ? seen_ : ListeningPorts();
   }
 
-  Listening with_others() {
+  ListeningPorts with_others() {
     start_all();
     wait(15 * kSecond);
-    Listening seen = conclude();
+    ListeningPorts seen = conclude();
     if (!cluster().runs(0)) return seen;
     std::ranges::copy_if(seen.tcp, std::back_inserter(seen.http),
                          [this](std::uint16_t port) { return answers_in_http(port); });
@@ -68,15 +68,15 @@ class Look final : Trial {
 
  private:
   void logged(NodeId node, std::string_view line, bool) override {
-    constexpr std::size_t kMostLines = 200;
+    constexpr std::size_t kMaxLines = 200;
     speaks_maelstrom_ |= line.find("init_ok") != std::string_view::npos;
-    if (node == 0 && seen_.log.size() < kMostLines) seen_.log.emplace_back(line);
+    if (node == 0 && seen_.log.size() < kMaxLines) seen_.log.emplace_back(line);
   }
 
-  void ended(NodeId node, const Ending& ending) override {
+  void ended(NodeId node, const ProcessExit& exit) override {
     if (!seen_.end.empty()) return;
-    seen_.end = fmt::format("node {} {}{}", node, ending.words, cluster().log(node).last_words());
-    ending_ = ending;
+    seen_.end = fmt::format("node {} {}{}", node, exit.words, cluster().log(node).last_words());
+    exit_ = exit;
   }
 
   void stepped() override {
@@ -90,10 +90,10 @@ class Look final : Trial {
   }
 
   bool answers_in_http(std::uint16_t port) {
-    return ask(0, {.form = scenario::Ask::Form::http, .text = "GET /", .port = port}).status != 0;
+    return ask(0, {.form = scenario::RequestSpec::Form::http, .text = "GET /", .port = port}).status != 0;
   }
 
-  Listening conclude() {
+  ListeningPorts conclude() {
     host::net::Stack& stack = cluster().stack(0);
     if (!seen_.any())
       seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());  // it has ended at once
@@ -104,7 +104,7 @@ class Look final : Trial {
           return client == nullptr || client->connect(cluster().directory().address(0, port)) == 0 ||
                  client->take_error() != 0;
         });
-    const Causes causes(server_, cluster());
+    const FailureCauses causes(server_, cluster());
     seen_.talks = have_talked();
     seen_.causes = causes.lacking().empty() || seen_.talks ? causes.collision() : causes.lacking();
     seen_.shared_folders = causes.shared_folders();
@@ -113,15 +113,15 @@ class Look final : Trial {
   }
 
   const scenario::Server& server_;
-  Listening seen_;
+  ListeningPorts seen_;
   bool speaks_maelstrom_ = false;
-  std::optional<Ending> ending_;  // of the first node that ended
+  std::optional<ProcessExit> exit_;  // of the first node that ended
 };
 
-Listening look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted,
-               Listening (Look::*how)()) try {
+ListeningPorts look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted,
+                    ListeningPorts (Look::*how)()) try {
   std::signal(SIGPIPE, SIG_IGN);
-  const host::NothingLeft nothing_left;
+  const host::CleanupGuard nothing_left;
   return (Look(programs, is_interrupted).*how)();
 } catch (const host::NotVirtual&) {
   return {};
@@ -131,7 +131,7 @@ Listening look(const scenario::Programs& programs, const std::function<bool()>& 
 
 }  // namespace
 
-std::string Listening::ports_in_words() const {
+std::string ListeningPorts::ports_in_words() const {
   std::vector<std::string> parts;
   for (const auto& [protocol, ports] : {std::pair("TCP", tcp), std::pair("UDP", udp)})
     if (!ports.empty())
@@ -141,7 +141,7 @@ std::string Listening::ports_in_words() const {
 }
 
 /// A last name with a dot is that of a file.
-scenario::Programs as_in_a_container(const std::string& command) {
+scenario::ProgramConfig as_in_a_container(const std::string& command) {
   static const scenario::Pattern paths(R"([\s=]['"]?((?:/[\w-][\w.-]*)+))");
   scenario::Server server = {.port = kPortOfFirstLook};
   for (const std::string_view word : paths.all_in(command)) {
@@ -156,7 +156,7 @@ scenario::Programs as_in_a_container(const std::string& command) {
   return {.command = command, .server = std::move(server), .subnet = Subnet{10U << 24, 24}};
 }
 
-Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
+ListeningPorts first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
   return look(as_in_a_container(command), is_interrupted, &Look::alone);
 }
 
@@ -166,8 +166,8 @@ std::vector<std::string> output_of(const std::string& command, const std::functi
       .log;
 }
 
-scenario::Ask usual_write(const Listening& seen) {
-  using Form = scenario::Ask::Form;
+scenario::RequestSpec usual_write(const ListeningPorts& seen) {
+  using Form = scenario::RequestSpec::Form;
   if (!seen.http.empty())
     return {.form = Form::http, .text = "PUT /gossip", .body = "{version}", .port = seen.http.front()};
   if (seen.reads_input) return {.form = Form::input, .text = "put v{version}\n"};
@@ -176,7 +176,8 @@ scenario::Ask usual_write(const Listening& seen) {
   return {.form = Form::run, .text = "bash -c 'printf v{version} >/dev/udp/{address}/{port}'"};
 }
 
-Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted) {
+ListeningPorts second_look(const scenario::ProgramConfig& programs,
+                           const std::function<bool()>& is_interrupted) {
   return look(programs, is_interrupted, &Look::with_others);
 }
 

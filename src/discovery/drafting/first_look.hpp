@@ -21,7 +21,7 @@ inline bool is_chosen_by_chance(std::uint16_t port, NodeId node = 0) {
   return port >= first && port < first + 1'024;
 }
 
-struct Listening {
+struct ListeningPorts {
   std::vector<std::uint16_t> tcp = {};
   std::vector<std::uint16_t> udp = {};
   bool only_localhost = false;           ///< it has ports of TCP, but no other machine can reach any of them
@@ -43,11 +43,11 @@ struct Listening {
 
 /// A server with this command, as in a container. It has an address in 10.0.0.0/24. The folders in the
 /// command that this machine lacks are private, if the machine allows that.
-scenario::Programs as_in_a_container(const std::string& command);
+scenario::ProgramConfig as_in_a_container(const std::string& command);
 
 /// Runs the command alone on a virtual machine for some seconds, and returns the ports that it opened. There
 /// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.
-Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted);
+ListeningPorts first_look(const std::string& command, const std::function<bool()>& is_interrupted);
 
 /// Runs the command alone on a virtual machine, and returns what it printed. Nothing unless it succeeds at
 /// once.
@@ -55,9 +55,10 @@ std::vector<std::string> output_of(const std::string& command, const std::functi
 
 /// The same as `first_look` for the first of three nodes of a server, which all run. It also asks that node a
 /// little.
-Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted);
+ListeningPorts second_look(const scenario::ProgramConfig& programs,
+                           const std::function<bool()>& is_interrupted);
 
 /// Returns the write that servers which listen like this most often take.
-scenario::Ask usual_write(const Listening& seen);
+scenario::RequestSpec usual_write(const ListeningPorts& seen);
 
 }  // namespace hearsay::drafting

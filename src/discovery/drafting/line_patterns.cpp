@@ -60,15 +60,15 @@ std::string group_for(std::string_view line, std::string_view word) {
 
 std::vector<std::string> patterns_around(std::string_view line, std::string_view word,
                                          const std::string& group) {
-  constexpr std::size_t kMostWords = 4;
+  constexpr std::size_t kMaxWords = 4;
   static const scenario::Pattern words(R"([\w.:-]+)");
   const std::string_view after(word.end(), line.end());
   std::vector<std::string_view> lefts = words.all_in({line.begin(), word.begin()});
   const std::vector<std::string_view> rights = words.all_in(after);
   std::ranges::reverse(lefts);
   std::vector<std::string> all;
-  for (std::size_t left = 0; left <= std::min(lefts.size(), kMostWords); ++left)
-    for (std::size_t right = left == 0 ? 1 : 0; right <= std::min(rights.size(), kMostWords); ++right)
+  for (std::size_t left = 0; left <= std::min(lefts.size(), kMaxWords); ++left)
+    for (std::size_t right = left == 0 ? 1 : 0; right <= std::min(rights.size(), kMaxWords); ++right)
       all.push_back((left == 0 ? "" : pattern_for({lefts[left - 1].data(), word.data()})) + group +
                     (right == 0 ? "" : pattern_for({after.begin(), rights[right - 1].end()})));
   return all;
@@ -79,13 +79,13 @@ bool has_plain_word(std::string_view pattern) {
   return word.is_in(pattern);
 }
 
-std::vector<Projection> projections_of(const std::vector<Said>& lines,
-                                       const std::function<bool(std::string_view)>& tells) {
-  constexpr std::size_t kMostProjections = 60;
-  std::vector<Projection> all(1);
-  std::vector<std::pair<const Said*, history::LogFields>> parsed;
+std::vector<LogProjection> projections_of(const std::vector<NodeOutput>& lines,
+                                          const std::function<bool(std::string_view)>& tells) {
+  constexpr std::size_t kMaxProjections = 60;
+  std::vector<LogProjection> all(1);
+  std::vector<std::pair<const NodeOutput*, history::LogFields>> parsed;
   std::set<Paths> found;
-  for (const Said& line : lines)
+  for (const NodeOutput& line : lines)
     if (history::LogFields fields = history::fields_of_line(line.text); fields.empty()) {
       all.front().lines.push_back(line);
     } else {
@@ -94,9 +94,9 @@ std::vector<Projection> projections_of(const std::vector<Said>& lines,
     }
   std::vector<Paths> shown(found.begin(), found.end());
   std::ranges::stable_sort(shown, {}, &Paths::size);
-  shown.resize(std::min(shown.size(), kMostProjections));
+  shown.resize(std::min(shown.size(), kMaxProjections));
   for (const Paths& paths : shown) {
-    Projection& projection = all.emplace_back(Projection{filter_that_shows(paths)});
+    LogProjection& projection = all.emplace_back(LogProjection{filter_that_shows(paths)});
     for (const auto& [line, fields] : parsed) {
       if (!fields.contains(paths.back())) continue;
       Paths texts;

@@ -25,14 +25,14 @@ std::vector<std::string> patterns_around(std::string_view line, std::string_view
 bool has_plain_word(std::string_view pattern);
 
 /// The logs as a filter of jq shows them. Without a filter, they are the lines that are no JSON.
-struct Projection {
+struct LogProjection {
   std::string jq;
-  std::vector<Said> lines = {};
+  std::vector<NodeOutput> lines = {};
 };
 
 /// Returns the plain lines, and then projections of the lines of JSON. Each shows the message of a line, and
 /// a field for which `tells` is true. Later ones also show one other field, such as a state.
-std::vector<Projection> projections_of(const std::vector<Said>& lines,
-                                       const std::function<bool(std::string_view)>& tells);
+std::vector<LogProjection> projections_of(const std::vector<NodeOutput>& lines,
+                                          const std::function<bool(std::string_view)>& tells);
 
 }  // namespace hearsay::drafting

@@ -16,34 +16,35 @@ namespace {
 using scenario::Pattern;
 
 /// What a pattern finds in all logs: when which node named which other one.
-using Sightings = std::map<std::tuple<When, NodeId, NodeId>, int>;
+using Sightings = std::map<std::tuple<ObservationPhase, NodeId, NodeId>, int>;
 
-bool tells(const Sightings& seen, When when, NodeId node, NodeId about) {
+bool tells(const Sightings& seen, ObservationPhase when, NodeId node, NodeId about) {
   return seen.contains({when, node, about});
 }
 
-bool do_survivors_tell(const Sightings& seen, When when) {
+bool do_survivors_tell(const Sightings& seen, ObservationPhase when) {
   return tells(seen, when, 0, kVictim) && tells(seen, when, 1, kVictim);
 }
 
 bool is_quiet_while_down(const Sightings& seen) {
-  return !tells(seen, When::down, 0, kVictim) && !tells(seen, When::down, 1, kVictim);
+  return !tells(seen, ObservationPhase::down, 0, kVictim) && !tells(seen, ObservationPhase::down, 1, kVictim);
 }
 
 bool fits_alive(const Sightings& seen) {
   for (NodeId node = 0; node <= kVictim; ++node)
     for (NodeId about = 0; about <= kVictim; ++about)
-      if (node != about && !tells(seen, When::before, node, about)) return false;
+      if (node != about && !tells(seen, ObservationPhase::before, node, about)) return false;
   return is_quiet_while_down(seen);
 }
 
 bool fits_back(const Sightings& seen) {
-  return do_survivors_tell(seen, When::after) && is_quiet_while_down(seen);
+  return do_survivors_tell(seen, ObservationPhase::after) && is_quiet_while_down(seen);
 }
 
 bool fits_gone(const Sightings& seen) {
-  return do_survivors_tell(seen, When::down) && std::ranges::all_of(seen, [](const auto& each) {
-           return std::get<When>(each.first) == When::down && std::get<2>(each.first) == kVictim;
+  return do_survivors_tell(seen, ObservationPhase::down) && std::ranges::all_of(seen, [](const auto& each) {
+           return std::get<ObservationPhase>(each.first) == ObservationPhase::down &&
+                  std::get<2>(each.first) == kVictim;
          });
 }
 
@@ -57,27 +58,27 @@ bool is_error_message(std::string_view line) {
 
 class Candidates {
  public:
-  Candidates(const std::vector<Said>& lines, const Naming& naming) {
+  Candidates(const std::vector<NodeOutput>& lines, const NodeNaming& naming) {
     const auto& named = naming.node_of;
-    constexpr std::size_t kMostPatterns = 5'000;
-    constexpr std::size_t kMostBytes = 400;  // of a line
-    constexpr int kMostAlike = 3;            // lines of one node that tell the same
-    std::vector<const Said*> telling;
+    constexpr std::size_t kMaxPatterns = 5'000;
+    constexpr std::size_t kMaxBytes = 400;  // of a line
+    constexpr int kMaxAlike = 3;            // lines of one node that tell the same
+    std::vector<const NodeOutput*> telling;
     // Each place in a line has its own count, since the "01" of a date seems to name a node, too.
-    std::map<std::tuple<When, NodeId, NodeId, std::string, int>, int> alike;
-    for (const Said& line : lines) {
-      if (line.when > When::after) break;
-      const std::string_view text = std::string_view(line.text).substr(0, kMostBytes);
+    std::map<std::tuple<ObservationPhase, NodeId, NodeId, std::string, int>, int> alike;
+    for (const NodeOutput& line : lines) {
+      if (line.when > ObservationPhase::after) break;
+      const std::string_view text = std::string_view(line.text).substr(0, kMaxBytes);
       if (is_error_message(text)) continue;
       int place = 0;
       for (const std::string_view word : harness::words_for_nodes(text)) {
         ++place;
         const std::optional<NodeId> about = named(word);
         if (!about || about == line.node ||
-            ++alike[{line.when, line.node, *about, pattern_for(text), place}] > kMostAlike)
+            ++alike[{line.when, line.node, *about, pattern_for(text), place}] > kMaxAlike)
           continue;
         if (telling.empty() || telling.back() != &line) telling.push_back(&line);
-        if (about != kVictim || seen_.size() >= kMostPatterns) continue;
+        if (about != kVictim || seen_.size() >= kMaxPatterns) continue;
         for (std::string& pattern : patterns_around(text, word, group_for(text, word)))
           seen_.try_emplace(std::move(pattern));
       }
@@ -85,14 +86,14 @@ class Candidates {
     for (auto& [text, seen] : seen_) {
       const Pattern pattern(text);
       if (!pattern.mistake().empty()) continue;
-      for (const Said* line : telling)
+      for (const NodeOutput* line : telling)
         for (const std::string_view word : pattern.all_in(line->text))
           if (const std::optional<NodeId> about = named(word); about && about != line->node)
             ++seen[{line->when, line->node, *about}];
     }
   }
 
-  const Sightings& sightings_of(const std::string& pattern) const { return seen_.at(pattern); }
+  const Sightings& occurrences_of(const std::string& pattern) const { return seen_.at(pattern); }
 
   /// The best pattern has a usual word, begins as `like` does, and has no word that tells of a mere attempt.
   /// It fits once for each event. Of those, the shortest wins. Empty if none fits.
@@ -114,52 +115,54 @@ class Candidates {
 };
 
 /// Whether a survivor believes the victim dead in the end, though it has only restarted quickly.
-bool confuses_lives(const MemberPatterns& patterns, const std::vector<Said>& lines, const Naming& naming) {
+bool confuses_lives(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
+                    const NodeNaming& naming) {
   const Pattern alive(patterns.alive);
   const Pattern gone(patterns.gone);
-  const auto names_victim = [&](const Pattern& pattern, const Said& line) {
+  const auto names_victim = [&](const Pattern& pattern, const NodeOutput& line) {
     return std::ranges::any_of(pattern.all_in(line.text), [&](std::string_view word) {
       return naming.node_of(word) == kVictim && !naming.earlier.contains(word);
     });
   };
   std::set<NodeId> mistaken;
-  for (const Said& line : lines)
-    if (line.when == When::again && line.node != kVictim && names_victim(gone, line))
+  for (const NodeOutput& line : lines)
+    if (line.when == ObservationPhase::again && line.node != kVictim && names_victim(gone, line))
       mistaken.insert(line.node);
-    else if (line.when == When::again && names_victim(alive, line))
+    else if (line.when == ObservationPhase::again && names_victim(alive, line))
       mistaken.erase(line.node);
   return !mistaken.empty();
 }
 
 /// Returns the last line of node 0 in a phase in which the pattern finds the victim, and the word that it
 /// finds.
-std::pair<std::string_view, std::string_view> last_about_victim(const std::string& text, When when,
-                                                                const std::vector<Said>& lines,
-                                                                const Naming& naming) {
+std::pair<std::string_view, std::string_view> last_about_victim(const std::string& text,
+                                                                ObservationPhase when,
+                                                                const std::vector<NodeOutput>& lines,
+                                                                const NodeNaming& naming) {
   const Pattern pattern(text);
   std::pair<std::string_view, std::string_view> last;
-  for (const Said& line : lines)
+  for (const NodeOutput& line : lines)
     for (const std::string_view word : pattern.all_in(line.text))
       if (line.node == 0 && line.when == when && naming.node_of(word) == kVictim) last = {line.text, word};
   return last;
 }
 
 /// Returns a pattern for the part of the line that has the name, the life, and what `known` matches.
-std::string with_life(std::string_view line, std::string_view name, std::string_view life,
-                      const std::string& known) {
+std::string with_incarnation(std::string_view line, std::string_view name, std::string_view incarnation,
+                             const std::string& known) {
   const std::string_view matched = Pattern('(' + known + ')').first_in(line);
-  const auto life_group = [](const std::string& group) {
-    return fmt::format("(?P<{}>{}", scenario::kLife, group);
+  const auto incarnation_group = [](const std::string& group) {
+    return fmt::format("(?P<{}>{}", scenario::kIncarnation, group);
   };
   std::vector<std::pair<std::string_view, std::string>> groups = {{name, group_for(line, name)}};
-  if (life.begin() < name.end() && name.begin() < life.end())
-    groups.front().second = life_group(groups.front().second + ')');
+  if (incarnation.begin() < name.end() && name.begin() < incarnation.end())
+    groups.front().second = incarnation_group(groups.front().second + ')');
   else
-    groups.emplace(life.begin() < name.begin() ? groups.begin() : groups.end(), life,
-                   life_group(group_for(line, life).substr(1)));
+    groups.emplace(incarnation.begin() < name.begin() ? groups.begin() : groups.end(), incarnation,
+                   incarnation_group(group_for(line, incarnation).substr(1)));
   std::string pattern;
-  const char* done = std::min(matched.begin(), life.begin());
-  if (const std::string_view before(line.begin(), done); done == life.begin())
+  const char* done = std::min(matched.begin(), incarnation.begin());
+  if (const std::string_view before(line.begin(), done); done == incarnation.begin())
     done -= before.size() - (before.substr(0, before.size() - 1).rfind(' ') + 1);
   for (const auto& [word, group] : groups) {
     pattern += pattern_for({done, word.begin()}) + group;
@@ -169,28 +172,31 @@ std::string with_life(std::string_view line, std::string_view name, std::string_
 }
 
 /// A life is a word that the death of the victim shares with its earlier start, and not with its later one.
-std::optional<MemberPatterns> with_lives(const MemberPatterns& patterns, const std::vector<Said>& lines,
-                                         const Naming& naming) {
+std::optional<MemberPatterns> with_lives(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
+                                         const NodeNaming& naming) {
   static const Pattern words(R"(\w(?:[\w.:-]*\w)?)");
-  const auto [earlier, earlier_name] = last_about_victim(patterns.alive, When::after, lines, naming);
-  const auto [later, later_name] = last_about_victim(patterns.alive, When::again, lines, naming);
-  const auto [death, dead_name] = last_about_victim(patterns.gone, When::again, lines, naming);
+  const auto [earlier, earlier_name] =
+      last_about_victim(patterns.alive, ObservationPhase::after, lines, naming);
+  const auto [later, later_name] = last_about_victim(patterns.alive, ObservationPhase::again, lines, naming);
+  const auto [death, dead_name] = last_about_victim(patterns.gone, ObservationPhase::again, lines, naming);
   const auto find_in = [](std::string_view line, std::string_view word) {
     const std::vector<std::string_view> all = words.all_in(line);
     const auto found = std::ranges::find(all, word);
     return found == all.end() ? std::string_view() : *found;
   };
-  for (const std::string_view life : words.all_in(death))
-    if (!find_in(earlier, life).empty() && !later.empty() && find_in(later, life).empty())
-      return MemberPatterns{with_life(earlier, earlier_name, find_in(earlier, life), patterns.alive),
-                            with_life(death, dead_name, life, patterns.gone)};
+  for (const std::string_view incarnation : words.all_in(death))
+    if (!find_in(earlier, incarnation).empty() && !later.empty() && find_in(later, incarnation).empty())
+      return MemberPatterns{
+          with_incarnation(earlier, earlier_name, find_in(earlier, incarnation), patterns.alive),
+          with_incarnation(death, dead_name, incarnation, patterns.gone)};
   return {};
 }
 
 }  // namespace
 
 /// A node that comes back may have another line than a new one.
-std::optional<MemberPatterns> member_patterns_in(const std::vector<Said>& lines, const Naming& naming) {
+std::optional<MemberPatterns> member_patterns_in(const std::vector<NodeOutput>& lines,
+                                                 const NodeNaming& naming) {
   static const Pattern alive(
       R"((?i)join|alive|\bup\b|\badd|member|discover|\bnew\b|\bconnected|online|back|reachable)");
   static const Pattern gone(
@@ -200,7 +206,7 @@ std::optional<MemberPatterns> member_patterns_in(const std::vector<Said>& lines,
   patterns.gone = candidates.best(fits_gone, gone, patterns.alive);
   if (patterns.alive.empty() || patterns.gone.empty()) return {};
   if (const std::string back = candidates.best(fits_back, alive);
-      !back.empty() && !fits_back(candidates.sightings_of(patterns.alive)))
+      !back.empty() && !fits_back(candidates.occurrences_of(patterns.alive)))
     patterns.alive += '|' + back;
   return confuses_lives(patterns, lines, naming) ? with_lives(patterns, lines, naming) : patterns;
 }

@@ -16,7 +16,8 @@ struct MemberPatterns {
 };
 
 /// With the patterns, each node sees the others before the kill, and both survivors see the victim go. They
-/// do not take the end of its earlier life for a death. Returns nothing if no lines show that.
-std::optional<MemberPatterns> member_patterns_in(const std::vector<Said>& lines, const Naming& naming);
+/// do not take the end of its earlier incarnation for a death. Returns nothing if no lines show that.
+std::optional<MemberPatterns> member_patterns_in(const std::vector<NodeOutput>& lines,
+                                                 const NodeNaming& naming);
 
 }  // namespace hearsay::drafting

@@ -20,7 +20,7 @@ namespace hearsay::drafting {
 inline constexpr NodeId kNodes = 3;
 inline constexpr NodeId kVictim = 2;
 
-enum class When : std::uint8_t {
+enum class ObservationPhase : std::uint8_t {
   before,   ///< All nodes are up.
   down,     ///< The victim has been killed.
   after,    ///< It has started again.
@@ -29,32 +29,32 @@ enum class When : std::uint8_t {
 };
 
 /// A line of a log, or a whole answer.
-struct Said {
+struct NodeOutput {
   NodeId node;
-  When when;
+  ObservationPhase when;
   std::string text;
 };
 
 /// A request of HTTP that the nodes answer. Each node that is up was asked at the end of each phase.
-struct Polled {
-  scenario::Ask ask;
-  std::vector<Said> answers = {};
+struct PolledRequest {
+  scenario::RequestSpec request;
+  std::vector<NodeOutput> answers = {};
 };
 
 /// A write that nodes 0 and 1 have acknowledged, each with its own version.
-struct Written {
-  scenario::Ask ask;
+struct AcknowledgedWrite {
+  scenario::RequestSpec request;
   std::array<std::string, 2> versions;
 };
 
-struct Observed {
-  std::vector<Said> lines = {};
-  std::vector<Polled> polled = {};
-  std::vector<Written> writes = {};
+struct ServerObservations {
+  std::vector<NodeOutput> lines = {};
+  std::vector<PolledRequest> polled = {};
+  std::vector<AcknowledgedWrite> writes = {};
 };
 
 /// How words name nodes.
-struct Naming {
+struct NodeNaming {
   std::function<std::optional<NodeId>(std::string_view)> node_of;
   std::set<std::string, std::less<>> earlier = {};  ///< The victim had these names before its last start.
 };

@@ -15,7 +15,7 @@ namespace hearsay::drafting {
 namespace {
 
 using Answer = harness::Requests::Answer;
-using Form = scenario::Ask::Form;
+using Form = scenario::RequestSpec::Form;
 
 constexpr std::array<std::string_view, 4> kPrefixes = {"/", "/api/", "/v1/", "/api/v1/"};
 constexpr std::array<std::string_view, 10> kPathsOfState = {
@@ -25,31 +25,31 @@ constexpr std::array<std::string_view, 9> kPathsOfData = {
 
 bool wants_credentials(const Answer& answer) { return answer.status == 401 || answer.status == 403; }
 
-class Observer final : Trial {
+class Observer final : ServerTrial {
  public:
-  Observer(const scenario::Programs& programs, const Listening& seen,
+  Observer(const scenario::ProgramConfig& programs, const ListeningPorts& seen,
            const std::function<bool()>& is_interrupted)
-      : Trial(programs, is_interrupted), command_(programs.command), seen_(seen) {}
+      : ServerTrial(programs, is_interrupted), command_(programs.command), seen_(seen) {}
 
   /// A small number names a node only if the command tells nodes their ids.
   Suggestions suggest() {
     start_all();
     pass(30 * kSecond);
     for (const std::uint16_t port : seen_.http) find_paths(port);
-    poll_and_begin(When::down);
+    poll_and_begin(ObservationPhase::down);
     kill_victim();
     pass(90 * kSecond);
-    poll_and_begin(When::after);
+    poll_and_begin(ObservationPhase::after);
     cluster().start(kVictim);
     pass(30 * kSecond);
-    poll_and_begin(When::again);
+    poll_and_begin(ObservationPhase::again);
     kill_victim();
     cluster().start(kVictim, kSecond);
     pass(90 * kSecond);
-    poll_and_begin(When::written);
+    poll_and_begin(ObservationPhase::written);
     try_writes();
     pass(15 * kSecond);
-    poll_and_begin(When::written);
+    poll_and_begin(ObservationPhase::written);
     const bool has_ids = command_.find("{id}") != std::string::npos;
     Suggestions all = suggestions_from(
         observed_, {[&](std::string_view word) {
@@ -62,17 +62,17 @@ class Observer final : Trial {
 
  private:
   void logged(NodeId node, std::string_view line, bool) override {
-    constexpr std::size_t kMostLinesOfPhase = 10'000;
-    if (++lines_of_phase_ <= kMostLinesOfPhase) observed_.lines.push_back({node, when_, std::string(line)});
+    constexpr std::size_t kMaxLinesOfPhase = 10'000;
+    if (++lines_of_phase_ <= kMaxLinesOfPhase) observed_.lines.push_back({node, when_, std::string(line)});
   }
 
-  void ended(NodeId, const Ending&) override {}
+  void ended(NodeId, const ProcessExit&) override {}
 
   void kill_victim() {
     if (cluster().runs(kVictim)) cluster().kill(kVictim, false);
   }
 
-  scenario::Ask http(std::uint16_t port, std::string line, std::string body = "") const {
+  scenario::RequestSpec http(std::uint16_t port, std::string line, std::string body = "") const {
     return {.form = Form::http,
             .text = std::move(line),
             .body = std::move(body),
@@ -81,7 +81,7 @@ class Observer final : Trial {
   }
 
   /// A server that refuses a request gets each secret of its own command, in the usual headers.
-  Answer ask_with_credentials(scenario::Ask request) {
+  Answer ask_with_credentials(scenario::RequestSpec request) {
     Answer answer = ask(0, request);
     if (!wants_credentials(answer) || std::exchange(is_refused_, true)) return answer;
     for (const std::string& secret : scenario::secrets_in(command_))
@@ -97,13 +97,13 @@ class Observer final : Trial {
 
   /// Paths that the log names come first. A path whose answer another one gives, too, adds nothing.
   void find_paths(std::uint16_t port) {
-    constexpr std::size_t kMostPolled = 12;
-    constexpr std::size_t kMostNamed = 20;
+    constexpr std::size_t kMaxPolled = 12;
+    constexpr std::size_t kMaxNamed = 20;
     static const scenario::Pattern named(R"(\bGET +(/[\w/-]*)(?:\s|$))");
     std::vector<std::string> paths;
-    for (const Said& line : observed_.lines)
+    for (const NodeOutput& line : observed_.lines)
       for (const std::string_view path : named.all_in(line.text))
-        if (paths.size() < kMostNamed && std::ranges::count(paths, path) == 0) paths.emplace_back(path);
+        if (paths.size() < kMaxNamed && std::ranges::count(paths, path) == 0) paths.emplace_back(path);
     for (const std::string_view prefix : kPrefixes) {
       for (const std::string_view name : kPathsOfState) paths.push_back(std::string(prefix).append(name));
       for (const std::string_view name : kPathsOfData) paths.push_back(std::string(prefix).append(name));
@@ -115,43 +115,45 @@ class Observer final : Trial {
       const bool is_of_data = std::ranges::count(kPathsOfData, path.substr(path.rfind('/') + 1)) > 0;
       if (is_of_data && (path.rfind('/') == 0 || answer.status != unknown.status))
         paths_for_writes_.emplace_back(port, path);
-      if (answer.is == Answer::Is::yes && (unknown.is != Answer::Is::yes || answer.text != unknown.text) &&
-          observed_.polled.size() < kMostPolled)
+      if (answer.is == Answer::Status::yes &&
+          (unknown.is != Answer::Status::yes || answer.text != unknown.text) &&
+          observed_.polled.size() < kMaxPolled)
         observed_.polled.push_back({http(port, "GET " + path)});
     }
-    if (unknown.is == Answer::Is::yes) observed_.polled.push_back({http(port, "GET /")});
+    if (unknown.is == Answer::Status::yes) observed_.polled.push_back({http(port, "GET /")});
   }
 
-  void poll_and_begin(When next) {
-    for (Polled& polled : observed_.polled)
+  void poll_and_begin(ObservationPhase next) {
+    for (PolledRequest& polled : observed_.polled)
       for (NodeId node = 0; node < kNodes; ++node)
-        if (Answer answer = ask(node, polled.ask); answer.is == Answer::Is::yes)
+        if (Answer answer = ask(node, polled.request); answer.is == Answer::Status::yes)
           polled.answers.push_back({node, when_, std::move(answer.text)});
-    std::erase_if(observed_.polled, [](const Polled& polled) { return polled.answers.empty(); });
+    std::erase_if(observed_.polled, [](const PolledRequest& polled) { return polled.answers.empty(); });
     when_ = next;
     lines_of_phase_ = 0;
   }
 
   /// Each write has versions of its own, which are unlikely to stand in a log by chance.
   void try_writes() {
-    std::vector<scenario::Ask> writes;
+    std::vector<scenario::RequestSpec> writes;
     for (const auto& [port, path] : paths_for_writes_)
       for (const char* const method : {"PUT ", "POST "})
         for (const char* const body : {"{version}", R"({"value": {version}})"})
           writes.push_back(http(port, method + path, body));
     if (seen_.http.empty()) writes.push_back(usual_write(seen_));
     Version version = 73'100;
-    for (const scenario::Ask& write : writes) {
+    for (const scenario::RequestSpec& write : writes) {
       version += 2;
-      if (ask(0, write, version).is == Answer::Is::yes && ask(1, write, version + 1).is == Answer::Is::yes)
+      if (ask(0, write, version).is == Answer::Status::yes &&
+          ask(1, write, version + 1).is == Answer::Status::yes)
         observed_.writes.push_back({write, {std::to_string(version), std::to_string(version + 1)}});
     }
   }
 
   std::string command_;
-  const Listening& seen_;
-  Observed observed_;
-  When when_ = When::before;
+  const ListeningPorts& seen_;
+  ServerObservations observed_;
+  ObservationPhase when_ = ObservationPhase::before;
   std::size_t lines_of_phase_ = 0;
   std::vector<std::pair<std::uint16_t, std::string>> paths_for_writes_;
   std::map<std::string, std::string> headers_;
@@ -160,9 +162,9 @@ class Observer final : Trial {
 
 }  // namespace
 
-Suggestions suggest_requests(const scenario::Programs& programs, const Listening& seen,
+Suggestions suggest_requests(const scenario::ProgramConfig& programs, const ListeningPorts& seen,
                              const std::function<bool()>& is_interrupted) try {
-  const host::NothingLeft nothing_left;
+  const host::CleanupGuard nothing_left;
   return Observer(programs, seen, is_interrupted).suggest();
 } catch (const host::NotVirtual&) {
   return {};

@@ -16,38 +16,39 @@ namespace {
 /// What a request gives for each life of each node.
 using NamesOfLives = std::map<std::pair<NodeId, int>, std::set<std::string>>;
 
-constexpr int kLastLife = 2;
+constexpr int kLastIncarnation = 2;
 
-std::pair<NodeId, int> life_of(const Said& said) {
-  return {said.node, said.node != kVictim || said.when <= When::down ? 0
-                     : said.when == When::after                      ? 1
-                                                                     : kLastLife};
+std::pair<NodeId, int> incarnation_of(const NodeOutput& output) {
+  return {output.node, output.node != kVictim || output.when <= ObservationPhase::down ? 0
+                       : output.when == ObservationPhase::after                        ? 1
+                                                                                       : kLastIncarnation};
 }
 
 class OwnNameFinder {
  public:
-  OwnNameFinder(const Observed& observed, const Naming& plain) : observed_(observed), plain_(plain) {
-    const auto add = [this](const std::vector<Said>& all) {
-      for (const Said& said : all)
-        for (const std::string_view word : harness::words_for_nodes(said.text))
-          users_[word].insert(said.node);
+  OwnNameFinder(const ServerObservations& observed, const NodeNaming& plain)
+      : observed_(observed), plain_(plain) {
+    const auto add = [this](const std::vector<NodeOutput>& all) {
+      for (const NodeOutput& output : all)
+        for (const std::string_view word : harness::words_for_nodes(output.text))
+          users_[word].insert(output.node);
     };
     add(observed.lines);
-    for (const Polled& polled : observed.polled) add(polled.answers);
+    for (const PolledRequest& polled : observed.polled) add(polled.answers);
   }
 
   std::optional<OwnNames> in_answers() const {
-    for (const Polled& polled : observed_.polled) {
+    for (const PolledRequest& polled : observed_.polled) {
       std::map<std::string, NamesOfLives> by_filter;
-      for (const Said& answer : polled.answers) {
-        by_filter[""][life_of(answer)].emplace(trimmed(answer.text));
+      for (const NodeOutput& answer : polled.answers) {
+        by_filter[""][incarnation_of(answer)].emplace(trimmed(answer.text));
         for (const auto& [path, field] : history::fields_of_line(answer.text))
-          by_filter[path][life_of(answer)].insert(field.text);
+          by_filter[path][incarnation_of(answer)].insert(field.text);
       }
       for (const auto& [filter, names] : by_filter) {
-        scenario::Ask ask = polled.ask;
-        ask.jq = filter;
-        if (std::optional<OwnNames> found = checked(ask, names)) return found;
+        scenario::RequestSpec request = polled.request;
+        request.jq = filter;
+        if (std::optional<OwnNames> found = checked(request, names)) return found;
       }
     }
     return {};
@@ -58,13 +59,14 @@ class OwnNameFinder {
       return std::ranges::any_of(harness::words_for_nodes(text),
                                  [this](auto word) { return may_be_one(word); });
     };
-    for (const Projection& projection : projections_of(observed_.lines, has_one))
+    for (const LogProjection& projection : projections_of(observed_.lines, has_one))
       for (const auto& [size, text] : patterns_of(projection.lines)) {
         const scenario::Pattern pattern(text);
         if (!pattern.mistake().empty()) continue;
         NamesOfLives names;
-        for (const Said& line : projection.lines)
-          for (const std::string_view word : pattern.all_in(line.text)) names[life_of(line)].emplace(word);
+        for (const NodeOutput& line : projection.lines)
+          for (const std::string_view word : pattern.all_in(line.text))
+            names[incarnation_of(line)].emplace(word);
         if (std::optional<OwnNames> found = checked({.match = text, .jq = projection.jq}, names))
           return found;
       }
@@ -73,50 +75,53 @@ class OwnNameFinder {
 
  private:
   bool may_be_one(std::string_view word) const {
-    constexpr std::size_t kLeastLetters = 4;
+    constexpr std::size_t kMinLetters = 4;
     const auto users = users_.find(word);
-    return word.size() >= kLeastLetters && word.find_first_of("0123456789") != std::string_view::npos &&
+    return word.size() >= kMinLetters && word.find_first_of("0123456789") != std::string_view::npos &&
            users != users_.end() && users->second.size() > 1 && !plain_.node_of(word);
   }
 
   /// A node tells its identity among its first lines. The shortest pattern comes first.
-  std::set<std::pair<std::size_t, std::string>> patterns_of(const std::vector<Said>& lines) const {
-    constexpr std::size_t kMostPatterns = 2'000;
+  std::set<std::pair<std::size_t, std::string>> patterns_of(const std::vector<NodeOutput>& lines) const {
+    constexpr std::size_t kMaxPatterns = 2'000;
     std::set<std::pair<std::size_t, std::string>> all;
-    for (const Said& line : lines)
+    for (const NodeOutput& line : lines)
       for (const std::string_view word : harness::words_for_nodes(line.text))
-        if (line.node == 0 && line.when == When::before && all.size() < kMostPatterns && may_be_one(word))
+        if (line.node == 0 && line.when == ObservationPhase::before && all.size() < kMaxPatterns &&
+            may_be_one(word))
           for (const std::string& pattern : patterns_around(line.text, word, group_for(line.text, word)))
             if (has_plain_word(pattern)) all.emplace(pattern.size(), pattern);
     return all;
   }
 
   /// Each life must give one name, and no two nodes the same.
-  std::optional<OwnNames> checked(const scenario::Ask& ask, const NamesOfLives& lives) const {
+  std::optional<OwnNames> checked(const scenario::RequestSpec& request,
+                                  const NamesOfLives& lifecycles) const {
     std::map<std::string, NodeId, std::less<>> owners;
-    for (const auto& [life, names] : lives)
-      if (names.size() != 1 || owners.emplace(*names.begin(), life.first).first->second != life.first ||
-          (life.second == 0 && !may_be_one(*names.begin())))
+    for (const auto& [incarnation, names] : lifecycles)
+      if (names.size() != 1 ||
+          owners.emplace(*names.begin(), incarnation.first).first->second != incarnation.first ||
+          (incarnation.second == 0 && !may_be_one(*names.begin())))
         return {};
-    if (lives.size() != kNodes + kLastLife) return {};
-    OwnNames found = {ask, {[owners](std::string_view word) {
+    if (lifecycles.size() != kNodes + kLastIncarnation) return {};
+    OwnNames found = {request, {[owners](std::string_view word) {
                         const auto owner = owners.find(word);
                         return owner == owners.end() ? std::nullopt : std::optional(owner->second);
                       }}};
     for (const auto& [name, owner] : owners)
-      if (owner == kVictim && !lives.at({kVictim, kLastLife}).contains(name))
+      if (owner == kVictim && !lifecycles.at({kVictim, kLastIncarnation}).contains(name))
         found.naming.earlier.insert(name);
     return found;
   }
 
-  const Observed& observed_;
-  const Naming& plain_;
+  const ServerObservations& observed_;
+  const NodeNaming& plain_;
   std::map<std::string_view, std::set<NodeId>> users_;  // These nodes have said each word.
 };
 
 }  // namespace
 
-std::optional<OwnNames> own_names_in(const Observed& observed, const Naming& plain) {
+std::optional<OwnNames> own_names_in(const ServerObservations& observed, const NodeNaming& plain) {
   const OwnNameFinder finder(observed, plain);
   std::optional<OwnNames> found = finder.in_answers();
   return found ? found : finder.in_lines();

@@ -9,12 +9,12 @@
 namespace hearsay::drafting {
 
 struct OwnNames {
-  scenario::Ask ask;
-  Naming naming;  ///< It knows only the identities.
+  scenario::RequestSpec request;
+  NodeNaming naming;  ///< It knows only the identities.
 };
 
 /// An identity is a word that each node gives for itself, and that other nodes use. `plain` knows the names
 /// and addresses, which are no identities.
-std::optional<OwnNames> own_names_in(const Observed& observed, const Naming& plain);
+std::optional<OwnNames> own_names_in(const ServerObservations& observed, const NodeNaming& plain);
 
 }  // namespace hearsay::drafting

@@ -23,18 +23,20 @@ const scenario::Pattern& any_number() {
 }
 
 /// Returns the request if each node shows the versions of the others, and no number that nobody wrote.
-std::optional<scenario::Ask> if_it_reads(scenario::Ask ask, const NumbersOfNodes& found,
-                                         const Written& written, const Observed& observed) {
+std::optional<scenario::RequestSpec> if_it_reads(scenario::RequestSpec request, const NumbersOfNodes& found,
+                                                 const AcknowledgedWrite& written,
+                                                 const ServerObservations& observed) {
   const auto is_version = [&](const std::string& number) {
-    return std::ranges::any_of(
-        observed.writes, [&](const Written& each) { return std::ranges::count(each.versions, number) > 0; });
+    return std::ranges::any_of(observed.writes, [&](const AcknowledgedWrite& each) {
+      return std::ranges::count(each.versions, number) > 0;
+    });
   };
   if (!found[0].contains(written.versions[1]) || !found[1].contains(written.versions[0]) ||
       !std::ranges::all_of(found,
                            [&](const auto& numbers) { return std::ranges::all_of(numbers, is_version); }))
     return {};
-  ask.shows_own = found[0].contains(written.versions[0]);
-  return ask;
+  request.shows_own = found[0].contains(written.versions[0]);
+  return request;
 }
 
 /// A key with a digit stands for all keys of its object.
@@ -53,51 +55,56 @@ void add_paths_to(const std::string& version, const nlohmann::json& value, const
         paths);
 }
 
-std::optional<scenario::Ask> read_in_answers(const Polled& polled, const Written& written,
-                                             const Observed& observed) {
-  constexpr std::size_t kMostDepth = 20;
+std::optional<scenario::RequestSpec> read_in_answers(const PolledRequest& polled,
+                                                     const AcknowledgedWrite& written,
+                                                     const ServerObservations& observed) {
+  constexpr std::size_t kMaxDepth = 20;
   std::set<std::string> filters;
-  for (const Said& answer : polled.answers)
+  for (const NodeOutput& answer : polled.answers)
     if (answer.text.find(written.versions[0]) != std::string::npos &&
-        extent_of_json(answer.text).depth <= kMostDepth) {
+        extent_of_json(answer.text).depth <= kMaxDepth) {
       const auto document = nlohmann::json::parse(answer.text, nullptr, false);
       document.is_structured() ? add_paths_to(written.versions[0], document, "", filters)
                                : static_cast<void>(filters.emplace());
     }
   for (const std::string& filter : filters) {
     NumbersOfNodes found;
-    for (const Said& answer : polled.answers)
+    for (const NodeOutput& answer : polled.answers)
       for (const std::string& line :
            filter.empty() ? std::vector{answer.text} : scenario::filtered(filter, answer.text).lines)
         for (const std::string_view number : any_number().all_in(line)) found.at(answer.node).emplace(number);
-    scenario::Ask ask = polled.ask;
-    ask.jq = filter;
-    ask.match = R"(\d+)";
-    ask.every = 500 * kMillisecond;
-    if (std::optional<scenario::Ask> read = if_it_reads(ask, found, written, observed)) return read;
+    scenario::RequestSpec request = polled.request;
+    request.jq = filter;
+    request.match = R"(\d+)";
+    request.every = 500 * kMillisecond;
+    if (std::optional<scenario::RequestSpec> read = if_it_reads(request, found, written, observed))
+      return read;
   }
   return {};
 }
 
 /// The best pattern also shows a node's own version, and is short.
-std::optional<scenario::Ask> read_in_lines(const Projection& projection, const Written& written,
-                                           const Observed& observed) {
-  constexpr std::size_t kMostPatterns = 500;
+std::optional<scenario::RequestSpec> read_in_lines(const LogProjection& projection,
+                                                   const AcknowledgedWrite& written,
+                                                   const ServerObservations& observed) {
+  constexpr std::size_t kMaxPatterns = 500;
   std::set<std::string> patterns;
-  for (const Said& line : projection.lines)
+  for (const NodeOutput& line : projection.lines)
     for (const std::string_view number : any_number().all_in(line.text))
-      if (number == written.versions[0] && patterns.size() < kMostPatterns)
+      if (number == written.versions[0] && patterns.size() < kMaxPatterns)
         for (const std::string& pattern : patterns_around(line.text, number, R"((\d+))"))
           if (has_plain_word(pattern)) patterns.insert(pattern);
-  const auto rank = [](const scenario::Ask& ask) { return std::tuple(!ask.shows_own, ask.match.size()); };
-  std::optional<scenario::Ask> best;
+  const auto rank = [](const scenario::RequestSpec& request) {
+    return std::tuple(!request.shows_own, request.match.size());
+  };
+  std::optional<scenario::RequestSpec> best;
   for (const std::string& text : patterns) {
     const scenario::Pattern pattern(text);
     if (!pattern.mistake().empty()) continue;
     NumbersOfNodes found;
-    for (const Said& line : projection.lines)
+    for (const NodeOutput& line : projection.lines)
       for (const std::string_view number : pattern.all_in(line.text)) found.at(line.node).emplace(number);
-    const std::optional<scenario::Ask> read =
+    const std::optional<scenario::RequestSpec> read =
         if_it_reads({.match = text, .jq = projection.jq}, found, written, observed);
     if (read && (!best || rank(*read) < rank(*best))) best = read;
   }
@@ -106,16 +113,17 @@ std::optional<scenario::Ask> read_in_lines(const Projection& projection, const W
 
 }  // namespace
 
-std::vector<scenario::Ask> reads_for(const Written& written, const Observed& observed) {
-  std::vector<scenario::Ask> reads;
-  for (const Polled& polled : observed.polled)
-    if (const std::optional<scenario::Ask> read = read_in_answers(polled, written, observed))
+std::vector<scenario::RequestSpec> reads_for(const AcknowledgedWrite& written,
+                                             const ServerObservations& observed) {
+  std::vector<scenario::RequestSpec> reads;
+  for (const PolledRequest& polled : observed.polled)
+    if (const std::optional<scenario::RequestSpec> read = read_in_answers(polled, written, observed))
       reads.push_back(*read);
   const auto has_it = [&](std::string_view text) {
     return text.find(written.versions[0]) != std::string_view::npos;
   };
-  for (const Projection& projection : projections_of(observed.lines, has_it))
-    if (const std::optional<scenario::Ask> read = read_in_lines(projection, written, observed)) {
+  for (const LogProjection& projection : projections_of(observed.lines, has_it))
+    if (const std::optional<scenario::RequestSpec> read = read_in_lines(projection, written, observed)) {
       reads.push_back(*read);
       break;
     }

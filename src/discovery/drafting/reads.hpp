@@ -10,6 +10,7 @@ namespace hearsay::drafting {
 
 /// With each request, all other nodes show the versions of the write. Polled answers come before lines of
 /// logs, since they also show what a node has lost.
-std::vector<scenario::Ask> reads_for(const Written& written, const Observed& observed);
+std::vector<scenario::RequestSpec> reads_for(const AcknowledgedWrite& written,
+                                             const ServerObservations& observed);
 
 }  // namespace hearsay::drafting

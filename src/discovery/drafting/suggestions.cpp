@@ -12,48 +12,50 @@
 namespace hearsay::drafting {
 namespace {
 
-std::optional<scenario::Ask> changes_in_lines(const std::vector<Said>& lines, const Naming& naming) {
+std::optional<scenario::RequestSpec> changes_in_lines(const std::vector<NodeOutput>& lines,
+                                                      const NodeNaming& naming) {
   const std::optional<MemberPatterns> patterns = member_patterns_in(lines, naming);
   if (!patterns) return {};
-  return scenario::Ask{.match = patterns->alive, .gone = patterns->gone};
+  return scenario::RequestSpec{.match = patterns->alive, .gone = patterns->gone};
 }
 
-std::vector<std::string> lines_after_kill(const std::vector<Said>& lines) {
-  constexpr std::size_t kMostLines = 10;
-  constexpr std::size_t kMostBytes = 200;
+std::vector<std::string> lines_after_kill(const std::vector<NodeOutput>& lines) {
+  constexpr std::size_t kMaxLines = 10;
+  constexpr std::size_t kMaxBytes = 200;
   std::set<std::string> earlier;
   std::set<std::string> later;
   std::vector<std::string> all;
-  for (const Said& line : lines) {
-    if (line.when > When::down) break;
-    std::string text = line.text.substr(0, kMostBytes);
-    if (line.when == When::before)
+  for (const NodeOutput& line : lines) {
+    if (line.when > ObservationPhase::down) break;
+    std::string text = line.text.substr(0, kMaxBytes);
+    if (line.when == ObservationPhase::before)
       earlier.insert(pattern_for(text));
     else if (line.node != kVictim && !text.empty() && later.insert(pattern_for(text)).second)
       all.push_back(std::move(text));
   }
   std::ranges::stable_partition(
       all, [&](const std::string& text) { return !earlier.contains(pattern_for(text)); });
-  all.resize(std::min(all.size(), kMostLines));
+  all.resize(std::min(all.size(), kMaxLines));
   return all;
 }
 
 /// Whole views come first, since a missed line cannot mislead them.
-std::vector<scenario::Ask> requests_for_members(const Observed& observed, const Naming& naming) {
-  std::vector<scenario::Ask> all;
-  for (const Polled& polled : observed.polled)
-    if (const std::optional<scenario::Ask> view =
+std::vector<scenario::RequestSpec> requests_for_members(const ServerObservations& observed,
+                                                        const NodeNaming& naming) {
+  std::vector<scenario::RequestSpec> all;
+  for (const PolledRequest& polled : observed.polled)
+    if (const std::optional<scenario::RequestSpec> view =
             all.empty() ? view_in_answers(polled, naming) : std::nullopt)
       all.push_back(*view);
-  const std::vector<Projection> projections = projections_of(observed.lines, [&](std::string_view text) {
+  const std::vector<LogProjection> projections = projections_of(observed.lines, [&](std::string_view text) {
     return std::ranges::any_of(harness::words_for_nodes(text),
                                [&](std::string_view word) { return naming.node_of(word).has_value(); });
   });
   for (const auto find : {view_in_lines, changes_in_lines})
-    for (const Projection& projection : projections)
-      if (std::optional<scenario::Ask> ask = find(projection.lines, naming)) {
-        ask->jq = projection.jq;
-        all.push_back(*ask);
+    for (const LogProjection& projection : projections)
+      if (std::optional<scenario::RequestSpec> request = find(projection.lines, naming)) {
+        request->jq = projection.jq;
+        all.push_back(*request);
         break;
       }
   return all;
@@ -62,15 +64,16 @@ std::vector<scenario::Ask> requests_for_members(const Observed& observed, const 
 }  // namespace
 
 /// Identities come first, since they tell the lives of a node apart.
-Suggestions suggestions_from(const Observed& observed, const Naming& plain) {
+Suggestions suggestions_from(const ServerObservations& observed, const NodeNaming& plain) {
   Suggestions all = {.after_kill = lines_after_kill(observed.lines)};
   if (const std::optional<OwnNames> own = own_names_in(observed, plain))
-    for (const scenario::Ask& members : requests_for_members(observed, own->naming))
-      all.members.push_back({members, own->ask});
-  for (const scenario::Ask& members : requests_for_members(observed, plain)) all.members.push_back({members});
-  for (const Written& written : observed.writes)
-    for (const scenario::Ask& read : reads_for(written, observed))
-      all.versions.push_back({written.ask, read});
+    for (const scenario::RequestSpec& members : requests_for_members(observed, own->naming))
+      all.members.push_back({members, own->request});
+  for (const scenario::RequestSpec& members : requests_for_members(observed, plain))
+    all.members.push_back({members});
+  for (const AcknowledgedWrite& written : observed.writes)
+    for (const scenario::RequestSpec& read : reads_for(written, observed))
+      all.versions.push_back({written.request, read});
   return all;
 }
 

@@ -12,13 +12,13 @@
 namespace hearsay::drafting {
 
 struct SuggestedMembers {
-  scenario::Ask members;
-  std::optional<scenario::Ask> identity = {};
+  scenario::RequestSpec members;
+  std::optional<scenario::RequestSpec> identity = {};
 };
 
 struct SuggestedVersions {
-  scenario::Ask write;
-  scenario::Ask read;
+  scenario::RequestSpec write;
+  scenario::RequestSpec read;
 };
 
 /// The most promising ones come first.
@@ -31,6 +31,6 @@ struct Suggestions {
       {};  ///< The survivors logged these lines. New kinds of line come first.
 };
 
-Suggestions suggestions_from(const Observed& observed, const Naming& plain);
+Suggestions suggestions_from(const ServerObservations& observed, const NodeNaming& plain);
 
 }  // namespace hearsay::drafting

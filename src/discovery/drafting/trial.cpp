@@ -6,26 +6,26 @@
 
 namespace hearsay::drafting {
 
-Trial::Trial(const scenario::Programs& programs, const std::function<bool()>& is_interrupted)
+ServerTrial::ServerTrial(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted)
     : cluster_(programs, kNodes,
-               {.randomness = Key(1, "probe"),
+               {.randomness = RandomKey(1, "probe"),
                 .is_abandoned = is_interrupted,
                 .has_network = true,
                 .environment = {"no_proxy=*", "PYTHONUNBUFFERED=1"}}),
       inspector_({}, {}),
       requests_(cluster_, inspector_) {}
 
-void Trial::start_all() {
+void ServerTrial::start_all() {
   for (NodeId node = 0; node < kNodes; ++node) cluster_.start(node, 100 * kMillisecond * node);
 }
 
-void Trial::pass(Duration time, const std::function<bool()>& is_done) {
-  constexpr std::uint64_t kMostStepsOfSecond = 2'000;
-  const auto most_steps =
-      kMostStepsOfSecond * static_cast<std::uint64_t>(std::max<Duration>(10, time / kSecond));
+void ServerTrial::pass(Duration time, const std::function<bool()>& is_done) {
+  constexpr std::uint64_t kMaxStepsOfSecond = 2'000;
+  const auto max_steps =
+      kMaxStepsOfSecond * static_cast<std::uint64_t>(std::max<Duration>(10, time / kSecond));
   const Tick end = cluster_.now() + time;
   for (std::uint64_t steps = 0;
-       steps < most_steps && !(is_done && is_done()) && cluster_.runs(0) && cluster_.now() < end; ++steps) {
+       steps < max_steps && !(is_done && is_done()) && cluster_.runs(0) && cluster_.now() < end; ++steps) {
     Tick until = std::min(end, requests_.next());
     for (const host::net::Stack* stack : cluster_.stacks()) until = std::min(until, stack->next());
     cluster_.wait(carry_packets() ? std::min(until, cluster_.now() + kMillisecond) : until);
@@ -36,7 +36,8 @@ void Trial::pass(Duration time, const std::function<bool()>& is_done) {
   }
 }
 
-harness::Requests::Answer Trial::ask(NodeId node, const scenario::Ask& request, Version version) {
+harness::Requests::Answer ServerTrial::ask(NodeId node, const scenario::RequestSpec& request,
+                                           Version version) {
   std::optional<harness::Requests::Answer> answer;
   if (cluster_.runs(node)) {
     requests_.inquire("init", request, node, kSecond, [&](const auto& given) { answer = given; },
@@ -44,14 +45,14 @@ harness::Requests::Answer Trial::ask(NodeId node, const scenario::Ask& request, 
     try {
       pass(2 * kSecond, [&] { return answer || !cluster_.runs(node); });
     } catch (const CannotRun& error) {
-      answer = {harness::Requests::Answer::Is::missing, "", error.what()};
+      answer = {harness::Requests::Answer::Status::missing, "", error.what()};
     }
     requests_.cancel(node);
   }
-  return answer.value_or(harness::Requests::Answer{harness::Requests::Answer::Is::missing, "", ""});
+  return answer.value_or(harness::Requests::Answer{harness::Requests::Answer::Status::missing, "", ""});
 }
 
-bool Trial::carry_packets() {
+bool ServerTrial::carry_packets() {
   using host::net::Protocol;
   bool any = false;
   for (host::net::Stack* stack : cluster_.stacks())

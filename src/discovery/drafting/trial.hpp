@@ -15,9 +15,9 @@
 
 namespace hearsay::drafting {
 
-class Trial : public harness::Cluster::Listener {
+class ServerTrial : public harness::Cluster::Listener {
  public:
-  Trial(const scenario::Programs& programs, const std::function<bool()>& is_interrupted);
+  ServerTrial(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted);
 
  protected:
   void start_all();
@@ -27,7 +27,7 @@ class Trial : public harness::Cluster::Listener {
   void pass(Duration time, const std::function<bool()>& is_done = {});
 
   /// The answer is missing if the node does not run, or if this machine lacks the command.
-  harness::Requests::Answer ask(NodeId node, const scenario::Ask& request, Version version = 0);
+  harness::Requests::Answer ask(NodeId node, const scenario::RequestSpec& request, Version version = 0);
 
   harness::Cluster& cluster() { return cluster_; }
   bool have_talked() const { return have_talked_; }

@@ -21,10 +21,10 @@ namespace {
 constexpr std::string_view kWordOfView = R"(\w[\w.:-]*)";
 
 /// The nodes that each node lists at the end of each phase.
-using ViewsOfPhases = std::map<std::pair<When, NodeId>, std::set<NodeId>>;
+using ViewsOfPhases = std::map<std::pair<ObservationPhase, NodeId>, std::set<NodeId>>;
 
 template <typename Words>
-std::set<NodeId> nodes_among(const Words& words, const Naming& naming) {
+std::set<NodeId> nodes_among(const Words& words, const NodeNaming& naming) {
   std::set<NodeId> nodes;
   for (const auto& word : words)
     if (const std::optional<NodeId> node = naming.node_of(word)) nodes.insert(*node);
@@ -34,25 +34,25 @@ std::set<NodeId> nodes_among(const Words& words, const Naming& naming) {
 /// A victim that comes back may fail to join, so only the first two phases count.
 bool follows_the_kill(ViewsOfPhases views) {
   return std::ranges::all_of(std::array<NodeId, 2>{0, 1}, [&](NodeId node) {
-    const std::set<NodeId>& before = views[{When::before, node}];
-    const std::set<NodeId>& down = views[{When::down, node}];
+    const std::set<NodeId>& before = views[{ObservationPhase::before, node}];
+    const std::set<NodeId>& down = views[{ObservationPhase::down, node}];
     return before.contains(1 - node) && before.contains(kVictim) && down.contains(1 - node) &&
            !down.contains(kVictim);
   });
 }
 
 /// A list that begins with a bracket ends with one. Any other ends with its line.
-std::set<std::string> list_patterns_of(const std::vector<Said>& lines, const Naming& naming) {
-  constexpr std::size_t kMostPatterns = 500;
+std::set<std::string> list_patterns_of(const std::vector<NodeOutput>& lines, const NodeNaming& naming) {
+  constexpr std::size_t kMaxPatterns = 500;
   constexpr std::string_view kOpening = "[({";
   constexpr std::array<std::string_view, 3> kInside = {R"(([^\]]*))", "([^)]*)", "([^}]*)"};
   static const scenario::Pattern word_of_view{std::string(kWordOfView)};
   std::set<std::string> all;
-  for (const Said& line : lines) {
+  for (const NodeOutput& line : lines) {
     const std::vector<std::string_view> words = word_of_view.all_in(line.text);
-    if (line.when != When::before || nodes_among(words, naming).size() < 2) continue;
+    if (line.when != ObservationPhase::before || nodes_among(words, naming).size() < 2) continue;
     for (const std::string_view word : words) {
-      if (!naming.node_of(word) || all.size() >= kMostPatterns) continue;
+      if (!naming.node_of(word) || all.size() >= kMaxPatterns) continue;
       const std::string_view before(line.text.data(), word.data());
       const std::size_t last = before.find_last_not_of("\"' ");
       const std::size_t bracket = last == std::string_view::npos ? last : kOpening.find(before[last]);
@@ -82,7 +82,7 @@ void add_filters_for(const std::string& each, const std::string& name, const his
           fmt::format("{} | select({} == {}) | {}", each, path, state.json, name));
 }
 
-void add_filters_below(const nlohmann::json& value, const std::string& path, const Naming& naming,
+void add_filters_below(const nlohmann::json& value, const std::string& path, const NodeNaming& naming,
                        RankedFilters& filters) {
   if (!value.is_structured()) return;
   const std::string elements = (path.empty() ? "." : path) + "[]";
@@ -104,14 +104,15 @@ void add_filters_below(const nlohmann::json& value, const std::string& path, con
 
 }  // namespace
 
-std::optional<scenario::Ask> view_in_lines(const std::vector<Said>& lines, const Naming& naming) {
+std::optional<scenario::RequestSpec> view_in_lines(const std::vector<NodeOutput>& lines,
+                                                   const NodeNaming& naming) {
   static const scenario::Pattern word_of_view{std::string(kWordOfView)};
-  std::optional<scenario::Ask> best;
+  std::optional<scenario::RequestSpec> best;
   for (const std::string& text : list_patterns_of(lines, naming)) {
     const scenario::Pattern list(text);
     if (!list.mistake().empty() || (best && best->list.size() <= text.size())) continue;
     ViewsOfPhases views;
-    for (const Said& line : lines)
+    for (const NodeOutput& line : lines)
       for (const std::string_view part : list.all_in(line.text))
         views[{line.when, line.node}] = nodes_among(word_of_view.all_in(part), naming);
     if (follows_the_kill(std::move(views))) best = {.match = std::string(kWordOfView), .list = text};
@@ -119,29 +120,29 @@ std::optional<scenario::Ask> view_in_lines(const std::vector<Said>& lines, const
   return best;
 }
 
-std::optional<scenario::Ask> view_in_answers(const Polled& polled, const Naming& naming) {
-  constexpr std::size_t kMostDepth = 20;
-  constexpr std::size_t kMostTries = 60;
+std::optional<scenario::RequestSpec> view_in_answers(const PolledRequest& polled, const NodeNaming& naming) {
+  constexpr std::size_t kMaxDepth = 20;
+  constexpr std::size_t kMaxTries = 60;
   const std::string& first = polled.answers.at(0).text;
-  if (extent_of_json(first).depth > kMostDepth) return {};
+  if (extent_of_json(first).depth > kMaxDepth) return {};
   RankedFilters filters;
   add_filters_below(nlohmann::json::parse(first, nullptr, false), "", naming, filters);
   std::size_t tries = 0;
   for (const auto& [rank, size, filter] : filters) {
-    if (++tries > kMostTries) break;
+    if (++tries > kMaxTries) break;
     if (!scenario::mistake_in_filter(filter).empty()) continue;
     ViewsOfPhases views;
     bool has_failed = false;
-    for (const Said& answer : polled.answers) {
-      const scenario::Filtered results = scenario::filtered(filter, answer.text);
+    for (const NodeOutput& answer : polled.answers) {
+      const scenario::FilterOutput results = scenario::filtered(filter, answer.text);
       has_failed |= !results.error.empty();
       views[{answer.when, answer.node}] = nodes_among(results.lines, naming);
     }
     if (has_failed || !follows_the_kill(std::move(views))) continue;
-    scenario::Ask ask = polled.ask;
-    ask.jq = filter;
-    ask.every = kSecond;
-    return ask;
+    scenario::RequestSpec request = polled.request;
+    request.jq = filter;
+    request.every = kSecond;
+    return request;
   }
   return {};
 }

@@ -11,7 +11,8 @@ namespace hearsay::drafting {
 
 /// With each of these requests, the survivors list all other nodes that are up at the end of each phase, and
 /// none that is down.
-std::optional<scenario::Ask> view_in_lines(const std::vector<Said>& lines, const Naming& naming);
-std::optional<scenario::Ask> view_in_answers(const Polled& polled, const Naming& naming);
+std::optional<scenario::RequestSpec> view_in_lines(const std::vector<NodeOutput>& lines,
+                                                   const NodeNaming& naming);
+std::optional<scenario::RequestSpec> view_in_answers(const PolledRequest& polled, const NodeNaming& naming);
 
 }  // namespace hearsay::drafting

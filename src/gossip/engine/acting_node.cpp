@@ -10,7 +10,7 @@ namespace hearsay::engine {
 namespace {
 
 /// Maps a draw to 0..range - 1. 32 bits are enough for 71 minutes.
-std::uint64_t below(std::uint64_t range, const Block& drawn) {
+std::uint64_t below(std::uint64_t range, const RandomBlock& drawn) {
   if (range <= std::uint64_t{1} << 32) return scaled(range, drawn[0]);
   return (std::uint64_t{drawn[1]} << 32 | drawn[0]) % range;
 }
@@ -19,43 +19,43 @@ std::uint64_t below(std::uint64_t range, const Block& drawn) {
 
 /// The delay counts from when the current action was due. So neither a pause nor a late machine shifts later
 /// timers.
-void Engine::ActingNode::after(Duration delay, Slot version, Round round) {
+void Engine::ActingNode::after(Duration delay, VersionIndex version, Round round) {
   const Event timer = {.at = engine_.nodes_.after(cause_.node, cause_.at, delay),
                        .node = cause_.node,
-                       .what = version,
+                       .content = version,
                        .number = round,
                        .downs = static_cast<std::uint16_t>(engine_.downs_[cause_.node]),
                        .kind = Event::Kind::timer};
-  if (Payloads::is_version(version))
+  if (PayloadTable::is_version(version))
     engine_.timers_.set(version, cause_.node);
   else
     engine_.has_node_timers_ = true;
-  engine_.set(timer);
+  engine_.schedule_timer(timer);
 }
 
 /// The first round of a node comes at a random time within the first interval.
 Duration Engine::ActingNode::until_round(Duration interval, bool aligned) const {
   const auto local_time = std::llround(engine_.nodes_.local_time(cause_.node, cause_.at));
-  const Block drawn = engine_.rounds_.block(cause_.node, 0, 0, 0);
+  const RandomBlock drawn = engine_.rounds_.block(cause_.node, 0, 0, 0);
   const Duration first =
       aligned ? 0 : static_cast<Duration>(below(static_cast<std::uint64_t>(interval), drawn));
   return interval - (local_time + interval - first) % interval;
 }
 
 std::uint64_t Engine::ActingNode::random(std::uint64_t range) const {
-  const Key key =
+  const RandomKey key =
       engine_.coins_.with(static_cast<std::uint64_t>(engine_.version_of(cause_))).with(cause_.name);
-  const std::uint32_t life = engine_.ledger_.life(cause_.node);
-  return below(range, key.block(cause_.node, life, cause_.round, 0));
+  const std::uint32_t incarnation = engine_.commit_counter_.incarnation(cause_.node);
+  return below(range, key.block(cause_.node, incarnation, cause_.round, 0));
 }
 
-protocol::Silence Engine::ActingNode::silence(NodeId peer) {
+protocol::PeerOutage Engine::ActingNode::silence(NodeId peer) {
   if (!engine_.nodes_.is_up(peer)) return {.begin = engine_.down_at_[peer]};
   const auto [begin, end] = engine_.network_.faults().last_cut(cause_.node, peer, engine_.now_);
   return {begin, end};
 }
 
-void Engine::ActingNode::refuse(Slot version) {
+void Engine::ActingNode::refuse(VersionIndex version) {
   std::vector<Learning>& learnings = engine_.learnings_;
   const auto of_message = learnings.begin() + static_cast<std::ptrdiff_t>(engine_.learnings_before_);
   const auto found = std::ranges::find(of_message, learnings.end(), version, &Learning::version);

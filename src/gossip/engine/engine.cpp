@@ -11,7 +11,7 @@
 
 namespace hearsay::engine {
 
-Engine::Engine(const scenario::Scenario& scenario, const World& world, Observer& observer,
+Engine::Engine(const scenario::Scenario& scenario, const WorldTraits& world, Observer& observer,
                std::unique_ptr<protocol::Protocol> protocol)
     : scenario_(scenario),
       observer_(observer),
@@ -27,21 +27,22 @@ Engine::Engine(const scenario::Scenario& scenario, const World& world, Observer&
       tries_(scenario),
       peers_(scenario.seed, scenario.cluster.nodes),
       network_(scenario, world),
-      ledger_(make_ledger(scenario)),
-      holdings_(scenario.cluster.nodes, ledger_),
-      heal_(heal_of(scenario)),
+      commit_counter_(make_commit_counter(scenario)),
+      held_versions_(scenario.cluster.nodes, commit_counter_),
+      healed_at_(heal_of(scenario)),
       writers_(writers_of(scenario)),
       names_(scenario.seed, "names"),
       coins_(scenario.seed, "coins"),
       rounds_(scenario.seed, "rounds"),
       draws_of_writes_(scenario.seed, "writes") {
   if (world.slack > 0) slack_.emplace(scenario.cluster.nodes, world.slack);
-  ledger_.tell(events_);
-  network_.faults().ask([this](Slot version, NodeId node) { return ledger_.holds(version, node); });
+  commit_counter_.set_event_sink(events_);
+  network_.faults().set_holds_function(
+      [this](VersionIndex version, NodeId node) { return commit_counter_.holds(version, node); });
   for (NodeId node = 0; node < scenario.cluster.nodes; ++node) start(node);
-  for (const Event& timer : std::exchange(rung_timers_, {})) queue_.push(timer);  // they ring at time 0
+  for (const Event& timer : std::exchange(due_timers_, {})) queue_.push(timer);  // they ring at time 0
   queue_.push({.at = scenario.publish.interval, .kind = Event::Kind::publish});
-  remind();
+  schedule_faults();
 }
 
 // Within one instant, every message sees its receiver as it was before that instant. Nodes learn only
@@ -51,12 +52,12 @@ void Engine::apply_events(Tick now, std::span<Event> due) {
   changes_.clear();
   if (events_ != nullptr) events_->reached(now);
   const auto faults = std::ranges::find(due, Event::Kind::faults, &Event::kind);
-  if (faults != due.end()) act(faults->at);
-  put_in_order(due);
+  if (faults != due.end()) apply_faults(faults->at);
+  sort_events(due);
   for (const Event& event : due) {
     if (event.kind == Event::Kind::message) arrive(event);
-    if (event.kind == Event::Kind::timer) rung_timers_.push_back(event);
-    if (event.kind == Event::Kind::deadline) pass_deadline(event.what);
+    if (event.kind == Event::Kind::timer) due_timers_.push_back(event);
+    if (event.kind == Event::Kind::deadline) pass_deadline(event.content);
     if (event.kind == Event::Kind::publish) publishing_.push_back(event);
   }
   finish_instant();
@@ -64,68 +65,69 @@ void Engine::apply_events(Tick now, std::span<Event> due) {
 
 void Engine::finish_instant() {
   if (!inbox_.empty()) {
-    inbox_.serve(now_, [this](NodeId, Tick, const Event& message) { take_in(message); });
-    remind();
+    inbox_.serve(now_, [this](NodeId, Tick, const Event& message) { handle_message(message); });
+    schedule_faults();
   }
   if (open_until_ != kNever) return;
   // If several nodes told the same version, the sender with the lowest id counts.
   if (learnings_.size() > 1) std::ranges::sort(learnings_);
   for (const Learning& learning : learnings_) learn(learning);
   learnings_.clear();
-  for (const Event& answer : heard_answers_) hear_answer(answer);
+  for (const Event& answer : heard_answers_) handle_answer(answer);
   heard_answers_.clear();
   if (may_end_versions()) end_versions();
-  ring_timers();
+  fire_timers();
   for (std::size_t i = 0; i < publishing_.size(); ++i) publish(Event(publishing_[i]));  // this may add more
   publishing_.clear();
-  ring_timers();  // timers of writers that send at once
+  fire_timers();  // timers of writers that send at once
   if (may_end_versions()) end_versions();
   if (gap_) find_next_gap();
 }
 
 /// Faults act on nodes, and release messages that have waited long enough. The clock may show a later time
 /// than `due`. Faults only use `due`, so a late machine changes neither what they do nor the order.
-void Engine::act(Tick due) {
-  reminder_ = kNever;
+void Engine::apply_faults(Tick due) {
+  next_faults_at_ = kNever;
   if (due >= open_until_) open_until_ = kNever;
-  if (events_ != nullptr && due > acted_)
+  if (events_ != nullptr && due > faults_applied_at_)
     network_.faults().for_each_window_change(due, [this](metrics::Event event) {
       event.at = now_;
-      tell(event);
+      emit(event);
     });
-  acted_ = std::max(acted_, due);
+  faults_applied_at_ = std::max(faults_applied_at_, due);
   network_.faults().holds().pass(now_);
-  network_.release([this](Batch& held) { leave_late(held); });
-  network_.faults().act(due, *this, !ledger_.settled() || may_recover());
-  acted(due);
+  network_.release([this](MessageBatch& held) { enqueue_released(held); });
+  network_.faults().act(due, *this, !commit_counter_.settled() || may_recover());
+  finish_node_changes(due);
 }
 
 /// Call this when all changes of nodes that were due at `due` or before are made.
-void Engine::acted(Tick due) {
-  retime();
-  ledger_.commit_due(now_);
-  if (heal_ <= due) ledger_.healed(std::exchange(heal_, kNever));
+void Engine::finish_node_changes(Tick due) {
+  reschedule_skewed_timers();
+  commit_counter_.commit_due(now_);
+  if (healed_at_ <= due) commit_counter_.record_healing(std::exchange(healed_at_, kNever));
   // A node that went down may have ended any unsettled version. Learnings of this instant still count.
-  maybe_over_.insert(maybe_over_.end(), ledger_.unsettled().begin(), ledger_.unsettled().end());
-  remind();
+  maybe_over_.insert(maybe_over_.end(), commit_counter_.unsettled().begin(),
+                     commit_counter_.unsettled().end());
+  schedule_faults();
 }
 
 /// Schedules an event for the next instant at which a fault or an inbox is due.
-void Engine::remind() {
-  const faults::Layer& faults = network_.faults();
-  const Tick window = events_ != nullptr ? faults.next_window(acted_) : kNever;
+void Engine::schedule_faults() {
+  const faults::FaultLayer& faults = network_.faults();
+  const Tick window = events_ != nullptr ? faults.next_window(faults_applied_at_) : kNever;
   const Tick next =
-      std::min({faults.next_action(), faults.holds().next(), inbox_.next(), heal_, window, open_until_});
-  if (next >= reminder_) return;
-  reminder_ = next;
+      std::min({faults.next_action(), faults.holds().next(), inbox_.next(), healed_at_, window, open_until_});
+  if (next >= next_faults_at_) return;
+  next_faults_at_ = next;
   queue_.push({.at = next, .kind = Event::Kind::faults});
 }
 
 /// Schedules a timer. With sockets, overdue timers ring one round at a time. If all rang at once, a slow
 /// machine would fall further behind in each step, and would never serve its sockets.
-void Engine::set(const Event& timer) {
+void Engine::schedule_timer(const Event& timer) {
   if (timer.at > now_) return queue_.push(timer);
-  if (timer.at >= now_ - transfer_time_ || !has_sockets_) return rung_timers_.push_back(timer);
+  if (timer.at >= now_ - transfer_time_ || !has_sockets_) return due_timers_.push_back(timer);
   Event late = timer;
   late.at = now_;
   late.travel = static_cast<std::uint32_t>(std::min<Duration>(now_ - timer.at, UINT32_MAX));
@@ -134,92 +136,96 @@ void Engine::set(const Event& timer) {
 
 /// Sorts the events of one instant if their order matters: for faults that remember messages, and for paused
 /// or slow nodes. The order must not depend on the queue. The numbers of texts do, so the sort ignores them.
-void Engine::put_in_order(std::span<Event> events) {
+void Engine::sort_events(std::span<Event> events) {
   if (events.size() < 2 || (nodes_.all_attend() && !network_.faults().remembers(now_))) return;
   std::ranges::sort(events, {}, [](const Event& event) {
-    const Content what = Payloads::is_text(event.what) ? kMaxVersions : event.what;
-    return std::tuple(what, event.node, event.garbled, event.from, event.number);
+    const ContentId what = PayloadTable::is_text(event.content) ? kMaxVersions : event.content;
+    return std::tuple(what, event.node, event.is_corrupted, event.from, event.number);
   });
 }
 
-void Engine::ring_timers() {
-  if (rung_timers_.empty()) return;
-  put_in_order(rung_timers_);
-  for (std::size_t i = 0; i < rung_timers_.size(); ++i) ring(Event(rung_timers_[i]));  // this may add more
-  rung_timers_.clear();
+void Engine::fire_timers() {
+  if (due_timers_.empty()) return;
+  sort_events(due_timers_);
+  for (std::size_t i = 0; i < due_timers_.size(); ++i)
+    fire_timer(Event(due_timers_[i]));  // this may add more
+  due_timers_.clear();
 }
 
-void Engine::ring(const Event& timer) {
+void Engine::fire_timer(const Event& timer) {
   if (timer.downs != static_cast<std::uint16_t>(downs_[timer.node])) return;  // the node lost its timers
   if (nodes_.is_paused(timer.node)) return paused_timers_[timer.node].push_back(timer);
-  Cause cause = {.node = timer.node, .at = timer.left(), .version = timer.what, .round = timer.number};
-  if (Payloads::is_version(timer.what)) {
-    timers_.rang(timer.what, timer.node);
-    if (!timers_.any(timer.what)) maybe_over_.push_back(timer.what);
+  Cause cause = {.node = timer.node, .at = timer.sent_at(), .version = timer.content, .round = timer.number};
+  if (PayloadTable::is_version(timer.content)) {
+    timers_.rang(timer.content, timer.node);
+    if (!timers_.any(timer.content)) maybe_over_.push_back(timer.content);
   } else {
     cause.name = downs_[timer.node];  // after a restart, rounds count from 1 again
   }
   transfer_time_ = std::min(transfer_time_, now_ - cause.at);
   ActingNode node(*this, cause);
-  protocol_->timer(node, timer.what, timer.number);
+  protocol_->timer(node, timer.content, timer.number);
 }
 
 /// Whether recovery is still awaited, and nodes may still exchange the versions that they lack.
 bool Engine::may_recover() const {
-  return has_node_timers_ && ledger_.opened() > 0 && ledger_.awaits_recovery();
+  return has_node_timers_ && commit_counter_.count_opened() > 0 && commit_counter_.awaits_recovery();
 }
 
 /// Whether the scenario expects nodes to serve the same values in the end, and they do not yet.
 bool Engine::may_converge() const {
-  return scenario::asks_convergence(scenario_) && !ledger_.state().apart(now_, ledger_.holding(), 1).empty();
+  return scenario::asks_convergence(scenario_) &&
+         !commit_counter_.state().apart(now_, commit_counter_.holds_function(), 1).empty();
 }
 
 /// The version's deadline, plus the slack by which the machine may have delayed its commit.
-Tick Engine::last_chance(Slot version) {
-  const bool more = slack_ && !ledger_.committed(version);
-  return ledger_.deadline(version) + (more ? slack_->with_next_hop(version) : 0);
+Tick Engine::last_commit_time(VersionIndex version) {
+  const bool more = slack_ && !commit_counter_.is_committed(version);
+  return commit_counter_.deadline(version) + (more ? slack_->with_next_hop(version) : 0);
 }
 
-void Engine::pass_deadline(Slot version) {
+void Engine::pass_deadline(VersionIndex version) {
   maybe_over_.push_back(version);
-  const Tick last = last_chance(version);
-  if (now_ > last || ledger_.settled(version)) return;
+  const Tick last = last_commit_time(version);
+  if (now_ > last || commit_counter_.settled(version)) return;
   end_ = std::max(end_, last);
-  queue_.push({.at = last + 1, .what = version, .kind = Event::Kind::deadline});
+  queue_.push({.at = last + 1, .content = version, .kind = Event::Kind::deadline});
 }
 
 /// Whether nothing can change the outcome of a version any more.
-bool Engine::is_over(Slot version) {
-  const bool late = now_ > last_chance(version);
-  const bool busy = ledger_.in_flight(version) != 0 || timers_.any(version);
-  const bool carries = ledger_.record(version).write != nullptr;  // it may still be overtaken
-  const bool is_gone = ledger_.holders(version) == 0 && !carries;
-  if (has_node_timers_ || carries) return late || (!busy && (ledger_.committed(version) || is_gone));
+bool Engine::is_over(VersionIndex version) {
+  const bool late = now_ > last_commit_time(version);
+  const bool busy = commit_counter_.in_flight(version) != 0 || timers_.any(version);
+  const bool carries = commit_counter_.record(version).write != nullptr;  // it may still be overtaken
+  const bool is_gone = commit_counter_.holders(version) == 0 && !carries;
+  if (has_node_timers_ || carries)
+    return late || (!busy && (commit_counter_.is_committed(version) || is_gone));
   if (busy || payloads_.mention(version)) return false;
   const bool deaths_may_commit =
       scenario_.cluster.commit == scenario::CommitRule::alive && network_.faults().may_kill();
-  return late || ledger_.committed(version) || !deaths_may_commit;
+  return late || commit_counter_.is_committed(version) || !deaths_may_commit;
 }
 
 void Engine::end_versions() {
   if (open_until_ != kNever) return;
-  if (!ledger_.state().empty())
-    for (const Slot version : ledger_.commit_overtaken(now_)) maybe_over_.push_back(version);
-  for (const Slot version : maybe_over_) {
-    if (!Payloads::is_version(version) || ledger_.settled(version) || !is_over(version)) continue;
-    ledger_.settle(version, now_);
-    if (const metrics::VersionRecord& record = ledger_.record(version); record.end == metrics::End::lost)
-      observer_.lost(ledger_.version(version), record.holding, record.required);
-    network_.faults().settled(version);
+  if (!commit_counter_.state().empty())
+    for (const VersionIndex version : commit_counter_.commit_overtaken(now_)) maybe_over_.push_back(version);
+  for (const VersionIndex version : maybe_over_) {
+    if (!PayloadTable::is_version(version) || commit_counter_.settled(version) || !is_over(version)) continue;
+    commit_counter_.settle(version, now_);
+    if (const metrics::VersionRecord& record = commit_counter_.record(version);
+        record.end == metrics::VersionEnd::lost)
+      observer_.lost(commit_counter_.version(version), record.holding, record.required);
+    network_.faults().on_version_settled(version);
     if (has_sockets_ || has_node_timers_ || !writers_.empty()) continue;  // nodes may still learn it
-    ledger_.release(version, network_.faults().may_kill());
-    holdings_.released(version);
+    commit_counter_.release(version, network_.faults().may_kill());
+    held_versions_.released(version);
     timers_.close(version);
   }
   maybe_over_.clear();
 }
 
-std::uint64_t Engine::messages_here() {
+std::uint64_t Engine::count_queued_messages() {
   const auto counted = [](const Event& event) { return event.is_in_flight(); };
   std::uint64_t messages = queue_.take_if(counted).size() + network_.faults().holds().size();
   for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
@@ -228,15 +234,16 @@ std::uint64_t Engine::messages_here() {
 }
 
 metrics::Outcome Engine::finish(bool interrupted) {
-  if (measured_) return with_repairs(close(ledger_, interrupted));
-  return close(ledger_, interrupted);
+  if (measured_) return with_repairs(close(commit_counter_, interrupted));
+  return close(commit_counter_, interrupted);
 }
 
-metrics::Outcome Engine::close(metrics::Ledger& ledger, bool interrupted) const {
-  const Tick now = interrupted || has_sockets_ || done() ? now_ : end_;
-  metrics::Outcome outcome = engine::finish(scenario_, network_, ledger, now, interrupted);
-  if (slack_) slack_->add_to(outcome, ledger);
-  if (controlled_ || has_node_timers_ || !ledger_.state().empty()) outcome.unit = metrics::Unit::run;
+metrics::Outcome Engine::close(metrics::CommitCounter& commit_counter, bool interrupted) const {
+  const Tick now = interrupted || has_sockets_ || is_done() ? now_ : end_;
+  metrics::Outcome outcome = engine::finish(scenario_, network_, commit_counter, now, interrupted);
+  if (slack_) slack_->add_to(outcome, commit_counter);
+  if (controlled_ || has_node_timers_ || !commit_counter_.state().empty())
+    outcome.unit = metrics::SamplingUnit::run;
   return outcome;
 }
 

@@ -16,13 +16,13 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/batch.hpp"
+#include "base/message_batch.hpp"
 #include "base/random.hpp"
 #include "base/sparse.hpp"
 #include "faults/node_control.hpp"
 #include "gossip/engine/event.hpp"
 #include "gossip/engine/finish.hpp"
-#include "gossip/engine/holdings.hpp"
+#include "gossip/engine/held_versions.hpp"
 #include "gossip/engine/hop_slack.hpp"
 #include "gossip/engine/inbox.hpp"
 #include "gossip/engine/network.hpp"
@@ -42,15 +42,15 @@ class Engine final : private faults::NodeControl {
  public:
   /// `scenario` and `observer` must outlive the engine. If `protocol` is null, the engine runs the protocol
   /// that the scenario names.
-  Engine(const scenario::Scenario& scenario, const World& world, Observer& observer,
+  Engine(const scenario::Scenario& scenario, const WorldTraits& world, Observer& observer,
          std::unique_ptr<protocol::Protocol> protocol = {});
 
   /// Takes all events of the next instant, or none if that instant comes after `last`. They are valid until
   /// the next call.
-  std::span<Event> take(Tick last) { return queue_.take(last); }
+  std::span<Event> take_due(Tick last) { return queue_.take(last); }
 
   /// Nothing is due before this instant.
-  Tick next() const { return queue_.next(); }
+  Tick next_due() const { return queue_.next(); }
 
   /// Makes all these events happen at `now`. May change their order in `due`.
   void apply_events(Tick now, std::span<Event> due);
@@ -58,9 +58,9 @@ class Engine final : private faults::NodeControl {
   /// Whether all versions are published, and each is committed or lost. If recovery or convergence is
   /// expected, the faults must also have healed, and nothing may be left to wait for. After `start_repair`:
   /// whether the nodes have caught up.
-  bool done() const {
+  bool is_done() const {
     if (measured_) return !gap_;
-    return published_ == scenario_.publish.versions && ledger_.settled() && heal_ == kNever &&
+    return published_ == scenario_.publish.versions && commit_counter_.settled() && healed_at_ == kNever &&
            !may_recover() && !may_converge();
   }
 
@@ -74,7 +74,7 @@ class Engine final : private faults::NodeControl {
   Tick end() const { return end_; }
 
   /// How far the run has come.
-  Progress progress() const { return progress_of(ledger_, now_, end_); }
+  Progress progress() const { return progress_of(commit_counter_, now_, end_); }
 
   /// How many versions were published on schedule, without `publish_now`.
   std::uint64_t published() const { return published_; }
@@ -106,36 +106,37 @@ class Engine final : private faults::NodeControl {
 
   /// What faults did to a node in the last events that happened.
   struct NodeChange {
-    enum class What { down, up, attention } what;
+    enum class Type { down, up, attention } what;
     NodeId node;
   };
   std::span<const NodeChange> changes() const { return changes_; }
 
   /// Returns `payload` as the body of a message.
-  std::string body(const protocol::Payload& payload) const;
+  std::string encode_body(const protocol::Payload& payload) const;
 
   /// Frees a cut message that the world has sent. Do not pass this message to `apply_events`.
-  void forget(const Event& message) { payloads_.drop(message.what); }
+  void free_message(const Event& message) { payloads_.drop(message.content); }
 
   /// Whether a timer may do something else if its node has heard a message before.
   bool timers_depend_on_messages() const { return protocol_->uses_answers; }
 
   /// A peer has told this foreign version, so nobody has written it.
-  void mark_unpublished(Slot version) { ledger_.unpublished(version); }
+  void mark_unpublished(VersionIndex version) { commit_counter_.mark_unpublished(version); }
 
-  const Nodes& nodes() const { return nodes_; }
-  const Payloads& payloads() const { return payloads_; }
-  const metrics::Ledger& ledger() const { return ledger_; }
+  const NodeStates& nodes() const { return nodes_; }
+  const PayloadTable& payloads() const { return payloads_; }
+  const metrics::CommitCounter& commit_counter() const { return commit_counter_; }
 
   /// How many messages are on their way or wait at a node, without those that the world carries. This may
   /// remove them, so call it only at the end of the run.
-  std::uint64_t messages_here();
+  std::uint64_t count_queued_messages();
 
   // For clients and users outside of the cluster:
 
   /// A version that the scenario has not published enters the run, even if another one has its number.
   /// Returns nothing if the run has no room for it.
-  std::optional<Slot> open_foreign(Version version, Tick now, std::shared_ptr<const Write> write = {});
+  std::optional<VersionIndex> open_foreign(Version version, Tick now,
+                                           std::shared_ptr<const Write> write = {});
 
   /// An outside client writes an entry at a node that is up. Returns the version that carries the entry, or
   /// nothing if the run has no room for it.
@@ -145,31 +146,31 @@ class Engine final : private faults::NodeControl {
   void receive_external(Tick now, NodeId node, const protocol::Payload& said);
 
   /// An outside client made a request.
-  void count_external_request() { ledger_.foreign(); }
+  void count_external_request() { commit_counter_.foreign(); }
 
   /// Lets a user act on nodes: calls `act` at `now`.
   void control(Tick now, const std::function<void(faults::NodeControl&)>& act);
 
-  /// A user replaces the faults: see faults::Layer::replace.
+  /// A user replaces the faults: see faults::FaultLayer::replace.
   void replace_faults(Tick now, const std::vector<scenario::Fault>& faults, Tick since);
 
   /// The initiator publishes one more version now. Returns nothing if the run has no room for it.
   std::optional<Version> publish_now(Tick now);
 
   /// What each fault has hit so far.
-  std::vector<metrics::Evidence> evidence() const { return network_.faults().evidence(now_); }
+  std::vector<metrics::FaultHits> fault_hits() const { return network_.faults().hits(now_); }
 
  private:
   /// Why a node acts. The node's random draws depend on this, but not on the time.
   struct Cause {
     NodeId node;
-    Tick at;                              // when the action was due
-    Slot version = protocol::kNoVersion;  // the version that was learned, or the timer's version
-    Round round = 0;                      // the timer's round
-    std::uint32_t name = 0;               // the name of the message or answer that the node heard, if any
+    Tick at;                                      // when the action was due
+    VersionIndex version = protocol::kNoVersion;  // the version that was learned, or the timer's version
+    Round round = 0;                              // the timer's round
+    std::uint32_t name = 0;  // the name of the message or answer that the node heard, if any
   };
   struct Learning {
-    Slot version;
+    VersionIndex version;
     NodeId node;
     NodeId from;  // the sender of the message
     Tick left;    // when that message left
@@ -179,26 +180,26 @@ class Engine final : private faults::NodeControl {
   class ActingNode;
 
   // message.cpp: the life of a message
-  void start_batch(const Cause& cause, Content what, std::uint32_t fanout);
+  void start_batch(const Cause& cause, ContentId what, std::uint32_t fanout);
   Version version_of(const Cause& cause) const;
-  void decide(const Event* question = nullptr);
-  void note_sent(const Batch& batch);
-  void leave(Batch& batch, const Event* question = nullptr);
+  void apply_network(const Event* request = nullptr);
+  void record_sent(const MessageBatch& batch);
+  void enqueue(MessageBatch& batch, const Event* request = nullptr);
   Tick due_after(Duration delay) const { return now_ + std::max<Duration>(delay - transfer_time_, 0); }
   Event& add_message(Tick due, bool is_answer);
-  void leave_late(Batch& held);
+  void enqueue_released(MessageBatch& held);
   void arrive(const Event& message);
-  void take_in(const Event& message);
-  void end_try(const Event& message, bool fails);
-  void answer_ended(Content answer);
+  void handle_message(const Event& message);
+  void end_attempt(const Event& message, bool fails);
+  void on_answer_ended(ContentId answer);
   void read(const Event& message);
   void answer(const Event& message);
-  void answer_freely(const Event& question, Content what);
+  void acknowledge(const Event& request, ContentId what);
   void learn(const Learning& learning);
-  void hear_answer(const Event& answer);
+  void handle_answer(const Event& answer);
 
   // receive.cpp: what comes from a socket
-  void replace_content(Event& message, Content received);
+  void replace_content(Event& message, ContentId received);
 
   // repair.cpp: nodes catch up after the measurement
   void find_next_gap();
@@ -208,30 +209,30 @@ class Engine final : private faults::NodeControl {
   static std::vector<NodeId> writers_of(const scenario::Scenario& scenario);
   void publish(const Event& due);
   void publish_next(Tick due);
-  void tell_cluster(Slot version, Tick due, Round number);
-  void fail_try(Slot version);
-  Slot open(Version version, Tick due, std::shared_ptr<const Write> write = {});
-  bool has_room() const;
+  void send_to_cluster(VersionIndex version, Tick due, Round number);
+  void fail_attempt(VersionIndex version);
+  VersionIndex open(Version version, Tick due, std::shared_ptr<const Write> write = {});
+  bool has_space() const;
   void write_next(Version version, Tick due);
-  Slot write(Version version, NodeId node, std::vector<Entry> entries, Tick due);
+  VersionIndex write(Version version, NodeId node, std::vector<Entry> entries, Tick due);
 
   // engine.cpp: what else happens, and when a version is over
   void finish_instant();
-  void act(Tick due);
-  void acted(Tick due);
-  void remind();
-  void put_in_order(std::span<Event> events);
-  void ring_timers();
-  void set(const Event& timer);
-  void ring(const Event& timer);
+  void apply_faults(Tick due);
+  void finish_node_changes(Tick due);
+  void schedule_faults();
+  void sort_events(std::span<Event> events);
+  void fire_timers();
+  void schedule_timer(const Event& timer);
+  void fire_timer(const Event& timer);
   bool may_recover() const;
   bool may_converge() const;
-  bool is_over(Slot version);
-  void pass_deadline(Slot version);
-  Tick last_chance(Slot version);
-  bool may_end_versions() const { return !maybe_over_.empty() || !ledger_.state().empty(); }
+  bool is_over(VersionIndex version);
+  void pass_deadline(VersionIndex version);
+  Tick last_commit_time(VersionIndex version);
+  bool may_end_versions() const { return !maybe_over_.empty() || !commit_counter_.state().empty(); }
   void end_versions();
-  metrics::Outcome close(metrics::Ledger& ledger, bool interrupted) const;
+  metrics::Outcome close(metrics::CommitCounter& commit_counter, bool interrupted) const;
 
   // node_faults.cpp: what faults do to nodes
   bool is_up(NodeId node) const override { return nodes_.is_up(node); }
@@ -245,12 +246,12 @@ class Engine final : private faults::NodeControl {
   void skew(NodeId node, double factor) override;
   void unskew(NodeId node, double factor) override;
   void start(NodeId node);
-  void serve(NodeId node);
-  void attention_changed(NodeId node);
-  void retime();
+  void update_serving(NodeId node);
+  void on_attention_changed(NodeId node);
+  void reschedule_skewed_timers();
 
-  /// Passes an event to `events_`. Use this for events that the ledger does not report.
-  void tell(const metrics::Event& event) const {
+  /// Passes an event to `events_`. Use this for events that the commit counter does not report.
+  void emit(const metrics::Event& event) const {
     if (events_ != nullptr) events_->happened(event);
   }
 
@@ -258,44 +259,45 @@ class Engine final : private faults::NodeControl {
   Observer& observer_;
   metrics::EventSink* events_;  // null: nobody asked for events
   bool has_sockets_;
-  Queue queue_;
+  EventQueue queue_;
   Tick now_ = 0;
   Tick end_;
-  Tick reminder_ = kNever;    // when the next event for faults is due
-  Tick open_until_ = kNever;  // until then, the present instant does not finish: see resume
-  Tick acted_ = -1;           // when the last event for faults was due
+  Tick next_faults_at_ = kNever;  // when the next event for faults is due
+  Tick open_until_ = kNever;      // until then, the present instant does not finish: see resume
+  Tick faults_applied_at_ = -1;   // when the last event for faults was due
 
   std::unique_ptr<protocol::Protocol> protocol_;
   bool has_node_timers_ = false;  // nodes have timers for kNoVersion: they may exchange versions at any time
-  Nodes nodes_;
-  Sparse<std::uint32_t> downs_;  // how often each node went down
-  Sparse<Tick> down_at_;         // when each node last went down
-  Inbox<Event> inbox_;           // messages at nodes that are paused or slow
+  NodeStates nodes_;
+  SparseNodeMap<std::uint32_t> downs_;  // how often each node went down
+  SparseNodeMap<Tick> down_at_;         // when each node last went down
+  Inbox<Event> inbox_;                  // messages at nodes that are paused or slow
   std::unordered_map<NodeId, std::vector<Event>> paused_timers_;
   std::vector<NodeId> skewed_;  // nodes whose clocks changed speed in this instant
-  Timers timers_;
-  Tries tries_;
+  TimerCounts timers_;
+  PublishAttempts tries_;
 
-  Peers peers_;
+  PeerSelector peers_;
   Network network_;
-  Payloads payloads_;
-  metrics::Ledger ledger_;
-  Holdings holdings_;
-  std::optional<HopSlack> slack_;             // only in a world with slack
-  std::optional<metrics::Outcome> measured_;  // the outcome at `start_repair`
-  std::optional<metrics::Ledger::Gap> gap_;   // the repair waits for this
-  Tick heal_;                                 // when all faults have healed: see heal_of
+  PayloadTable payloads_;
+  metrics::CommitCounter commit_counter_;
+  HeldVersions held_versions_;
+  std::optional<HopSlack> slack_;                   // only in a world with slack
+  std::optional<metrics::Outcome> measured_;        // the outcome at `start_repair`
+  std::optional<metrics::CommitCounter::Gap> gap_;  // the repair waits for this
+  Tick healed_at_;                                  // when all faults have healed: see heal_of
 
   std::uint64_t published_ = 0;
   Version last_version_ = 0;  // the number of the version published last
-  std::vector<Slot> jumps_;   // versions whose numbers do not follow those of the versions opened before them
+  std::vector<VersionIndex>
+      number_gaps_;  // versions whose numbers do not follow those of the versions opened before them
   std::vector<NodeId> writers_;  // nodes that write versions; empty: the initiator publishes
   bool controlled_ = false;      // a user changed the run, which affects all versions
-  Key names_;
-  Key coins_;
-  Key rounds_;
-  Key draws_of_writes_;
-  Batch batch_;
+  RandomKey names_;
+  RandomKey coins_;
+  RandomKey rounds_;
+  RandomKey draws_of_writes_;
+  MessageBatch batch_;
   Reply reply_;
   Duration transfer_time_ = 0;  // of the request that a node handles
   bool is_in_request_ = false;  // an answer goes into `reply_`, and not into the queue
@@ -303,9 +305,9 @@ class Engine final : private faults::NodeControl {
   std::vector<Learning> learnings_;   // this and the lists below are for one instant
   std::size_t learnings_before_ = 0;  // how many of them came before the message that a node reads
   std::vector<Event> heard_answers_;
-  std::vector<Event> rung_timers_;
+  std::vector<Event> due_timers_;
   std::vector<Event> publishing_;
-  std::vector<Slot> maybe_over_;  // versions that this instant may have ended
+  std::vector<VersionIndex> maybe_over_;  // versions that this instant may have ended
 };
 
 /// The node that the protocol acts on during one call.
@@ -315,18 +317,20 @@ class Engine::ActingNode final : public protocol::Node {
 
   NodeId id() const override { return cause_.node; }
   NodeId nodes() const override { return engine_.scenario_.cluster.nodes; }
-  Versions held() const override { return engine_.holdings_.held(cause_.node); }
-  Versions noted() const override { return engine_.holdings_.noted(cause_.node); }
-  void after(Duration delay, Slot version, Round round) override;
+  Versions held() const override { return engine_.held_versions_.held(cause_.node); }
+  Versions noted() const override { return engine_.held_versions_.noted(cause_.node); }
+  void after(Duration delay, VersionIndex version, Round round) override;
   Duration until_round(Duration interval, bool aligned) const override;
-  void gossip(Content what, std::uint64_t fanout) override;
+  void gossip(ContentId what, std::uint64_t fanout) override;
   void gossip(protocol::Payload what, std::uint64_t fanout) override;
   void send(NodeId to, protocol::Payload what) override;
-  std::uint32_t& note(Slot version) override { return engine_.holdings_.note(version, cause_.node); }
+  std::uint32_t& note(VersionIndex version) override {
+    return engine_.held_versions_.note(version, cause_.node);
+  }
   std::uint64_t random(std::uint64_t range) const override;
   Tick now() const override { return engine_.now_; }
-  protocol::Silence silence(NodeId peer) override;
-  void refuse(Slot version) override;
+  protocol::PeerOutage silence(NodeId peer) override;
+  void refuse(VersionIndex version) override;
 
  private:
   Engine& engine_;

@@ -18,9 +18,9 @@ struct Event {
   };
 
   Tick at = 0;
-  NodeId node = 0;   ///< the node at which the event happens
-  NodeId from = 0;   ///< the sender of a message
-  Content what = 0;  ///< the version of a timer or a deadline; or what the message says, see Payloads
+  NodeId node = 0;        ///< the node at which the event happens
+  NodeId from = 0;        ///< the sender of a message
+  ContentId content = 0;  ///< the version of a timer or a deadline; or what the message says, see Payloads
 
   /// A timer's round, or a message's random name. Random draws that the message causes depend on the name.
   std::uint32_t number = 0;
@@ -29,19 +29,19 @@ struct Event {
   Kind kind = Kind::faults;
 
   // Only messages use these flags:
-  bool garbled : 1 = false;    ///< a fault corrupted it
-  bool cut : 1 = false;        ///< its connection broke: it fails
-  bool answered : 1 = false;   ///< its sender will hear the answer
-  bool unheard : 1 = false;    ///< a fault drops the response: the sender hears nothing at all
-  bool is_answer : 1 = false;  ///< it answers another message
-  bool is_free : 1 = false;    ///< the ledger does not count this message
-  bool attended : 1 = false;   ///< it has already waited until the node could handle it
-  bool is_try : 1 = false;     ///< the initiator tries again if nobody answers it
+  bool is_corrupted : 1 = false;        ///< a fault corrupted it
+  bool cut : 1 = false;                 ///< its connection broke: it fails
+  bool expects_answer : 1 = false;      ///< its sender will hear the answer
+  bool loses_response : 1 = false;      ///< a fault drops the response: the sender hears nothing at all
+  bool is_answer : 1 = false;           ///< it answers another message
+  bool is_uncounted : 1 = false;        ///< the commit counter does not count this message
+  bool has_waited : 1 = false;          ///< it has already waited until the node could handle it
+  bool is_publish_attempt : 1 = false;  ///< the initiator tries again if nobody answers it
 
-  /// Whether the ledger counts it as a message in flight.
-  bool is_in_flight() const { return kind == Kind::message && !is_free && (!cut || is_answer); }
+  /// Whether the commit counter counts it as a message in flight.
+  bool is_in_flight() const { return kind == Kind::message && !is_uncounted && (!cut || is_answer); }
 
-  Tick left() const { return at - travel; }
+  Tick sent_at() const { return at - travel; }
 };
 
 static_assert(sizeof(Event) == 32, "a large simulation holds millions of events");

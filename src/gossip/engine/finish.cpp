@@ -6,14 +6,15 @@
 
 namespace hearsay::engine {
 
-metrics::Ledger make_ledger(const scenario::Scenario& scenario) {
+metrics::CommitCounter make_commit_counter(const scenario::Scenario& scenario) {
   const bool all = scenario.cluster.commit == scenario::CommitRule::all;
-  metrics::Ledger ledger(scenario.cluster.nodes,
-                         all ? metrics::Required::every_node : metrics::Required::nodes_up,
-                         scenario.publish.deadline);
+  metrics::CommitCounter commit_counter(
+      scenario.cluster.nodes, all ? metrics::RequiredNodes::every_node : metrics::RequiredNodes::nodes_up,
+      scenario.publish.deadline);
   if (scenario::asks_recovery(scenario))
-    ledger.ask_recovery(faults::outage(scenario).value_or(faults::Outage{.begins = 0, .heals = 0}).begins);
-  return ledger;
+    commit_counter.measure_recovery(
+        faults::outage(scenario).value_or(faults::Outage{.begins = 0, .heals = 0}).begins);
+  return commit_counter;
 }
 
 Tick heal_of(const scenario::Scenario& scenario) {
@@ -22,26 +23,27 @@ Tick heal_of(const scenario::Scenario& scenario) {
   return outage ? outage->heals : kNever;
 }
 
-Progress progress_of(const metrics::Ledger& ledger, Tick now, Tick end) {
+Progress progress_of(const metrics::CommitCounter& commit_counter, Tick now, Tick end) {
   return {.now = now,
           .end = end,
-          .published = ledger.opened(),
-          .committed = ledger.commits(),
-          .sent = ledger.messages().sent,
-          .in_flight = ledger.messages().in_flight};
+          .published = commit_counter.count_opened(),
+          .committed = commit_counter.commits(),
+          .sent = commit_counter.messages().sent,
+          .in_flight = commit_counter.messages().in_flight};
 }
 
-metrics::Outcome finish(const scenario::Scenario& scenario, const Network& network, metrics::Ledger& ledger,
-                        Tick now, bool interrupted) {
+metrics::Outcome finish(const scenario::Scenario& scenario, const Network& network,
+                        metrics::CommitCounter& commit_counter, Tick now, bool interrupted) {
   metrics::Outcome outcome;
   outcome.world = "sim";
   outcome.seed = scenario.seed;
   outcome.nodes = scenario.cluster.nodes;
   outcome.duration = now;
   outcome.interrupted = interrupted;
-  outcome.faults = network.faults().evidence(now);
-  if (std::ranges::any_of(outcome.faults, &metrics::Evidence::shared)) outcome.unit = metrics::Unit::run;
-  ledger.close(now, interrupted, outcome);
+  outcome.faults = network.faults().hits(now);
+  if (std::ranges::any_of(outcome.faults, &metrics::FaultHits::shared))
+    outcome.unit = metrics::SamplingUnit::run;
+  commit_counter.close(now, interrupted, outcome);
   outcome.phases = network.by_phase();
   return outcome;
 }

@@ -10,15 +10,15 @@
 
 namespace hearsay::engine {
 
-metrics::Ledger make_ledger(const scenario::Scenario& scenario);
+metrics::CommitCounter make_commit_counter(const scenario::Scenario& scenario);
 
 /// When all faults have healed, if the scenario asks for recovery or convergence; else kNever.
 Tick heal_of(const scenario::Scenario& scenario);
 
-Progress progress_of(const metrics::Ledger& ledger, Tick now, Tick end);
+Progress progress_of(const metrics::CommitCounter& commit_counter, Tick now, Tick end);
 
 /// Ends a run at `now`, and returns what was measured.
-metrics::Outcome finish(const scenario::Scenario& scenario, const Network& network, metrics::Ledger& ledger,
-                        Tick now, bool interrupted);
+metrics::Outcome finish(const scenario::Scenario& scenario, const Network& network,
+                        metrics::CommitCounter& commit_counter, Tick now, bool interrupted);
 
 }  // namespace hearsay::engine

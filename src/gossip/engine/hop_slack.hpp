@@ -18,7 +18,7 @@ class HopSlack {
 
   void opened() { versions_.push_back({.by_node = std::vector<std::uint16_t>(nodes_)}); }
 
-  void learned(Slot version, NodeId node, NodeId from) {
+  void learned(VersionIndex version, NodeId node, NodeId from) {
     Hops& hops = versions_[version];
     const int before = from == kInitiator ? 0 : hops.by_node[from];
     hops.by_node[node] = static_cast<std::uint16_t>(std::min<int>(before + 1, UINT16_MAX));
@@ -26,17 +26,17 @@ class HopSlack {
   }
 
   /// The slack of a version so far, and of one more hop that may be on its way.
-  Duration with_next_hop(Slot version) const { return of(version) + per_hop_; }
+  Duration with_next_hop(VersionIndex version) const { return of(version) + per_hop_; }
 
   /// Notes the slack of the run, and when each version may have committed on an infinitely fast machine.
-  void add_to(metrics::Outcome& outcome, const metrics::Ledger& ledger) const {
+  void add_to(metrics::Outcome& outcome, const metrics::CommitCounter& commit_counter) const {
     Duration slack = 0;
     for (metrics::VersionRecord& record : outcome.versions) {
-      const Slot version = ledger.find(record.version).value();
+      const VersionIndex version = commit_counter.find(record.version).value();
       slack = std::max(slack, of(version));
-      if (ledger.complete(version) == kNever) continue;
-      const Tick earliest = std::max(record.published, ledger.complete(version) - of(version));
-      if (earliest <= ledger.deadline(version)) record.earliest = earliest;
+      if (commit_counter.completed_at(version) == kNever) continue;
+      const Tick earliest = std::max(record.published, commit_counter.completed_at(version) - of(version));
+      if (earliest <= commit_counter.deadline(version)) record.earliest = earliest;
     }
     outcome.clock = {.slack = slack};
     if (outcome.recovery) outcome.recovery->late = slack;
@@ -49,7 +49,7 @@ class HopSlack {
     std::uint16_t longest = 0;
   };
 
-  Duration of(Slot version) const { return per_hop_ * versions_[version].longest; }
+  Duration of(VersionIndex version) const { return per_hop_ * versions_[version].longest; }
 
   NodeId nodes_;
   Duration per_hop_;

@@ -22,7 +22,7 @@ template <typename Thing>
 class Inbox {
  public:
   /// `nodes` must outlive it.
-  explicit Inbox(const Nodes& nodes) : nodes_(nodes) {}
+  explicit Inbox(const NodeStates& nodes) : nodes_(nodes) {}
 
   bool empty() const { return boxes_.empty(); }
 
@@ -99,7 +99,7 @@ class Inbox {
 
   void stop(NodeId node, Box& box) { due_.erase({std::exchange(box.done, kNever), node}); }
 
-  const Nodes& nodes_;
+  const NodeStates& nodes_;
   std::unordered_map<NodeId, Box> boxes_;  // looked up only, never iterated
   std::set<std::pair<Tick, NodeId>> due_;
 };

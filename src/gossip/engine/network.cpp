@@ -9,26 +9,27 @@
 namespace hearsay::engine {
 namespace {
 
-RandomDuration at_least(Duration least, DurationModel model) {
-  model.low = std::max(model.low, least);
-  model.high = std::max(model.high, least);
+RandomDuration at_least(Duration min, DurationModel model) {
+  model.low = std::max(model.low, min);
+  model.high = std::max(model.high, min);
   return RandomDuration(model);
 }
 
 /// How many messages that go on were delayed.
-HEARSAY_WIDE std::uint32_t count_late(std::size_t count, const Fate* fate, const std::uint32_t* delay) {
+HEARSAY_WIDE std::uint32_t count_late(std::size_t count, const FaultId* dropped_by,
+                                      const std::uint32_t* delay) {
   std::uint32_t late = 0;
   for (std::size_t i = 0; i < count; ++i)
-    late += static_cast<std::uint32_t>(fate[i] == kGoesOn) & static_cast<std::uint32_t>(delay[i] > 0);
+    late += static_cast<std::uint32_t>(dropped_by[i] == kNoFault) & static_cast<std::uint32_t>(delay[i] > 0);
   return late;
 }
 
 }  // namespace
 
-Network::Network(const scenario::Scenario& scenario, const World& world)
-    : latency_(at_least(world.least_latency, scenario.network.latency
-                                                 ? *scenario.network.latency
-                                                 : world.latency.value_or(DurationModel{}))),
+Network::Network(const scenario::Scenario& scenario, const WorldTraits& world)
+    : latency_(at_least(world.min_latency, scenario.network.latency
+                                               ? *scenario.network.latency
+                                               : world.latency.value_or(DurationModel{}))),
       drawn_(!latency_.constant()),
       key_(scenario.seed, "latency"),
       faults_(scenario.faults, scenario.seed, scenario.cluster.nodes, !scenario.network.groups.empty(),
@@ -36,8 +37,9 @@ Network::Network(const scenario::Scenario& scenario, const World& world)
   const scenario::Fault nothing = {};
   const faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
   for (const scenario::LatencyGroup& group : scenario.network.groups) {
-    groups_.push_back({faults::Selection(group.a, context, {}), faults::Selection(group.b, context, {}),
-                       at_least(world.least_latency, group.latency)});
+    groups_.push_back({faults::NodeSelection(group.a, context, {}),
+                       faults::NodeSelection(group.b, context, {}),
+                       at_least(world.min_latency, group.latency)});
     drawn_ = drawn_ || !groups_.back().latency.constant();
   }
   if (std::ranges::all_of(scenario.expectations, &std::string::empty, &scenario::Expectation::during)) return;
@@ -48,34 +50,34 @@ Network::Network(const scenario::Scenario& scenario, const World& world)
   }
 }
 
-void Network::judge(Batch& batch) { leave(batch, faults_.judge(batch)); }
+void Network::judge(MessageBatch& batch) { leave(batch, faults_.apply(batch)); }
 
-void Network::judge_apart(Batch& batch) {
-  faults_.judge(batch);
-  if (batch.fate()[0] != kGoesOn) count_by_phase(batch);
+void Network::judge_apart(MessageBatch& batch) {
+  faults_.apply(batch);
+  if (batch.dropped_by()[0] != kNoFault) count_by_phase(batch);
 }
 
-Batch* Network::next_copies() {
-  Batch* const copies = faults_.next_copies();
+MessageBatch* Network::next_copies() {
+  MessageBatch* const copies = faults_.next_copies();
   if (copies != nullptr) leave(*copies, true);
   return copies;
 }
 
 /// Counts delayed messages, then adds latency. Until then, every delay above 0 comes from a fault.
-void Network::leave(Batch& batch, bool delayed) {
-  if (delayed) batch.count_delayed(count_late(batch.size(), batch.fate().data(), batch.delay().data()));
-  for (std::size_t i = 0; delayed && batch.marked() && i < batch.size(); ++i)
-    if (batch.fate()[i] == kGoesOn && batch.delay()[i] == 0 && (batch.marks(i) & kHeldBack) != 0)
+void Network::leave(MessageBatch& batch, bool delayed) {
+  if (delayed) batch.count_delayed(count_late(batch.size(), batch.dropped_by().data(), batch.delay().data()));
+  for (std::size_t i = 0; delayed && batch.has_marks() && i < batch.size(); ++i)
+    if (batch.dropped_by()[i] == kNoFault && batch.delay()[i] == 0 && (batch.marks(i) & kHeldBack) != 0)
       batch.count_delayed(1);
   if (!phases_.empty()) count_by_phase(batch);
   add_latency(batch);
 }
 
-void Network::count_by_phase(const Batch& batch) {
+void Network::count_by_phase(const MessageBatch& batch) {
   for (std::size_t phase = 0; phase < phases_.size(); ++phase)
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (!phases_[phase].open(batch.at()[i])) continue;
-      const bool goes_on = batch.fate()[i] == kGoesOn;
+      const bool goes_on = batch.dropped_by()[i] == kNoFault;
       const bool late = batch.delay()[i] > 0 || (batch.marks(i) & kHeldBack) != 0;
       metrics::PhaseMessages& messages = by_phase_[phase];
       ++messages.sent;
@@ -85,7 +87,7 @@ void Network::count_by_phase(const Batch& batch) {
     }
 }
 
-void Network::add_latency(Batch& batch) {
+void Network::add_latency(MessageBatch& batch) {
   if (drawn_) batch.draw(key_);
   if (groups_.empty()) return latency_.add(batch.drawn(), batch.delay());
   for (std::size_t i = 0; i < batch.size(); ++i)
@@ -106,10 +108,10 @@ const RandomDuration& Network::latency_between(NodeId from, NodeId to) {
   return group == groups_.end() ? latency_ : group->latency;
 }
 
-Duration Network::least_latency() const {
-  Duration least = latency_.least();
-  for (const Group& group : groups_) least = std::min(least, group.latency.least());
-  return least;
+Duration Network::min_latency() const {
+  Duration min = latency_.min();
+  for (const Group& group : groups_) min = std::min(min, group.latency.min());
+  return min;
 }
 
 }  // namespace hearsay::engine

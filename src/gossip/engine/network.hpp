@@ -4,10 +4,10 @@
 #include <optional>
 #include <vector>
 
-#include "base/batch.hpp"
+#include "base/message_batch.hpp"
 #include "base/random.hpp"
 #include "base/random_duration.hpp"
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 #include "faults/selection.hpp"
 #include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
@@ -15,11 +15,11 @@
 namespace hearsay::engine {
 
 /// What the engine must know of the world that a scenario runs in.
-struct World {
+struct WorldTraits {
   /// The latency of messages if the scenario names none. Nothing: as fast as the world carries them.
   std::optional<DurationModel> latency = {};
   /// The least latency of any message, whatever the scenario says.
-  Duration least_latency = 0;
+  Duration min_latency = 0;
   /// Messages go over real connections, and outside clients may send and ask for any version at any time.
   bool has_sockets = false;
   /// The most that the machine can add to the time of a message. It is 0 if that is nothing, or has no limit.
@@ -31,29 +31,29 @@ class Network {
  public:
   /// A message has the latency of the first group it belongs to, else that of the network, else that of the
   /// world.
-  Network(const scenario::Scenario& scenario, const World& world);
+  Network(const scenario::Scenario& scenario, const WorldTraits& world);
 
   /// Sets the fate of each addressed message, and the delay of each message that is not dropped.
-  void judge(Batch& batch);
+  void judge(MessageBatch& batch);
 
   /// Lets faults judge a single message that travels inside of others, like a request in its packets. It gets
   /// no latency, and counts only if it is dropped.
-  void judge_apart(Batch& batch);
+  void judge_apart(MessageBatch& batch);
 
   /// Adds the latency of its link to each message. No fault sees them.
-  void add_latency(Batch& batch);
+  void add_latency(MessageBatch& batch);
 
   /// Returns the next batch of copies that faults made in the last `judge`, or null if none is left. The
   /// copies are already judged. Valid until the next call.
-  Batch* next_copies();
+  MessageBatch* next_copies();
 
   /// Sends an addressed batch: faults judge it, copy it, and hold some of its messages. Calls `sent` with the
   /// batch, and then with each batch of copies. Then calls `release`.
   template <typename Sent, typename Released>
-  void send(Batch& batch, Sent sent, Released released) {
+  void send(MessageBatch& batch, Sent sent, Released released) {
     judge(batch);
-    for (Batch* each = &batch; each != nullptr; each = next_copies()) {
-      if (each->marked()) faults_.holds().keep(*each);
+    for (MessageBatch* each = &batch; each != nullptr; each = next_copies()) {
+      if (each->has_marks()) faults_.holds().keep(*each);
       sent(*each);
     }
     release(released);
@@ -71,31 +71,31 @@ class Network {
   std::optional<Duration> answer_latency(NodeId from, NodeId to, Tick at, std::uint32_t drawn);
 
   /// The least time that any message can take, whatever faults add; 0 if some have no latency.
-  Duration least_latency() const;
+  Duration min_latency() const;
 
-  faults::Layer& faults() { return faults_; }
-  const faults::Layer& faults() const { return faults_; }
+  faults::FaultLayer& faults() { return faults_; }
+  const faults::FaultLayer& faults() const { return faults_; }
 
   /// The message counts of each phase that an expectation names.
   const std::vector<metrics::PhaseMessages>& by_phase() const { return by_phase_; }
 
  private:
   struct Group {
-    faults::Selection a;
-    faults::Selection b;
+    faults::NodeSelection a;
+    faults::NodeSelection b;
     RandomDuration latency;
   };
 
-  void leave(Batch& batch, bool delayed);
-  void count_by_phase(const Batch& batch);
+  void leave(MessageBatch& batch, bool delayed);
+  void count_by_phase(const MessageBatch& batch);
   const RandomDuration& latency_between(NodeId from, NodeId to);
 
   std::vector<Group> groups_;
   RandomDuration latency_;  // of messages that belong to no group
   bool drawn_;              // some latency is random
-  Key key_;
-  faults::Layer faults_;
-  Batch held_back_;
+  RandomKey key_;
+  faults::FaultLayer faults_;
+  MessageBatch held_back_;
   std::vector<scenario::Window> phases_;
   std::vector<metrics::PhaseMessages> by_phase_;
 };

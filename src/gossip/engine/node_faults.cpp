@@ -12,15 +12,16 @@ void Engine::control(Tick now, const std::function<void(faults::NodeControl&)>& 
   changes_.clear();
   controlled_ = true;
   act(*this);
-  acted(now);
+  finish_node_changes(now);
   finish_instant();
 }
 
 void Engine::replace_faults(Tick now, const std::vector<scenario::Fault>& faults, Tick since) {
   control(now, [&](faults::NodeControl& nodes) {
     for (const std::size_t fault : network_.faults().replace(faults, since, nodes))
-      tell({.at = now, .kind = metrics::Event::Kind::close, .fate = static_cast<Fate>(fault + 1)});
-    acted_ = std::max(acted_, since - 1);  // do not report window changes before `since`
+      emit({.at = now, .kind = metrics::Event::Kind::close, .fault = static_cast<FaultId>(fault + 1)});
+    faults_applied_at_ =
+        std::max(faults_applied_at_, since - 1);  // do not report window changes before `since`
   });
 }
 
@@ -31,25 +32,32 @@ bool Engine::kill(NodeId node, bool wipe) {
   nodes_.take_down(node);
   downs_.put(node, downs_[node] + 1);
   down_at_.put(node, now_);
-  for (Slot version = 0; version < ledger_.opened(); ++version) timers_.drop(version, node);
-  holdings_.went_down(node, wipe);
-  ledger_.down(node, now_, network_.faults().acting());
-  serve(node);
-  if (wipe) ledger_.state().wipe(node, now_, ledger_.holding());
-  if (wipe) ledger_.wiped(node);
-  tell({.at = now_, .kind = metrics::Event::Kind::down, .life = ledger_.life(node), .to = node});
-  changes_.push_back({NodeChange::What::down, node});
-  inbox_.clear(node, [this](const Event& message) { take_in(message); });
+  for (VersionIndex version = 0; version < commit_counter_.count_opened(); ++version)
+    timers_.drop(version, node);
+  held_versions_.went_down(node, wipe);
+  commit_counter_.record_down(node, now_, network_.faults().acting_fault());
+  update_serving(node);
+  if (wipe) commit_counter_.state().wipe(node, now_, commit_counter_.holds_function());
+  if (wipe) commit_counter_.record_wipe(node);
+  emit({.at = now_,
+        .kind = metrics::Event::Kind::down,
+        .incarnation = commit_counter_.incarnation(node),
+        .to = node});
+  changes_.push_back({NodeChange::Type::down, node});
+  inbox_.clear(node, [this](const Event& message) { handle_message(message); });
   return true;
 }
 
 bool Engine::restart(NodeId node) {
   if (is_up(node)) return false;
   nodes_.bring_up(node);
-  ledger_.up(node, now_);
-  serve(node);
-  tell({.at = now_, .kind = metrics::Event::Kind::up, .life = ledger_.life(node), .to = node});
-  changes_.push_back({NodeChange::What::up, node});
+  commit_counter_.record_up(node, now_);
+  update_serving(node);
+  emit({.at = now_,
+        .kind = metrics::Event::Kind::up,
+        .incarnation = commit_counter_.incarnation(node),
+        .to = node});
+  changes_.push_back({NodeChange::Type::up, node});
   start(node);
   return true;
 }
@@ -60,13 +68,13 @@ void Engine::start(NodeId node) {
 }
 
 /// A node that is down or paused serves nothing.
-void Engine::serve(NodeId node) {
-  ledger_.state().serve(node, nodes_.is_up(node) && !nodes_.is_paused(node), now_);
+void Engine::update_serving(NodeId node) {
+  commit_counter_.state().serve(node, nodes_.is_up(node) && !nodes_.is_paused(node), now_);
 }
 
 void Engine::pause(NodeId node) {
   nodes_.pause(node);
-  attention_changed(node);
+  on_attention_changed(node);
 }
 
 /// In one instant, the node answers all its waiting messages by what it knew before, learns from them, and
@@ -75,25 +83,25 @@ void Engine::pause(NodeId node) {
 void Engine::resume(NodeId node) {
   nodes_.resume(node);
   if (nodes_.is_paused(node)) return;
-  attention_changed(node);
+  on_attention_changed(node);
   if (has_sockets_) open_until_ = now_ + 1;
-  for (const Event& timer : std::exchange(paused_timers_[node], {})) rung_timers_.push_back(timer);
+  for (const Event& timer : std::exchange(paused_timers_[node], {})) due_timers_.push_back(timer);
 }
 
 void Engine::slow(NodeId node, faults::Slowness& by) {
   nodes_.slow(node, by);
-  attention_changed(node);
+  on_attention_changed(node);
 }
 
 void Engine::unslow(NodeId node, faults::Slowness& by) {
   nodes_.unslow(node, by);
-  attention_changed(node);
+  on_attention_changed(node);
 }
 
-void Engine::attention_changed(NodeId node) {
-  serve(node);
+void Engine::on_attention_changed(NodeId node) {
+  update_serving(node);
   inbox_.attention_changed(node, now_);
-  changes_.push_back({NodeChange::What::attention, node});
+  changes_.push_back({NodeChange::Type::attention, node});
 }
 
 void Engine::skew(NodeId node, double factor) {
@@ -107,7 +115,7 @@ void Engine::unskew(NodeId node, double factor) {
 }
 
 /// Moves the timers of nodes whose clocks changed their speed.
-void Engine::retime() {
+void Engine::reschedule_skewed_timers() {
   if (skewed_.empty()) return;
   std::ranges::sort(skewed_);
   const auto is_skewed = [this](const Event& event) {

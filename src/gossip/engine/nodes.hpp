@@ -16,16 +16,16 @@ namespace hearsay::engine {
 
 /// What faults did to the nodes: which of them are down, paused or slow, and how fast their clocks run.
 /// Pauses, slownesses and clock speeds last while a node is down.
-class Nodes {
+class NodeStates {
  public:
-  explicit Nodes(NodeId nodes) : down_(nodes) {}
+  explicit NodeStates(NodeId nodes) : down_(nodes) {}
 
   bool is_up(NodeId node) const { return !down_.test(node); }
   void take_down(NodeId node) { down_.set(node); }
   void bring_up(NodeId node) { down_.clear(node); }
 
   /// Whether a node handles messages at once: it is neither paused nor slow.
-  bool attends(NodeId node) const { return all_attend() || (!is_paused(node) && !is_slow(node)); }
+  bool handles_at_once(NodeId node) const { return all_attend() || (!is_paused(node) && !is_slow(node)); }
   bool all_attend() const { return paused_.empty() && slow_.empty(); }
   bool is_paused(NodeId node) const { return paused_.contains(node); }
   bool is_slow(NodeId node) const { return slow_.contains(node); }
@@ -118,7 +118,7 @@ class Nodes {
     return next == clock->second.turns.begin() ? none : *std::prev(next);
   }
 
-  Bits down_;
+  BitSet down_;
   // Pauses, slownesses, and the clocks that were skewed. Looked up only, never iterated.
   std::unordered_map<NodeId, std::uint32_t> paused_;
   std::unordered_map<NodeId, std::vector<faults::Slowness*>> slow_;

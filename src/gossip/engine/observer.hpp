@@ -7,7 +7,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "metrics/event.hpp"
-#include "metrics/memory.hpp"
+#include "metrics/search_hint.hpp"
 
 namespace hearsay::engine {
 
@@ -25,11 +25,11 @@ struct Progress {
   Duration lag = 0;            ///< the longest time by which the machine was late so far
   Duration waited = 0;         ///< how long the clock has waited for the machine
   bool is_overloaded = false;  ///< the clock has stood still for most of the last seconds
-  Stage stage = Stage::none;
+  Stage context = Stage::none;
 };
 
 /// Watches a run, and may end it. All calls come on the thread of the run, except `recall`.
-class Observer : public metrics::Memory {
+class Observer : public metrics::HintSource {
  public:
   /// All nodes are ready. In worlds with ports, node i listens on ports[i].
   virtual void ready(const std::vector<std::uint16_t>& /*ports*/) {}
@@ -53,9 +53,9 @@ class Observer : public metrics::Memory {
 };
 
 /// Tells an observer several times a second how far a run has come, without asking the clock too often.
-class Pulse {
+class ProgressTicker {
  public:
-  explicit Pulse(Observer& observer) : observer_(observer) {}
+  explicit ProgressTicker(Observer& observer) : observer_(observer) {}
 
   /// Whether the run is to end now. `work`: about how many messages were handled since the last call.
   /// `progress` is called when it is time to tell the observer.

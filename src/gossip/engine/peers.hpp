@@ -3,26 +3,26 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "base/batch.hpp"
 #include "base/bits.hpp"
+#include "base/message_batch.hpp"
 #include "base/random.hpp"
 
 namespace hearsay::engine {
 
 /// Chooses the nodes to which messages go.
-class Peers {
+class PeerSelector {
  public:
-  Peers(std::uint64_t seed, NodeId nodes) : key_(seed, "targets"), any_node_(nodes), chosen_(nodes) {}
+  PeerSelector(std::uint64_t seed, NodeId nodes) : key_(seed, "targets"), any_node_(nodes), chosen_(nodes) {}
 
   /// Addresses the messages of one node to distinct random nodes, which may include the sender. A greater
   /// fanout keeps the targets of a smaller one, and adds more.
-  void address(Batch& batch) {
+  void address(MessageBatch& batch) {
     batch.draw(key_);
     choose(batch, 0, 1);
   }
 
   /// The same for one of the `senders` of a batch. Call batch.draw(key()) first.
-  void choose(Batch& batch, std::size_t sender, std::size_t senders) {
+  void choose(MessageBatch& batch, std::size_t sender, std::size_t senders) {
     const auto targets = batch.to();
     for (std::size_t i = sender; i < targets.size(); i += senders) {
       NodeId to = any_node_(batch.drawn()[i]);
@@ -34,18 +34,18 @@ class Peers {
     for (std::size_t i = sender; i < targets.size(); i += senders) chosen_.clear(targets[i]);
   }
 
-  const Key& key() const { return key_; }
+  const RandomKey& key() const { return key_; }
 
  private:
-  std::uint32_t draw_again(const Batch& batch, std::size_t i, std::uint64_t attempt) const {
-    const Key key = batch.keyed(key_).with(attempt);
+  std::uint32_t draw_again(const MessageBatch& batch, std::size_t i, std::uint64_t attempt) const {
+    const RandomKey key = batch.key_for_batch(key_).with(attempt);
     const std::uint32_t index = batch.index(i);
-    return key.block(batch.from()[i], batch.life()[i], batch.round(), index / 4)[index % 4];
+    return key.block(batch.from()[i], batch.incarnation()[i], batch.round(), index / 4)[index % 4];
   }
 
-  Key key_;
+  RandomKey key_;
   UniformBelow any_node_;
-  Bits chosen_;  // the targets of the current sender so far
+  BitSet chosen_;  // the targets of the current sender so far
 };
 
 }  // namespace hearsay::engine

@@ -21,10 +21,10 @@ constexpr Version kFirstOfNode = 1'000'000'000;
 
 void Engine::publish(const Event& due) {
   if (due.number != 0) {
-    timers_.rang(due.what, kInitiator);
-    return tell_cluster(due.what, due.at, due.number);
+    timers_.rang(due.content, kInitiator);
+    return send_to_cluster(due.content, due.at, due.number);
   }
-  if (ledger_.opened() == kMaxVersions) return;
+  if (commit_counter_.count_opened() == kMaxVersions) return;
   publish_next(due.at);
   if (++published_ < scenario_.publish.versions)
     queue_.push({.at = due.at + scenario_.publish.interval, .kind = Event::Kind::publish});
@@ -32,13 +32,13 @@ void Engine::publish(const Event& due) {
 
 /// Outside clients may have taken numbers that the initiator must skip.
 void Engine::publish_next(Tick due) {
-  while (ledger_.find(++last_version_)) continue;
+  while (commit_counter_.find(++last_version_)) continue;
   observer_.published(last_version_);
   if (!writers_.empty()) return write_next(last_version_, due);
-  tell_cluster(open(last_version_, due), due, 0);
+  send_to_cluster(open(last_version_, due), due, 0);
 }
 
-void Engine::tell_cluster(Slot version, Tick due, Round number) {
+void Engine::send_to_cluster(VersionIndex version, Tick due, Round number) {
   tries_.begin(version, due, number);
   ActingNode initiator(*this, {.node = kInitiator, .at = due, .version = version, .round = number});
   initiator.gossip(version, scenario_.publish.fanout);
@@ -46,43 +46,44 @@ void Engine::tell_cluster(Slot version, Tick due, Round number) {
 }
 
 /// A message of the initiator failed, or nobody will answer it.
-void Engine::fail_try(Slot version) {
-  const std::optional<Event> next = tries_.fail(version, now_, ledger_.deadline(version));
+void Engine::fail_attempt(VersionIndex version) {
+  const std::optional<Event> next = tries_.fail(version, now_, commit_counter_.deadline(version));
   if (!next) return;
   timers_.set(version, kInitiator);
   next->at <= now_ ? publishing_.push_back(*next) : queue_.push(*next);
 }
 
-Slot Engine::open(Version version, Tick due, std::shared_ptr<const Write> write) {
-  const Slot slot = ledger_.open(version, due, std::move(write));
-  if (slot > 0 && ledger_.version(slot - 1) != version - 1) jumps_.push_back(slot);
-  network_.faults().unsettled();
-  network_.faults().opened(slot, version);
+VersionIndex Engine::open(Version version, Tick due, std::shared_ptr<const Write> write) {
+  const VersionIndex index = commit_counter_.open(version, due, std::move(write));
+  if (index > 0 && commit_counter_.version(index - 1) != version - 1) number_gaps_.push_back(index);
+  network_.faults().count_pending_hits();
+  network_.faults().on_version_opened(index, version);
   timers_.open();
   if (slack_) slack_->opened();
-  end_ = std::max(end_, ledger_.deadline(slot));
-  queue_.push({.at = ledger_.deadline(slot) + 1, .what = slot, .kind = Event::Kind::deadline});
-  tell({.at = now_, .kind = metrics::Event::Kind::publish, .version = version});
-  return slot;
+  end_ = std::max(end_, commit_counter_.deadline(index));
+  queue_.push({.at = commit_counter_.deadline(index) + 1, .content = index, .kind = Event::Kind::deadline});
+  emit({.at = now_, .kind = metrics::Event::Kind::publish, .version = version});
+  return index;
 }
 
 /// Room is kept for the versions that the scenario still publishes.
-bool Engine::has_room() const {
+bool Engine::has_space() const {
   const bool endless = scenario_.publish.versions == scenario::kEndless;
   const std::uint64_t to_come = endless ? 0 : scenario_.publish.versions - published_;
-  return ledger_.opened() + to_come < kMaxVersions && !ledger_.state().full();
+  return commit_counter_.count_opened() + to_come < kMaxVersions && !commit_counter_.state().full();
 }
 
-std::optional<Slot> Engine::open_foreign(Version version, Tick now, std::shared_ptr<const Write> write) {
-  if (!has_room()) return std::nullopt;
+std::optional<VersionIndex> Engine::open_foreign(Version version, Tick now,
+                                                 std::shared_ptr<const Write> write) {
+  if (!has_space()) return std::nullopt;
   now_ = now;
-  const Slot slot = open(version, now, std::move(write));
-  ledger_.foreign(slot);
-  return slot;
+  const VersionIndex index = open(version, now, std::move(write));
+  commit_counter_.foreign(index);
+  return index;
 }
 
 std::optional<Version> Engine::publish_now(Tick now) {
-  if (ledger_.opened() == kMaxVersions) return std::nullopt;
+  if (commit_counter_.count_opened() == kMaxVersions) return std::nullopt;
   control(now, [&](faults::NodeControl&) { publish_next(now); });
   return last_version_;
 }
@@ -95,14 +96,14 @@ std::vector<NodeId> Engine::writers_of(const scenario::Scenario& scenario) {
   if (scenario.publish.entries == 0) return {};
   const scenario::Fault nothing = {};
   const faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
-  return faults::Selection(scenario.publish.writers, context, "writers").nodes(0);
+  return faults::NodeSelection(scenario.publish.writers, context, "writers").nodes(0);
 }
 
 /// Draws a node to write the version. If this node cannot write now, the next one that can does it. If no
 /// node can, the version never enters.
 void Engine::write_next(Version version, Tick due) {
   const auto number = static_cast<std::uint32_t>(version);
-  const Block drawn = draws_of_writes_.block(number, 0, 0, 0);
+  const RandomBlock drawn = draws_of_writes_.block(number, 0, 0, 0);
   const std::size_t first = scaled(writers_.size(), drawn[0]);
   std::size_t tried = 0;
   const auto writer = [&] { return writers_[(first + tried) % writers_.size()]; };
@@ -118,21 +119,24 @@ void Engine::write_next(Version version, Tick due) {
   write(version, writer(), std::move(entries), due);
 }
 
-Slot Engine::write(Version version, NodeId node, std::vector<Entry> entries, Tick due) {
-  const Stamp last = ledger_.state().latest(node);
+VersionIndex Engine::write(Version version, NodeId node, std::vector<Entry> entries, Tick due) {
+  const Stamp last = commit_counter_.state().latest(node);
   const auto clock = static_cast<Tick>(nodes_.local_time(node, due));
   const Stamp stamp =
       clock > last.time ? Stamp{clock, 0, version} : Stamp{last.time, last.count + 1, version};
-  const Slot slot = open(version, due, std::make_shared<const Write>(Write{stamp, std::move(entries)}));
-  learn({slot, node, kInitiator, due});
-  return slot;
+  const VersionIndex index =
+      open(version, due, std::make_shared<const Write>(Write{stamp, std::move(entries)}));
+  learn({index, node, kInitiator, due});
+  return index;
 }
 
 std::optional<Version> Engine::write_outside(Tick now, NodeId node, Entry entry) {
-  if (!has_room()) return std::nullopt;
+  if (!has_space()) return std::nullopt;
   Version version = (Version{node} + 1) * kFirstOfNode + 1;
-  while (ledger_.find(version)) ++version;
-  control(now, [&](faults::NodeControl&) { ledger_.foreign(write(version, node, {std::move(entry)}, now)); });
+  while (commit_counter_.find(version)) ++version;
+  control(now, [&](faults::NodeControl&) {
+    commit_counter_.foreign(write(version, node, {std::move(entry)}, now));
+  });
   return version;
 }
 

@@ -11,26 +11,26 @@
 namespace hearsay::engine {
 
 bool Engine::start_repair() {
-  if (measured_ || !protocol_->repairs || now_ >= end_ || !done()) return false;
-  const faults::Layer& faults = network_.faults();
+  if (measured_ || !protocol_->repairs || now_ >= end_ || !is_done()) return false;
+  const faults::FaultLayer& faults = network_.faults();
   const auto blocks = [this](const scenario::Fault& fault) {
     return faults::still_cuts_off(fault, scenario_, end_);
   };
   if ((faults.may_kill() && faults.next_action() <= end_) || std::ranges::any_of(scenario_.faults, blocks))
     return false;
-  gap_ = ledger_.find_gap({});
+  gap_ = commit_counter_.find_gap({});
   if (!gap_) return false;
   events_ = nullptr;
-  ledger_.tell(nullptr);
-  metrics::Ledger copy = ledger_;
+  commit_counter_.set_event_sink(nullptr);
+  metrics::CommitCounter copy = commit_counter_;
   measured_ = close(copy, false);
   return true;
 }
 
 /// A node that restarts meanwhile may open a gap before the present one, so the search wraps around.
 void Engine::find_next_gap() {
-  gap_ = ledger_.find_gap(gap_.value());
-  if (!gap_) gap_ = ledger_.find_gap({});
+  gap_ = commit_counter_.find_gap(gap_.value());
+  if (!gap_) gap_ = commit_counter_.find_gap({});
 }
 
 /// A node that was down at the end of the measurement, and had no time to catch up, lowers no coverage.

@@ -15,32 +15,32 @@ namespace hearsay::engine {
 
 /// Counts the pending timers of each version, for each node and for the initiator. A version is not over
 /// while it has a timer.
-class Timers {
+class TimerCounts {
  public:
-  explicit Timers(NodeId nodes) : nodes_(nodes) {}
+  explicit TimerCounts(NodeId nodes) : nodes_(nodes) {}
 
   /// A version enters under the next index.
   void open() { versions_.push_back({.by_node = std::vector<std::uint8_t>(nodes_ + std::size_t{1})}); }
-  void close(Slot version) { versions_[version] = {}; }
+  void close(VersionIndex version) { versions_[version] = {}; }
 
-  void set(Slot version, NodeId node) {
+  void set(VersionIndex version, NodeId node) {
     HEARSAY_CHECK(++versions_[version].by_node[place(node)] != 0,
                   "a node has too many timers for one version");
     ++versions_[version].all;
   }
-  void rang(Slot version, NodeId node) {
+  void rang(VersionIndex version, NodeId node) {
     --versions_[version].by_node[place(node)];
     --versions_[version].all;
   }
 
   /// The node went down: its timers will not ring.
-  void drop(Slot version, NodeId node) {
+  void drop(VersionIndex version, NodeId node) {
     if (versions_[version].by_node.empty()) return;
     versions_[version].all -= versions_[version].by_node[node];
     versions_[version].by_node[node] = 0;
   }
 
-  bool any(Slot version) const { return versions_[version].all != 0; }
+  bool any(VersionIndex version) const { return versions_[version].all != 0; }
 
  private:
   struct OfVersion {
@@ -56,27 +56,27 @@ class Timers {
 
 /// The initiator's tries to send each version to the cluster. Like a real client, it tries again if nobody
 /// answers.
-class Tries {
+class PublishAttempts {
  public:
-  explicit Tries(const scenario::Scenario& scenario)
+  explicit PublishAttempts(const scenario::Scenario& scenario)
       : retry_(scenario.publish.retry),
         messages_(scenario.publish.fanout),
         interval_(scenario.gossip.has("interval") ? scenario.gossip.get<Duration>("interval") : kSecond) {}
 
   /// The initiator sends a version at `at`. This is try `number`, which counts from 0.
-  void begin(Slot version, Tick at, Round number) {
+  void begin(VersionIndex version, Tick at, Round number) {
     if (version >= last_.size()) last_.resize(version + 1);
     last_[version] = {.at = at, .failed = at, .number = number, .left = messages_};
   }
 
   /// Notes that a message of the last try, or its answer, failed at `at`. Returns the next try if all
   /// messages have now failed, retries are on, and the next try comes before `deadline`.
-  std::optional<Event> fail(Slot version, Tick at, Tick deadline) {
+  std::optional<Event> fail(VersionIndex version, Tick at, Tick deadline) {
     Try& last = last_[version];
     last.failed = std::max(last.failed, at);
     const Tick next = std::max(last.at + interval_, last.failed);
     if (--last.left != 0 || !retry_ || next >= deadline) return {};
-    return Event{.at = next, .what = version, .number = last.number + 1, .kind = Event::Kind::publish};
+    return Event{.at = next, .content = version, .number = last.number + 1, .kind = Event::Kind::publish};
   }
 
  private:

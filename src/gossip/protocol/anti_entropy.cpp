@@ -7,14 +7,16 @@ namespace {
 /// the first one lacks (pull), asks for those that it lacks itself (push), or both.
 class AntiEntropy final : public Protocol {
  public:
-  explicit AntiEntropy(const scenario::Gossip& gossip) : contacts_(contacts_of(gossip)) { repairs = true; }
+  explicit AntiEntropy(const scenario::GossipConfig& gossip) : contacts_(contacts_of(gossip)) {
+    repairs = true;
+  }
 
   void started(Node& me) override { contacts_.begin(me, kNoVersion); }
-  void timer(Node& me, Slot, Round round) override { contacts_.exchange(me, round); }
-  Payload hear(Node& me, NodeId, const Payload& said) override { return contacts_.compare(me, said); }
+  void timer(Node& me, VersionIndex, Round round) override { contacts_.exchange(me, round); }
+  Payload hear(Node& me, NodeId, const Payload& payload) override { return contacts_.compare(me, payload); }
 
  private:
-  Contacts contacts_;
+  ContactPolicy contacts_;
 };
 
 }  // namespace

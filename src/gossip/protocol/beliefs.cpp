@@ -23,15 +23,15 @@ class Dice {
   }
 
  private:
-  Key key_;
+  RandomKey key_;
   std::uint32_t thrown_ = 0;
 };
 
 /// All peers of a node. In a large cluster, an evenly spaced sample that begins `offset` nodes further on.
 std::vector<NodeId> sample_of_peers(const Node& me, NodeId offset) {
-  constexpr std::uint64_t kMostPeers = 64;
+  constexpr std::uint64_t kMaxPeers = 64;
   const std::uint64_t peers = me.nodes() - 1;
-  const std::uint64_t count = std::min(peers, kMostPeers);
+  const std::uint64_t count = std::min(peers, kMaxPeers);
   std::vector<NodeId> sample;
   sample.reserve(count);
   for (std::uint64_t i = 0; i < count; ++i)
@@ -41,7 +41,7 @@ std::vector<NodeId> sample_of_peers(const Node& me, NodeId offset) {
 
 }  // namespace
 
-Beliefs::Beliefs(const scenario::Gossip& gossip)
+Beliefs::Beliefs(const scenario::GossipConfig& gossip)
     : probe_(gossip.get<Duration>("probe")),
       suspicion_(static_cast<double>(gossip.get<std::uint64_t>("suspicion"))),
       to_dead_(gossip.get<Duration>("to_dead")) {}
@@ -54,7 +54,7 @@ const Beliefs::Delays& Beliefs::delays(Node& me, Tick begin) {
   if (known.begin == begin) return known;
   const std::vector<NodeId> sample = sample_of_peers(me, 0);
   const auto heard = std::ranges::count_if(sample, [&](NodeId peer) {
-    const Silence silence = me.silence(peer);
+    const PeerOutage silence = me.silence(peer);
     return begin < silence.begin || begin >= silence.end;
   });
   const double peers = me.nodes() - 1;
@@ -69,7 +69,7 @@ const Beliefs::Delays& Beliefs::delays(Node& me, Tick begin) {
 }
 
 Beliefs::State Beliefs::of(Node& me, NodeId peer) {
-  const Silence silence = me.silence(peer);
+  const PeerOutage silence = me.silence(peer);
   if (silence.begin == kNever || silence.end <= merged_) return State::alive;
   const Delays& after = delays(me, silence.begin);
   const Duration passed = me.now() - silence.begin;
@@ -82,15 +82,15 @@ Beliefs::State Beliefs::of(Node& me, NodeId peer) {
 // off from a large cluster cheap.
 std::vector<NodeId> Beliefs::pick(Node& me, std::uint64_t count, State worst) {
   constexpr std::uint64_t kDrawsForEach = 100;
-  std::vector<NodeId> picked;
+  std::vector<NodeId> mask;
   Dice dice(me);
   std::uint64_t draws = std::min(std::uint64_t{3} * me.nodes(), kDrawsForEach * count);
-  for (; draws > 0 && picked.size() < count; --draws) {
+  for (; draws > 0 && mask.size() < count; --draws) {
     const NodeId peer = dice.below(me.nodes());
-    if (peer != me.id() && std::ranges::find(picked, peer) == picked.end() && of(me, peer) <= worst)
-      picked.push_back(peer);
+    if (peer != me.id() && std::ranges::find(mask, peer) == mask.end() && of(me, peer) <= worst)
+      mask.push_back(peer);
   }
-  return picked;
+  return mask;
 }
 
 std::vector<NodeId> Beliefs::pick_dead(Node& me) {

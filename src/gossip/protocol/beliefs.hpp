@@ -18,7 +18,7 @@ class Beliefs {
   enum class State { alive, suspect, dead, long_dead };
 
   /// Reads the parameters `probe`, `suspicion` and `to_dead`.
-  explicit Beliefs(const scenario::Gossip& gossip);
+  explicit Beliefs(const scenario::GossipConfig& gossip);
 
   State of(Node& me, NodeId peer);
 

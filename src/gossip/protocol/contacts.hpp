@@ -28,7 +28,7 @@ inline const Parameter kRetransmit =
 inline const Parameter kExchangeInterval = Parameter::duration(
     "exchange", "30s", {0}, "time between comparisons with a random node, longer above 32 nodes; 0s: never");
 
-struct Contacts {
+struct ContactPolicy {
   std::uint64_t fanout = 1;
   Duration interval = kSecond;
   bool aligned = false;
@@ -36,10 +36,10 @@ struct Contacts {
   bool pull = true;
 
   /// `begin` sets the timer of the first round, and `go_on` that of the round after `round`.
-  void begin(Node& me, Slot version, Round first = 1) const {
+  void begin(Node& me, VersionIndex version, Round first = 1) const {
     me.after(me.until_round(interval, aligned), version, first);
   }
-  void go_on(Node& me, Slot version, Round round) const { me.after(interval, version, round + 1); }
+  void go_on(Node& me, VersionIndex version, Round round) const { me.after(interval, version, round + 1); }
 
   /// A round of an exchange: the node says which versions it holds.
   void exchange(Node& me, Round round) const {
@@ -48,26 +48,26 @@ struct Contacts {
   }
 
   /// Answers an exchange: tells the versions that the peer lacks, and asks for the versions that `me` lacks.
-  Payload compare(Node& me, const Payload& said) const {
-    if (!said.tells.empty() || !said.wants.empty()) return {};
+  Payload compare(Node& me, const Payload& payload) const {
+    if (!payload.carries.empty() || !payload.wants.empty()) return {};
     const Versions held = me.held();
     Payload answer;
-    if (pull) answer.tells = held - said.holds;
-    if (push) answer.wants = said.holds - held;
+    if (pull) answer.carries = held - payload.holds;
+    if (push) answer.wants = payload.holds - held;
     return answer;
   }
 };
 
 /// Reads the parameters `fanout`, `interval` and `timing`.
-inline Contacts rounds_of(const scenario::Gossip& gossip) {
+inline ContactPolicy rounds_of(const scenario::GossipConfig& gossip) {
   return {.fanout = gossip.get<std::uint64_t>("fanout"),
           .interval = gossip.get<Duration>("interval"),
           .aligned = gossip.is("timing", "aligned")};
 }
 
 /// Reads these three parameters and `direction`.
-inline Contacts contacts_of(const scenario::Gossip& gossip) {
-  Contacts contacts = rounds_of(gossip);
+inline ContactPolicy contacts_of(const scenario::GossipConfig& gossip) {
+  ContactPolicy contacts = rounds_of(gossip);
   contacts.push = !gossip.is("direction", "pull");
   contacts.pull = !gossip.is("direction", "push");
   return contacts;

@@ -26,7 +26,7 @@ constexpr Duration kDataRetry = 200 * kMillisecond;
 
 class Memberlist final : public Protocol {
  public:
-  explicit Memberlist(const scenario::Gossip& gossip)
+  explicit Memberlist(const scenario::GossipConfig& gossip)
       : rounds_(rounds_of(gossip)),
         pings_(gossip.is("carrier", "pings")),
         retransmit_(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("retransmit"))),
@@ -47,7 +47,7 @@ class Memberlist final : public Protocol {
     Member& member = members_[me.id()];
     const bool joins = member.timers != 0;
     member = {.timers = member.timers};
-    me.held().for_each([&](Slot version) { witness(me, times_[version]); });
+    me.held().for_each([&](VersionIndex version) { witness(me, times_[version]); });
     set(me, Timer::reconnect, 1 + static_cast<Duration>(me.random(kReconnectInterval)));
     if (exchange_ != 0) set(me, Timer::exchange, me.until_round(exchange_interval(me), rounds_.aligned));
     if (pings_) set(me, Timer::gossip, me.until_round(rounds_.interval, rounds_.aligned));
@@ -55,13 +55,13 @@ class Memberlist final : public Protocol {
   }
 
   /// The first node that learns a version gives it a Lamport time.
-  void learned(Node& me, Slot version) override {
+  void learned(Node& me, VersionIndex version) override {
     Member& member = members_[me.id()];
     if (version >= times_.size()) times_.resize(version + 1);
     if (times_[version] == 0) times_[version] = member.clock;
     witness(me, times_[version]);
     if (member.merged_at == me.now() && member.merged.has(version)) return;
-    if (room(0) == 0 || me.nodes() == 1) return;
+    if (space(0) == 0 || me.nodes() == 1) return;
     member.queue.add(version);
     if (pings_) return;
     if (!std::exchange(member.gossips, true))
@@ -69,7 +69,7 @@ class Memberlist final : public Protocol {
     if (!std::exchange(member.probes, true)) set(me, Timer::probe, me.until_round(probe_, rounds_.aligned));
   }
 
-  void timer(Node& me, Slot, Round round) override {
+  void timer(Node& me, VersionIndex, Round round) override {
     switch (static_cast<Timer>(round % kKinds)) {
       case Timer::gossip:
         return gossip(me);
@@ -92,7 +92,7 @@ class Memberlist final : public Protocol {
       hear_segment(me, from, said);
       return {};
     }
-    refuse_old(me, said.tells);
+    refuse_old(me, said.carries);
     if (said.tag == kPing) send_packet(me, from, kAckBytes);
     return {};
   }
@@ -140,13 +140,13 @@ class Memberlist final : public Protocol {
     clock = std::max(clock, time + 1);
   }
 
-  bool is_old(const Node& me, Slot version) const {
+  bool is_old(const Node& me, VersionIndex version) const {
     const bool has_time = version < times_.size() && times_[version] != 0;
     return has_time && times_[version] + buffer_ < members_[me.id()].clock;
   }
 
-  void refuse_old(Node& me, const Versions& told) const {
-    told.for_each([&](Slot version) {
+  void refuse_old(Node& me, const Versions& carried) const {
+    carried.for_each([&](VersionIndex version) {
       if (is_old(me, version)) me.refuse(version);
     });
   }
@@ -154,15 +154,15 @@ class Memberlist final : public Protocol {
   // ---- Packets of UDP.
 
   /// How many versions fit into a packet beside a message of `used` bytes.
-  std::uint64_t room(std::uint64_t used) const {
+  std::uint64_t space(std::uint64_t used) const {
     return (packet_ - std::min(packet_, kPacketHeader + used)) / event_bytes_;
   }
 
   /// The digits are log10(nodes + 1), rounded up. Serf counts dead nodes, too.
   void send_packet(Node& me, NodeId to, std::uint64_t used, std::uint32_t tag = 0) {
-    Versions news = members_[me.id()].queue.pack(room(used), retransmit_ * digits_of(me.nodes()));
+    Versions news = members_[me.id()].queue.pack(space(used), retransmit_ * digits_of(me.nodes()));
     if (!news.empty() || tag == kPing)
-      me.send(to, {.tells = std::move(news), .transport = Transport::udp, .tag = tag});
+      me.send(to, {.carries = std::move(news), .transport = Transport::udp, .tag = tag});
   }
 
   void gossip(Node& me) {
@@ -201,8 +201,8 @@ class Memberlist final : public Protocol {
     const bool has_state = segment.step >= Step::push;
     if (segment.step == Step::syn_ack || segment.step == Step::push) segment.payload.holds = me.held();
     if (has_state)
-      (me.held() - held_by_peer).for_each([&](Slot version) {
-        if (!is_old(me, version)) segment.payload.tells.add(version);
+      (me.held() - held_by_peer).for_each([&](VersionIndex version) {
+        if (!is_old(me, version)) segment.payload.carries.add(version);
       });
     segment.clock = member.clock;
     segment.retry = has_state ? kDataRetry : kHandshakeRetry;
@@ -224,31 +224,31 @@ class Memberlist final : public Protocol {
 
   /// The receiver takes the segment from its sender. That stands for an acknowledgement. A lost one would
   /// only cause a copy, which changes nothing.
-  void hear_segment(Node& me, NodeId from, const Payload& said) {
+  void hear_segment(Node& me, NodeId from, const Payload& payload) {
     std::vector<Segment>& segments = members_[from].segments;
     const auto found =
-        std::ranges::find(segments, said.tag, [](const Segment& each) { return each.payload.tag; });
+        std::ranges::find(segments, payload.tag, [](const Segment& each) { return each.payload.tag; });
     if (found == segments.end() || found->until < me.now())
-      return said.tells.for_each([&](Slot version) { me.refuse(version); });
+      return payload.carries.for_each([&](VersionIndex version) { me.refuse(version); });
     const Segment segment = std::move(*found);
     segments.erase(found);
     if (segment.step == Step::syn) return send_segment(me, {Step::syn_ack, from, segment.until});
     if (segment.step == Step::syn_ack)  // the connection stands, and the timeout begins again
-      return send_segment(me, {Step::push, from, me.now() + timeout_}, said.holds);
-    if (segment.step == Step::push) send_segment(me, {Step::pull, from, segment.until}, said.holds);
-    merge(me, said.tells, segment.clock);
+      return send_segment(me, {Step::push, from, me.now() + timeout_}, payload.holds);
+    if (segment.step == Step::push) send_segment(me, {Step::pull, from, segment.until}, payload.holds);
+    merge(me, payload.carries, segment.clock);
     beliefs_.met(me, from);
   }
 
   /// MergeRemoteState: the peer's clock comes first, so it can make versions too old.
-  void merge(Node& me, const Versions& told, std::uint64_t clock) {
+  void merge(Node& me, const Versions& carried, std::uint64_t clock) {
     witness(me, clock - 1);
-    refuse_old(me, told);
+    refuse_old(me, carried);
     Member& member = members_[me.id()];
-    member.merged = std::exchange(member.merged_at, me.now()) == me.now() ? member.merged | told : told;
+    member.merged = std::exchange(member.merged_at, me.now()) == me.now() ? member.merged | carried : carried;
   }
 
-  Contacts rounds_;
+  ContactPolicy rounds_;
   bool pings_;
   std::uint32_t retransmit_;
   std::uint64_t event_bytes_;

@@ -17,7 +17,7 @@ const std::vector<Kind>& protocols() {
   return table;
 }
 
-std::unique_ptr<Protocol> make_protocol(const scenario::Gossip& gossip) {
+std::unique_ptr<Protocol> make_protocol(const scenario::GossipConfig& gossip) {
   for (const Kind& kind : protocols())
     if (kind.declaration.name == gossip.protocol) return kind.make(gossip);
   HEARSAY_CHECK(false, "no such protocol: " + gossip.protocol);

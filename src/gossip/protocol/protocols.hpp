@@ -22,7 +22,7 @@ struct Kind {
   bool delivers = false;
 
   std::string_view source;  ///< the publication, or the program, that it comes from
-  std::unique_ptr<Protocol> (*make)(const scenario::Gossip& gossip);
+  std::unique_ptr<Protocol> (*make)(const scenario::GossipConfig& gossip);
 };
 
 const std::vector<Kind>& protocols();
@@ -31,11 +31,11 @@ const std::vector<Kind>& protocols();
 const std::vector<Preset>& presets();
 
 /// Makes the protocol that a scenario names.
-std::unique_ptr<Protocol> make_protocol(const scenario::Gossip& gossip);
+std::unique_ptr<Protocol> make_protocol(const scenario::GossipConfig& gossip);
 
 /// Makes a protocol of class P.
 template <typename P>
-std::unique_ptr<Protocol> make(const scenario::Gossip& gossip) {
+std::unique_ptr<Protocol> make(const scenario::GossipConfig& gossip) {
   auto protocol = std::make_unique<P>(gossip);
   protocol->uses_answers = !std::is_same_v<decltype(&P::hear), decltype(&Protocol::hear)> ||
                            !std::is_same_v<decltype(&P::answered), decltype(&Protocol::answered)>;

@@ -6,17 +6,17 @@ namespace {
 /// Sends each version in a fixed number of rounds, whatever others know.
 class Push final : public Protocol {
  public:
-  explicit Push(const scenario::Gossip& gossip)
+  explicit Push(const scenario::GossipConfig& gossip)
       : fanout_(gossip.get<std::uint64_t>("fanout")),
         rounds_(gossip.get<std::uint64_t>("rounds")),
         interval_(gossip.get<Duration>("interval")),
         first_(gossip.is("first", "at-once") ? 0 : interval_) {}
 
-  void learned(Node& me, Slot version) override {
+  void learned(Node& me, VersionIndex version) override {
     if (rounds_ > 0) me.after(first_, version, 1);
   }
 
-  void timer(Node& me, Slot version, Round round) override {
+  void timer(Node& me, VersionIndex version, Round round) override {
     me.gossip(version, fanout_);
     if (round < rounds_) me.after(interval_, version, round + 1);
   }

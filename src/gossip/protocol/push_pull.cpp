@@ -7,7 +7,7 @@ namespace {
 /// to get the versions that no push delivered.
 class PushPull final : public Protocol {
  public:
-  explicit PushPull(const scenario::Gossip& gossip)
+  explicit PushPull(const scenario::GossipConfig& gossip)
       : fanout_(gossip.get<std::uint64_t>("fanout")),
         rounds_(gossip.get<std::uint64_t>("rounds")),
         interval_(gossip.get<Duration>("interval")),
@@ -17,23 +17,23 @@ class PushPull final : public Protocol {
 
   void started(Node& me) override { exchanges_.begin(me, kNoVersion); }
 
-  void learned(Node& me, Slot version) override {
+  void learned(Node& me, VersionIndex version) override {
     if (rounds_ > 0) me.after(interval_, version, 1);
   }
 
-  void timer(Node& me, Slot version, Round round) override {
+  void timer(Node& me, VersionIndex version, Round round) override {
     if (version == kNoVersion) return exchanges_.exchange(me, round);
     me.gossip(version, fanout_);
     if (round < rounds_) me.after(interval_, version, round + 1);
   }
 
-  Payload hear(Node& me, NodeId, const Payload& said) override { return exchanges_.compare(me, said); }
+  Payload hear(Node& me, NodeId, const Payload& payload) override { return exchanges_.compare(me, payload); }
 
  private:
   std::uint64_t fanout_;
   std::uint64_t rounds_;
   Duration interval_;
-  Contacts exchanges_;
+  ContactPolicy exchanges_;
 };
 
 }  // namespace

@@ -12,7 +12,7 @@ constexpr std::uint32_t kRound = 4;    // note / kRound is 1 + the number of use
 /// versions that interest them (pull), or both.
 class Rumor final : public Protocol {
  public:
-  explicit Rumor(const scenario::Gossip& gossip)
+  explicit Rumor(const scenario::GossipConfig& gossip)
       : contacts_(contacts_of(gossip)),
         blind_(gossip.is("interest", "blind")),
         coin_(gossip.is("stop", "coin")),
@@ -22,12 +22,12 @@ class Rumor final : public Protocol {
     if (contacts_.pull) contacts_.begin(me, kNoVersion);
   }
 
-  void learned(Node& me, Slot version) override {
+  void learned(Node& me, VersionIndex version) override {
     me.note(version) = kRound;
     contacts_.begin(me, version);
   }
 
-  void timer(Node& me, Slot version, Round round) override {
+  void timer(Node& me, VersionIndex version, Round round) override {
     if (version == kNoVersion) {
       me.gossip(Payload{}, contacts_.fanout);
     } else {
@@ -39,15 +39,15 @@ class Rumor final : public Protocol {
 
   /// The versions go as a message, not as the answer. Only a message is answered, and the answer tells
   /// whether they were needed.
-  Payload hear(Node& me, NodeId from, const Payload& said) override {
-    if (!contacts_.pull || !said.tells.empty()) return {};
+  Payload hear(Node& me, NodeId from, const Payload& payload) override {
+    if (!contacts_.pull || !payload.carries.empty()) return {};
     const Versions interesting = me.noted();
-    if (!interesting.empty()) me.send(from, {.tells = interesting});
+    if (!interesting.empty()) me.send(from, {.carries = interesting});
     return {};
   }
 
-  void answered(Node& me, NodeId, const Payload& said, const Payload& answer) override {
-    said.tells.for_each([&](Slot version) {
+  void answered(Node& me, NodeId, const Payload& payload, const Payload& answer) override {
+    payload.carries.for_each([&](VersionIndex version) {
       std::uint32_t& note = me.note(version);
       if (note != 0) note |= answer.holds.has(version) ? kUseless : kUseful;
     });
@@ -55,7 +55,7 @@ class Rumor final : public Protocol {
 
  private:
   /// Call this after a round. A round in which nobody needed the version counts against the version.
-  bool stays_interested(Node& me, Slot version) const {
+  bool stays_interested(Node& me, VersionIndex version) const {
     std::uint32_t& note = me.note(version);
     const std::uint32_t told = blind_ ? kUseless : note % kRound;
     note -= note % kRound;
@@ -68,7 +68,7 @@ class Rumor final : public Protocol {
     return note != 0;
   }
 
-  Contacts contacts_;
+  ContactPolicy contacts_;
   bool blind_;
   bool coin_;
   std::uint64_t k_;

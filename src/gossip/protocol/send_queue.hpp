@@ -15,12 +15,12 @@ class SendQueue {
  public:
   bool empty() const { return heap_.empty(); }
 
-  void add(Slot version) { push({.sends = 0, .number = ++added_, .version = version}); }
+  void add(VersionIndex version) { push({.sends = 0, .number = ++added_, .version = version}); }
 
-  /// Takes up to `room` versions for one packet. A version leaves the queue with its send number `most`.
-  Versions pack(std::uint64_t room, std::uint32_t most) {
+  /// Takes up to `space` versions for one packet. A version leaves the queue with its send number `max`.
+  Versions pack(std::uint64_t space, std::uint32_t max) {
     std::vector<Waiting> taken;
-    for (; taken.size() < room && !heap_.empty(); heap_.pop_back()) {
+    for (; taken.size() < space && !heap_.empty(); heap_.pop_back()) {
       std::ranges::pop_heap(heap_, goes_later);
       taken.push_back(heap_.back());
     }
@@ -28,7 +28,7 @@ class SendQueue {
     Versions packed;
     for (Waiting each : taken) {
       packed.add(each.version);
-      if (++each.sends < most) push(each);
+      if (++each.sends < max) push(each);
     }
     return packed;
   }
@@ -37,7 +37,7 @@ class SendQueue {
   struct Waiting {
     std::uint32_t sends;
     std::uint32_t number;
-    Slot version;
+    VersionIndex version;
   };
 
   static bool goes_later(const Waiting& a, const Waiting& b) {

@@ -15,7 +15,7 @@ constexpr Round kExchange = Round{1} << 31;  // rounds from this one on are exch
 /// says whether a round is scheduled.
 class Swim final : public Protocol {
  public:
-  explicit Swim(const scenario::Gossip& gossip)
+  explicit Swim(const scenario::GossipConfig& gossip)
       : rounds_(rounds_of(gossip)),
         pings_(gossip.is("carrier", "pings")),
         retransmit_(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("retransmit"))),
@@ -28,40 +28,40 @@ class Swim final : public Protocol {
     if (pings_) rounds_.begin(me, kNoVersion);
   }
 
-  void learned(Node& me, Slot version) override {
+  void learned(Node& me, VersionIndex version) override {
     me.note(version) = retransmit_ * digits_of(me.nodes());  // the digits are log10(nodes + 1), rounded up
     if (!pings_ && std::exchange(me.note(kNoVersion), 1U) == 0) rounds_.begin(me, version);
   }
 
-  void timer(Node& me, Slot first, Round round) override {
+  void timer(Node& me, VersionIndex first, Round round) override {
     if (round >= kExchange) return exchanges(me).exchange(me, round);
     std::map<std::uint32_t, Versions> news;  // by the number of nodes to which they go
-    const auto most = static_cast<std::uint32_t>(rounds_.fanout);
-    if (pings_) news[most] = {};
-    me.noted().for_each([&](Slot version) {
-      const std::uint32_t nodes = std::min(me.note(version), most);
-      if (nodes > 0) news[pings_ ? most : nodes].add(version);
+    const auto max = static_cast<std::uint32_t>(rounds_.fanout);
+    if (pings_) news[max] = {};
+    me.noted().for_each([&](VersionIndex version) {
+      const std::uint32_t nodes = std::min(me.note(version), max);
+      if (nodes > 0) news[pings_ ? max : nodes].add(version);
       me.note(version) -= nodes;
     });
     me.note(kNoVersion) = news.empty() ? 0 : 1;
     if (news.empty()) return;
-    for (const auto& [nodes, versions] : news) me.gossip({.tells = versions}, nodes);
+    for (const auto& [nodes, versions] : news) me.gossip({.carries = versions}, nodes);
     rounds_.go_on(me, first, round);
   }
 
-  Payload hear(Node& me, NodeId, const Payload& said) override {
-    if (!pings_ || !said.holds.empty()) return exchanges(me).compare(me, said);
-    return {.tells = me.noted()};
+  Payload hear(Node& me, NodeId, const Payload& payload) override {
+    if (!pings_ || !payload.holds.empty()) return exchanges(me).compare(me, payload);
+    return {.carries = me.noted()};
   }
 
  private:
   /// The interval of exchanges is twice as long from 33 nodes on, three times from 65 on, and so on.
-  Contacts exchanges(const Node& me) const {
+  ContactPolicy exchanges(const Node& me) const {
     if (exchange_ == 0) return {.interval = kLongest, .aligned = true};
     return {.interval = exchange_ * (1 + std::bit_width((me.nodes() - 1) / 32)), .aligned = rounds_.aligned};
   }
 
-  Contacts rounds_;
+  ContactPolicy rounds_;
   bool pings_;
   std::uint32_t retransmit_;
   Duration exchange_;

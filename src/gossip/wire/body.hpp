@@ -24,14 +24,16 @@
 namespace hearsay::wire {
 
 /// What the index of a version stands for.
-struct Contents {
+struct VersionContents {
   Version version;
   const Write* write = nullptr;  ///< null: it carries nothing
-  Slot in_a_row = 1;  ///< at least this many indexes, from this one on, stand for consecutive versions
+  VersionIndex in_a_row =
+      1;  ///< at least this many indexes, from this one on, stand for consecutive versions
 };
 
 /// Returns `payload` as the body of a message.
-std::string body_of(const protocol::Payload& payload, const std::function<Contents(Slot)>& contents_of);
+std::string body_of(const protocol::Payload& payload,
+                    const std::function<VersionContents(VersionIndex)>& contents_of);
 
 /// Versions from `first` to `last`.
 struct Range {
@@ -42,7 +44,7 @@ struct Range {
 
 /// What a body says.
 struct Body {
-  std::vector<Range> tells = {};
+  std::vector<Range> carries = {};
   std::vector<Range> holds = {};
   std::vector<Range> wants = {};
   std::vector<Write> writes = {};  ///< also told: versions that carry entries, by the names in their stamps
@@ -52,8 +54,8 @@ struct Body {
 };
 
 /// Limits on a key and on a value, in bytes.
-inline constexpr std::size_t kMostKey = 256;
-inline constexpr std::size_t kMostValue = std::size_t{1} << 16;
+inline constexpr std::size_t kMaxKey = 256;
+inline constexpr std::size_t kMaxValue = std::size_t{1} << 16;
 
 /// How many versions one message of an external client may tell.
 inline constexpr Version kMaxNewVersions = 10'000;

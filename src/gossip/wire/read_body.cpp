@@ -52,11 +52,11 @@ std::optional<Write> write_of(const json& value) {
   if (!is_version(version) || !is_stamp || !entries.is_object() || entries.empty()) return {};
   Write write = {.stamp = {time, count, version}};
   for (const auto& [key, text] : entries.items()) {
-    if (key.empty() || key.size() > kMostKey || (!text.is_null() && !text.is_string())) return {};
+    if (key.empty() || key.size() > kMaxKey || (!text.is_null() && !text.is_string())) return {};
     write.entries.push_back({.key = key});
     if (text.is_null()) continue;
     write.entries.back().value = text.get<std::string>();
-    if (write.entries.back().value->size() > kMostValue) return {};
+    if (write.entries.back().value->size() > kMaxValue) return {};
   }
   return write;
 }
@@ -81,14 +81,14 @@ bool read(const json& object, const char* key, std::vector<Range>& into, std::ve
 }  // namespace
 
 std::optional<Body> read_body(std::string_view body) {
-  if (const auto version = version_of(body)) return Body{.tells = {{*version, *version}}, .only = version};
+  if (const auto version = version_of(body)) return Body{.carries = {{*version, *version}}, .only = version};
   const json object = json::parse(body, nullptr, false);
   if (!object.is_object()) return std::nullopt;
   Body said;
   std::size_t known = 0;
   for (const auto& [key, into] :
-       {std::pair("tells", &said.tells), {"holds", &said.holds}, {"wants", &said.wants}}) {
-    if (!read(object, key, *into, into == &said.tells ? &said.writes : nullptr)) return std::nullopt;
+       {std::pair("tells", &said.carries), {"holds", &said.holds}, {"wants", &said.wants}}) {
+    if (!read(object, key, *into, into == &said.carries ? &said.writes : nullptr)) return std::nullopt;
     known += object.count(key);
   }
   return known == object.size() ? std::optional(std::move(said)) : std::nullopt;

@@ -10,21 +10,22 @@
 namespace hearsay::wire {
 namespace {
 
-using ContentsOf = std::function<Contents(Slot)>;
+using ContentsOf = std::function<VersionContents(VersionIndex)>;
 
 /// Returns the versions in ascending order, with consecutive ones joined in one item. If they are `told`, a
 /// version that carries something stays alone.
-std::vector<Contents> rows_of(const Versions& versions, bool told, const ContentsOf& contents_of) {
-  std::vector<Contents> rows;
+std::vector<VersionContents> rows_of(const Versions& versions, bool told, const ContentsOf& contents_of) {
+  std::vector<VersionContents> rows;
   rows.reserve(versions.ranges().size());
   for (const Versions::Range& range : versions.ranges()) {
-    for (Slot slot = range.begin; slot < range.end; slot += rows.back().in_a_row) {
-      const Contents first = contents_of(slot);
-      rows.push_back(told ? Contents{first.version, first.write, 1}
-                          : Contents{first.version, nullptr, std::min(first.in_a_row, range.end - slot)});
+    for (VersionIndex index = range.begin; index < range.end; index += rows.back().in_a_row) {
+      const VersionContents first = contents_of(index);
+      rows.push_back(
+          told ? VersionContents{first.version, first.write, 1}
+               : VersionContents{first.version, nullptr, std::min(first.in_a_row, range.end - index)});
     }
   }
-  std::ranges::sort(rows, {}, &Contents::version);
+  std::ranges::sort(rows, {}, &VersionContents::version);
   std::size_t last = 0;
   for (std::size_t i = 1; i < rows.size(); ++i) {
     const bool follows = rows[i].version - rows[last].in_a_row == rows[last].version;
@@ -37,7 +38,7 @@ std::vector<Contents> rows_of(const Versions& versions, bool told, const Content
   return rows;
 }
 
-std::string object_of(const Contents& told) {
+std::string object_of(const VersionContents& told) {
   std::string entries;
   for (const auto& [key, value] : told.write->entries)
     entries += fmt::format("{}{}:{}", entries.empty() ? "" : ",", nlohmann::json(key).dump(),
@@ -48,12 +49,12 @@ std::string object_of(const Contents& told) {
 }
 
 /// Writes three versions in a row, or more, as a range.
-void write(std::string& body, std::string_view key, const std::vector<Contents>& rows) {
+void write(std::string& body, std::string_view key, const std::vector<VersionContents>& rows) {
   if (rows.empty()) return;
   body += body.size() > 1 ? ",\"" : "\"";
   body += key;
   body += "\":[";
-  for (const Contents& row : rows) {
+  for (const VersionContents& row : rows) {
     const Version last = row.version + (row.in_a_row - 1);
     if (row.write != nullptr)
       body += object_of(row);
@@ -71,7 +72,7 @@ void write(std::string& body, std::string_view key, const std::vector<Contents>&
 }  // namespace
 
 std::string body_of(const protocol::Payload& payload, const ContentsOf& contents_of) {
-  const std::vector<Contents> told = rows_of(payload.tells, true, contents_of);
+  const std::vector<VersionContents> told = rows_of(payload.carries, true, contents_of);
   const bool tells_one = told.size() == 1 && told.front().in_a_row == 1 && told.front().write == nullptr;
   if (tells_one && payload.holds.empty() && payload.wants.empty())
     return std::to_string(told.front().version);

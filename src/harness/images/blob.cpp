@@ -83,8 +83,7 @@ Stream decompressed(Stream packed) {
     has_more =
         has_more && reader->check(archive_read_data_block(reader->handle.get(), &block, &size, &offset));
     all += static_cast<std::int64_t>(size);
-    if (all > kMostBytes)
-      throw CannotRun(fmt::format("it is too large: it may have {} GiB", kMostBytes >> 30));
+    if (all > kMaxBytes) throw CannotRun(fmt::format("it is too large: it may have {} GiB", kMaxBytes >> 30));
     return has_more ? std::string_view(static_cast<const char*>(block), size) : std::string_view();
   };
 }

@@ -15,8 +15,8 @@ struct archive_entry;
 namespace hearsay::images {
 
 /// An image may unpack to so many bytes, and have so many entries.
-inline constexpr std::int64_t kMostBytes = std::int64_t{10} << 30;
-inline constexpr std::int64_t kMostEntries = 1'000'000;
+inline constexpr std::int64_t kMaxBytes = std::int64_t{10} << 30;
+inline constexpr std::int64_t kMaxEntries = 1'000'000;
 
 /// A part of a file.
 struct Blob {

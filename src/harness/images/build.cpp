@@ -23,9 +23,9 @@ namespace {
 namespace fs = std::filesystem;
 
 std::string end_of_output(std::string_view output) {
-  constexpr std::size_t kMostBytes = 2'000;
-  if (output.size() > kMostBytes) {
-    output.remove_prefix(output.size() - kMostBytes);
+  constexpr std::size_t kMaxBytes = 2'000;
+  if (output.size() > kMaxBytes) {
+    output.remove_prefix(output.size() - kMaxBytes);
     output.remove_prefix(output.find('\n') + 1);
   }
   return printable(trimmed(output), "\n\t");

@@ -138,9 +138,9 @@ bool is_cached(const std::string& id) {
   return in_use.contains(id);
 }
 
-std::string add_to_cache(const Source& source) {
+std::string add_to_cache(const ImageSource& source) {
   const Scratch scratch;
-  const Packed packed = source.fetch(scratch.path());
+  const PackedImage packed = source.fetch(scratch.path());
   const std::string id = digest_of(packed.config);
   if (is_cached(id)) return id;
   const auto config = nlohmann::json::parse(packed.config);
@@ -180,7 +180,7 @@ std::string cached_with_stamp(const std::string& stamp) {
 
 void pin(const std::string& id) { std::ofstream(folder_of_image(id) / kPinned).flush(); }
 
-void tidy_cache(std::uint64_t most_bytes) {
+void tidy_cache(std::uint64_t max_bytes) {
   constexpr std::chrono::hours kToUnpack(1);  // Release 0.7 locks no folder.
   std::set<fs::path> named;
   std::multimap<fs::file_time_type, std::pair<fs::path, std::uint64_t>> by_age;
@@ -197,7 +197,7 @@ void tidy_cache(std::uint64_t most_bytes) {
       host::remove_tree(each);
   }
   for (const auto& [made, image] : by_age) {
-    if (bytes <= most_bytes || named.contains(image.first)) continue;
+    if (bytes <= max_bytes || named.contains(image.first)) continue;
     if (const host::Descriptor lock = locked(image.first, LOCK_EX | LOCK_NB);
         lock && !is_pinned(image.first)) {
       host::remove_tree(image.first);

@@ -18,7 +18,7 @@ bool is_cached(const std::string& id);
 
 /// Returns the id. The image appears in the cache at once, and only if all its layers have their digests. It
 /// replaces a damaged copy.
-std::string add_to_cache(const Source& source);
+std::string add_to_cache(const ImageSource& source);
 
 /// What a name gave last. That holds while its source has the same stamp.
 struct CachedName {
@@ -36,6 +36,6 @@ void pin(const std::string& id);
 
 /// Drops half-unpacked folders. Beyond this size, it also drops the oldest images that no name gives any
 /// more.
-void tidy_cache(std::uint64_t most_bytes = std::uint64_t{5} << 30);
+void tidy_cache(std::uint64_t max_bytes = std::uint64_t{5} << 30);
 
 }  // namespace hearsay::images

@@ -51,7 +51,7 @@ std::string note_on_damage(const std::string& id) {
 
 Image present_image(const std::string& name) {
   CachedName last = cached_name(name);
-  const Source source = source_of(name);
+  const ImageSource source = source_of(name);
   if (!source.fetch && (!is_cached(last.id) || source.is_file)) throw CannotRun(source.why_not);
   if (source.fetch && (last.stamp != source.stamp || !is_cached(last.id))) {
     const std::string same = cached_with_stamp(source.stamp);

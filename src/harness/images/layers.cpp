@@ -67,10 +67,10 @@ class Unpacker {
 
   void add_entry(Tar& tar, archive_entry* entry) {
     constexpr std::string_view kWhiteout = ".wh.";
-    bytes_ += std::clamp<std::int64_t>(archive_entry_size(entry), 0, kMostBytes + 1);
-    if (++entries_ > kMostEntries || bytes_ > kMostBytes)
+    bytes_ += std::clamp<std::int64_t>(archive_entry_size(entry), 0, kMaxBytes + 1);
+    if (++entries_ > kMaxEntries || bytes_ > kMaxBytes)
       throw CannotRun(fmt::format("it is too large: its layers may have {} GiB and {} entries",
-                                  kMostBytes >> 30, kMostEntries));
+                                  kMaxBytes >> 30, kMaxEntries));
     const fs::path path = absolute(archive_entry_pathname(entry));
     const std::string name = path.filename();
     if (name.empty()) return;

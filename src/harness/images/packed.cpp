@@ -39,34 +39,35 @@ class PackedFiles {
 
   /// Returns a text of JSON, which must have the digest unless that is empty.
   static std::string text_of(const Blob& blob, const std::string& digest = "") {
-    constexpr std::int64_t kMostOfJson = 8 << 20;
-    constexpr std::size_t kMostDepth = 50;
+    constexpr std::int64_t kMaxOfJson = 8 << 20;
+    constexpr std::size_t kMaxDepth = 50;
     std::string text;
-    for (const Stream bytes = bytes_of(blob); std::ssize(text) <= kMostOfJson;)
+    for (const Stream bytes = bytes_of(blob); std::ssize(text) <= kMaxOfJson;)
       if (const std::size_t before = text.size(); text.append(bytes()).size() == before) break;
-    if (std::ssize(text) > kMostOfJson || extent_of_json(text).depth > kMostDepth)
+    if (std::ssize(text) > kMaxOfJson || extent_of_json(text).depth > kMaxDepth)
       throw CannotRun("its manifest or its configuration is too large: each may have 8 MiB");
     if (is_digest(digest) && digest_of(text) != digest)
       throw CannotRun(fmt::format("it is damaged: a part does not have its digest {}", digest));
     return text;
   }
 
-  Packed of_manifest(nlohmann::json manifest) const {
+  PackedImage of_manifest(nlohmann::json manifest) const {
     while (manifest.contains("manifests")) {
       const nlohmann::json chosen = own_entry_of(manifest.at("manifests"));
       manifest = nlohmann::json::parse(text_of(with_digest(chosen), chosen.at("digest")));
     }
-    Packed packed = {text_of(with_digest(manifest.at("config")), manifest.at("config").at("digest")), {}};
+    PackedImage packed = {text_of(with_digest(manifest.at("config")), manifest.at("config").at("digest")),
+                          {}};
     for (const nlohmann::json& layer : manifest.at("layers")) packed.layers.push_back(with_digest(layer));
     return packed;
   }
 
   /// `docker save` names the configuration by its digest.
-  Packed of_docker() const {
+  PackedImage of_docker() const {
     const auto images = nlohmann::json::parse(text_of(at("manifest.json")));
     if (images.size() != 1) refuse_count(images.size());
     const fs::path config = images.at(0).at("Config").get<std::string>();
-    Packed packed = {text_of(at(config), "sha256:" + config.stem().string()), {}};
+    PackedImage packed = {text_of(at(config), "sha256:" + config.stem().string()), {}};
     for (const nlohmann::json& layer : images.at(0).at("Layers"))
       packed.layers.push_back(at(layer.get<std::string>()));
     return packed;
@@ -128,7 +129,7 @@ fs::path without_compression(const fs::path& file, const fs::path& scratch) {
 std::string own_architecture() { return host::processor().name == "x86_64" ? "amd64" : "arm64"; }
 
 /// Older releases of Docker save a layer that repeats as a link.
-Packed packed_in_archive(const fs::path& file, const fs::path& scratch) {
+PackedImage packed_in_archive(const fs::path& file, const fs::path& scratch) {
   const fs::path plain = without_compression(file, scratch);
   PackedFiles files;
   std::map<fs::path, fs::path> links;
@@ -150,7 +151,7 @@ Packed packed_in_archive(const fs::path& file, const fs::path& scratch) {
   return files.of_manifest(nlohmann::json::parse(PackedFiles::text_of(files.at("index.json"))));
 }
 
-Packed packed_in_folder(const fs::path& folder) {
+PackedImage packed_in_folder(const fs::path& folder) {
   PackedFiles files;
   for (const fs::directory_entry& each : fs::directory_iterator(folder))
     files.blobs[each.path().filename()] = {each.path(), 0, static_cast<std::int64_t>(each.file_size())};

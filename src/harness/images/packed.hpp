@@ -10,7 +10,7 @@
 
 namespace hearsay::images {
 
-struct Packed {
+struct PackedImage {
   std::string config;
   std::vector<Blob> layers;
 };
@@ -20,9 +20,9 @@ std::string own_architecture();
 
 /// Reads a file from `docker save`, or an OCI archive. A compressed one is first unpacked into `scratch`.
 /// Throws CannotRun, or an exception of the JSON library.
-Packed packed_in_archive(const std::filesystem::path& file, const std::filesystem::path& scratch);
+PackedImage packed_in_archive(const std::filesystem::path& file, const std::filesystem::path& scratch);
 
 /// Reads the folder that skopeo writes for "dir:".
-Packed packed_in_folder(const std::filesystem::path& folder);
+PackedImage packed_in_folder(const std::filesystem::path& folder);
 
 }  // namespace hearsay::images

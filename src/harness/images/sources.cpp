@@ -29,7 +29,7 @@ ToolResult id_in(const std::string& engine, const std::string& name) {
   return run_tool({engine, "image", "inspect", "--format", "{{.Id}}", name});
 }
 
-Source file_source(const fs::path& file) {
+ImageSource file_source(const fs::path& file) {
   struct stat is = {};
   if (stat(file.c_str(), &is) != 0 || !S_ISREG(is.st_mode))
     return {.why_not = S_ISDIR(is.st_mode)
@@ -42,7 +42,7 @@ Source file_source(const fs::path& file) {
 }
 
 /// It saves by the id, since a name may stand for several images, or change meanwhile.
-Source source_by_id(const std::string& engine, const ToolResult& found) {
+ImageSource source_by_id(const std::string& engine, const ToolResult& found) {
   return {digest_of(found.output),
           [engine, id = std::string(trimmed(found.output))](const fs::path& scratch) {
             download({engine, "save", "--output", scratch / "saved.tar", id});
@@ -50,13 +50,13 @@ Source source_by_id(const std::string& engine, const ToolResult& found) {
           }};
 }
 
-std::map<std::string, Source>& built_sources() {
-  static std::map<std::string, Source> by_name;
+std::map<std::string, ImageSource>& built_sources() {
+  static std::map<std::string, ImageSource> by_name;
   return by_name;
 }
 
 /// `why_not` stays empty if the engine does not answer.
-Source engine_source(const std::string& engine, const std::string& name) {
+ImageSource engine_source(const std::string& engine, const std::string& name) {
   ToolResult found = id_in(engine, name);
   if (!found.has_succeeded) {
     if (!found.is_installed || !run_tool({engine, "info"}).has_succeeded) return {};
@@ -75,17 +75,17 @@ bool is_on_loopback(const std::string& name) {
 }
 
 /// skopeo takes a tag or a digest, but not both.
-Source skopeo_source(const std::string& name) {
+ImageSource skopeo_source(const std::string& name) {
   const std::size_t digest = name.find('@');
   const std::size_t tag = name.find(':', name.rfind('/') + 1);
-  const std::string place =
+  const std::string location =
       "docker://" +
       (digest == std::string::npos || tag > digest ? name : name.substr(0, tag) + name.substr(digest));
   const std::string tls = fmt::format("tls-verify={}", !is_on_loopback(name));
-  const ToolResult found = run_tool({"skopeo", "inspect", "--raw", "--" + tls, place});
+  const ToolResult found = run_tool({"skopeo", "inspect", "--raw", "--" + tls, location});
   if (!found.has_succeeded) return {.why_not = found.complaint};
-  return {digest_of(found.output), [place, tls](const fs::path& scratch) {
-            download({"skopeo", "copy", "--src-" + tls, place, "dir:" + (scratch / "parts").string()});
+  return {digest_of(found.output), [location, tls](const fs::path& scratch) {
+            download({"skopeo", "copy", "--src-" + tls, location, "dir:" + (scratch / "parts").string()});
             return packed_in_folder(scratch / "parts");
           }};
 }
@@ -120,13 +120,13 @@ void note_built(const std::string& engine, const std::vector<std::string>& names
   for (const std::string& name : names) built_sources()[name] = source_by_id(engine, found);
 }
 
-Source source_of(const std::string& name) {
+ImageSource source_of(const std::string& name) {
   if (built_sources().contains(name)) return built_sources().at(name);
   if (const std::optional<fs::path> file = file_named(name)) return file_source(*file);
   if (name.starts_with('-')) return {.why_not = "that is no name of an image"};
   std::vector<std::string> reasons;
   for (const std::string_view tool : {"docker", "podman", "skopeo"}) {
-    Source source = tool == "skopeo" ? skopeo_source(name) : engine_source(std::string(tool), name);
+    ImageSource source = tool == "skopeo" ? skopeo_source(name) : engine_source(std::string(tool), name);
     if (source.fetch) return source;
     if (!source.why_not.empty()) reasons.push_back(source.why_not);
   }

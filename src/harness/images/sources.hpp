@@ -13,18 +13,18 @@
 
 namespace hearsay::images {
 
-struct Source {
+struct ImageSource {
   std::string stamp = {};  ///< This word changes whenever the image does.
 
   /// Gets the image, and may use an empty folder for that. It is null if no source has the image.
-  std::function<Packed(const std::filesystem::path& scratch)> fetch = {};
+  std::function<PackedImage(const std::filesystem::path& scratch)> fetch = {};
 
   std::string why_not = {};
   bool is_file = false;
 };
 
 /// Asks the sources in their order. Downloads show their progress on standard error.
-Source source_of(const std::string& name);
+ImageSource source_of(const std::string& name);
 
 /// From now on, the only source of these names is the image that the engine has just built. Throws CannotRun
 /// if the engine lacks it. No other thread may ask for a source meanwhile.

@@ -9,9 +9,9 @@
 #include <variant>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "host/errors.hpp"
 #include "workload/sums.hpp"
 
@@ -33,10 +33,10 @@ MaelstromClient::MaelstromClient(const scenario::Scenario& scenario, history::Hi
 
 // ---- Nodes start and end.
 
-void MaelstromClient::observe(const history::Record& record) {
+void MaelstromClient::observe(const history::HistoryEvent& record) {
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
   if (const auto* message = std::get_if<history::Message>(&record);
-      message != nullptr && message->what == history::Message::What::delivered)
+      message != nullptr && message->what == history::Message::Type::delivered)
     stirred(message->to);
   if (const auto* change = std::get_if<history::PhaseChange>(&record);
       change != nullptr && change->phase == history::Phase::end)
@@ -45,14 +45,13 @@ void MaelstromClient::observe(const history::Record& record) {
 
 void MaelstromClient::take(const history::NodeChange& change) {
   const NodeId node = change.node;
-  if (change.what == history::NodeChange::What::starts) rpc_.introduce(node);
+  if (change.what == history::NodeChange::Type::starts) rpc_.introduce(node);
   if (!change.goes_down()) return;
   if (history_.is_virtual() && change.last_words.find("no new privileges") != std::string::npos)
     throw host::NotVirtual("it runs sudo");
   if (!history_.has_formed() && !change.was_up && !change.is_killed())
     throw CannotRun(fmt::format("node {} {} before it answered \"{}\"{}", node,
-                                change.ending ? change.ending->words : "", rpc_.owed(node),
-                                change.last_words));
+                                change.exit ? change.exit->words : "", rpc_.owed(node), change.last_words));
   for (const Operation& open : rpc_.forget(node)) complete(open, Operation::Result::unknown);
 }
 
@@ -84,8 +83,8 @@ void MaelstromClient::stirred(NodeId node) {
 }
 
 bool MaelstromClient::wants_sample(NodeId node) const {
-  const history::Holdings& holdings = history_.holdings();
-  return !is_last_read() && holdings.holder(node).held < holdings.versions() && history_.is_up(node);
+  const history::ObservedVersions& observed = history_.observed_versions();
+  return !is_last_read() && observed.holder(node).held < observed.versions() && history_.is_up(node);
 }
 
 Tick MaelstromClient::next() const {
@@ -148,10 +147,10 @@ void MaelstromClient::end_last_read() {
                                                             : "writes nothing any more, and did not answer";
     history_.add(metrics::Finding{
         .text = fmt::format("node {} {} the last read{}", node, what, nodes_.last_words(node)),
-        .flaw = checks::kReadUnanswered,
+        .kind = checks::kReadUnanswered,
         .node = node,
         .at = nodes_.now(),
-        .figure = std::string(checks::kCrashes),
+        .metric = std::string(checks::kCrashes),
         .scope = {{metrics::Symptom::silence}}});
   }
 }
@@ -159,19 +158,19 @@ void MaelstromClient::end_last_read() {
 // ---- Nodes answer.
 
 void MaelstromClient::hear(NodeId node, const std::string& client, const Json& body) {
-  using What = Rpc::Heard::What;
+  using Type = Rpc::Heard::Type;
   const Rpc::Heard heard = rpc_.hear(node, client, body);
-  if (heard.what == What::answer)
+  if (heard.what == Type::answer)
     return heard.operation.writes() ? hear_write(heard.operation, body) : hear_read(heard.operation, body);
-  if (heard.what == What::refused_init) {
-    const std::string refusal = "refused \"init\": " + shown(body.dump());
+  if (heard.what == Type::refused_init) {
+    const std::string refusal = "refused \"init\": " + quoted_output(body.dump());
     if (!history_.has_begun()) throw CannotRun(fmt::format("node {} {}", node, refusal));
     nodes_.blame(node, refusal, checks::kInitRefused);
   }
-  if (heard.what != What::ready) return;
+  if (heard.what != Type::ready) return;
   readers_[node] = {};
   if (history_.operations() > 0) sampler_.reset(node, nodes_.now());
-  history_.add(history::NodeChange{nodes_.now(), node, history::NodeChange::What::ready});
+  history_.add(history::NodeChange{nodes_.now(), node, history::NodeChange::Type::ready});
 }
 
 void MaelstromClient::complete(Operation operation, Operation::Result result, std::string error) {
@@ -187,17 +186,18 @@ void MaelstromClient::hear_write(const Operation& write, const Json& body) {
   const std::string type = type_of(body);
   const std::string written = std::string(kind_.words.write) + "_ok";
   if (type == written) return complete(write, Operation::Result::ok);
-  complete(write, Operation::Result::failed,
-           fmt::format("answered \"{}\" with {}", kind_.words.write,
-                       type == "error" ? shown(body.value("text", Json()).dump())
-                                       : fmt::format("{}, not with {}", shown(body.dump()), written)));
+  complete(
+      write, Operation::Result::failed,
+      fmt::format("answered \"{}\" with {}", kind_.words.write,
+                  type == "error" ? quoted_output(body.value("text", Json()).dump())
+                                  : fmt::format("{}, not with {}", quoted_output(body.dump()), written)));
 }
 
 /// Empty if nothing is wrong. Go writes an empty list as null, and leaves out a 0 if it is told to omit what
 /// is empty.
 std::string MaelstromClient::wrong_in(const Operation& read, const Json& body, const Json& result) const {
   const bool says_nothing = read.purpose == history::Purpose::last &&
-                            history_.holdings().acknowledged() > 0 && !kind_.is_sum() &&
+                            history_.observed_versions().acknowledged() > 0 && !kind_.is_sum() &&
                             !body.contains(kind_.words.result);
   const bool is_readable =
       !says_nothing && (result.is_null() || (kind_.is_sum() ? result.is_number() : result.is_array()));
@@ -214,7 +214,7 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
   const NodeId node = read.node;
   const bool is_error = type_of(body) == "error";
   complete(read, is_error ? Operation::Result::failed : Operation::Result::ok,
-           is_error ? shown(body.dump()) : "");
+           is_error ? quoted_output(body.dump()) : "");
   Reader& reader = readers_[node];
   if (reader.is_final) return;
   const Json& result = body.contains(kind_.words.result) ? body[kind_.words.result] : kNothing;
@@ -222,7 +222,7 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
     sampler_.refused(node, read.number);
     reader.has_refused |= read.purpose == history::Purpose::last;
     if (!is_error)
-      nodes_.blame(node, fmt::format("answered \"read\" {}: {}", wrong, shown(body.dump())),
+      nodes_.blame(node, fmt::format("answered \"read\" {}: {}", wrong, quoted_output(body.dump())),
                    checks::kUnreadable);
     return;
   }
@@ -242,7 +242,7 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
         read.purpose == history::Purpose::last || (kind_.only_grows() && generator_.is_done());
     sample.versions = workload::versions_in(
         {*sample.sum, workload::has_distinct_deltas(kind_, scenario_), kind_.only_grows(), is_final},
-        history_.holdings());
+        history_.observed_versions());
   } else {
     sample.versions = versions_in(node, result);
   }
@@ -252,21 +252,21 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
   reader.newest = read.number;
   reader.answered_at = history_.operations();
   reader.is_final = read.purpose == history::Purpose::last;
-  sampler_.answered(node, read.number, read.invoked, history_.holdings().change().is_news);
+  sampler_.answered(node, read.number, read.invoked, history_.observed_versions().change().is_news);
 }
 
-std::vector<Slot> MaelstromClient::versions_in(NodeId node, const Json& list) const {
-  constexpr std::size_t kMostShown = 100;
-  std::vector<bool> is_shown(history_.holdings().versions());
-  std::vector<Slot> versions;
+std::vector<VersionIndex> MaelstromClient::versions_in(NodeId node, const Json& list) const {
+  constexpr std::size_t kMaxShown = 100;
+  std::vector<bool> is_shown(history_.observed_versions().versions());
+  std::vector<VersionIndex> versions;
   std::string wrong;
   for (const Json& value : list) {
-    const std::optional<Slot> slot = slot_of(value, history_.holdings());
-    if (slot && !is_shown[*slot]) {
-      is_shown[*slot] = true;
-      versions.push_back(*slot);
+    const std::optional<VersionIndex> index = slot_of(value, history_.observed_versions());
+    if (index && !is_shown[*index]) {
+      is_shown[*index] = true;
+      versions.push_back(*index);
     } else if (wrong.empty()) {
-      wrong = value.dump().substr(0, kMostShown) + (slot ? " more than once" : ", which nobody wrote");
+      wrong = value.dump().substr(0, kMaxShown) + (index ? " more than once" : ", which nobody wrote");
     }
   }
   if (!wrong.empty())
@@ -274,11 +274,11 @@ std::vector<Slot> MaelstromClient::versions_in(NodeId node, const Json& list) co
   return versions;
 }
 
-std::optional<Slot> slot_of(const Json& value, const history::Holdings& holdings) {
+std::optional<VersionIndex> slot_of(const Json& value, const history::ObservedVersions& observed) {
   if (!value.is_number()) return {};
   const auto number = value.get<double>();
-  if (number < 0 || number >= holdings.versions() || number != std::floor(number)) return {};
-  return static_cast<Slot>(number);
+  if (number < 0 || number >= observed.versions() || number != std::floor(number)) return {};
+  return static_cast<VersionIndex>(number);
 }
 
 }  // namespace hearsay::harness

@@ -25,7 +25,7 @@ class MaelstromClient final : public workload::Client {
     std::function<std::string(NodeId node)> last_words;
 
     /// Notes a mistake. `what` follows the words "node 3".
-    std::function<void(NodeId node, const std::string& what, const metrics::Flaw& flaw)> blame;
+    std::function<void(NodeId node, const std::string& what, const metrics::FindingKind& kind)> blame;
   };
 
   /// All arguments must outlive it.
@@ -41,7 +41,7 @@ class MaelstromClient final : public workload::Client {
   /// Something other than a client reached the node, or it woke by itself. So its state may have changed.
   void stirred(NodeId node);
 
-  void observe(const history::Record& record) override;
+  void observe(const history::HistoryEvent& record) override;
   Tick forms() const override { return history_.is_any_starting() ? kNever : 0; }
   std::string why_not_formed() const override;
   std::string why_not_back(NodeId node) const override;
@@ -73,7 +73,7 @@ class MaelstromClient final : public workload::Client {
   void hear_write(const history::Operation& write, const Json& body);
   void hear_read(const history::Operation& read, const Json& body);
   std::string wrong_in(const history::Operation& read, const Json& body, const Json& result) const;
-  std::vector<Slot> versions_in(NodeId node, const Json& list) const;
+  std::vector<VersionIndex> versions_in(NodeId node, const Json& list) const;
 
   const scenario::Scenario& scenario_;
   const workload::Kind& kind_;
@@ -87,6 +87,6 @@ class MaelstromClient final : public workload::Client {
 };
 
 /// The version that a value of a set stands for, if a client wrote it. Some languages write 1.0.
-std::optional<Slot> slot_of(const Json& value, const history::Holdings& holdings);
+std::optional<VersionIndex> slot_of(const Json& value, const history::ObservedVersions& observed);
 
 }  // namespace hearsay::harness

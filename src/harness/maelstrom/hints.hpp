@@ -5,18 +5,19 @@
 #include <vector>
 
 #include "harness/maelstrom/protocol.hpp"
-#include "history/holdings.hpp"
+#include "history/observed_versions.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::harness {
 
-struct Told {
-  std::vector<Slot> versions = {};  ///< ascending
-  bool is_doubtful = false;         ///< the message has other numbers, too
+struct MentionedVersions {
+  std::vector<VersionIndex> versions = {};  ///< ascending
+  bool is_doubtful = false;                 ///< the message has other numbers, too
 };
 
 /// Most programs send values under the keys that clients use. If not, any number may be a value that the
 /// sender knows. The messages of a counter tell nothing.
-Told told_by(const Json& body, NodeId sender, const workload::Kind& kind, const history::Holdings& holdings);
+MentionedVersions told_by(const Json& body, NodeId sender, const workload::Kind& kind,
+                          const history::ObservedVersions& observed);
 
 }  // namespace hearsay::harness

@@ -9,71 +9,71 @@
 
 namespace hearsay::harness {
 
-Links::Links(const Parts& parts, Give give)
+Links::Links(const TransportContext& parts, Give give)
     : cluster_(parts.cluster),
       history_(parts.history),
       network_(parts.network),
-      ledger_(parts.ledger),
+      commit_counter_(parts.commit_counter),
       events_(parts.events),
       inspector_(parts.inspector),
       give_(std::move(give)),
       sent_(std::size_t{cluster_.nodes()} * cluster_.nodes()),
       inbox_(cluster_.faults()) {}
 
-void Links::tell(const Message& message, history::Message::What what, Fate by, Tick now) {
-  const bool arrives = what == history::Message::What::delivered;
+void Links::tell(const Message& message, history::Message::Type what, FaultId by, Tick now) {
+  const bool arrives = what == history::Message::Type::delivered;
   history_.add(history::Message{.at = now,
                                 .from = message.from,
                                 .to = message.to,
                                 .what = what,
                                 .by = by,
-                                .told = message.told,
+                                .carried = message.carried,
                                 .line = arrives ? std::string_view(message.line) : ""});
 }
 
 void Links::send(Message message, Tick now) {
-  const Content place = messages_.keep(std::move(message));
+  const ContentId place = messages_.keep(std::move(message));
   address(place, now);
-  const auto sent = [&](const Batch& batch) {
+  const auto sent = [&](const MessageBatch& batch) {
     note_sent(batch, now);
     leave(batch, now);
   };
-  network_.send(batch_, sent, [&](const Batch& held) { leave_late(held, now); });
+  network_.send(batch_, sent, [&](const MessageBatch& held) { leave_late(held, now); });
   messages_.drop(place);
 }
 
 /// Gives a message its identity, which decides whether a fault drops it: its link, and its number on that
 /// link. So two programs that send the same messages lose the same ones, however they encode them.
-void Links::address(Content place, Tick now) {
+void Links::address(ContentId place, Tick now) {
   const Message& message = messages_[place];
   const Round round = ++sent_[std::size_t{message.from} * cluster_.nodes() + message.to];
   batch_.start(place, 0, round, 1, message.from, 0, now);
-  batch_.follow(static_cast<std::uint32_t>(hash_of(message.to, 0).low) | 1);
-  batch_.weigh(message.line.size());
+  batch_.set_cause(static_cast<std::uint32_t>(hash_of(message.to, 0).low) | 1);
+  batch_.set_bytes(message.line.size());
   batch_.to()[0] = message.to;
 }
 
-void Links::note_sent(const Batch& batch, Tick now) {
-  const Message& message = messages_[batch.what()];
-  ledger_.sent(batch, message.told);
-  const Fate fate = batch.fate()[0];
-  if (fate != kGoesOn) tell(message, history::Message::What::dropped, fate, now);
-  if (inspector_.is_on()) add_to_journal(batch, fate, now);
+void Links::note_sent(const MessageBatch& batch, Tick now) {
+  const Message& message = messages_[batch.content()];
+  commit_counter_.record_sent(batch, message.carried);
+  const FaultId dropped_by = batch.dropped_by()[0];
+  if (dropped_by != kNoFault) tell(message, history::Message::Type::dropped, dropped_by, now);
+  if (inspector_.is_on()) add_to_run_log(batch, dropped_by, now);
   events_.add_message({.at = now,
                        .kind = metrics::Event::Kind::send,
                        .from = message.from,
                        .round = batch.round(),
                        .to = message.to,
-                       .fate = fate,
-                       .duration = fate == kGoesOn ? batch.delay()[0] : 0,
+                       .fault = dropped_by,
+                       .duration = dropped_by == kNoFault ? batch.delay()[0] : 0,
                        .copy = batch.copy(),
                        .marks = batch.marks(0),
                        .type = message.type},
-                      message.told);
+                      message.carried);
 }
 
-void Links::add_to_journal(const Batch& batch, Fate fate, Tick now) {
-  const Message& message = messages_[batch.what()];
+void Links::add_to_run_log(const MessageBatch& batch, FaultId dropped_by, Tick now) {
+  const Message& message = messages_[batch.content()];
   Inspector::Message entry = {
       .from = name_of(message.from),
       .to = name_of(message.to),
@@ -81,44 +81,44 @@ void Links::add_to_journal(const Batch& batch, Fate fate, Tick now) {
       .is_copy = batch.copy() != 0,
       .type = message.type,
       .body = open_envelope(message.line, message.from, cluster_.nodes()).body.dump()};
-  for (const Slot slot : message.told) entry.versions.push_back(Version{slot} + 1);
+  for (const VersionIndex index : message.carried) entry.versions.push_back(Version{index} + 1);
   const std::uint64_t number = inspector_.add(std::move(entry));
-  if (fate == kGoesOn)
-    numbers_of_held_.emplace(std::pair(batch.what(), batch.copy()), number);
+  if (dropped_by == kNoFault)
+    numbers_of_held_.emplace(std::pair(batch.content(), batch.copy()), number);
   else
-    inspector_.ended(number, now, Inspector::Message::End::dropped, fate);
+    inspector_.ended(number, now, Inspector::Message::End::dropped, dropped_by);
 }
 
 /// Queues the one message of a batch, unless it is dropped or held.
-void Links::leave(const Batch& batch, Tick now) {
-  if (batch.fate()[0] != kGoesOn) return;
-  messages_.use(batch.what());
+void Links::leave(const MessageBatch& batch, Tick now) {
+  if (batch.dropped_by()[0] != kNoFault) return;
+  messages_.use(batch.content());
   if ((batch.marks(0) & kHeldBack) != 0) return;
   last_arrival_ = std::max<Tick>(last_arrival_, now + batch.delay()[0]);
   queue_.push({.at = now + batch.delay()[0],
                .node = batch.to()[0],
-               .what = batch.what(),
+               .content = batch.content(),
                .number = ++departures_,
                .kind = engine::Event::Kind::message});
-  if (batch.garbled_by(0) != kGoesOn) garbled_by_[departures_] = batch.garbled_by(0);
-  if (const auto held = numbers_of_held_.extract({batch.what(), batch.copy()}))
+  if (batch.corrupted_by(0) != kNoFault) garbled_by_[departures_] = batch.corrupted_by(0);
+  if (const auto held = numbers_of_held_.extract({batch.content(), batch.copy()}))
     numbers_[departures_] = held.mapped();
 }
 
-void Links::leave_late(const Batch& held, Tick now) {
+void Links::leave_late(const MessageBatch& held, Tick now) {
   leave(held, now);
-  messages_.drop(held.what());
+  messages_.drop(held.content());
 }
 
 void Links::deliver(Tick now) {
   network_.faults().holds().pass(now);
-  network_.release([&](const Batch& held) { leave_late(held, now); });
+  network_.release([&](const MessageBatch& held) { leave_late(held, now); });
   for (std::span<engine::Event> due = queue_.take(now); !due.empty(); due = queue_.take(now)) {
     std::ranges::sort(due, {}, &engine::Event::number);
     for (const engine::Event& event : due) {
       lag_.add(now - event.at);
       const bool is_up = history_.is_up(event.node);
-      if (is_up && !cluster_.faults().attends(event.node))
+      if (is_up && !cluster_.faults().handles_at_once(event.node))
         inbox_.put(event.node, now, event);
       else
         take_in(event, now, is_up);
@@ -128,26 +128,26 @@ void Links::deliver(Tick now) {
 }
 
 void Links::take_in(const engine::Event& event, Tick now, bool is_up) {
-  const Message& message = messages_[event.what];
+  const Message& message = messages_[event.content];
   const auto garbled = garbled_by_.extract(event.number);
-  const Fate by = garbled ? garbled.mapped() : kGoesOn;
+  const FaultId by = garbled ? garbled.mapped() : kNoFault;
   const bool fails = !is_up;
-  ledger_.arrived({now, message.from, message.to, fails, by != kGoesOn}, message.told);
+  commit_counter_.record_arrival({now, message.from, message.to, fails, by != kNoFault}, message.carried);
   const auto end = fails ? metrics::Event::Kind::fail : metrics::Event::Kind::deliver;
-  events_.add_message({.at = now, .kind = end, .from = message.from, .to = message.to}, message.told);
+  events_.add_message({.at = now, .kind = end, .from = message.from, .to = message.to}, message.carried);
   if (const auto number = numbers_.extract(event.number))
     inspector_.ended(
         number.mapped(), now,
-        fails || by != kGoesOn ? Inspector::Message::End::failed : Inspector::Message::End::delivered, by);
-  if (by != kGoesOn) {
-    tell(message, history::Message::What::dropped, by, now);
+        fails || by != kNoFault ? Inspector::Message::End::failed : Inspector::Message::End::delivered, by);
+  if (by != kNoFault) {
+    tell(message, history::Message::Type::dropped, by, now);
   } else if (fails) {
-    tell(message, history::Message::What::refused, kGoesOn, now);
+    tell(message, history::Message::Type::refused, kNoFault, now);
   } else {
-    tell(message, history::Message::What::delivered, kGoesOn, now);
+    tell(message, history::Message::Type::delivered, kNoFault, now);
     give_(message.to, message.line);
   }
-  messages_.drop(event.what);
+  messages_.drop(event.content);
 }
 
 }  // namespace hearsay::harness

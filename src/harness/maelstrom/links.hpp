@@ -1,7 +1,7 @@
 #pragma once
 
 // Carries the messages between programs. They take the same way as those of the engine: through the network's
-// faults, the queue, and the inbox of a paused or slow node. The ledger counts them.
+// faults, the queue, and the inbox of a paused or slow node. The commit counter counts them.
 
 #include <algorithm>
 #include <cstdint>
@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/batch.hpp"
-#include "base/kept.hpp"
+#include "base/message_batch.hpp"
+#include "base/shared_pool.hpp"
 #include "gossip/engine/inbox.hpp"
 #include "gossip/engine/network.hpp"
 #include "gossip/engine/queue.hpp"
@@ -33,14 +33,14 @@ class Links {
     NodeId from = 0;
     NodeId to = 0;
     std::string line = {};
-    std::vector<Slot> told = {};  ///< the versions that it seems to tell
+    std::vector<VersionIndex> carried = {};  ///< the versions that it seems to tell
     std::string type = {};
   };
 
   /// Gives a node the line that another one wrote.
   using Give = std::function<void(NodeId node, const std::string& line)>;
 
-  Links(const Parts& parts, Give give);
+  Links(const TransportContext& parts, Give give);
 
   void send(Message message, Tick now);
 
@@ -63,37 +63,37 @@ class Links {
   }
 
   /// How late messages were delivered.
-  metrics::Lag lag() const { return lag_.lag(); }
+  metrics::DurationQuantiles lag() const { return lag_.lag(); }
 
  private:
-  void address(Content place, Tick now);
-  void note_sent(const Batch& batch, Tick now);
-  void add_to_journal(const Batch& batch, Fate fate, Tick now);
-  void leave(const Batch& batch, Tick now);
-  void leave_late(const Batch& held, Tick now);
+  void address(ContentId place, Tick now);
+  void note_sent(const MessageBatch& batch, Tick now);
+  void add_to_run_log(const MessageBatch& batch, FaultId dropped_by, Tick now);
+  void leave(const MessageBatch& batch, Tick now);
+  void leave_late(const MessageBatch& held, Tick now);
   void take_in(const engine::Event& event, Tick now, bool is_up);
 
-  void tell(const Message& message, history::Message::What what, Fate by, Tick now);
+  void tell(const Message& message, history::Message::Type what, FaultId by, Tick now);
 
   const Cluster& cluster_;
   history::History& history_;
   engine::Network& network_;
-  metrics::Ledger& ledger_;
+  metrics::CommitCounter& commit_counter_;
   EventLog& events_;
   Inspector& inspector_;
   Give give_;
   std::vector<Round> sent_;  // how many, by link
   Tick last_arrival_ = 0;
-  Kept<Message> messages_;
-  engine::Queue queue_;
+  SharedPool<Message> messages_;
+  engine::EventQueue queue_;
   engine::Inbox<engine::Event> inbox_;
   std::uint32_t departures_ = 0;
-  // The numbers of messages in the journal: until they leave, by their place and copy; then by their
+  // The numbers of messages in the run log: until they leave, by their place and copy; then by their
   // departure.
-  std::multimap<std::pair<Content, std::uint32_t>, std::uint64_t> numbers_of_held_;
+  std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t> numbers_of_held_;
   std::map<std::uint32_t, std::uint64_t> numbers_;
-  std::map<std::uint32_t, Fate> garbled_by_;  // by departure
-  Batch batch_;
+  std::map<std::uint32_t, FaultId> garbled_by_;  // by departure
+  MessageBatch batch_;
   metrics::LagMeter lag_;
 };
 

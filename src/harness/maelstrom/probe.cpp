@@ -51,7 +51,7 @@ std::vector<Guess> all_guesses() {
 /// Sends only requests of this workload. Some programs answer every request with "ok". So only a read proves
 /// what a program is.
 Fit fit_of(const workload::Kind& kind, ProbedCluster& cluster) {
-  const workload::Words& words = kind.words;
+  const workload::MaelstromNames& words = kind.words;
   const NodeId nodes = cluster.nodes();
   const bool is_prepared = words.topology && !cluster.ask(topology("grid", nodes), nodes).is_null();
   if (cluster.ask({{"type", words.write}, {words.value, 1}}, 1).is_null())
@@ -84,10 +84,10 @@ struct NoStart {
 
 class Probe {
  public:
-  Probe(const Unknown& program, bool is_virtual) : program_(program), is_virtual_(is_virtual) {}
+  Probe(const UnknownProgram& program, bool is_virtual) : program_(program), is_virtual_(is_virtual) {}
 
   /// Throws NoStart, host::NotVirtual or host::Abandoned.
-  Found find() {
+  WorkloadProbe find() {
     if (!program_.workload.empty()) {
       ProbedCluster cluster(program_, is_virtual_, kShortPatience);
       start(cluster);
@@ -134,14 +134,14 @@ class Probe {
     return text;
   }
 
-  const Unknown& program_;
+  const UnknownProgram& program_;
   bool is_virtual_;
   std::vector<Failure> failures_;
 };
 
 /// Virtual time must not be what a program is refused for. So a program that does not start in it gets a
 /// second chance in real time, unless what it wrote shows its mistake.
-Found probe_in_any_time(const Unknown& program) {
+WorkloadProbe probe_in_any_time(const UnknownProgram& program) {
   bool started = false;
   try {
     return Probe(program, true).find();
@@ -150,16 +150,16 @@ Found probe_in_any_time(const Unknown& program) {
   } catch (const host::NotVirtual&) {
     started = true;  // the first run says why it needs real time
   }
-  Found found = Probe(program, false).find();
+  WorkloadProbe found = Probe(program, false).find();
   if (!started) time_modes().needs_real(program.command, "the program did not start in virtual time");
   return found;
 }
 
 }  // namespace
 
-Found probe(const Unknown& program) {
+WorkloadProbe probe(const UnknownProgram& program) {
   std::signal(SIGPIPE, SIG_IGN);
-  const host::NothingLeft nothing_left;
+  const host::CleanupGuard nothing_left;
   try {
     return probe_in_any_time(program);
   } catch (const NoStart& no_start) {

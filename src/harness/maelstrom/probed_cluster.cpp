@@ -6,18 +6,18 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "harness/timeout.hpp"
 #include "host/errors.hpp"
 
 namespace hearsay::harness {
 
-ProbedCluster::ProbedCluster(const Unknown& program, bool is_virtual, Duration patience)
+ProbedCluster::ProbedCluster(const UnknownProgram& program, bool is_virtual, Duration patience)
     : is_interrupted_(program.is_interrupted),
       patience_(patience),
       cluster_({.command = program.command}, program.nodes,
-               {.randomness = is_virtual ? std::optional(Key(1, "probe")) : std::nullopt,
+               {.randomness = is_virtual ? std::optional(RandomKey(1, "probe")) : std::nullopt,
                 .is_abandoned = is_interrupted_}),
       nodes_(program.nodes) {
   for (NodeId node = 0; node < program.nodes; ++node) names_[name_of(node)] = node;
@@ -35,7 +35,7 @@ bool ProbedCluster::introduce(NodeId first, NodeId end) {
     cluster_.start(node);
     request(node, init(node, nodes()));
   }
-  return await("init", scenario::Programs().start_within);
+  return await("init", scenario::ProgramConfig().start_within);
 }
 
 Json ProbedCluster::ask(Json body, NodeId count) {
@@ -58,14 +58,14 @@ std::optional<NodeId> ProbedCluster::first_that(const std::function<bool(const N
 }
 
 /// Returns whether all open requests got their answers. Notes the first failure.
-bool ProbedCluster::await(const std::string& type, Duration most) {
+bool ProbedCluster::await(const std::string& type, Duration max) {
   constexpr Duration kToListen = 3 * kSecond;  // a silent program with an open port speaks another protocol
   const auto is_asked = [](const Node& node) { return node.awaits != 0; };
   const auto has_ended = [](const Node& node) { return !node.symptoms.ended.empty(); };
   const auto never_answers = [&](const Node& node) {
     return is_asked(node) && (has_ended(node) || !node.symptoms.refusal.empty() || node.symptoms.port != 0);
   };
-  Timeout patience(most, cluster_.now());
+  Timeout patience(max, cluster_.now());
   const auto work = [this] { return cluster_.is_virtual() ? 0 : cluster_.work(); };
   Tick looks = type == "init" ? cluster_.now() + kToListen : kNever;
   while (first_that(is_asked) && !first_that(never_answers) && !patience.is_over(cluster_.now(), work)) {
@@ -80,17 +80,17 @@ bool ProbedCluster::await(const std::string& type, Duration most) {
   failed_ = {node, nodes_[node].symptoms};
   Symptoms& symptoms = failed_->symptoms;
   symptoms.request = type;
-  symptoms.waited = most;
+  symptoms.waited = max;
   symptoms.unfinished = cluster_.program(node).standard().untaken();
   symptoms.log = cluster_.program(node).last_words();
   return false;
 }
 
-/// Lets messages and nodes move for one step, of at most `most`.
-void ProbedCluster::flow(Duration most) {
+/// Lets messages and nodes move for one step, of at most `max`.
+void ProbedCluster::flow(Duration max) {
   if (is_interrupted_ && is_interrupted_()) throw host::Abandoned();
-  if (!underway_.empty()) most = std::min(most, underway_.front().arrives - cluster_.now());
-  cluster_.wait(cluster_.now() + most);
+  if (!underway_.empty()) max = std::min(max, underway_.front().arrives - cluster_.now());
+  cluster_.wait(cluster_.now() + max);
   for (; !underway_.empty() && underway_.front().arrives <= cluster_.now(); underway_.pop_front())
     cluster_.send(underway_.front().to, underway_.front().line);
   cluster_.run(*this);
@@ -141,13 +141,13 @@ void ProbedCluster::hear_answer(NodeId node, const Json& body) {
 }
 
 void ProbedCluster::hear_nonsense(NodeId node, const std::string& line) {
-  constexpr int kMostLines = 1'000;
-  constexpr std::size_t kMostKept = 10'000;  // bytes
+  constexpr int kMaxLines = 1'000;
+  constexpr std::size_t kMaxKept = 10'000;  // bytes
   Symptoms& symptoms = nodes_[node].symptoms;
-  if (symptoms.nonsense.size() < kMostKept) symptoms.nonsense += line.substr(0, kMostKept) + '\n';
-  if (++nodes_[node].nonsense < kMostLines) return;
+  if (symptoms.nonsense.size() < kMaxKept) symptoms.nonsense += line.substr(0, kMaxKept) + '\n';
+  if (++nodes_[node].nonsense < kMaxLines) return;
   cluster_.kill(node, false);
-  symptoms.ended = "wrote many lines that are not messages, such as " + shown(line) + ",";
+  symptoms.ended = "wrote many lines that are not messages, such as " + quoted_output(line) + ",";
 }
 
 /// A program that does not flush its output writes it when it exits. Most exit when their input ends.

@@ -23,7 +23,7 @@ namespace hearsay::harness {
 class ProbedCluster final : private Cluster::Listener {
  public:
   /// A node has the time `patience` for each request but "init".
-  ProbedCluster(const Unknown& program, bool is_virtual, Duration patience);
+  ProbedCluster(const UnknownProgram& program, bool is_virtual, Duration patience);
 
   /// Returns whether all nodes answered "init".
   bool start();
@@ -56,10 +56,10 @@ class ProbedCluster final : private Cluster::Listener {
 
   bool introduce(NodeId first, NodeId end);
   void request(NodeId node, Json body);
-  bool await(const std::string& type, Duration most);
-  void flow(Duration most);
+  bool await(const std::string& type, Duration max);
+  void flow(Duration max);
   void wrote(NodeId node, std::string&& line) override;
-  void ended(NodeId node, const Ending& ending) override { nodes_[node].symptoms.ended = ending.words; }
+  void ended(NodeId node, const ProcessExit& exit) override { nodes_[node].symptoms.ended = exit.words; }
   void hear_answer(NodeId node, const Json& body);
   void hear_nonsense(NodeId node, const std::string& line);
   void carry(NodeId to, std::string line);

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <utility>
 
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 #include "harness/maelstrom/services.hpp"
 #include "scenario/placeholders.hpp"
 
@@ -75,25 +75,24 @@ std::string type_of(const Json& body) {
 }
 
 Json parse(std::string_view line) {
-  constexpr int kMostLevels = 100;  // copying JSON recurses once for each level
+  constexpr int kMaxLevels = 100;  // copying JSON recurses once for each level
   Json json = Json::parse(line, nullptr, false);
-  if (json.is_discarded() || is_deeper(json, kMostLevels)) return {};
+  if (json.is_discarded() || is_deeper(json, kMaxLevels)) return {};
   return json;
 }
 
 Envelope open_envelope(std::string_view line, NodeId sender, NodeId nodes) {
-  constexpr std::size_t kMostShown = 100;
+  constexpr std::size_t kMaxShown = 100;
   Json message = parse(line);
   const std::string* to = text_at(message, "dest");
   if (to == nullptr || !message.contains("body")) {
     const std::string text =
         fmt::format("wrote a line to standard output that is not a message: {}; write logs to standard error",
-                    shown(line));
-    return {.mistake = metrics::Finding{.text = text, .flaw = checks::kStrayOutput}};
+                    quoted_output(line));
+    return {.mistake = metrics::Finding{.text = text, .kind = checks::kStrayOutput}};
   }
-  Envelope envelope = {.name = *to,
-                       .type = type_of(message["body"]).substr(0, kMostShown),
-                       .body = std::move(message["body"])};
+  Envelope envelope = {
+      .name = *to, .type = type_of(message["body"]).substr(0, kMaxShown), .body = std::move(message["body"])};
   if (const std::optional<NodeId> node = node_called(*to, nodes)) {
     envelope.to = Envelope::To::node;
     envelope.node = *node;
@@ -102,13 +101,14 @@ Envelope open_envelope(std::string_view line, NodeId sender, NodeId nodes) {
   } else if (Services::is_service(*to)) {
     envelope.to = Envelope::To::service;
   } else {
-    envelope.mistake = {.text = fmt::format("sent a message to {}, but there is no such node", shown(*to)),
-                        .flaw = checks::kUnknownDestination};
+    envelope.mistake = {
+        .text = fmt::format("sent a message to {}, but there is no such node", quoted_output(*to)),
+        .kind = checks::kUnknownDestination};
   }
   if (const std::string* from = text_at(message, "src"); from == nullptr || !node_called(*from, nodes))
     envelope.mistake = {.text = fmt::format("sent a message with \"src\" {}, not \"{}\"",
-                                            message["src"].dump().substr(0, kMostShown), name_of(sender)),
-                        .flaw = checks::kWrongSource};
+                                            message["src"].dump().substr(0, kMaxShown), name_of(sender)),
+                        .kind = checks::kWrongSource};
   return envelope;
 }
 

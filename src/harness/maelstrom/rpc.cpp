@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 #include "harness/maelstrom/protocol.hpp"
 
 namespace hearsay::harness {
@@ -20,7 +20,7 @@ std::string against_schema(const Json& body, std::string_view request, std::stri
   for (const auto& [key, value] : body.get_ref<const Json::object_t&>()) {
     const bool is_result = !result.empty() && key == result;
     if (!is_result && key != "type" && key != "in_reply_to" && key != "msg_id")
-      return fmt::format("it has the extra key {}", shown(key));
+      return fmt::format("it has the extra key {}", quoted_output(key));
     if (is_result ? value.is_number_float() : key == "msg_id" && !value.is_number_integer())
       return fmt::format("its \"{}\" is not an integer", key);
   }
@@ -41,13 +41,13 @@ void Rpc::send(const Open& open, Json body) {
 }
 
 void Rpc::introduce(NodeId node) {
-  send({Open::Of::init, {.function = history::Operation::Function::read, .node = node, .client = node}},
+  send({Open::Category::init, {.function = history::Operation::Function::read, .node = node, .client = node}},
        init(node, scenario_.cluster.nodes));
 }
 
 std::string_view Rpc::owed(NodeId node) const {
   const auto is_its_topology = [node](const auto& open) {
-    return open.second.of == Open::Of::topology && open.second.operation.node == node;
+    return open.second.of == Open::Category::topology && open.second.operation.node == node;
   };
   return std::ranges::any_of(open_, is_its_topology) ? "topology" : "init";
 }
@@ -56,14 +56,14 @@ void Rpc::ask(const history::Operation& operation) {
   Json body = Json::object();
   body["type"] = operation.writes() ? words_.write : "read";
   if (operation.writes()) body[words_.value] = operation.value;
-  send({Open::Of::workload, operation}, std::move(body));
+  send({Open::Category::workload, operation}, std::move(body));
 }
 
 std::vector<history::Operation> Rpc::forget(NodeId node) {
   std::vector<history::Operation> lost;
   std::erase_if(open_, [&](const auto& each) {
     const Open& open = each.second;
-    if (open.operation.node == node && open.of == Open::Of::workload) lost.push_back(open.operation);
+    if (open.operation.node == node && open.of == Open::Category::workload) lost.push_back(open.operation);
     return open.operation.node == node;
   });
   std::ranges::sort(lost, {}, &history::Operation::number);
@@ -75,29 +75,30 @@ Rpc::Heard Rpc::hear(NodeId node, const std::string& client, const Json& body) {
   const auto found = id.is_number_integer() ? open_.find({client, id.get<std::int64_t>()}) : open_.end();
   if (found == open_.end() || found->second.operation.node != node) {
     if (!strays_.contains(node))
-      strays_[node] = fmt::format("{} with \"in_reply_to\" {} to {}", shown(type_of(body)),
+      strays_[node] = fmt::format("{} with \"in_reply_to\" {} to {}", quoted_output(type_of(body)),
                                   id.dump().substr(0, 100), client.substr(0, 100));
-    return {Heard::What::nothing_new};
+    return {Heard::Type::nothing_new};
   }
   const Open open = open_.extract(found).mapped();
   check_schema(open, body);
-  if (open.of == Open::Of::workload) return {Heard::What::answer, open.operation};
-  if (open.of == Open::Of::init && type_of(body) != "init_ok") return {Heard::What::refused_init};
-  if (open.of == Open::Of::topology || !words_.topology) return {Heard::What::ready};
-  send({Open::Of::topology, open.operation}, topology(scenario_.programs.topology, scenario_.cluster.nodes));
-  return {Heard::What::nothing_new};
+  if (open.of == Open::Category::workload) return {Heard::Type::answer, open.operation};
+  if (open.of == Open::Category::init && type_of(body) != "init_ok") return {Heard::Type::refused_init};
+  if (open.of == Open::Category::topology || !words_.topology) return {Heard::Type::ready};
+  send({Open::Category::topology, open.operation},
+       topology(scenario_.programs.topology, scenario_.cluster.nodes));
+  return {Heard::Type::nothing_new};
 }
 
 void Rpc::check_schema(const Open& open, const Json& body) {
   if (malformed_ || type_of(body) == "error") return;
-  const bool reads = open.of == Open::Of::workload && !open.operation.writes();
+  const bool reads = open.of == Open::Category::workload && !open.operation.writes();
   std::string_view request = reads ? "read" : words_.write;
-  if (open.of != Open::Of::workload) request = open.of == Open::Of::init ? "init" : "topology";
+  if (open.of != Open::Category::workload) request = open.of == Open::Category::init ? "init" : "topology";
   const std::string why = against_schema(body, request, reads ? words_.result : "");
   if (why.empty()) return;
   malformed_ = {.text = fmt::format("Maelstrom would refuse the answer of node {} to \"{}\", since {}: {}",
-                                    open.operation.node, request, why, shown(body.dump())),
-                .flaw = checks::kMalformed,
+                                    open.operation.node, request, why, quoted_output(body.dump())),
+                .kind = checks::kMalformed,
                 .node = open.operation.node};
 }
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/maelstrom/protocol.hpp"
-#include "history/record.hpp"
+#include "history/history_event.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::harness {
@@ -38,7 +38,7 @@ class Rpc {
   std::vector<history::Operation> forget(NodeId node);
 
   struct Heard {
-    enum class What { nothing_new, ready, refused_init, answer } what;
+    enum class Type { nothing_new, ready, refused_init, answer } what;
     history::Operation operation = {};  ///< that it answers
   };
 
@@ -54,14 +54,14 @@ class Rpc {
 
  private:
   struct Open {
-    enum class Of { init, topology, workload } of;
+    enum class Category { init, topology, workload } of;
     history::Operation operation;
   };
 
   void send(const Open& open, Json body);
   void check_schema(const Open& open, const Json& body);
 
-  workload::Words words_;
+  workload::MaelstromNames words_;
   const scenario::Scenario& scenario_;
   Send send_;
   std::map<std::uint32_t, std::int64_t> last_ids_;             // by client

@@ -23,7 +23,7 @@ Duration gap_for_size(const scenario::Scenario& scenario) {
 Sampler::Sampler(const scenario::Scenario& scenario, bool is_virtual)
     : is_virtual_(is_virtual),
       precision_(scenario.clients.precision),
-      least_gap_(precision_.value_or(gap_for_size(scenario))),
+      min_gap_(precision_.value_or(gap_for_size(scenario))),
       nodes_(scenario.cluster.nodes) {}
 
 void Sampler::stirred(NodeId node, Tick now) {
@@ -74,8 +74,8 @@ Tick Sampler::due(NodeId node) const {
     return own.asked + std::max(*precision_, kMillisecond);
   const Duration age = own.asked - last_write_;
   if (own.stirred == kNever)
-    return std::max(own.asked + std::max({least_gap_, kUnstirred, age / 8}), last_write_ + kMillisecond);
-  return own.asked + (own.was_news ? least_gap_ : std::max({least_gap_, kMillisecond, age / 50}));
+    return std::max(own.asked + std::max({min_gap_, kUnstirred, age / 8}), last_write_ + kMillisecond);
+  return own.asked + (own.was_news ? min_gap_ : std::max({min_gap_, kMillisecond, age / 50}));
 }
 
 }  // namespace hearsay::harness

@@ -53,7 +53,7 @@ class Sampler {
 
   bool is_virtual_;
   std::optional<Duration> precision_;
-  Duration least_gap_;
+  Duration min_gap_;
   Tick last_write_ = 0;
   std::vector<Node> nodes_;
 };

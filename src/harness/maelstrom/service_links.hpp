@@ -53,7 +53,7 @@ class ServiceLinks {
     }
   }
 
-  /// The node went down. Its requests still arrive, but its next life does not get their answers.
+  /// The node went down. Its requests still arrive, but its next incarnation does not get their answers.
   void forget(NodeId node) {
     for (auto& [at, call] : under_way_) call.is_wanted &= call.node != node;
   }
@@ -90,7 +90,7 @@ class ServiceLinks {
   Services& services_;
   Left left_;
   RandomDuration latency_;
-  Key key_;
+  RandomKey key_;
   std::multimap<Tick, Call> under_way_;                    // by arrival, then in the order in which they left
   std::map<std::pair<NodeId, bool>, Tick> last_arrivals_;  // by node, and whether it is the way back
   std::uint64_t sent_ = 0;

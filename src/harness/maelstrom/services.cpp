@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "harness/maelstrom/protocol.hpp"
 
 namespace hearsay::harness {
@@ -13,7 +13,7 @@ namespace {
 constexpr int kNotSupported = 10;
 constexpr int kNoSuchKey = 20;
 constexpr int kNotAsExpected = 22;
-constexpr std::uint64_t kMostBehind = 31;  // seq-kv keeps 32 states
+constexpr std::uint64_t kMaxBehind = 31;  // seq-kv keeps 32 states
 
 Json service_error(int code, const std::string& text) {
   return {{"type", "error"}, {"code", code}, {"text", text}};
@@ -50,7 +50,7 @@ bool Services::is_service(std::string_view name) {
 
 Json Services::answer(std::string_view service, NodeId node, const Json& body) {
   const std::string type = type_of(body);
-  const Block drawn = key_.block(static_cast<std::uint32_t>(++requests_), 0, 0, 0);
+  const RandomBlock drawn = key_.block(static_cast<std::uint32_t>(++requests_), 0, 0, 0);
   Json answer;
   if (service == "lin-tso") {
     answer = type == "ts" ? Json{{"type", "ts_ok"}, {"ts", timestamps_++}}
@@ -62,7 +62,7 @@ Json Services::answer(std::string_view service, NodeId node, const Json& body) {
     if (service == "lww-kv")
       answer = last_write_wins(call);
     else
-      answer = service == "seq-kv" ? sequential(call, seq_kv_, kMostBehind) : sequential(call, lin_kv_, 0);
+      answer = service == "seq-kv" ? sequential(call, seq_kv_, kMaxBehind) : sequential(call, lin_kv_, 0);
   }
   if (body.contains("msg_id")) answer["in_reply_to"] = body["msg_id"];
   return answer;
@@ -120,8 +120,8 @@ Json Services::last_write_wins(const Call& call) {
 
 /// The request saw `seen`, while `newest` was the newest value of its key. Null: no value.
 void Services::note(const Call& call, const Stored* seen, const Stored* newest, const Json& answer) {
-  constexpr std::size_t kMostShown = 100;
-  Use& use = uses_[call.node][{std::string(call.service), call.key.substr(0, kMostShown)}];
+  constexpr std::size_t kMaxShown = 100;
+  Use& use = uses_[call.node][{std::string(call.service), call.key.substr(0, kMaxShown)}];
   const std::string type = type_of(call.body);
   use.was_old = type != "write" && newest != nullptr && (seen == nullptr || seen->value != newest->value);
   if (type == "read") use.read = seen == nullptr ? 0 : seen->change;
@@ -132,24 +132,24 @@ void Services::note(const Call& call, const Stored* seen, const Stored* newest, 
   if (overwrite_.empty() && use.read && newest != nullptr && newest->by != call.node &&
       newest->change != *use.read)
     overwrite_ = fmt::format("node {} read {} in {}, and then wrote over a newer value of node {}", call.node,
-                             call.key.substr(0, kMostShown), call.service, newest->by);
+                             call.key.substr(0, kMaxShown), call.service, newest->by);
 }
 
 std::optional<metrics::Finding> Services::suspicion(NodeId node) const {
-  if (!overwrite_.empty()) return metrics::Finding{.text = overwrite_, .flaw = checks::kLostUpdate};
+  if (!overwrite_.empty()) return metrics::Finding{.text = overwrite_, .kind = checks::kLostUpdate};
   for (const auto& [place, use] : uses_[node])
     if (use.was_old)
       return metrics::Finding{
           .text = fmt::format("when it last asked for {}, {} gave it an old value, as in Maelstrom",
                               place.second, place.first),
-          .flaw = checks::kTrustsOldValue};
+          .kind = checks::kTrustsOldValue};
   for (NodeId each = 0; each < uses_.size(); ++each)
     for (const auto& [place, use] : uses_[each])
       if (use.was_refused)
         return metrics::Finding{
             .text = fmt::format("{} refused a \"cas\" of node {} on {}, and that node tried no other",
                                 place.first, each, place.second),
-            .flaw = checks::kCasNotRepeated};
+            .kind = checks::kCasNotRepeated};
   return {};
 }
 

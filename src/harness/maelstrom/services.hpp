@@ -52,7 +52,7 @@ class Services {
     NodeId node;
     const Json& body;
     std::string key;
-    Block drawn;
+    RandomBlock drawn;
   };
 
   struct Sequential {
@@ -77,7 +77,7 @@ class Services {
   Json last_write_wins(const Call& call);
   void note(const Call& call, const Stored* seen, const Stored* newest, const Json& answer);
 
-  Key key_;
+  RandomKey key_;
   std::uint64_t requests_ = 0;
   Sequential lin_kv_;
   Sequential seq_kv_;

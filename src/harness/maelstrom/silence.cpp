@@ -4,7 +4,7 @@
 
 #include <sstream>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -59,7 +59,7 @@ Silence explain_silence(std::string_view program, const Symptoms& seen) {
   std::string text =
       fmt::format("{} did not answer {} within {}", program, request, format_duration(seen.waited));
   if (!wrote.empty())
-    text += fmt::format(", but wrote {}, which is not JSON with \"dest\" and \"body\"", shown(wrote));
+    text += fmt::format(", but wrote {}, which is not JSON with \"dest\" and \"body\"", quoted_output(wrote));
   text += log;
   if (wrote.empty() && seen.request == "init")
     text += "; it must write each answer at once: does it flush its output?";

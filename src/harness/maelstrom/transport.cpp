@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 #include "harness/maelstrom/client.hpp"
 #include "harness/maelstrom/hints.hpp"
 #include "harness/maelstrom/links.hpp"
@@ -28,7 +28,7 @@ namespace {
 
 class Lines final : public Transport {
  public:
-  explicit Lines(const Parts& parts)
+  explicit Lines(const TransportContext& parts)
       : parts_(parts),
         cluster_(parts.cluster),
         history_(parts.history),
@@ -43,13 +43,13 @@ class Lines final : public Transport {
                              const std::string& line) { cluster_.send(node, with_id(line, next_id_++)); }),
         service_links_(parts.scenario, services_,
                        parts.inspector.is_on()
-                           ? ServiceLinks::Left(std::bind_front(&Lines::add_to_journal, this))
+                           ? ServiceLinks::Left(std::bind_front(&Lines::add_to_run_log, this))
                            : nullptr),
         mistakes_(cluster_.nodes()) {}
 
   workload::Client& client() override { return client_; }
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
     const auto* change = std::get_if<history::PhaseChange>(&record);
     if (change != nullptr && change->phase == history::Phase::load)
@@ -57,7 +57,7 @@ class Lines final : public Transport {
     for (NodeId node = 0;
          change != nullptr && change->phase == history::Phase::end && node < cluster_.nodes(); ++node)
       if (const std::optional<metrics::Finding> seen = services_.suspicion(node))
-        history_.add(history::Hint{node, history::Hint::About::versions, seen->text, seen->flaw});
+        history_.add(history::Hint{node, history::Hint::About::versions, seen->text, seen->kind});
   }
 
   Tick next() const override {
@@ -80,12 +80,12 @@ class Lines final : public Transport {
     if (parts_.transcript != nullptr) parts_.transcript->push_back({now(), node, line});
     client_.spoke(node);
     Envelope envelope = open_envelope(line, node, cluster_.nodes());
-    if (envelope.mistake) blame(node, envelope.mistake->text, envelope.mistake->flaw);
+    if (envelope.mistake) blame(node, envelope.mistake->text, envelope.mistake->kind);
     if (envelope.to == Envelope::To::client) {
-      add_to_journal(name_of(node), envelope.name, envelope.body, 0);
+      add_to_run_log(name_of(node), envelope.name, envelope.body, 0);
       client_.hear(node, envelope.name, envelope.body);
     } else if (envelope.to == Envelope::To::service) {
-      history_.add(history::Message{now(), node, kInitiator, history::Message::What::sent});
+      history_.add(history::Message{now(), node, kInitiator, history::Message::Type::sent});
       service_links_.send(node, std::move(envelope.name), std::move(envelope.body), cluster_.now());
     } else if (envelope.to == Envelope::To::node) {
       send(node, std::move(envelope), std::move(line));
@@ -111,23 +111,25 @@ class Lines final : public Transport {
   const std::vector<std::uint64_t>& sent_by() const override { return sent_; }
 
   std::optional<metrics::Finding> flood() const override {
-    constexpr std::uint64_t kMostSlowly = 2'000'000;
+    constexpr std::uint64_t kMaxSlowly = 2'000'000;
     const std::uint64_t nodes = cluster_.nodes();
-    const std::uint64_t most = 1'000 * nodes + 20 * nodes * nodes * parts_.scenario.publish.versions;
-    const std::uint64_t between = parts_.ledger.messages().in_flight + early_.size();
+    const std::uint64_t max = 1'000 * nodes + 20 * nodes * nodes * parts_.scenario.publish.versions;
+    const std::uint64_t between = parts_.commit_counter.messages().in_flight + early_.size();
     const std::uint64_t on_their_way = between + service_links_.in_flight();
     const auto seconds = static_cast<std::uint64_t>(std::max<Tick>(now(), 0) / kSecond);
-    if (on_their_way <= std::max(most, std::min(most * (1 + seconds), kMostSlowly))) return {};
-    if (2 * between > on_their_way) return flood_among_nodes(shown_count(on_their_way, "message"), sent_);
+    if (on_their_way <= std::max(max, std::min(max * (1 + seconds), kMaxSlowly))) return {};
+    if (2 * between > on_their_way) return flood_among_nodes(format_count(on_their_way, "message"), sent_);
     const auto [node, service] = service_links_.busiest();
     return metrics::Finding{
         .text = fmt::format("node {} floods {}: {} messages are on their way", node, service, on_their_way),
-        .flaw = checks::kFloodOfOne,
+        .kind = checks::kFloodOfOne,
         .node = node};
   }
 
-  void conclude(metrics::Programs& found) const override { found.service_messages = service_links_.sent(); }
-  void stop_programs(const metrics::Programs&) override {
+  void conclude(metrics::ProgramResult& found) const override {
+    found.service_messages = service_links_.sent();
+  }
+  void stop_programs(const metrics::ProgramResult&) override {
     cluster_.stop(parts_.scenario.programs.stop_within);
   }
 
@@ -140,15 +142,15 @@ class Lines final : public Transport {
   bool is_idle() const { return history_.phase().phase == history::Phase::idle; }
 
   void take(const history::NodeChange& change) {
-    using What = history::NodeChange::What;
-    if (change.what == What::paused || change.what == What::resumed)
+    using Type = history::NodeChange::Type;
+    if (change.what == Type::paused || change.what == Type::resumed)
       links_.attention_changed(change.node, change.at);
     if (change.goes_down()) service_links_.forget(change.node);
     if (change.was_up) links_.lose(change.node, change.at);
   }
 
   void ask(const std::string& client, NodeId node, const Json& body) {
-    add_to_journal(client, name_of(node), body, 0);
+    add_to_run_log(client, name_of(node), body, 0);
     cluster_.send(node, line_of(client, name_of(node), body, next_id_++), type_of(body) == "read");
   }
 
@@ -156,12 +158,12 @@ class Lines final : public Transport {
   /// fault or count sees it.
   void send(NodeId from, Envelope envelope, std::string line) {
     ++sent_[from];
-    Told told = told_by(envelope.body, from, kind_, history_.holdings());
+    MentionedVersions told = told_by(envelope.body, from, kind_, history_.observed_versions());
     history_.add(history::Message{.at = now(),
                                   .from = from,
                                   .to = envelope.node,
-                                  .what = history::Message::What::sent,
-                                  .told = told.versions,
+                                  .what = history::Message::Type::sent,
+                                  .carried = told.versions,
                                   .is_doubtful = told.is_doubtful,
                                   .body = &envelope.body});
     Links::Message message = {from, envelope.node, std::move(line), std::move(told.versions),
@@ -174,7 +176,7 @@ class Lines final : public Transport {
           std::move(message));
   }
 
-  void add_to_journal(const std::string& from, const std::string& to, const Json& body, Duration takes) {
+  void add_to_run_log(const std::string& from, const std::string& to, const Json& body, Duration takes) {
     if (!parts_.inspector.is_on()) return;
     parts_.inspector.add({.from = from,
                           .to = to,
@@ -186,20 +188,20 @@ class Lines final : public Transport {
   }
 
   /// Notes only the first mistake of a node. Kills a node that makes thousands of them.
-  void blame(NodeId node, const std::string& what, const metrics::Flaw& flaw) {
-    constexpr std::uint32_t kMost = 10'000;
-    if (++mistakes_[node] == kMost && !history_.has_formed())
+  void blame(NodeId node, const std::string& what, const metrics::FindingKind& kind) {
+    constexpr std::uint32_t kMax = 10'000;
+    if (++mistakes_[node] == kMax && !history_.has_formed())
       throw CannotRun(fmt::format("node {} {}", node, what));
-    if (mistakes_[node] == kMost) parts_.control.kill(node, false);
+    if (mistakes_[node] == kMax) parts_.control.kill(node, false);
     if (mistakes_[node] == 1)
       history_.add(metrics::Finding{.text = fmt::format("node {} {}", node, what),
-                                    .flaw = flaw,
+                                    .kind = kind,
                                     .node = node,
                                     .at = history_.has_begun() ? now() : 0,
-                                    .figure = std::string(checks::kCrashes)});
+                                    .metric = std::string(checks::kCrashes)});
   }
 
-  Parts parts_;
+  TransportContext parts_;
   Cluster& cluster_;
   history::History& history_;
   const workload::Kind& kind_;
@@ -210,13 +212,13 @@ class Lines final : public Transport {
   std::uint64_t next_id_ = 0;   // of a message that a node gets
   std::deque<std::pair<Tick, Links::Message>> early_;  // before time 0, with when they are due
   RandomDuration latency_{parts_.scenario.network.latency.value_or(DurationModel{})};
-  Key key_{parts_.scenario.seed, "early messages"};
+  RandomKey key_{parts_.scenario.seed, "early messages"};
   std::vector<std::uint64_t> sent_ = std::vector<std::uint64_t>(cluster_.nodes());
   std::vector<std::uint32_t> mistakes_;  // how many each node made
 };
 
 /// A timed run has no quiet time of its own: it reads on, and ends when all nodes agree.
-Pace pace_of_lines(const scenario::Scenario& scenario) {
+PhaseTiming pace_of_lines(const scenario::Scenario& scenario) {
   const std::optional<Duration>& quiet = scenario.clients.quiet;
   if (!workload::is_timed(workload::kind_of(scenario), scenario))
     return {.is_watched = false, .quiet = quiet.value_or(workload::kMaelstromWaits)};
@@ -231,7 +233,7 @@ TransportKind lines() {
   return {.world = "processes",
           .equip = [](const scenario::Scenario&, Cluster::Options&) {},
           .pace = pace_of_lines,
-          .make = [](const Parts& parts) -> std::unique_ptr<Transport> {
+          .make = [](const TransportContext& parts) -> std::unique_ptr<Transport> {
             return std::make_unique<Lines>(parts);
           }};
 }

@@ -9,10 +9,10 @@
 
 namespace hearsay::harness {
 
-using Verdict = history::BoundAction::Is;
+using Verdict = history::BoundAction::Status;
 
 ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
-                           const faults::Layer& faults, std::function<bool()> is_right)
+                           const faults::FaultLayer& faults, std::function<bool()> is_right)
     : cluster_(cluster),
       requests_(requests),
       history_(history),
@@ -21,12 +21,12 @@ ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::
 
 /// One step may tell an action to several nodes at once. That is no overlap. Its repetitions count as other
 /// steps only if the action has "calm".
-void ActionBounds::observe(const history::Record& record) {
+void ActionBounds::observe(const history::HistoryEvent& record) {
   if (!history_.has_begun()) return;
   const auto* const change = std::get_if<history::NodeChange>(&record);
-  if (change != nullptr && change->what == history::NodeChange::What::asked) {
+  if (change != nullptr && change->what == history::NodeChange::Type::asked) {
     for (auto& [number, timed] : timed_)
-      timed.overlaps |= timed.by != change->by || (timed.ask->calm && timed.asked < change->at);
+      timed.overlaps |= timed.by != change->by || (timed.request->fault_free && timed.asked < change->at);
     if (change->at > told_) told_before_ = std::exchange(told_, change->at);
   } else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record)) {
     give_up("a fault acted meanwhile");
@@ -43,36 +43,41 @@ void ActionBounds::give_up(const std::string& why) {
 }
 
 /// Looking costs time, so this looks twice a second, and only between steps.
-void ActionBounds::watch_the_calm() {
-  if (!history_.watches_calm() || history_.is_waiting() || looked_ > now() - kSecond / 2) return;
+void ActionBounds::watch_the_fault_free() {
+  if (!history_.watches_fault_free() || history_.is_waiting() || looked_ > now() - kSecond / 2) return;
   looked_ = now();
   if (!is_right_()) wrong_at_ = now();
 }
 
 /// Returns an empty text if an action that is told now can be judged. The beginning of a round counts as a
 /// step.
-std::string ActionBounds::why_not_judged(const scenario::Ask& ask) const {
+std::string ActionBounds::why_not_judged(const scenario::RequestSpec& request) const {
   const history::Disturbances& steps = history_.disturbances();
-  const Duration calm = ask.calm.value_or(scenario::kCalmBeforeAction);
-  const Tick last = std::max({round_began_, ask.calm ? told_before_ : kEver,
-                              steps.last_change([this](Fate step) { return step != faults_.acting(); })});
-  if (ask.calm > now()) return fmt::format("the run had lasted less than {}", format_duration(calm));
+  const Duration fault_free = request.fault_free.value_or(scenario::kFaultFreeBeforeAction);
+  const Tick last =
+      std::max({round_began_, request.fault_free ? told_before_ : kEver,
+                steps.last_change([this](FaultId step) { return step != faults_.acting_fault(); })});
+  if (request.fault_free > now())
+    return fmt::format("the run had lasted less than {}", format_duration(fault_free));
   if (last == kEver) return "";
-  if (steps.has_open_window() || (ask.calm && steps.calm_since() == kNever) || last > now() - calm)
-    return fmt::format("a fault had acted less than {} before", format_duration(calm));
-  return is_right_() && !(ask.calm && wrong_at_ > now() - calm) ? "" : "the cluster had not settled";
+  if (steps.has_open_window() || (request.fault_free && steps.fault_free_since() == kNever) ||
+      last > now() - fault_free)
+    return fmt::format("a fault had acted less than {} before", format_duration(fault_free));
+  return is_right_() && !(request.fault_free && wrong_at_ > now() - fault_free)
+             ? ""
+             : "the cluster had not settled";
 }
 
-Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const scenario::Ask& ask,
+Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const scenario::RequestSpec& request,
                                    const Cluster::Details& details) {
   const std::uint64_t number = ++count_;
-  if (ask.within > 0) {
-    Timed timed = {node, name, &ask, details, faults_.acting(), now()};
+  if (request.within > 0) {
+    Timed timed = {node, name, &request, details, faults_.acting_fault(), now()};
     timed.overlaps = std::ranges::any_of(timed_, [](const auto& each) { return each.second.overlaps; });
     timed_.emplace(number, timed);
     if (details.target && name != scenario::kRemove && !history_.is_up(*details.target))
       end(number, Verdict::not_judged, "its target was down");
-    else if (std::string why = timed.overlaps ? "" : why_not_judged(ask); !why.empty())
+    else if (std::string why = timed.overlaps ? "" : why_not_judged(request); !why.empty())
       end(number, Verdict::not_judged, std::move(why));
   }
   return [this, number](const std::string& failure) { take_answer(number, failure); };
@@ -83,13 +88,14 @@ void ActionBounds::take_answer(std::uint64_t number, const std::string& failure)
   const auto found = timed_.find(number);
   if (found == timed_.end()) return;
   Timed& timed = found->second;
-  if (failure.empty() && (timed.has_succeeded || !timed.ask->effect))
+  if (failure.empty() && (timed.has_succeeded || !timed.request->effect))
     return end(number, Verdict::in_time, "");
   if (!failure.empty() && !timed.has_succeeded) return end(number, Verdict::late, failure);
   timed.has_succeeded = true;
   if (!failure.empty()) timed.why = failure;
   if (failure.empty() || now() < timed.deadline())
-    timed.next_look = std::min(now() + (failure.empty() ? 0 : timed.ask->effect->every), timed.deadline());
+    timed.next_look =
+        std::min(now() + (failure.empty() ? 0 : timed.request->effect->every), timed.deadline());
 }
 
 /// An answer at the deadline is in time, so the wait ends one tick later.
@@ -101,7 +107,7 @@ Tick ActionBounds::next() const {
 }
 
 void ActionBounds::work() {
-  watch_the_calm();
+  watch_the_fault_free();
   for (auto each = timed_.begin(); each != timed_.end();) {
     auto& [number, timed] = *each++;
     if (now() > timed.deadline()) {
@@ -110,8 +116,8 @@ void ActionBounds::work() {
       // A request may wait for the effect, or be stuck. So it stays open, and another one follows it.
       const Duration left = timed.deadline() - now();
       timed.next_look = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
-      requests_.tell("effect", *timed.ask->effect, timed.node, timed.details,
-                     std::max(left, std::min(Requests::kTimeout, timed.ask->within)),
+      requests_.tell("effect", *timed.request->effect, timed.node, timed.details,
+                     std::max(left, std::min(Requests::kTimeout, timed.request->within)),
                      [this, own = number](const std::string& failure) { take_answer(own, failure); });
     }
   }

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "faults/layer.hpp"
+#include "faults/fault_layer.hpp"
 #include "harness/servers/requests.hpp"
 #include "history/history.hpp"
 
@@ -18,12 +18,12 @@ class ActionBounds {
  public:
   /// `is_right` says whether no check has a complaint now. All arguments must outlive this object.
   ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
-               const faults::Layer& faults, std::function<bool()> is_right);
+               const faults::FaultLayer& faults, std::function<bool()> is_right);
 
-  void observe(const history::Record& record);
+  void observe(const history::HistoryEvent& record);
 
   /// The node is told the action now. Call the result when that request has ended.
-  Requests::Done begin(NodeId node, std::string_view name, const scenario::Ask& ask,
+  Requests::Done begin(NodeId node, std::string_view name, const scenario::RequestSpec& request,
                        const Cluster::Details& details);
 
   /// When `work` is next needed, in the time of the cluster.
@@ -36,29 +36,29 @@ class ActionBounds {
   struct Timed {
     NodeId node;
     std::string_view name;
-    const scenario::Ask* ask;
+    const scenario::RequestSpec* request;
     Cluster::Details details;
-    Fate by;
+    FaultId by;
     Tick asked;
     bool has_succeeded = false;
     Tick next_look = kNever;  // for its effect
     std::string why = "no answer came";
     bool overlaps = false;
 
-    Tick deadline() const { return asked + ask->within; }
+    Tick deadline() const { return asked + request->within; }
   };
 
   Tick now() const { return cluster_.run_time(); }
-  std::string why_not_judged(const scenario::Ask& ask) const;
+  std::string why_not_judged(const scenario::RequestSpec& spec) const;
   void give_up(const std::string& why);
-  void watch_the_calm();
+  void watch_the_fault_free();
   void take_answer(std::uint64_t number, const std::string& failure);
-  void end(std::uint64_t number, history::BoundAction::Is is, std::string why);
+  void end(std::uint64_t number, history::BoundAction::Status is, std::string why);
 
   const Cluster& cluster_;
   Requests& requests_;
   history::History& history_;
-  const faults::Layer& faults_;
+  const faults::FaultLayer& faults_;
   std::function<bool()> is_right_;
   std::map<std::uint64_t, Timed> timed_;
   std::uint64_t count_ = 0;

@@ -11,7 +11,7 @@
 #include <map>
 #include <set>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/pattern.hpp"
@@ -35,11 +35,11 @@ bool is_in_a_folder(const std::string& path) {
 
 }  // namespace
 
-void Causes::hear(std::string_view line) {
+void FailureCauses::hear(std::string_view line) {
   doubts_certificate_ = doubts_certificate_ || is_about_dates(line);
 }
 
-std::string Causes::lacking() const {
+std::string FailureCauses::lacking() const {
   std::set<std::string> all;
   for (const host::net::Stack* stack : cluster_.stacks())
     all.insert(stack->remarks.lacking.begin(), stack->remarks.lacking.end());
@@ -47,7 +47,7 @@ std::string Causes::lacking() const {
                      : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
 }
 
-std::vector<Causes::Shared> Causes::shared() const {
+std::vector<FailureCauses::Shared> FailureCauses::shared() const {
   std::vector<Shared> all;
   std::map<std::string, std::size_t> users;
   for (const auto paths : {&host::net::Remarks::bound, &host::net::Remarks::written})
@@ -62,7 +62,7 @@ std::vector<Causes::Shared> Causes::shared() const {
   return all;
 }
 
-std::set<std::string> Causes::shared_folders() const {
+std::set<std::string> FailureCauses::shared_folders() const {
   std::set<std::string> folders;
   for (const Shared& each : shared())
     if (const std::string folder = std::filesystem::path(each.path).parent_path();
@@ -71,7 +71,7 @@ std::set<std::string> Causes::shared_folders() const {
   return folders;
 }
 
-std::string Causes::collision() const {
+std::string FailureCauses::collision() const {
   const std::vector<Shared> all = shared();
   if (all.empty()) return "";
   const std::set<std::string> folders = shared_folders();
@@ -82,7 +82,7 @@ std::string Causes::collision() const {
       folders.empty() ? "" : fmt::format(", or with private = [{}] in [nodes]", quote(*folders.begin())));
 }
 
-std::string Causes::only_localhost() const {
+std::string FailureCauses::only_localhost() const {
   return cluster_.nodes() > 1 && !server_.one_host && !server_.one_process &&
                  std::ranges::all_of(cluster_.stacks(), &host::net::Stack::serves_only_localhost)
              ? "each node listens only on 127.0.0.1, which its peers cannot reach. Let it listen on "
@@ -91,7 +91,7 @@ std::string Causes::only_localhost() const {
 }
 
 /// All else that programs tried to reach has a port or a path.
-std::set<std::string> Causes::unknown_names() const {
+std::set<std::string> FailureCauses::unknown_names() const {
   std::set<std::string> all;
   for (const host::net::Stack* stack : cluster_.stacks())
     for (const std::string& what : stack->outside())
@@ -99,7 +99,7 @@ std::set<std::string> Causes::unknown_names() const {
   return all;
 }
 
-std::string Causes::missing_name() const {
+std::string FailureCauses::missing_name() const {
   const std::set<std::string> names = unknown_names();
   return names.empty()
              ? ""
@@ -108,7 +108,7 @@ std::string Causes::missing_name() const {
                    quote(*names.begin()));
 }
 
-std::string Causes::no_private_address(const std::string& error) const {
+std::string FailureCauses::no_private_address(const std::string& error) const {
   static const scenario::Pattern words(
       "(?i)no private ip|no (suitable|routable|non-loopback) .{0,20}address");
   return cluster_.directory().address(0).is_loopback() && words.is_in(error)
@@ -117,7 +117,7 @@ std::string Causes::no_private_address(const std::string& error) const {
              : "";
 }
 
-std::string Causes::busy_mount(const std::string& error) const {
+std::string FailureCauses::busy_mount(const std::string& error) const {
   static const scenario::Pattern words("(?i)resource busy|cross-device|EBUSY|EXDEV");
   std::error_code failed;
   for (NodeId node = 0; node < cluster_.nodes() && words.is_in(error); ++node)
@@ -131,7 +131,7 @@ std::string Causes::busy_mount(const std::string& error) const {
 }
 
 /// A port of the nodes, or one next to it, is probably that of a peer.
-std::string Causes::other_localhost() const {
+std::string FailureCauses::other_localhost() const {
   constexpr int kNear = 20;
   if (server_.one_host || server_.one_process || server_.container) return "";
   for (const host::net::Stack* stack : cluster_.stacks())
@@ -145,29 +145,29 @@ std::string Causes::other_localhost() const {
 }
 
 /// Under Docker, containers can reach each other through the ports that the host publishes.
-std::string Causes::address_of_host() const {
+std::string FailureCauses::address_of_host() const {
   static const scenario::Pattern of_host(
       R"(^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+:|\.(?:docker|containers)\.internal\b)");
   for (NodeId node = 0; server_.container && node < cluster_.nodes(); ++node) {
-    std::string place;
+    std::string location;
     for (const std::uint16_t port : cluster_.stack(node).remarks.unheard)
       if (!cluster_.stack(node).listener_at(port) &&
           std::ranges::any_of(cluster_.stacks(), [port](const host::net::Stack* other) {
             return other->listener_at(port).has_value();
           }))
-        place = fmt::format("localhost:{}", port);
+        location = fmt::format("localhost:{}", port);
     for (const std::string& each : cluster_.stack(node).outside())
-      if (of_host.is_in(each)) place = each;
-    if (!place.empty())
+      if (of_host.is_in(each)) location = each;
+    if (!location.empty())
       return fmt::format(
           "{} tries to reach {}, which looks like an address of the host. Hearsay publishes no ports there. "
           "Let the nodes announce the names of their services, and join by those",
-          cluster_.in_words({node}), printable(place));
+          cluster_.in_words({node}), printable(location));
   }
   return "";
 }
 
-std::string Causes::wrong_date(const std::string& error) const {
+std::string FailureCauses::wrong_date(const std::string& error) const {
   if (!doubts_certificate_ && !is_about_dates(error)) return "";
   return fmt::format(
       "a certificate is not valid on {:%F}, which the clocks of the nodes show. \"date\" in [nodes] sets "
@@ -175,7 +175,7 @@ std::string Causes::wrong_date(const std::string& error) const {
       fmt::gmtime(cluster_.date() / kSecond));
 }
 
-std::string Causes::explained(const std::string& error, bool have_talked) const {
+std::string FailureCauses::explained(const std::string& error, bool have_talked) const {
   std::string text;
   for (const std::string& cause :
        {have_talked ? "" : lacking(), wrong_date(error), collision(), other_localhost(),

@@ -12,10 +12,11 @@
 
 namespace hearsay::harness {
 
-class Causes {
+class FailureCauses {
  public:
   /// Both must outlive this object.
-  Causes(const scenario::Server& server, const Cluster& cluster) : server_(server), cluster_(cluster) {}
+  FailureCauses(const scenario::Server& server, const Cluster& cluster)
+      : server_(server), cluster_(cluster) {}
 
   /// A line of any log.
   void hear(std::string_view line);

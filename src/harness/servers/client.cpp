@@ -11,7 +11,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "harness/servers/names.hpp"
 #include "history/dead_seeds.hpp"
 #include "host/errors.hpp"
@@ -20,7 +20,7 @@
 namespace hearsay::harness {
 
 ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
-                           Inspector& inspector, const faults::Layer& faults,
+                           Inspector& inspector, const faults::FaultLayer& faults,
                            const std::function<bool()>& is_right)
     : has_damage_(std::ranges::count(scenario.faults, scenario::Effect::damages, &scenario::Fault::effect) >
                   0),
@@ -34,7 +34,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
       operator_(scenario, cluster, requests_, history, bounds_),
       roles_(server_, cluster, requests_, history),
       startup_(programs_, cluster, requests_, history, [this](NodeId node) {
-        history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
+        history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::Type::ready});
         return operator_.welcome(node);
       }) {
   if (Versions::are_needed(scenario))
@@ -46,15 +46,15 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
         &invariants_.emplace_back(name, scenario, cluster, requests_, history, is_right).watcher());
 }
 
-void ServerClient::observe(const history::Record& record) {
+void ServerClient::observe(const history::HistoryEvent& record) {
   bounds_.observe(record);
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
-  if (const auto* identified = std::get_if<history::Identified>(&record)) {
+  if (const auto* identified = std::get_if<history::ReportedFinding>(&record)) {
     startup_.identified(identified->node);
     if (members_) members_->identified(identified->node);
   }
   if (const auto* message = std::get_if<history::Message>(&record);
-      message != nullptr && message->what == history::Message::What::delivered && versions_ &&
+      message != nullptr && message->what == history::Message::Type::delivered && versions_ &&
       versions_->watcher().last_asked(message->to) == cluster_.now())
     versions_->stir(message->to);  // `woke` would miss it
   if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
@@ -73,7 +73,7 @@ void ServerClient::observe(const history::Record& record) {
     startup_.hear(node, line->text);
     requests_.hear_log(node, line->text);
   }
-  for (Watcher* watcher : watchers_) watcher->hear(scenario::Ask::Form::log, line->node, line->text);
+  for (Watcher* watcher : watchers_) watcher->hear(scenario::RequestSpec::Form::log, line->node, line->text);
 }
 
 /// A read itself wakes the program, so a wake in the instant of a read does not count.
@@ -83,15 +83,15 @@ void ServerClient::woke(NodeId first) {
 }
 
 void ServerClient::hear_wire(NodeId node, std::string_view bytes) {
-  if (versions_) versions_->watcher().hear(scenario::Ask::Form::wire, node, bytes);
+  if (versions_) versions_->watcher().hear(scenario::RequestSpec::Form::wire, node, bytes);
 }
 
 void ServerClient::take(const history::NodeChange& change) {
-  if (change.what == history::NodeChange::What::starts) startup_.started(change.node);
-  if (change.what == history::NodeChange::What::starts && members_) members_->started(change.node);
-  if (change.what == history::NodeChange::What::ready)
+  if (change.what == history::NodeChange::Type::starts) startup_.started(change.node);
+  if (change.what == history::NodeChange::Type::starts && members_) members_->started(change.node);
+  if (change.what == history::NodeChange::Type::ready)
     for (Watcher* watcher : watchers_) watcher->start(change.node);
-  if (change.what == history::NodeChange::What::paused || change.what == history::NodeChange::What::resumed)
+  if (change.what == history::NodeChange::Type::paused || change.what == history::NodeChange::Type::resumed)
     for (Invariant& invariant : invariants_) invariant.note_pause(change.node);
   if (!change.goes_down()) return;
   if (!history_.has_formed() && !change.is_supervised_exit()) refuse_start(change);
@@ -113,7 +113,7 @@ Tick ServerClient::next() const {
 
 void ServerClient::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
   for (Invariant& invariant : invariants_)
-    invariant.note_action(cluster_.server(node).actions.find(action)->second.calm);
+    invariant.note_action(cluster_.server(node).actions.find(action)->second.fault_free);
   operator_.act(node, action, target);
 }
 
@@ -137,7 +137,7 @@ std::string ServerClient::outside() const {
   if (history_.has_formed())  // Until then, even these may explain why no cluster forms.
     for (const std::string& known : programs_.outside) all.erase(known);
   std::vector<std::string_view> shown(all.begin(), all.end());
-  shown.resize(std::min(shown.size(), host::net::Stack::kMostOutside));
+  shown.resize(std::min(shown.size(), host::net::Stack::kMaxOutside));
   return all.empty()
              ? ""
              : fmt::format("; programs tried to reach {} outside of the cluster, which Hearsay refused",
@@ -146,21 +146,21 @@ std::string ServerClient::outside() const {
 
 /// Returns a line with the command of a node, with its placeholders filled in. An image has its own command.
 std::string ServerClient::command_of(NodeId node) const {
-  constexpr std::size_t kMostShown = 1'000;
+  constexpr std::size_t kMaxShown = 1'000;
   if (cluster_.server(node).container) return "";
   const std::string command =
       scenario::without_secrets(cluster_.start_of(node).command, scenario::secrets_of(scenario_));
   return fmt::format("\nThe command of node {} was: {}", node,
-                     printable(command.substr(0, kMostShown)) + (command.size() > kMostShown ? "…" : ""));
+                     printable(command.substr(0, kMaxShown)) + (command.size() > kMaxShown ? "…" : ""));
 }
 
 void ServerClient::refuse_start(const history::NodeChange& crash) const {
-  const bool is_missing = crash.ending && crash.ending->could_not_start();
+  const bool is_missing = crash.exit && crash.exit->could_not_start();
   const std::string what = cluster_.server(crash.node).container
                                ? "a program that the container runs is missing, or cannot be executed: "
                                : "\"command\" in [nodes] cannot be started: ";
   throw CannotRun(fmt::format("{}node {} {} before {}{}{}{}", is_missing ? what : "", crash.node,
-                              crash.ending ? crash.ending->words : "",
+                              crash.exit ? crash.exit->words : "",
                               crash.was_up ? "the cluster had formed" : "it was ready", outside(),
                               cluster_.log(crash.node).tail(), command_of(crash.node)));
 }
@@ -199,7 +199,7 @@ Tick ServerClient::forms() const {
 std::string ServerClient::why_not_formed() const {
   const std::string within = format_duration(programs_.start_within) + outside();
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (startup_.is_awaited(node) && history_.lives().of(node).has_joined)  // others may wait for it
+    if (startup_.is_awaited(node) && history_.lifecycles().of(node).has_joined)  // others may wait for it
       return fmt::format("node {} was not ready within {}: {}{}{}", node, within,
                          startup_.why_not_ready(node), startup_.lines_of(node), command_of(node));
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
@@ -229,7 +229,7 @@ std::string ServerClient::why_not_back(NodeId node) const {
 void ServerClient::add_hints() {
   std::vector<std::vector<NodeId>> seeds;
   for (NodeId node = 0; history_.is_any_down() && node < cluster_.directory().size(); ++node)
-    seeds.push_back(history_.lives().of(node).started > 0 && cluster_.has_joined(node)
+    seeds.push_back(history_.lifecycles().of(node).started > 0 && cluster_.has_joined(node)
                         ? seeds_of(cluster_, node)
                         : std::vector<NodeId>());
   for (const history::Hint& hint : history::hints_on_dead_seeds(seeds, history_)) history_.add(hint);
@@ -243,18 +243,18 @@ void ServerClient::add_hints() {
 
 /// How many writes were lost, if these are the first ones, all later ones arrived, and no fault took
 /// anything. Else 0.
-Slot ServerClient::lost_at_first() const {
-  const history::Holdings& holdings = history_.holdings();
+VersionIndex ServerClient::lost_at_first() const {
+  const history::ObservedVersions& observed = history_.observed_versions();
   const std::vector<NodeId> witnesses = history_.witnesses();
-  Slot lost = 0;
-  Slot arrived = 0;
+  VersionIndex lost = 0;
+  VersionIndex arrived = 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (holdings.holder(node).missed >= 0 || history_.lives().has_changes() ||
+    if (observed.holder(node).missed >= 0 || history_.lifecycles().has_changes() ||
         history_.outages().absence(node, -1, true) != nullptr)
       return 0;
-  for (Slot slot = 0; slot < holdings.versions(); ++slot) {
-    if (!holdings.is_acknowledged(slot)) continue;
-    const bool is_lost = !holdings.lack_of(slot, witnesses).sure.empty();
+  for (VersionIndex index = 0; index < observed.versions(); ++index) {
+    if (!observed.is_acknowledged(index)) continue;
+    const bool is_lost = !observed.lack_of(index, witnesses).sure.empty();
     if (is_lost && arrived > 0) return 0;
     ++(is_lost ? lost : arrived);
   }
@@ -262,10 +262,10 @@ Slot ServerClient::lost_at_first() const {
 }
 
 bool ServerClient::shows_own_writes() const {
-  const history::Holdings& holdings = history_.holdings();
-  for (Slot slot = 0; slot < holdings.versions(); ++slot)
-    if (const NodeId node = holdings.write(slot).node;
-        holdings.trail(slot, node).seen != kNever || !history_.duties(node).holds_versions)
+  const history::ObservedVersions& observed = history_.observed_versions();
+  for (VersionIndex index = 0; index < observed.versions(); ++index)
+    if (const NodeId node = observed.write(index).node;
+        observed.trail(index, node).seen != kNever || !history_.duties(node).holds_versions)
       return true;
   return false;
 }
@@ -311,9 +311,9 @@ std::string ServerClient::why_blind() const {
 }
 
 bool ServerClient::do_writes_fail() const {
-  const std::optional<scenario::Ask>& write = programs_.server.value().write;
-  return write && write->form == scenario::Ask::Form::http && history_.holdings().acknowledged() == 0 &&
-         !requests_.was_denied("write");
+  const std::optional<scenario::RequestSpec>& write = programs_.server.value().write;
+  return write && write->form == scenario::RequestSpec::Form::http &&
+         history_.observed_versions().acknowledged() == 0 && !requests_.was_denied("write");
 }
 
 /// While a node starts, its answers may still lack what a filter needs. That gives no warning.
@@ -324,7 +324,7 @@ void ServerClient::note_filtered(std::string_view key, NodeId node, const std::s
   history_.add(record);
   if (!error.empty() && history_.has_begun() && history_.is_up(node) && told_filters_.emplace(key).second)
     history_.add(metrics::Finding{.text = history::FilterErrors::text_of(record),
-                                  .flaw = checks::kFilterFails,
+                                  .kind = checks::kFilterFails,
                                   .node = node,
                                   .request = record.request});
 }
@@ -336,46 +336,46 @@ void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& wa
           .text = fmt::format("node {} does not answer {} at the end: {}{}", node, quote(watcher.key()),
                               watcher.failure(node).empty() ? "no answer came" : watcher.failure(node),
                               cluster_.log(node).last_words()),
-          .flaw = checks::kReadUnanswered,
+          .kind = checks::kReadUnanswered,
           .node = node,
           .at = cluster_.run_time(),
-          .figure = std::string(checks::kCrashes),
+          .metric = std::string(checks::kCrashes),
           .scope = {{metrics::Symptom::silence}}});
 }
 
-void ServerClient::conclude(metrics::Programs& found) const {
+void ServerClient::conclude(metrics::ProgramResult& found) const {
   operator_.conclude(found);
   for (const Watcher* watcher : watchers_)
     if (const std::string doubt = watcher->doubt_of_filter(); !doubt.empty())
       found.add(checks::kWarning,
-                {.text = doubt, .flaw = checks::kFilterFails, .request = std::string(watcher->key())});
+                {.text = doubt, .kind = checks::kFilterFails, .request = std::string(watcher->key())});
   const auto is_never_seen = [](const metrics::Finding& each) {
-    return each.flaw.kind == checks::kNeverSeenDead.kind;
+    return each.kind.name == checks::kNeverSeenDead.name;
   };
   if (members_ && std::ranges::any_of(found.findings, is_never_seen))
     if (const std::string doubt = members_->watcher().doubt_of_gone(); !doubt.empty())
-      found.add(checks::kWarning, {.text = doubt, .flaw = checks::kUnseenDeath});
-  if (const Slot lost = found.lacking == 0 ? 0 : lost_at_first(); lost > 0)
+      found.add(checks::kWarning, {.text = doubt, .kind = checks::kUnseenDeath});
+  if (const VersionIndex lost = found.lacking == 0 ? 0 : lost_at_first(); lost > 0)
     found.add(
         checks::kWarning,
         {.text = fmt::format("only the first {} lost, and no fault dropped anything. The cluster may not "
                              "have formed yet: \"ready\" or \"setup\" in [nodes] can make clients wait",
                              lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
-         .flaw = checks::kNotFormed});
+         .kind = checks::kNotFormed});
   if (found.lacking > 0 && server_.read.value().every == 0 && !shows_own_writes())
     found.add(checks::kWarning,
               {.text = "no node shows the writes that it took itself. If the program reports only those that "
                        "it gets from others, add own = false to \"read\" in [nodes]",
-               .flaw = checks::kOwnUnseen});
+               .kind = checks::kOwnUnseen});
   // A damaged datagram may have given a node that address.
   if (const std::string text = outside(); !text.empty() && !has_damage_)
-    found.add(checks::kWarning, {.text = text.substr(2), .flaw = checks::kOutside});
+    found.add(checks::kWarning, {.text = text.substr(2), .kind = checks::kOutside});
 }
 
 /// No packet passes while the servers stop. So a version that shows up in a log then has waited in a buffer.
 /// A buffer that is written when it is full cuts a line in two.
-void ServerClient::stop_servers(const metrics::Programs& found) {
-  if (found.lacking == 0 || server_.read.value().form != scenario::Ask::Form::log)
+void ServerClient::stop_servers(const metrics::ProgramResult& found) {
+  if (found.lacking == 0 || server_.read.value().form != scenario::RequestSpec::Form::log)
     return cluster_.stop(programs_.stop_within);
   const auto refuse = [](NodeId node, std::string_view how) {
     throw CannotRun(fmt::format(
@@ -383,26 +383,26 @@ void ServerClient::stop_servers(const metrics::Programs& found) {
         "`stdbuf -oL` before the command, or let \"read\" use \"http\" or \"send\"",
         node, how));
   };
-  const history::Holdings& holdings = history_.holdings();
-  std::map<NodeId, Slot> held;
+  const history::ObservedVersions& observed = history_.observed_versions();
+  std::map<NodeId, VersionIndex> held;
   for (const NodeId node : history_.witnesses()) {
-    held[node] = holdings.holder(node).held;
+    held[node] = observed.holder(node).held;
     const std::string_view rest = cluster_.program(node).standard().untaken();
     const bool is_prompt =
         rest.empty() || std::string_view(" >:$#?").find(rest.back()) != std::string_view::npos;
-    if (!is_prompt && holdings.lacks_any(node, holdings.holder(node).blind_until))
+    if (!is_prompt && observed.lacks_any(node, observed.holder(node).blind_until))
       refuse(node, "it ends in the middle of a line");
   }
   struct LastLines final : Cluster::Listener {
     explicit LastLines(Watcher& of_read) : watcher(of_read) {}
     void logged(NodeId node, std::string_view line, bool) override {
-      watcher.hear(scenario::Ask::Form::log, node, line);
+      watcher.hear(scenario::RequestSpec::Form::log, node, line);
     }
     Watcher& watcher;
   } last_lines(versions_.value().watcher());
   cluster_.stop(std::max(programs_.stop_within, kSecond), last_lines);
   for (const auto& [node, before] : held)
-    if (holdings.holder(node).held > before)
+    if (observed.holder(node).held > before)
       refuse(node, "writes showed up in it only when the server was stopped");
 }
 

@@ -26,7 +26,7 @@ class ServerClient final : public workload::Client {
   /// The scenario must describe a server. All arguments must outlive the client. See ActionBounds for the
   /// last two.
   ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
-               Inspector& inspector, const faults::Layer& faults, const std::function<bool()>& is_right);
+               Inspector& inspector, const faults::FaultLayer& faults, const std::function<bool()>& is_right);
 
   /// Bytes that the network delivered to a node.
   void hear_wire(NodeId node, std::string_view bytes);
@@ -38,12 +38,12 @@ class ServerClient final : public workload::Client {
   bool is_mute(NodeId node) const { return requests_.has_timed_out(node); }
 
   /// Adds the warnings that may explain the findings.
-  void conclude(metrics::Programs& found) const;
+  void conclude(metrics::ProgramResult& found) const;
 
   /// Stops the servers. Throws CannotRun if versions seem to be lacking only because a log is buffered.
-  void stop_servers(const metrics::Programs& found);
+  void stop_servers(const metrics::ProgramResult& found);
 
-  void observe(const history::Record& record) override;
+  void observe(const history::HistoryEvent& record) override;
   Tick forms() const override;
   std::string why_not_formed() const override;
   std::string why_not_back(NodeId node) const override;
@@ -73,14 +73,14 @@ class ServerClient final : public workload::Client {
   void note_filtered(std::string_view key, NodeId node, const std::string& error);
   void note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher);
   void add_hints();
-  Slot lost_at_first() const;
+  VersionIndex lost_at_first() const;
   bool shows_own_writes() const;
   std::string outside() const;
   std::string command_of(NodeId node) const;
 
   bool has_damage_;  // Some fault damages datagrams.
   const scenario::Scenario& scenario_;
-  const scenario::Programs& programs_;
+  const scenario::ProgramConfig& programs_;
   const scenario::Server& server_;
   Cluster& cluster_;
   history::History& history_;

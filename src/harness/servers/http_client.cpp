@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 
@@ -104,7 +104,7 @@ const std::string& HttpAnswer::encoding() const { return parser_->encoding; }
 std::string HttpAnswer::refusal() const {
   const bool redirects = status() / 100 == 3 && !parser_->location.empty();
   return fmt::format("the answer has status {}{}", status(),
-                     redirects ? fmt::format(", and redirects to {}", shown(parser_->location)) : "");
+                     redirects ? fmt::format(", and redirects to {}", quoted_output(parser_->location)) : "");
 }
 
 std::string HttpAnswer::mistake() const {

@@ -6,26 +6,26 @@
 #include <sstream>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "scenario/filter.hpp"
 
 namespace hearsay::harness {
 
-void Identifier::hear(NodeId node, std::string_view line) {
+void IdentityReader::hear(NodeId node, std::string_view line) {
   if (!cluster_.server(node).identity) return;
-  const scenario::Ask& own = cluster_.server(node).identity.value();
-  if (own.form != scenario::Ask::Form::log) return;
+  const scenario::RequestSpec& own = cluster_.server(node).identity.value();
+  if (own.form != scenario::RequestSpec::Form::log) return;
   if (own.jq.empty()) return take_logged(node, line);
-  const scenario::Filtered results = scenario::filtered_line(own.jq, line);
+  const scenario::FilterOutput results = scenario::filtered_line(own.jq, line);
   if (!results.error.empty()) nodes_[node].failure = "the jq filter fails: " + results.error;
   for (const std::string& result : results.lines) take_logged(node, result);
 }
 
-void Identifier::ask(NodeId node) {
+void IdentityReader::ask(NodeId node) {
   if (cluster_.identities().is_awaited(node) && nodes_[node].again <= cluster_.now()) request(node);
 }
 
-void Identifier::look_up(const std::string& name) {
+void IdentityReader::look_up(const std::string& name) {
   if (cluster_.identities().owner_of(name)) return;
   looked_up_.insert(name);
   const auto logger =
@@ -34,20 +34,20 @@ void Identifier::look_up(const std::string& name) {
   ask_again();
 }
 
-void Identifier::ask_again() {
+void IdentityReader::ask_again() {
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (cluster_.server(node).identity && history_.is_up(node) && nodes_[node].again != kNever) request(node);
 }
 
-bool Identifier::is_asking_again() const {
+bool IdentityReader::is_asking_again() const {
   return std::ranges::any_of(
       nodes_, [this](const auto& each) { return each.second.again == kNever && history_.is_up(each.first); });
 }
 
-void Identifier::request(NodeId node) {
-  const scenario::Ask& own = cluster_.server(node).identity.value();
-  if (own.form == scenario::Ask::Form::log) return;
-  const Duration pause = (own.form == scenario::Ask::Form::run ? 500 : 100) * kMillisecond;
+void IdentityReader::request(NodeId node) {
+  const scenario::RequestSpec& own = cluster_.server(node).identity.value();
+  if (own.form == scenario::RequestSpec::Form::log) return;
+  const Duration pause = (own.form == scenario::RequestSpec::Form::run ? 500 : 100) * kMillisecond;
   nodes_[node].again = kNever;
   requests_.inquire("identity", own, node, Requests::kTimeout,
                     [this, node, pause](const Requests::Answer& answer) {
@@ -60,7 +60,7 @@ void Identifier::request(NodeId node) {
                     });
 }
 
-Tick Identifier::next() const {
+Tick IdentityReader::next() const {
   Tick next = kNever;
   for (const auto& [node, asked] : nodes_)
     if (cluster_.identities().is_awaited(node) && asked.again > cluster_.now())
@@ -68,17 +68,17 @@ Tick Identifier::next() const {
   return next;
 }
 
-std::string Identifier::find_in(NodeId node, std::string_view line) {
-  constexpr std::size_t kMostBytes = 4'096;  // "members" finds no more.
+std::string IdentityReader::find_in(NodeId node, std::string_view line) {
+  constexpr std::size_t kMaxBytes = 4'096;  // "members" finds no more.
   const std::string& match = cluster_.server(node).identity.value().match;
   const scenario::Pattern& pattern = patterns_.try_emplace(match, match).first->second;
-  return std::string(pattern.first_in(nodes_[node].window.add(pattern, line)).substr(0, kMostBytes));
+  return std::string(pattern.first_in(nodes_[node].window.add(pattern, line)).substr(0, kMaxBytes));
 }
 
 /// The pattern may also match later lines that are about something else. So a later name counts only once
 /// some node lists it as a member, and only for the node that has logged it first.
-void Identifier::take_logged(NodeId node, std::string_view line) {
-  constexpr std::size_t kMostLogged = 1'000;
+void IdentityReader::take_logged(NodeId node, std::string_view line) {
+  constexpr std::size_t kMaxLogged = 1'000;
   const std::string name = find_in(node, line);
   if (name.empty()) return;
   if (cluster_.identities().is_awaited(node)) return assign(node, name);
@@ -86,11 +86,11 @@ void Identifier::take_logged(NodeId node, std::string_view line) {
   if (cluster_.identities().owner_of(name) || std::ranges::any_of(nodes_, has_logged)) return;
   if (looked_up_.contains(name))
     assign(node, name);
-  else if (nodes_[node].logged.size() < kMostLogged)
+  else if (nodes_[node].logged.size() < kMaxLogged)
     nodes_[node].logged.insert(name);
 }
 
-void Identifier::assign(NodeId node, const std::string& identity) {
+void IdentityReader::assign(NodeId node, const std::string& identity) {
   Identities& identities = cluster_.identities();
   if (!identities.is_awaited(node) && identities.last_of(node) == identity) return;
   if (const std::optional<NodeId> other = identities.owner_of(identity);
@@ -98,16 +98,16 @@ void Identifier::assign(NodeId node, const std::string& identity) {
     throw CannotRun(
         fmt::format("\"identity\" in [nodes] gives {} for both node {} and node {}. It must find a name that "
                     "only one node has",
-                    shown(identity), *other, node));
+                    quoted_output(identity), *other, node));
   identities.add(node, identity);
-  history_.add(history::Identified{node});
+  history_.add(history::ReportedFinding{node});
 }
 
-std::string Identifier::why_unknown(NodeId node) const {
-  const scenario::Ask& own = cluster_.server(node).identity.value();
+std::string IdentityReader::why_unknown(NodeId node) const {
+  const scenario::RequestSpec& own = cluster_.server(node).identity.value();
   const std::string failure = nodes_.contains(node) ? nodes_.at(node).failure : "";
   if (!failure.empty()) return "\"identity\" in [nodes] failed: " + failure;
-  return own.form == scenario::Ask::Form::log
+  return own.form == scenario::RequestSpec::Form::log
              ? fmt::format("no line of its log gives its \"identity\", by the pattern '{}'",
                            shortened(own.match))
              : "\"identity\" in [nodes] got no answer";

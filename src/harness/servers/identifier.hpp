@@ -12,10 +12,10 @@
 
 namespace hearsay::harness {
 
-class Identifier {
+class IdentityReader {
  public:
   /// All arguments must outlive this object.
-  Identifier(Cluster& cluster, Requests& requests, history::History& history)
+  IdentityReader(Cluster& cluster, Requests& requests, history::History& history)
       : cluster_(cluster), requests_(requests), history_(history) {}
 
   /// Forgets what an earlier life of the node has answered.

@@ -12,14 +12,15 @@ namespace hearsay::harness {
 namespace {
 
 /// A node that ends by itself counts as killed.
-std::set<Fate> steps_excepted_by(const scenario::Ask& ask, const scenario::Scenario& scenario) {
-  const auto has = [&ask](std::string_view word) { return std::ranges::count(ask.except, word) > 0; };
-  std::set<Fate> steps;
-  if (has("kill")) steps.insert(kGoesOn);
+std::set<FaultId> steps_excepted_by(const scenario::RequestSpec& request,
+                                    const scenario::Scenario& scenario) {
+  const auto has = [&request](std::string_view word) { return std::ranges::count(request.except, word) > 0; };
+  std::set<FaultId> steps;
+  if (has("kill")) steps.insert(kNoFault);
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     if (const scenario::Fault& step = scenario.faults[i];
         has(step.kind) || (step.effect == scenario::Effect::asks && has(scenario::action_of(step))))
-      steps.insert(static_cast<Fate>(i + 1));
+      steps.insert(static_cast<FaultId>(i + 1));
   return steps;
 }
 
@@ -46,14 +47,14 @@ Invariant::Invariant(const std::string& name, const scenario::Scenario& scenario
                {.wants = [this](NodeId node) { return wants(node); },
                 .answered = [this](NodeId node, Tick asked,
                                    const Requests::Answer& answer) { take(node, asked, answer); },
-                .least_period = [this](NodeId node) { return is_excepted(node) ? 2 * kSecond : 0; }}) {
+                .min_period = [this](NodeId node) { return is_excepted(node) ? 2 * kSecond : 0; }}) {
   for (NodeId node = 0; node < cluster.nodes(); ++node)
     if (watcher_.watches(node)) excepted_[node] = steps_excepted_by(watcher_.ask(node), scenario);
 }
 
 /// Returns a time of the cluster, or kNever if no bound runs.
 Tick Invariant::deadline(NodeId node) const {
-  const Tick since = history_.disturbances().calm_since();
+  const Tick since = history_.disturbances().fault_free_since();
   if (since == kNever || !watcher_.watches(node) || watcher_.ask(node).within == 0) return kNever;
   return cluster_.began() + since + watcher_.ask(node).within;
 }
@@ -72,7 +73,7 @@ void Invariant::work() {
 }
 
 Tick Invariant::last_excepted_step(NodeId node) const {
-  return history_.disturbances().last_change([&](Fate step) { return excepted_[node].contains(step); });
+  return history_.disturbances().last_change([&](FaultId step) { return excepted_[node].contains(step); });
 }
 
 bool Invariant::is_excepted(NodeId node) const { return last_excepted_step(node) > right_again_; }
@@ -80,7 +81,7 @@ bool Invariant::is_excepted(NodeId node) const { return last_excepted_step(node)
 /// Without "members", nothing shows that a node has noticed a death.
 bool Invariant::looks_right(NodeId node) const {
   return (!history_.is_any_down() || cluster_.server(node).members) &&
-         !history_.disturbances().is_acting([&](Fate step) { return excepted_[node].contains(step); }) &&
+         !history_.disturbances().is_acting([&](FaultId step) { return excepted_[node].contains(step); }) &&
          is_right_();
 }
 
@@ -97,23 +98,23 @@ void Invariant::follow_exception(NodeId node, bool holds) {
 
 /// An action with "calm" says by itself how long the cluster must have been right. But a step may break the
 /// invariant late, so the invariant must have broken since the step.
-void Invariant::note_action(std::optional<Duration> calm) {
+void Invariant::note_action(std::optional<Duration> fault_free) {
   acted_ = cluster_.run_time();
   std::vector<NodeId> suspended;
   for (NodeId node = 0; node < excepted_.size(); ++node)
     if (is_excepted(node)) suspended.push_back(node);
-  const auto is_calm = [&](NodeId node) {
+  const auto is_fault_free = [&](NodeId node) {
     return broken_at_ >= last_excepted_step(node) && right_for(node) > 0 &&
-           right_for(node) >= calm.value_or(kNever) && looks_right(node);
+           right_for(node) >= fault_free.value_or(kNever) && looks_right(node);
   };
-  if (suspended.empty() || !std::ranges::all_of(suspended, is_calm)) return;
+  if (suspended.empty() || !std::ranges::all_of(suspended, is_fault_free)) return;
   right_again_ = cluster_.run_time() - 1;
   for (const NodeId node : suspended) watcher_.stir(node, 0);
 }
 
 /// A command may exit with 1 only because its node does not answer.
 bool Invariant::can_answer(NodeId node) const {
-  return !cluster_.faults().is_paused(node) && !history_.lives().of(node).is_leaving;
+  return !cluster_.faults().is_paused(node) && !history_.lifecycles().of(node).is_leaving;
 }
 
 bool Invariant::wants(NodeId node) const {
@@ -124,31 +125,31 @@ bool Invariant::wants(NodeId node) const {
 }
 
 void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
-  using Is = Requests::Answer::Is;
+  using Status = Requests::Answer::Status;
   if (!can_answer(node) || paused_[node] > asked) return;
   const std::string why_waived =
-      answer.is == Is::yes ? "" : history::why_waived(watcher_.ask(node), node, scenario_, history_);
-  const Is is = why_waived.empty() ? answer.is : Is::yes;
+      answer.is == Status::yes ? "" : history::why_waived(watcher_.ask(node), node, scenario_, history_);
+  const Status is = why_waived.empty() ? answer.is : Status::yes;
   may_relapse_ |=
-      history_.phase().phase == history::Phase::wait && is == Is::no && !watcher_.ask(node).only_warns;
+      history_.phase().phase == history::Phase::wait && is == Status::no && !watcher_.ask(node).only_warns;
   const std::string_view text = trimmed(answer.text);
   const Tick other_step =
-      !history_.is_any_down()
-          ? acted_
-          : history_.disturbances().last_change([&](Fate step) { return !excepted_[node].contains(step); });
-  history_.add(
-      history::Inquiry{.at = cluster_.run_time(),
-                       .node = node,
-                       .invariant = name_,
-                       .holds = is == Is::missing ? std::nullopt : std::optional(is == Is::yes),
-                       .answer = text,
-                       .failure = answer.failure,
-                       .asked = asked - cluster_.began(),
-                       .is_excepted = is_excepted(node),
-                       .follows_other_step = is_excepted(node) && other_step > last_excepted_step(node),
-                       .has_filter_error = history_.filter_errors().has(key_, node),
-                       .why_waived = why_waived});
-  if (is_excepted(node)) follow_exception(node, is == Is::yes);
+      !history_.is_any_down() ? acted_ : history_.disturbances().last_change([&](FaultId step) {
+        return !excepted_[node].contains(step);
+      });
+  history_.add(history::InvariantReply{
+      .at = cluster_.run_time(),
+      .node = node,
+      .invariant = name_,
+      .holds = is == Status::missing ? std::nullopt : std::optional(is == Status::yes),
+      .answer = text,
+      .failure = answer.failure,
+      .asked = asked - cluster_.began(),
+      .is_excepted = is_excepted(node),
+      .follows_other_step = is_excepted(node) && other_step > last_excepted_step(node),
+      .has_filter_error = history_.filter_errors().has(key_, node),
+      .why_waived = why_waived});
+  if (is_excepted(node)) follow_exception(node, is == Status::yes);
 }
 
 }  // namespace hearsay::harness

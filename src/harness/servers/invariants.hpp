@@ -31,7 +31,7 @@ class Invariant {
   void note_pause(NodeId node) { paused_[node] = cluster_.now(); }
 
   /// A node is told an action now. That may end an exception.
-  void note_action(std::optional<Duration> calm);
+  void note_action(std::optional<Duration> fault_free);
 
  private:
   bool can_answer(NodeId node) const;
@@ -51,13 +51,13 @@ class Invariant {
   history::History& history_;
   std::vector<Tick> paused_;  // when a pause of each node last began or ended
   std::function<bool()> is_right_;
-  std::vector<Tick> deadlines_;           // Each node was last asked for this deadline.
-  std::vector<std::set<Fate>> excepted_;  // "except" names these steps for each node.
-  bool may_relapse_ = false;              // It was violated in the recovery period, or "watch" is long.
-  Tick wrong_at_ = 0;                     // An answer last came while the cluster was not right.
-  Tick broken_at_ = kEver;                // An answer last broke the suspended invariant at this time.
-  Tick right_again_ = kEver;              // The steps up to this time no longer suspend the invariant.
-  Tick acted_ = kEver;                    // A node was last told an action at this time.
+  std::vector<Tick> deadlines_;              // Each node was last asked for this deadline.
+  std::vector<std::set<FaultId>> excepted_;  // "except" names these steps for each node.
+  bool may_relapse_ = false;                 // It was violated in the recovery period, or "watch" is long.
+  Tick wrong_at_ = 0;                        // An answer last came while the cluster was not right.
+  Tick broken_at_ = kEver;                   // An answer last broke the suspended invariant at this time.
+  Tick right_again_ = kEver;                 // The steps up to this time no longer suspend the invariant.
+  Tick acted_ = kEver;                       // A node was last told an action at this time.
   Watcher watcher_;
 };
 

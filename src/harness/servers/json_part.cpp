@@ -25,8 +25,8 @@ struct Appended : nlohmann::ordered_map<Key, Value, Less, Allocator> {
 
 std::optional<std::vector<std::string>> lines_at(std::string_view text, const std::string& pointer) {
   using Document = nlohmann::basic_json<Appended>;
-  constexpr std::size_t kMostDepth = 100;
-  if (extent_of_json(text).depth > kMostDepth) return {};
+  constexpr std::size_t kMaxDepth = 100;
+  if (extent_of_json(text).depth > kMaxDepth) return {};
   const Document whole = Document::parse(text, nullptr, false);
   if (whole.is_discarded()) return {};
   std::vector<std::string> lines;

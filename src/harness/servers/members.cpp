@@ -34,15 +34,16 @@ bool Members::has_formed() const {
 }
 
 void Members::see(const Matches& matches) {
-  constexpr std::size_t kMostUnknown = 1'000;
+  constexpr std::size_t kMaxUnknown = 1'000;
   if (has_identities_) note_listed(matches);
   std::vector<bool> is_named(cluster_.nodes());
   for (const std::string& text : matches.found)
     if (const std::optional<NodeId> about = node_named(text, watcher_.ask(matches.node).names, cluster_);
-        about && !cluster_.identities().is_earlier(text) && !is_about_an_earlier_life(matches, *about)) {
+        about && !cluster_.identities().is_earlier(text) &&
+        !is_about_an_earlier_incarnation(matches, *about)) {
       is_named[*about] = has_found_ = true;
       names_[{matches.node, *about}] = text;
-    } else if (!about && has_identities_ && unknown_names_.size() < kMostUnknown &&
+    } else if (!about && has_identities_ && unknown_names_.size() < kMaxUnknown &&
                unknown_names_.insert(text).second && history_.has_begun()) {
       new_unknown_names_.push_back(text);
     }
@@ -54,19 +55,20 @@ void Members::see(const Matches& matches) {
 }
 
 /// A life that another one has followed tells nothing, even if a late packet brings it back for a while.
-bool Members::is_about_an_earlier_life(const Matches& matches, NodeId about) {
-  if (matches.life.empty()) return false;
+bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId about) {
+  if (matches.incarnation.empty()) return false;
   std::vector<std::string>& lives = lives_[{matches.node, about}];
-  if (!matches.is_gone && std::ranges::count(lives, matches.life) == 0) {
-    lives.push_back(matches.life);
-    note_life(about, matches.life);
+  if (!matches.is_gone && std::ranges::count(lives, matches.incarnation) == 0) {
+    lives.push_back(matches.incarnation);
+    note_incarnation(about, matches.incarnation);
   }
-  return !lives.empty() && lives.back() != matches.life && std::ranges::count(lives, matches.life) > 0;
+  return !lives.empty() && lives.back() != matches.incarnation &&
+         std::ranges::count(lives, matches.incarnation) > 0;
 }
 
-/// A life that first shows after a restart is newer than each life that showed before that restart.
-void Members::note_life(NodeId about, const std::string& life) {
-  if (!starts_before_.emplace(std::pair(about, life), starts_[about]).second) return;
+/// A life that first shows after a restart is newer than each incarnation that showed before that restart.
+void Members::note_incarnation(NodeId about, const std::string& incarnation) {
+  if (!starts_before_.emplace(std::pair(about, incarnation), starts_[about]).second) return;
   for (const auto& [pair, lives] : lives_)
     if (pair.second == about && !lives.empty() && starts_before_.at({about, lives.back()}) < starts_[about])
       note_outdated(pair.first, about);
@@ -85,13 +87,13 @@ void Members::believe(NodeId node, NodeId about, bool is_alive) {
 }
 
 void Members::note_listed(const Matches& matches) {
-  constexpr std::size_t kMostListed = 10'000;
+  constexpr std::size_t kMaxListed = 10'000;
   std::set<std::string>& listed = listed_[matches.node];
   if (matches.is_whole) listed.clear();
   for (const std::string& text : matches.found)
     if (matches.is_gone)
       listed.erase(text);
-    else if (listed.size() < kMostListed)
+    else if (listed.size() < kMaxListed)
       listed.insert(text);
   look_for_ghosts(matches.node);
 }
@@ -105,8 +107,8 @@ void Members::look_for_ghosts(NodeId node) {
   std::vector<std::string> changed;
   std::ranges::set_symmetric_difference(before, now, std::back_inserter(changed));
   for (const std::string& text : changed)
-    history_.add(history::Ghost{cluster_.run_time(), node, identities.owner_of(text).value(), text,
-                                now.contains(text)});
+    history_.add(history::GhostBelief{cluster_.run_time(), node, identities.owner_of(text).value(), text,
+                                      now.contains(text)});
 }
 
 void Members::identified(NodeId node) {

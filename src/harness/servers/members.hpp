@@ -52,15 +52,15 @@ class Members {
   bool is_in(NodeId node) const { return cluster_.has_joined(node) && history_.duties(node).is_member; }
   std::vector<bool> apart() const;
   void see(const Matches& matches);
-  bool is_about_an_earlier_life(const Matches& matches, NodeId about);
-  void note_life(NodeId about, const std::string& life);
+  bool is_about_an_earlier_incarnation(const Matches& matches, NodeId about);
+  void note_incarnation(NodeId about, const std::string& incarnation);
   void note_outdated(NodeId node, NodeId about);
   void believe(NodeId node, NodeId about, bool is_alive);
   void note_listed(const Matches& matches);
   void look_for_ghosts(NodeId node);
   void see_itself(const Matches& matches, bool is_named);
 
-  const scenario::Ask& first_;
+  const scenario::RequestSpec& first_;
   const Cluster& cluster_;
   bool has_identities_;
   history::History& history_;
@@ -74,7 +74,7 @@ class Members {
       lives_;  // One node has seen these lives of another.
   std::map<NodeId, std::size_t> starts_;
   std::map<std::pair<NodeId, std::string>, std::size_t>
-      starts_before_;  // A node had started so often when this life first showed.
+      starts_before_;  // A node had started so often when this incarnation first showed.
 
   // These are kept only if nodes have identities.
   std::map<NodeId, std::set<std::string>> listed_;  // Each node believes these texts alive.

@@ -44,7 +44,7 @@ std::vector<std::string_view> words_for_nodes(std::string_view text) {
 /// A small number alone is more likely a setting than an id. A name of several machines names them all.
 std::vector<NodeId> seeds_of(const Cluster& cluster, NodeId node) {
   std::set<NodeId> seeds;
-  const metrics::Journal::Start start = cluster.start_of(node);
+  const metrics::RunLog::Start start = cluster.start_of(node);
   std::string text = start.command;
   for (const auto& [name, file] : start.files) text += '\n' + file;
   for (const std::string_view word : words_for_nodes(text)) {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/shown.hpp"
-#include "checks/flaws.hpp"
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::harness {
 
@@ -17,30 +17,32 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
     : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history), bounds_(bounds) {}
 
 /// A failure during a fault says nothing about the command, so it is only logged.
-void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
+void Operator::tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                     const Cluster::Details& details, Duration timeout, Requests::Done done) {
   requests_.operate(
-      key, ask, node, details, timeout,
+      key, request, node, details, timeout,
       [this, key, node, done = std::move(done),
        had_fault = history_.disturbances().has_open_window()](const std::string& failure) {
         if (failure.empty()) {
           failures_[key].reset();
         } else {
-          cluster_.log(node).remark(cluster_.now(), fmt::format("({} failed: {})", shown(key), failure));
+          cluster_.log(node).remark(cluster_.now(),
+                                    fmt::format("({} failed: {})", quoted_output(key), failure));
           if (!had_fault && !history_.disturbances().has_open_window())
             failures_.try_emplace(
-                key, metrics::Finding{
-                         .text = fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}",
-                                             shown(key), node, shown_time(cluster_.run_time()), failure),
-                         .flaw = checks::kCommandFails,
-                         .node = node,
-                         .at = cluster_.run_time()});
+                key,
+                metrics::Finding{
+                    .text = fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}",
+                                        quoted_output(key), node, format_time(cluster_.run_time()), failure),
+                    .kind = checks::kCommandFails,
+                    .node = node,
+                    .at = cluster_.run_time()});
         }
         done(failure);
       });
 }
 
-const scenario::Ask* Operator::join_of(NodeId node) const {
+const scenario::RequestSpec* Operator::join_of(NodeId node) const {
   const scenario::Server& server = cluster_.server(node);
   if (server.join) return &*server.join;
   return server.is_member && server.setup && !server.setup->on_first ? &*server.setup : nullptr;
@@ -48,9 +50,10 @@ const scenario::Ask* Operator::join_of(NodeId node) const {
 
 /// Without `join`, a node that a plain kill has wiped gets its `setup` as after any restart.
 bool Operator::welcome(NodeId node) {
-  const history::Lives::Life& life = history_.lives().of(node);
+  const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(node);
   told_.erase(node);
-  if (join_of(node) == nullptr || !life.needs_join || (!cluster_.server(node).join && life.entered == kNever))
+  if (join_of(node) == nullptr || !incarnation.needs_join ||
+      (!cluster_.server(node).join && incarnation.entered == kNever))
     return false;
   told_.insert(node);
   touched_.insert(node);
@@ -62,15 +65,15 @@ bool Operator::welcome(NodeId node) {
 void Operator::join(NodeId node, std::string words) {
   Cluster::Details details;
   for (NodeId other = cluster_.nodes(); other-- > 0;)
-    if (const history::Lives::Life& life = history_.lives().of(other);
+    if (const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(other);
         other != node && history_.duties(other).is_member && history_.takes_writes(other) &&
-        (!life.needs_join || life.has_trace))
+        (!incarnation.needs_join || incarnation.has_trace))
       details.first = other;
   history_.add(NodeChange{
-      .at = cluster_.run_time(), .node = node, .what = NodeChange::What::joins, .words = std::move(words)});
+      .at = cluster_.run_time(), .node = node, .what = NodeChange::Type::joins, .words = std::move(words)});
   tell(cluster_.server(node).join ? "join" : "setup", *join_of(node), node, details,
        scenario_.programs.start_within, [this, node](const std::string& failure) {
-         if (failure.empty()) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::What::joined});
+         if (failure.empty()) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::Type::joined});
        });
 }
 
@@ -94,8 +97,8 @@ void Operator::repeat_joins() {
   if (next() > cluster_.now()) return;
   next_look_ = cluster_.now() + kBetweenLooks;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (const std::optional<scenario::Ask>& ask = cluster_.server(node).join;
-        ask && ask->repeats && history_.takes_writes(node) && history_.duties(node).tells_members &&
+    if (const std::optional<scenario::RequestSpec>& request = cluster_.server(node).join;
+        request && request->repeats && history_.takes_writes(node) && history_.duties(node).tells_members &&
         is_outside(node))
       join(node, "is still outside, and is told to join");
 }
@@ -106,12 +109,12 @@ void Operator::join_again() {
   if (std::ranges::any_of(scenario::servers_in(scenario_.programs), repeats))
     next_look_ = cluster_.now() + kToComeBack;
   for (const NodeId node : told_)
-    if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lives().of(node).has_trace)
+    if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lifecycles().of(node).has_trace)
       join(node, "is told again to join");
 }
 
 bool Operator::ask_to_leave(NodeId node) {
-  const std::optional<scenario::Ask>& leave = cluster_.server(node).leave;
+  const std::optional<scenario::RequestSpec>& leave = cluster_.server(node).leave;
   if (!leave) return false;
   tell("leave", *leave, node, {}, kNever, [this, node](const std::string& failure) {
     if (!failure.empty()) cluster_.program(node).terminate();
@@ -130,7 +133,7 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
        bounds_.begin(node, name, ask, details));
 }
 
-void Operator::conclude(metrics::Programs& found) const {
+void Operator::conclude(metrics::ProgramResult& found) const {
   const auto failed =
       std::ranges::find_if(failures_, [](const auto& each) { return each.second.has_value(); });
   if (failed != failures_.end()) found.add(checks::kWarning, failed->second.value());

@@ -41,15 +41,15 @@ class Operator {
   void act(NodeId node, const std::string& action, std::optional<NodeId> target);
 
   /// Warns of a command that has never succeeded.
-  void conclude(metrics::Programs& found) const;
+  void conclude(metrics::ProgramResult& found) const;
 
  private:
   /// Null: the node joins by itself.
-  const scenario::Ask* join_of(NodeId node) const;
+  const scenario::RequestSpec* join_of(NodeId node) const;
   void join(NodeId node, std::string words);
   bool is_outside(NodeId node) const;
-  void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
-            Duration timeout, Requests::Done done);
+  void tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+            const Cluster::Details& details, Duration timeout, Requests::Done done);
 
   const scenario::Scenario& scenario_;
   Cluster& cluster_;

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -18,27 +18,28 @@
 
 namespace hearsay::harness {
 
-void Requests::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
+void Requests::tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                     const Cluster::Details& details, Duration timeout, Done done) {
-  requests_.push_back({key, &ask, node, details, timeout, std::move(done)});
-  if (!ask.match.empty())
-    requests_.back().must_fit = &patterns_.try_emplace(ask.match, ask.match).first->second;
+  requests_.push_back({key, &request, node, details, timeout, std::move(done)});
+  if (!request.match.empty())
+    requests_.back().must_fit = &patterns_.try_emplace(request.match, request.match).first->second;
 }
 
-void Requests::operate(std::string_view key, const scenario::Ask& ask, NodeId node,
+void Requests::operate(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                        const Cluster::Details& details, Duration timeout, Done done) {
-  tell(key, ask, node, details, timeout, std::move(done));
+  tell(key, request, node, details, timeout, std::move(done));
   requests_.back().is_operation = true;
 }
 
-void Requests::listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
-                      Line line, Done done, const Cluster::Details& details) {
-  requests_.push_back({key, &ask, node, details, timeout, std::move(done), std::move(line)});
+void Requests::listen(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+                      Duration timeout, Line line, Done done, const Cluster::Details& details) {
+  requests_.push_back({key, &request, node, details, timeout, std::move(done), std::move(line)});
 }
 
-void Requests::inquire(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
-                       std::function<void(const Answer&)> answered, const Cluster::Details& details) {
-  tell(key, ask, node, details, timeout, {});
+void Requests::inquire(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+                       Duration timeout, std::function<void(const Answer&)> answered,
+                       const Cluster::Details& details) {
+  tell(key, request, node, details, timeout, {});
   requests_.back().inquirer = std::move(answered);
 }
 
@@ -47,7 +48,7 @@ void Requests::cancel(NodeId node) {
   for (Request& request : requests_)
     if (request.node == node && request.is_operation && request.is_journaled) {
       request.failure = "the node went down before its answer ended";
-      add_to_journal(request);
+      add_to_run_log(request);
     }
   requests_.remove_if([node](const Request& request) { return request.node == node; });
 }
@@ -86,16 +87,16 @@ std::uint64_t Requests::work() {
       if (!request->failure.empty() && !request->says_no) timed_out_.insert(request->node);
     }
     if (request->is_over) {
-      if (request->is_journaled) add_to_journal(*request);
+      if (request->is_journaled) add_to_run_log(*request);
       request->command.reset();
       request->socket.reset();
-      if (on_filtered_ && !request->ask->jq.empty())
+      if (on_filtered_ && !request->request->jq.empty())
         on_filtered_(request->key, request->node, request->filter_error);
-      using Is = Answer::Is;
+      using Status = Answer::Status;
       if (request->inquirer)
-        request->inquirer({request->failure.empty() ? Is::yes
-                           : request->says_no       ? Is::no
-                                                    : Is::missing,
+        request->inquirer({request->failure.empty() ? Status::yes
+                           : request->says_no       ? Status::no
+                                                    : Status::missing,
                            request->text, request->failure, request->http ? request->http->status() : 0});
       else
         request->done(request->failure);
@@ -112,31 +113,31 @@ void Requests::begin(Request& request) {
   request.began = cluster_.now();
   request.is_journaled = inspector_.is_on() &&
                          (request.is_operation || request.inquirer || (request.line && !request.follows()));
-  if (const std::string& until = request.ask->until; !until.empty())
+  if (const std::string& until = request.request->until; !until.empty())
     request.last_line = &patterns_.try_emplace(until, until).first->second;
   ++steps_;
   if (request.is_input())
     return cluster_.program(request.node)
         .standard()
-        .give(scenario::filled(request.ask->text, cluster_.filling(request.node, request.details)));
-  if (request.ask->form != scenario::Ask::Form::run) return connect(request);
+        .give(scenario::filled(request.request->text, cluster_.filling(request.node, request.details)));
+  if (request.request->form != scenario::RequestSpec::Form::run) return connect(request);
   steps_ += kStepsOfCommand;
-  request.command = cluster_.command(request.node, request.ask->text, request.details);
+  request.command = cluster_.command(request.node, request.request->text, request.details);
   work_on_command(request, true);
 }
 
 /// The folder of each node is named as the node.
-void Requests::add_to_journal(const Request& request) {
-  scenario::Filling with = cluster_.filling(request.node, request.details);
+void Requests::add_to_run_log(const Request& request) {
+  scenario::PlaceholderValues with = cluster_.filling(request.node, request.details);
   with.dir = scenario::name_of_node;
-  const scenario::Ask& ask = *request.ask;
+  const scenario::RequestSpec& spec = *request.request;
   const std::string operation = !request.is_operation ? ""
-                                : ask.form == scenario::Ask::Form::run
-                                    ? scenario::filled_command(ask.text, with)
-                                    : scenario::filled(ask.text + ' ' + ask.body, with);
-  inspector_.add(metrics::Journal::Request{
+                                : spec.form == scenario::RequestSpec::Form::run
+                                    ? scenario::filled_command(spec.text, with)
+                                    : scenario::filled(spec.text + ' ' + spec.body, with);
+  inspector_.add(metrics::RunLog::Request{
       request.began - cluster_.began(), request.node, std::string(request.key), operation,
-      request.text.substr(0, metrics::Journal::kMostAnswer), request.failure});
+      request.text.substr(0, metrics::RunLog::kMaxAnswer), request.failure});
 }
 
 // ---- Commands.
@@ -147,12 +148,12 @@ void Requests::work_on_command(Request& request, bool has_run) {
   ++steps_;
   while (const std::optional<std::string> line = command.standard().take_line()) hear(request, *line);
   request.partial = command.standard().untaken();
-  const std::optional<Ending> ending = command.ending();
-  if (!ending) return;
-  request.says_no = ending->has_status(1);
+  const std::optional<ProcessExit> exit = command.ending();
+  if (!exit) return;
+  request.says_no = exit->has_status(1);
   end(request,
-      ending->has_status(0) || (request.says_no && request.ask->asks_each_key) ? "" : "it " + ending->words);
-  if (ending->could_not_start())
+      exit->has_status(0) || (request.says_no && request.request->asks_each_key) ? "" : "it " + exit->words);
+  if (exit->could_not_start())
 
     throw CannotRun(fmt::format("the command of {} in [nodes] cannot be started: {}", quote(request.key),
                                 request.failure));
@@ -177,32 +178,32 @@ void Requests::work_on_input(Request& request) {
 // ---- Connections.
 
 void Requests::connect(Request& request) {
-  const scenario::Ask& ask = *request.ask;
+  const scenario::RequestSpec& spec = *request.request;
   const scenario::Server& server = cluster_.server(request.node);
   const std::uint16_t port =
-      ask.port == 0 ? scenario::port_of_node(server, request.node)
-                    : static_cast<std::uint16_t>(ask.port + (server.one_host ? request.node : 0));
+      spec.port == 0 ? scenario::port_of_node(server, request.node)
+                     : static_cast<std::uint16_t>(spec.port + (server.one_host ? request.node : 0));
   host::net::Stack& stack = cluster_.stack(request.node);
   const std::optional<host::net::Address> to = stack.listener_at(port);
   if (!to) return end(request, fmt::format("nothing listens on TCP port {}", port));
   request.socket = stack.open(host::net::Protocol::tcp, !to->is_v4(), true);
   if (!request.socket) return end(request, "its machine has too many sockets");
-  const scenario::Filling with = cluster_.filling(request.node, request.details);
-  request.unsent = scenario::filled(ask.text, with);
-  if (ask.form == scenario::Ask::Form::send && server.login) {
+  const scenario::PlaceholderValues with = cluster_.filling(request.node, request.details);
+  request.unsent = scenario::filled(spec.text, with);
+  if (spec.form == scenario::RequestSpec::Form::send && server.login) {
     request.unsent.insert(0, scenario::filled(server.login->text, with));
     request.login = &patterns_.try_emplace(server.login->match, server.login->match).first->second;
   }
-  if (ask.form == scenario::Ask::Form::http) {
-    request.http = std::make_unique<HttpAnswer>(ask.text.starts_with("HEAD "));
-    std::map<std::string, std::string> headers = ask.headers;
+  if (spec.form == scenario::RequestSpec::Form::http) {
+    request.http = std::make_unique<HttpAnswer>(spec.text.starts_with("HEAD "));
+    std::map<std::string, std::string> headers = spec.headers;
     for (const auto& [name, value] : server.headers)
-      if (std::ranges::count(ask.headers, lower_case(name),
+      if (std::ranges::count(spec.headers, lower_case(name),
                              [](const auto& own) { return lower_case(own.first); }) == 0)
         headers.emplace(name, value);
     for (auto& [name, value] : headers) value = scenario::filled(value, with);
     request.unsent =
-        http_request(request.unsent, stack.shown(*to).text(), scenario::filled(ask.body, with), headers);
+        http_request(request.unsent, stack.shown(*to).text(), scenario::filled(spec.body, with), headers);
   }
   if (const int error = request.socket->connect(*to); error != 0 && error != -EINPROGRESS)
     return end(request, std::generic_category().message(-error));
@@ -238,7 +239,7 @@ void Requests::work_on_socket(Request& request) {
 void Requests::take_http(Request& request, std::string_view bytes) {
   HttpAnswer& http = *request.http;
   const std::string body = http.take(bytes);
-  if (request.ask->asks_each_key &&
+  if (request.request->asks_each_key &&
       (http.status() == 404 || http.status() == 410)) {  // The key has no value.
     request.is_over = http.is_whole() || bytes.empty();
     return;
@@ -246,7 +247,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
   const bool is_refused = http.status() != 0 && http.status() / 100 != 2;
   if (!is_refused && !http.encoding().empty() && (request.line || request.must_fit != nullptr))
     return end(request, fmt::format("the answer has the encoding {}, though Hearsay asked for plain bytes",
-                                    shown(http.encoding())));
+                                    quoted_output(http.encoding())));
   request.says_no = is_refused;
   if (http.status() == 401 || http.status() == 403) denied_.emplace(request.key);
   if (is_refused) request.line = {};  // the text of an error is no state
@@ -257,7 +258,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
   else if (bytes.empty())
     end(request, "the server closed the connection before its answer was whole");
   else if (!http.mistake().empty())
-    end(request, fmt::format("the answer is not HTTP/1 ({}): {}", http.mistake(), shown(bytes)));
+    end(request, fmt::format("the answer is not HTTP/1 ({}): {}", http.mistake(), quoted_output(bytes)));
 }
 
 // ---- Answers.
@@ -269,14 +270,14 @@ void Requests::take(Request& request, std::string_view bytes) {
     bytes.remove_prefix(end + 1);
   }
   request.partial += bytes;
-  if (request.partial.size() > kMostLine) end(request, "a line of the answer is longer than 16 MiB");
+  if (request.partial.size() > kMaxLine) end(request, "a line of the answer is longer than 16 MiB");
 }
 
 void Requests::hear(Request& request, std::string_view line) {
-  constexpr std::size_t kMostSaid = 400;
+  constexpr std::size_t kMaxSaid = 400;
   if (request.has_last_line) return;
   if (line.ends_with('\r')) line.remove_suffix(1);
-  if (!trimmed(line).empty()) request.said = line.substr(0, kMostSaid);
+  if (!trimmed(line).empty()) request.said = line.substr(0, kMaxSaid);
   if (request.login != nullptr) {
     if (!request.login->is_in(line)) return;
     request.login = nullptr;
@@ -284,10 +285,10 @@ void Requests::hear(Request& request, std::string_view line) {
   }
   request.has_last_line = request.last_line != nullptr && request.last_line->is_in(line);
   if (request.needs_whole_answer()) {
-    if (request.document.size() <= kMostLine) request.document.append(line) += '\n';
-  } else if (request.ask->json) {
+    if (request.document.size() <= kMaxLine) request.document.append(line) += '\n';
+  } else if (request.request->json) {
     hear_json(request, line);
-  } else if (!request.ask->jq.empty()) {
+  } else if (!request.request->jq.empty()) {
     filter_line(request, line);
   } else {
     hear_text(request, line);
@@ -295,26 +296,26 @@ void Requests::hear(Request& request, std::string_view line) {
 }
 
 void Requests::filter_line(Request& request, std::string_view line) {
-  const scenario::Filtered results = scenario::filtered_line(request.ask->jq, line);
-  if (!results.error.empty()) errors_of_lines_.emplace(request.ask, results.error);
+  const scenario::FilterOutput results = scenario::filtered_line(request.request->jq, line);
+  if (!results.error.empty()) errors_of_lines_.emplace(request.request, results.error);
   hear_results(request, results);
 }
 
-void Requests::hear_results(Request& request, const scenario::Filtered& results) {
-  request.has_untruth |= request.ask->needs_only_truths && !results.lines.empty() &&
+void Requests::hear_results(Request& request, const scenario::FilterOutput& results) {
+  request.has_untruth |= request.request->needs_only_truths && !results.lines.empty() &&
                          (results.has_null || std::ranges::count(results.lines, "false") > 0);
   for (const std::string& line : results.lines) hear_text(request, line);
 }
 
 void Requests::filter_answer(Request& request) {
-  if (request.document.size() > kMostLine) {
+  if (request.document.size() > kMaxLine) {
     request.failure = "the answer is longer than 16 MiB";
     return;
   }
-  const auto [last, is_first] = filtered_.try_emplace({request.ask, request.node});
+  const auto [last, is_first] = filtered_.try_emplace({request.request, request.node});
   auto& [answer, results] = last->second;
   if (is_first || answer != request.document) {
-    results = scenario::filtered(request.ask->jq, request.document);
+    results = scenario::filtered(request.request->jq, request.document);
     answer = std::move(request.document);
   }
   if (results.error.empty()) return hear_results(request, results);
@@ -325,17 +326,17 @@ void Requests::filter_answer(Request& request) {
 
 /// An endless answer has one document in each line. Its other lines are passed over.
 void Requests::hear_json(Request& request, std::string_view text) {
-  const auto lines = lines_at(text, request.ask->json.value());
+  const auto lines = lines_at(text, request.request->json.value());
   if (!lines && !request.follows())
-    request.failure = text.size() > kMostLine ? "the answer is longer than 16 MiB" : "the answer is not JSON";
+    request.failure = text.size() > kMaxLine ? "the answer is longer than 16 MiB" : "the answer is not JSON";
   for (const std::string& line : lines.value_or(std::vector<std::string>())) hear_text(request, line);
 }
 
 void Requests::hear_text(Request& request, std::string_view line) {
   request.fits =
-      request.fits || (request.must_fit != nullptr && !(request.ask->needs_truth && line == "false") &&
+      request.fits || (request.must_fit != nullptr && !(request.request->needs_truth && line == "false") &&
                        request.must_fit->is_in(request.window.add(*request.must_fit, line)));
-  if ((request.inquirer || request.is_journaled) && request.text.size() + line.size() < kMostAnswer)
+  if ((request.inquirer || request.is_journaled) && request.text.size() + line.size() < kMaxAnswer)
     request.text.append(line) += '\n';
   if (request.line) request.line(line);
 }
@@ -346,20 +347,21 @@ void Requests::end(Request& request, const std::string& failure) {
   request.is_over = true;
   request.failure =
       request.login != nullptr && !request.said.empty() ? "the server did not accept \"login\"" : failure;
-  if (request.failure.empty()) have_worked_.insert(request.ask);
+  if (request.failure.empty()) have_worked_.insert(request.request);
   if (request.failure.empty() && request.needs_whole_answer())
-    request.ask->json ? hear_json(request, request.document) : filter_answer(request);
+    request.request->json ? hear_json(request, request.document) : filter_answer(request);
   const bool misfits =
       request.failure.empty() && request.must_fit != nullptr && (!request.fits || request.has_untruth);
-  request.says_no |= misfits && (request.ask->form != scenario::Ask::Form::send || !request.said.empty());
-  if (misfits && request.ask->needs_truth)
+  request.says_no |=
+      misfits && (request.request->form != scenario::RequestSpec::Form::send || !request.said.empty());
+  if (misfits && request.request->needs_truth)
     request.failure =
-        request.ask->jq.empty() ? "the answer is empty" : "the jq filter gives nothing, null or false";
+        request.request->jq.empty() ? "the answer is empty" : "the jq filter gives nothing, null or false";
   else if (misfits)
     request.failure = request.said.empty() ? "the answer is empty, and does not match the pattern"
                                            : "no line of the answer matches the pattern";
   if (!request.failure.empty() && !request.said.empty())
-    request.failure += "; its last line is " + shown(request.said);
+    request.failure += "; its last line is " + quoted_output(request.said);
 }
 
 void Requests::give_up(Request& request) {
@@ -370,10 +372,11 @@ void Requests::give_up(Request& request) {
   if (request.last_line != nullptr) return end(request, "no line for \"until\" came within " + within);
   if (request.is_input() && request.must_fit == nullptr) return end(request, "");
   if (request.http) return end(request, "no whole answer came within " + within);
-  const bool awaits_a_line = request.must_fit != nullptr && (request.ask->jq.empty() || request.is_input());
+  const bool awaits_a_line =
+      request.must_fit != nullptr && (request.request->jq.empty() || request.is_input());
   request.says_no = awaits_a_line && !request.is_input() && !(request.said + request.partial).empty();
   if (awaits_a_line) return end(request, "no line for \"match\" came within " + within);
-  if (have_worked_.contains(request.ask)) return end(request, "no whole answer came within " + within);
+  if (have_worked_.contains(request.request)) return end(request, "no whole answer came within " + within);
   end(request,
       fmt::format(
           "the answer never ends: the server did not close the connection within {}. Send a command that "

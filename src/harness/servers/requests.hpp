@@ -29,7 +29,7 @@ class Requests {
   static constexpr Duration kTimeout = 5 * kSecond;
   static constexpr Duration kAnswerInLog =
       100 * kMillisecond;  ///< how long one lasts after the server has read its input
-  static constexpr std::size_t kMostLine = std::size_t{16} << 20;  ///< a longer line fails the request
+  static constexpr std::size_t kMaxLine = std::size_t{16} << 20;  ///< a longer line fails the request
 
   static inline const Cluster::Details kNoDetails = {};
 
@@ -50,34 +50,34 @@ class Requests {
   /// `match`, a line of the answer must fit it. For `send`, that line is enough; without `match`, the server
   /// must close the connection. For `stdin` without `match`, the server must read the bytes. The ask must
   /// outlive the request. `key` names it in errors.
-  void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
-            Duration timeout, Done done);
+  void tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+            const Cluster::Details& details, Duration timeout, Done done);
 
-  /// The same for what Hearsay does as an operator. The journal gets the request itself.
-  void operate(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
-               Duration timeout, Done done);
+  /// The same for what Hearsay does as an operator. The run log gets the request itself.
+  void operate(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+               const Cluster::Details& details, Duration timeout, Done done);
 
   /// A request whose answer is wanted, line by line. `timeout` may be kNever.
-  void listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout, Line line,
-              Done done, const Cluster::Details& details = kNoDetails);
+  void listen(std::string_view key, const scenario::RequestSpec& request, NodeId node, Duration timeout,
+              Line line, Done done, const Cluster::Details& details = kNoDetails);
 
   /// What a node answered to a question.
   struct Answer {
-    enum class Is : std::uint8_t {
+    enum class Status : std::uint8_t {
       yes,      ///< the request succeeded, as for `tell`
       no,       ///< a command exited with 1, HTTP refused, or the answer does not fit
       missing,  ///< anything else
     };
 
-    Is is;
-    std::string text;     ///< its first kMostAnswer bytes
+    Status is;
+    std::string text;     ///< its first kMaxAnswer bytes
     std::string failure;  ///< as for `Done`
     unsigned status = 0;  ///< It is 0 unless an answer of HTTP has come.
   };
-  static constexpr std::size_t kMostAnswer = 65'536;
+  static constexpr std::size_t kMaxAnswer = 65'536;
 
   /// A request that succeeds only if something is true of the node.
-  void inquire(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
+  void inquire(std::string_view key, const scenario::RequestSpec& request, NodeId node, Duration timeout,
                std::function<void(const Answer&)> answered, const Cluster::Details& details = kNoDetails);
 
   /// A line of a node's log. It may answer a request to standard input.
@@ -93,8 +93,8 @@ class Requests {
   bool has_timed_out(NodeId node) const { return timed_out_.contains(node); }
 
   /// Returns the first error that the filter of a request has raised for a line of a stream. It may be empty.
-  std::string error_of_a_line(const scenario::Ask& ask) const {
-    return errors_of_lines_.contains(&ask) ? errors_of_lines_.at(&ask) : "";
+  std::string error_of_a_line(const scenario::RequestSpec& request) const {
+    return errors_of_lines_.contains(&request) ? errors_of_lines_.at(&request) : "";
   }
 
   /// When `work` is next needed, besides after each work of a server.
@@ -106,7 +106,7 @@ class Requests {
  private:
   struct Request {
     std::string_view key;
-    const scenario::Ask* ask;
+    const scenario::RequestSpec* request;
     NodeId node;
     Cluster::Details details;
     Duration timeout;
@@ -127,7 +127,7 @@ class Requests {
     std::string document = {};  // the lines so far, if the answer is JSON
     scenario::LineWindow window = {};
     Tick answered = kNever;  // by the log
-    std::string text = {};   // of the answer, for the inquirer and the journal
+    std::string text = {};   // of the answer, for the inquirer and the run log
     bool is_journaled = false;
     bool is_operation = false;
     bool says_no = false;
@@ -138,8 +138,10 @@ class Requests {
     bool is_over = false;
     std::string failure = {};
 
-    bool is_input() const { return ask->form == scenario::Ask::Form::input; }
-    bool needs_whole_answer() const { return (ask->json || !ask->jq.empty()) && !follows() && !is_input(); }
+    bool is_input() const { return request->form == scenario::RequestSpec::Form::input; }
+    bool needs_whole_answer() const {
+      return (request->json || !request->jq.empty()) && !follows() && !is_input();
+    }
     bool follows() const { return line && timeout == kNever; }
     Tick gives_up() const { return timeout == kNever ? kNever : began + timeout; }
   };
@@ -155,11 +157,11 @@ class Requests {
   static void hear_json(Request& request, std::string_view text);
   void filter_line(Request& request, std::string_view line);
   void filter_answer(Request& request);
-  static void hear_results(Request& request, const scenario::Filtered& results);
+  static void hear_results(Request& request, const scenario::FilterOutput& results);
   static void hear_text(Request& request, std::string_view line);
   void end(Request& request, const std::string& failure);
   void give_up(Request& request);
-  void add_to_journal(const Request& request);
+  void add_to_run_log(const Request& request);
 
   Cluster& cluster_;
   Inspector& inspector_;
@@ -168,11 +170,12 @@ class Requests {
   std::map<std::string, scenario::Pattern> patterns_;
   std::set<NodeId> timed_out_;
   std::set<std::string, std::less<>> denied_;
-  std::set<const scenario::Ask*> have_worked_;
-  std::map<const scenario::Ask*, std::string> errors_of_lines_;
+  std::set<const scenario::RequestSpec*> have_worked_;
+  std::map<const scenario::RequestSpec*, std::string> errors_of_lines_;
 
   // Most answers repeat, so each node's last one is kept with what its filter made of it.
-  std::map<std::pair<const scenario::Ask*, NodeId>, std::pair<std::string, scenario::Filtered>> filtered_;
+  std::map<std::pair<const scenario::RequestSpec*, NodeId>, std::pair<std::string, scenario::FilterOutput>>
+      filtered_;
   std::uint64_t steps_ = 0;
 };
 

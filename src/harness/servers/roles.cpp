@@ -19,16 +19,16 @@ void Roles::ask(const std::string& name) {
   Role& role = roles_.at(name);
   role.holders.clear();
   for (NodeId node = 0; node < cluster_.nodes(); ++node) {
-    const scenario::Asks& own = cluster_.server(node).roles;
+    const scenario::RequestSpecs& own = cluster_.server(node).roles;
     if (!own.contains(name) || !history_.is_up(node) || cluster_.faults().is_paused(node) ||
         !role.awaited.insert(node).second)
       continue;
-    const scenario::Ask& ask = own.at(name);
-    requests_.inquire(role.key, ask, node, kTimeout,
-                      [this, &role, &ask, node](const Requests::Answer& answer) {
+    const scenario::RequestSpec& request = own.at(name);
+    requests_.inquire(role.key, request, node, kTimeout,
+                      [this, &role, &request, node](const Requests::Answer& answer) {
                         role.awaited.erase(node);
-                        if (answer.is == Requests::Answer::Is::yes)
-                          role.holders[node] = owner_in(ask, answer.text);
+                        if (answer.is == Requests::Answer::Status::yes)
+                          role.holders[node] = owner_in(request, answer.text);
                       });
   }
 }
@@ -45,8 +45,8 @@ void Roles::went_down(NodeId node) {
   }
 }
 
-std::optional<NodeId> Roles::owner_in(const scenario::Ask& ask, std::string_view answer) {
-  const scenario::Pattern& pattern = patterns_.try_emplace(ask.match, ask.match).first->second;
+std::optional<NodeId> Roles::owner_in(const scenario::RequestSpec& request, std::string_view answer) {
+  const scenario::Pattern& pattern = patterns_.try_emplace(request.match, request.match).first->second;
   if (pattern.groups() == 0) return {};
   std::istringstream lines{std::string(answer)};
   scenario::LineWindow window;

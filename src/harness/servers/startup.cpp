@@ -12,7 +12,7 @@
 
 namespace hearsay::harness {
 
-Startup::Startup(const scenario::Programs& programs, Cluster& cluster, Requests& requests,
+Startup::Startup(const scenario::ProgramConfig& programs, Cluster& cluster, Requests& requests,
                  history::History& history, std::function<bool(NodeId)> ready)
     : cluster_(cluster),
       programs_(programs),
@@ -27,8 +27,8 @@ Startup::Startup(const scenario::Programs& programs, Cluster& cluster, Requests&
     for (const auto& [name, invariant] : cluster.server(node).invariants)
       if (name == scenario::kHealthcheck && cluster.server(node).container) healthchecks_[node] = invariant;
   for (NodeId node = 0; node < nodes_.size(); ++node)
-    if (const std::optional<scenario::Ask>& own = ready_of(node);
-        own && own->form == scenario::Ask::Form::log)
+    if (const std::optional<scenario::RequestSpec>& own = ready_of(node);
+        own && own->form == scenario::RequestSpec::Form::log)
       log_patterns_[node].emplace(own->match);
 }
 
@@ -43,17 +43,18 @@ void Startup::hear(NodeId node, std::string_view line) {
   };
   const std::string& filter = ready_of(node).value().jq;
   if (filter.empty()) return take(line);
-  const scenario::Filtered results = scenario::filtered_line(filter, line);
+  const scenario::FilterOutput results = scenario::filtered_line(filter, line);
   if (!results.error.empty()) nodes_[node].failure = "the jq filter fails: " + results.error;
   std::ranges::for_each(results.lines, take);
 }
 
 /// A node may get ready only with peers that wait for its identity. So a request to its port need not wait. A
-/// command does, since it might read a file of an earlier life.
+/// command does, since it might read a file of an earlier incarnation.
 void Startup::identify(NodeId node) {
   if (!cluster_.identities().is_awaited(node)) return;
-  const scenario::Ask::Form form = cluster_.server(node).identity.value().form;
-  const bool asks_port = form == scenario::Ask::Form::http || form == scenario::Ask::Form::send;
+  const scenario::RequestSpec::Form form = cluster_.server(node).identity.value().form;
+  const bool asks_port =
+      form == scenario::RequestSpec::Form::http || form == scenario::RequestSpec::Form::send;
   if (is_serving(node) || (asks_port && listens(node))) identifier_.ask(node);
 }
 
@@ -66,10 +67,10 @@ bool Startup::listens(NodeId node) const {
 }
 
 bool Startup::is_awaited(NodeId node) const {
-  const scenario::Duties& duties = history_.duties(node);
+  const scenario::NodeDuties& duties = history_.duties(node);
   const bool is_needed = duties.holds_versions || (duties.is_member && programs_.server.value().members);
   return cluster_.has_joined(node) && !is_ready(node) &&
-         (is_needed || !history_.lives().of(node).has_finished);
+         (is_needed || !history_.lifecycles().of(node).has_finished);
 }
 
 Tick Startup::next() const {
@@ -111,9 +112,9 @@ void Startup::act() {
       set_up(node, true);
 }
 
-void Startup::ask(const scenario::Ask& ready, NodeId node) {
+void Startup::ask(const scenario::RequestSpec& ready, NodeId node) {
   const Duration pause =
-      (ready.form == scenario::Ask::Form::run ? 500 : 100) * kMillisecond;  // commands are dear
+      (ready.form == scenario::RequestSpec::Form::run ? 500 : 100) * kMillisecond;  // commands are dear
   nodes_[node].due = kNever;
   requests_.tell(cluster_.server(node).ready ? "ready" : "invariants.healthcheck", ready, node, {},
                  Requests::kTimeout, [this, node, pause](const std::string& failure) {

@@ -21,8 +21,8 @@ class Startup {
  public:
   /// `ready` is called when a node has got ready. It returns true if the node needs no `setup`. All arguments
   /// must outlive this object.
-  Startup(const scenario::Programs& programs, Cluster& cluster, Requests& requests, history::History& history,
-          std::function<bool(NodeId)> ready);
+  Startup(const scenario::ProgramConfig& programs, Cluster& cluster, Requests& requests,
+          history::History& history, std::function<bool(NodeId)> ready);
 
   /// The server of a node is about to start, or went down.
   void started(NodeId node) {
@@ -31,14 +31,14 @@ class Startup {
   }
   void went_down(const history::NodeChange& end) {
     nodes_[end.node] = {};
-    if (end.is_supervised_exit()) exits_[end.node] = end.ending.value().words;
+    if (end.is_supervised_exit()) exits_[end.node] = end.exit.value().words;
   }
 
   /// The node has told its identity.
   void identified(NodeId node) { nodes_[node].has_news = true; }
 
-  Identifier& identifier() { return identifier_; }
-  const Identifier& identifier() const { return identifier_; }
+  IdentityReader& identifier() { return identifier_; }
+  const IdentityReader& identifier() const { return identifier_; }
 
   /// A line of the node's log.
   void hear(NodeId node, std::string_view line);
@@ -78,7 +78,7 @@ class Startup {
   };
 
   /// Before the run begins, a container without "ready" must pass its healthcheck.
-  const std::optional<scenario::Ask>& ready_of(NodeId node) const {
+  const std::optional<scenario::RequestSpec>& ready_of(NodeId node) const {
     return cluster_.server(node).ready || history_.has_begun() ? cluster_.server(node).ready
                                                                : healthchecks_[node];
   }
@@ -88,17 +88,17 @@ class Startup {
     return !is_job(cluster_.server(node)) && (ready_of(node) ? nodes_[node].has_told : listens(node));
   }
   void identify(NodeId node);
-  void ask(const scenario::Ask& ready, NodeId node);
+  void ask(const scenario::RequestSpec& ready, NodeId node);
   void set_up(NodeId node, bool must_succeed);
 
   Cluster& cluster_;
-  const scenario::Programs& programs_;
+  const scenario::ProgramConfig& programs_;
   Requests& requests_;
   const history::History& history_;
   std::function<bool(NodeId)> ready_;
-  Identifier identifier_;
+  IdentityReader identifier_;
   std::vector<std::optional<scenario::Pattern>> log_patterns_;  // by node
-  std::vector<std::optional<scenario::Ask>> healthchecks_;
+  std::vector<std::optional<scenario::RequestSpec>> healthchecks_;
   NearLines lines_;
   std::vector<Node> nodes_;
   std::map<NodeId, std::string> exits_;  // how each last ended under a restart policy

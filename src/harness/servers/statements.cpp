@@ -9,7 +9,7 @@ Statements::Statements(const Cluster& cluster, Requests& requests, history::Hist
                     [this, &cluster, &history](const Matches& matches) {
                       have_answered_.insert(matches.node);
                       has_found_ |= !matches.found.empty();
-                      history.add(history::Statement{
+                      history.add(history::AgreementReply{
                           cluster.run_time(), matches.node, {matches.found.begin(), matches.found.end()}});
                     },
                 .wants =

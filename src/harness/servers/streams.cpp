@@ -62,7 +62,7 @@ class RequestParser {
     };
     settings.on_body = [](http_parser* parser, const char* bytes, std::size_t size) {
       std::string& body = of(parser).body_;
-      if (of(parser).keeps_body_) body.append(bytes, std::min(size, Streams::kMostBody - body.size()));
+      if (of(parser).keeps_body_) body.append(bytes, std::min(size, Streams::kMaxBody - body.size()));
       return 0;
     };
     settings.on_message_complete = [](http_parser* parser) {
@@ -121,14 +121,14 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
   Connection& connection = *found->second;
   Stream& own = is_up ? connection.up : connection.down;
   Stream& other = is_up ? connection.down : connection.up;
-  using What = metrics::Connection::What;
+  using Type = metrics::Connection::Type;
   const bool is_open = own.end == kNoSequence && other.end == kNoSequence;
-  const What what = opens                   ? What::opens
-                    : !is_open              ? What::nothing
-                    : packet.fin            ? What::closes
-                    : !packet.rst           ? What::nothing
-                    : is_up || own.next > 0 ? What::resets
-                                            : What::refuses;
+  const Type what = opens                   ? Type::opens
+                    : !is_open              ? Type::nothing
+                    : packet.fin            ? Type::closes
+                    : !packet.rst           ? Type::nothing
+                    : is_up || own.next > 0 ? Type::resets
+                                            : Type::refuses;
   Reading reading = {.is_of_opener = is_up,
                      .connection = {what, is_up, connection.port, now - connection.opened}};
   if (!packet.is_resent && !packet.bytes.empty()) {

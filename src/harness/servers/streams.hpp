@@ -22,7 +22,7 @@ namespace hearsay::harness {
 /// something else. Before that, it counts as what the last connection to its port spoke.
 class Streams {
  public:
-  static constexpr std::size_t kMostBody = 65'536;
+  static constexpr std::size_t kMaxBody = 65'536;
 
   /// What becomes of a request. HTTP/1 answers in order. So all that follows a vanished request or response
   /// in its direction vanishes, too. Only the end of the stream still passes.

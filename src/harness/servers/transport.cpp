@@ -10,15 +10,15 @@
 #include <fmt/format.h>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
 #include "checks/signature.hpp"
 #include "harness/servers/causes.hpp"
 #include "harness/servers/client.hpp"
 #include "harness/servers/names.hpp"
-#include "harness/servers/wires.hpp"
+#include "harness/servers/packet_network.hpp"
 #include "harness/transport.hpp"
 #include "host/proc.hpp"
 #include "scenario/written.hpp"
@@ -28,16 +28,17 @@ namespace {
 
 class Packets final : public Transport {
  public:
-  explicit Packets(const Parts& parts)
+  explicit Packets(const TransportContext& parts)
       : cluster_(parts.cluster),
-        holdings_(parts.history.holdings()),
-        lives_(parts.history.lives()),
+        observed_(parts.history.observed_versions()),
+        lifecycles_(parts.history.lifecycles()),
         has_no_faults_(parts.scenario.faults.empty()),
         has_containers_(scenario::has_containers(parts.scenario.programs)),
         causes_(parts.scenario.programs.server.value(), parts.cluster),
         client_(parts.scenario, parts.cluster, parts.history, parts.inspector, parts.network.faults(),
                 parts.is_right),
-        wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {
+        packet_network_(parts.scenario, cluster_.stacks(), parts.network, parts.commit_counter, parts.events,
+                        hooks(parts)) {
     for (host::net::Stack* stack : cluster_.stacks())
       stack->has_route = [this, &faults = parts.network.faults(), &history = parts.history,
                           from = static_cast<NodeId>(stack->machine())](std::size_t to) {
@@ -47,13 +48,13 @@ class Packets final : public Transport {
 
   workload::Client& client() override { return client_; }
 
-  void observe(const history::Record& record) override {
+  void observe(const history::HistoryEvent& record) override {
     if (const auto* change = std::get_if<history::PhaseChange>(&record);
         change != nullptr && change->phase == history::Phase::load)
-      wires_.begin(cluster_.now());
-    if (const auto* inquiry = std::get_if<history::Inquiry>(&record);
-        inquiry != nullptr && has_containers_ && inquiry->holds == true)
-      answers_[inquiry->node].emplace(inquiry->invariant, inquiry->answer);
+      packet_network_.begin(cluster_.now());
+    if (const auto* reply = std::get_if<history::InvariantReply>(&record);
+        reply != nullptr && has_containers_ && reply->holds == true)
+      answers_[reply->node].emplace(reply->invariant, reply->answer);
     if (const auto* line = std::get_if<history::LogLine>(&record)) {
       causes_.hear(line->text);
       note_phrase(line->text);
@@ -61,12 +62,12 @@ class Packets final : public Transport {
   }
 
   Tick next() const override {
-    const Tick next = wires_.next();
+    const Tick next = packet_network_.next();
     return next == kNever ? kNever : next - cluster_.began();
   }
-  void advance() override { wires_.advance(cluster_.now()); }
-  void deliver() override { wires_.deliver(cluster_.now()); }
-  void collect() override { wires_.collect(cluster_.now()); }
+  void advance() override { packet_network_.advance(cluster_.now()); }
+  void deliver() override { packet_network_.deliver(cluster_.now()); }
+  void collect() override { packet_network_.collect(cluster_.now()); }
   void woke(NodeId node) override { client_.woke(node); }
 
   /// Servers send all the time, and seldom write to a file. So every second kill waits for a file.
@@ -79,33 +80,34 @@ class Packets final : public Transport {
   }
 
   void set_slow(NodeId node, faults::Slowness& by, bool is_slow) override {
-    wires_.set_slow(node, by, is_slow, cluster_.now());
+    packet_network_.set_slow(node, by, is_slow, cluster_.now());
   }
 
-  const std::vector<std::uint64_t>& sent_by() const override { return wires_.sent_by(); }
-  std::uint64_t requests() const override { return wires_.requests(); }
-  std::uint64_t spared_packets() const override { return wires_.spared_packets(); }
-  metrics::Loss fragments() const override { return wires_.fragments(); }
+  const std::vector<std::uint64_t>& sent_by() const override { return packet_network_.sent_by(); }
+  std::uint64_t requests() const override { return packet_network_.requests(); }
+  std::uint64_t spared_packets() const override { return packet_network_.spared_packets(); }
+  metrics::Loss fragments() const override { return packet_network_.fragments(); }
 
   std::optional<metrics::Finding> flood() const override {
-    constexpr std::uint64_t kMostMebibytes = 512;
-    if (wires_.packets_under_way() > host::net::Stack::kMostLeaving)
-      return flood_among_nodes(shown_count(wires_.packets_under_way(), "packet"), wires_.sent_by());
-    if (wires_.bytes_under_way() > kMostMebibytes << 20)
-      return flood_among_nodes(fmt::format("more than {} MiB", kMostMebibytes), wires_.sent_by());
+    constexpr std::uint64_t kMaxMebibytes = 512;
+    if (packet_network_.packets_under_way() > host::net::Stack::kMaxLeaving)
+      return flood_among_nodes(format_count(packet_network_.packets_under_way(), "packet"),
+                               packet_network_.sent_by());
+    if (packet_network_.bytes_under_way() > kMaxMebibytes << 20)
+      return flood_among_nodes(fmt::format("more than {} MiB", kMaxMebibytes), packet_network_.sent_by());
     return {};
   }
 
-  std::optional<Muteness> muteness(NodeId node) const override {
+  std::optional<SilenceDetector> muteness(NodeId node) const override {
     const Tick lately = cluster_.now() - 30 * kSecond;
     const bool ignores_input = client_.is_mute(node) || cluster_.stack(node).has_unread_input();
     if (client_.is_mute(node) ||
         (spoke_[node] < lately && (ignores_input || std::ranges::max(spoke_) >= lately)))
-      return Muteness{spoke_[node] - cluster_.began(), ignores_input, client_.is_mute(node)};
+      return SilenceDetector{spoke_[node] - cluster_.began(), ignores_input, client_.is_mute(node)};
     return {};
   }
 
-  void conclude(metrics::Programs& found) const override {
+  void conclude(metrics::ProgramResult& found) const override {
     client_.conclude(found);
     found.phrases.insert(phrases_.begin(), phrases_.end());
     add_traffic(found.traffic);
@@ -113,23 +115,23 @@ class Packets final : public Transport {
     if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
     if (checks::mistakes_in(found).empty()) return;
     for (const std::string& cause : {causes_.lacking(), causes_.collision(), causes_.only_localhost()})
-      if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
+      if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
   }
   std::string explained(const std::string& error) const override {
     bool have_talked = true;
-    for (NodeId node = 0; node < cluster_.nodes(); ++node) have_talked &= wires_.is_addressed(node);
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) have_talked &= packet_network_.is_addressed(node);
     return causes_.explained(error, have_talked);
   }
-  void stop_programs(const metrics::Programs& found) override {
+  void stop_programs(const metrics::ProgramResult& found) override {
     refuse_shared_data();
     client_.stop_servers(found);
   }
 
   /// Nobody can read the packets, so versions may have travelled together. A fault on names counts lookups.
   void complete(metrics::Outcome& outcome) const override {
-    outcome.unit = metrics::Unit::run;
-    outcome.trace_digest = wires_.digest();
-    for (metrics::Evidence& fault : outcome.faults)
+    outcome.unit = metrics::SamplingUnit::run;
+    outcome.trace_digest = packet_network_.digest();
+    for (metrics::FaultHits& fault : outcome.faults)
       if (const auto& hits = cluster_.name_server().hits(); hits.contains(fault.name)) {
         fault.eligible = hits.at(fault.name).eligible;
         fault.hit = hits.at(fault.name).hit;
@@ -138,7 +140,7 @@ class Packets final : public Transport {
 
  private:
   /// The first node of each group stands for all.
-  void add_traffic(metrics::Programs::Traffic& traffic) const {
+  void add_traffic(metrics::ProgramResult::Traffic& traffic) const {
     std::set<const scenario::Server*> seen;
     for (NodeId node = 0; node < cluster_.nodes(); ++node)
       if (seen.insert(&cluster_.server(node)).second)
@@ -150,11 +152,11 @@ class Packets final : public Transport {
           std::ranges::max_element(lookups, {}, [](const auto& each) { return each.second; })->first);
   }
 
-  void add_services(std::vector<metrics::Programs::Service>& services) const {
+  void add_services(std::vector<metrics::ProgramResult::Service>& services) const {
     for (NodeId node = 0; node < cluster_.nodes(); ++node) {
-      const bool has_finished = lives_.of(node).has_finished;
-      auto& service = services.emplace_back(metrics::Programs::Service{
-          has_finished, !has_finished && !cluster_.runs(node), wires_.senders_to(node)});
+      const bool has_finished = lifecycles_.of(node).has_finished;
+      auto& service = services.emplace_back(metrics::ProgramResult::Service{
+          has_finished, !has_finished && !cluster_.runs(node), packet_network_.senders_to(node)});
       if (answers_.contains(node)) service.answers = answers_.at(node);
       if (!cluster_.runs(node)) continue;
       service.program =
@@ -166,28 +168,29 @@ class Packets final : public Transport {
   }
 
   void note_phrase(std::string_view line) {
-    constexpr std::size_t kMostPhrases = 500;
+    constexpr std::size_t kMaxPhrases = 500;
     if (const std::string_view phrase = checks::phrase_of(line);
-        !phrase.empty() && phrases_.size() < kMostPhrases && !phrases_.contains(phrase))
+        !phrase.empty() && phrases_.size() < kMaxPhrases && !phrases_.contains(phrase))
       phrases_.emplace(phrase);
   }
 
   /// A node cannot know a version of another one unless some packet came.
   void refuse_shared_data() const {
-    for (NodeId node = 0; cluster_.stacks().size() > 1 && node < holdings_.nodes(); ++node)
-      for (Slot slot = 0; !wires_.is_addressed(node) && slot < holdings_.versions(); ++slot)
-        if (holdings_.write(slot).node != node && holdings_.trail(slot, node).seen != kNever)
+    for (NodeId node = 0; cluster_.stacks().size() > 1 && node < observed_.nodes(); ++node)
+      for (VersionIndex index = 0; !packet_network_.is_addressed(node) && index < observed_.versions();
+           ++index)
+        if (observed_.write(index).node != node && observed_.trail(index, node).seen != kNever)
           throw CannotRun(
               fmt::format("node {} shows version {}, which was written at node {}, though no packet was ever "
                           "sent to it. So nodes share a file or a Unix socket, where no fault can hit. Give "
                           "each its own, in its data directory {{dir}}",
-                          node, slot + 1, holdings_.write(slot).node));
+                          node, index + 1, observed_.write(index).node));
   }
 
-  Wires::Hooks hooks(const Parts& parts) {
-    using What = history::Message::What;
+  PacketNetwork::Hooks hooks(const TransportContext& parts) {
+    using Type = history::Message::Type;
     history::History& history = parts.history;
-    Wires::Hooks hooks = {
+    PacketNetwork::Hooks hooks = {
         .is_up = [this](NodeId node) { return cluster_.runs(node); },
         .sent =
             [this, &history](NodeId from, NodeId to, std::size_t bytes, bool opens, const Traffic& traffic) {
@@ -195,23 +198,23 @@ class Packets final : public Transport {
               history.add(history::Message{.at = cluster_.run_time(),
                                            .from = from,
                                            .to = to,
-                                           .what = What::sent,
+                                           .what = Type::sent,
                                            .bytes = bytes,
                                            .opens = opens,
                                            .traffic = traffic});
             },
         .arrived =
-            [this, &history](NodeId from, NodeId to, Fate damaged_by) {
+            [this, &history](NodeId from, NodeId to, FaultId damaged_by) {
               history.add(history::Message{.at = cluster_.run_time(),
                                            .from = from,
                                            .to = to,
-                                           .what = What::delivered,
+                                           .what = Type::delivered,
                                            .damaged_by = damaged_by});
             },
         .lost =
             [this, &history](NodeId from, NodeId to, std::size_t fault) {
-              history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
-                                           static_cast<Fate>(fault + 1)});
+              history.add(history::Message{cluster_.run_time(), from, to, Type::dropped,
+                                           static_cast<FaultId>(fault + 1)});
             },
         .inspector = &parts.inspector,
         .date = cluster_.date()};
@@ -221,21 +224,21 @@ class Packets final : public Transport {
   }
 
   Cluster& cluster_;
-  const history::Holdings& holdings_;
-  const history::Lives& lives_;
+  const history::ObservedVersions& observed_;
+  const history::NodeLifecycles& lifecycles_;
   bool has_no_faults_;
   bool has_containers_;
   std::map<NodeId, std::map<std::string, std::string>> answers_;
-  Causes causes_;
+  FailureCauses causes_;
   ServerClient client_;
-  Wires wires_;
+  PacketNetwork packet_network_;
   std::set<std::string, std::less<>> phrases_;
   std::vector<Tick> spoke_ = std::vector<Tick>(cluster_.nodes());  // when each node last sent bytes
 };
 
 /// Runs that may go on side by side differ in one of these.
 std::string identity_of_run(const scenario::Scenario& scenario) {
-  const scenario::Programs& programs = scenario.programs;
+  const scenario::ProgramConfig& programs = scenario.programs;
   std::string text =
       fmt::format("{} {} {} {} {} {}", scenario.seed, scenario.cluster.nodes, scenario.publish.versions,
                   scenario.publish.interval, scenario.run.length, programs.command);
@@ -262,7 +265,7 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 }
 
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
-Pace pace_of_servers(const scenario::Scenario& scenario) {
+PhaseTiming pace_of_servers(const scenario::Scenario& scenario) {
   const Duration quiet = scenario.clients.quiet.value_or(scenario::quiet_for_bounds(scenario, 180 * kSecond));
   return {.is_watched = true, .quiet = quiet, .stays_right = std::min(30 * kSecond, quiet / 2)};
 }
@@ -274,7 +277,7 @@ TransportKind packets() {
           .needs_virtual_time = "a server runs only in virtual time, so that it opens no real port",
           .equip = equip_servers,
           .pace = pace_of_servers,
-          .make = [](const Parts& parts) -> std::unique_ptr<Transport> {
+          .make = [](const TransportContext& parts) -> std::unique_ptr<Transport> {
             return std::make_unique<Packets>(parts);
           }};
 }

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
-#include "checks/flaws.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::harness {
 
@@ -39,11 +39,11 @@ bool Versions::are_needed(const scenario::Scenario& scenario) {
 }
 
 bool Versions::wants_read(NodeId node) const {
-  const history::Holdings& holdings = history_.holdings();
+  const history::ObservedVersions& observed = history_.observed_versions();
   const bool is_watched = may_lose_ || history_.is_waiting() || history_.excuses().may_end() ||
-                          history_.disturbances().calm_since() != kNever;
-  return (is_watched && holdings.versions() > 0 && history_.phase().phase < history::Phase::end) ||
-         holdings.holder(node).held < holdings.versions() || answered_[node] < last_from_ ||
+                          history_.disturbances().fault_free_since() != kNever;
+  return (is_watched && observed.versions() > 0 && history_.phase().phase < history::Phase::end) ||
+         observed.holder(node).held < observed.versions() || answered_[node] < last_from_ ||
          needs_first_read(node) || history_.arrivals().misses_at(node);
 }
 
@@ -62,11 +62,11 @@ Tick Versions::followed_from(NodeId node) const {
 /// A server may close an idle subscription. Without faults, that does not excuse a version that is overdue
 /// already.
 void Versions::note_subscription(NodeId node) {
-  const history::Holdings& holdings = history_.holdings();
+  const history::ObservedVersions& observed = history_.observed_versions();
   const bool are_all_overdue =
-      scenario_.faults.empty() && history_.phase().phase == history::Phase::wait && holdings.versions() > 0 &&
-      holdings.write(holdings.versions() - 1).asked + scenario_.publish.deadline < cluster_.run_time();
-  if (!are_all_overdue || !history_.is_up(node) || holdings.holder(node).blind_until == kNever)
+      scenario_.faults.empty() && history_.phase().phase == history::Phase::wait && observed.versions() > 0 &&
+      observed.write(observed.versions() - 1).asked + scenario_.publish.deadline < cluster_.run_time();
+  if (!are_all_overdue || !history_.is_up(node) || observed.holder(node).blind_until == kNever)
     history_.add(history::Subscription{node, followed_from(node)});
 }
 
@@ -104,9 +104,11 @@ void Versions::write(const Operation& operation) {
           stir(node);
           if (watcher_.watches(node) && !watcher_.ask(node).shows_own &&
               operation.purpose == history::Purpose::load &&
-              history_.holdings().trail(static_cast<Slot>(operation.version - 1), node).seen == kNever)
+              history_.observed_versions()
+                      .trail(static_cast<VersionIndex>(operation.version - 1), node)
+                      .seen == kNever)
             history_.add(history::Sample{
-                cluster_.run_time(), node, {static_cast<Slot>(operation.version - 1)}, false});
+                cluster_.run_time(), node, {static_cast<VersionIndex>(operation.version - 1)}, false});
           return;
         }
         cluster_.log(node).remark(
@@ -135,14 +137,14 @@ void Versions::went_down(NodeId node) {
 // ---- Reads.
 
 void Versions::stir(NodeId node) {
-  const history::Holdings& holdings = history_.holdings();
+  const history::ObservedVersions& observed = history_.observed_versions();
   if (!scenario_.clients.timed || !watcher_.watches(node) || watcher_.follows(node) ||
       !history_.is_up(node) || history_.phase().phase >= history::Phase::read ||
-      holdings.holder(node).held >= holdings.versions())
+      observed.holder(node).held >= observed.versions())
     return;
-  Slot youngest = holdings.versions() - 1;
-  while (youngest > 0 && holdings.trail(youngest, node).held) --youngest;
-  watcher_.stir(node, gap_of_reads(cluster_.run_time() - holdings.write(youngest).asked));
+  VersionIndex youngest = observed.versions() - 1;
+  while (youngest > 0 && observed.trail(youngest, node).held) --youngest;
+  watcher_.stir(node, gap_of_reads(cluster_.run_time() - observed.write(youngest).asked));
 }
 
 /// The least time between two reads of a node that lacks a version of this age. A latency is then at most 3 %
@@ -164,12 +166,13 @@ void Versions::see(const Matches& matches) {
     if (error == std::errc::invalid_argument || end != text.data() + text.size()) continue;
     const std::string key = i < matches.keys.size() ? matches.keys[i] : "";
     if (was_written(version, key))
-      sample.versions.push_back(static_cast<Slot>(version - 1));
+      sample.versions.push_back(static_cast<VersionIndex>(version - 1));
     else if (history_.arrivals().has(version))
       last_writes.insert(version);
     else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
-      note_stray(matches.node, key.empty() ? shortened(text)
-                                           : fmt::format("{} under the key {}", shortened(text), shown(key)));
+      note_stray(matches.node, key.empty()
+                                   ? shortened(text)
+                                   : fmt::format("{} under the key {}", shortened(text), quoted_output(key)));
   }
   for (const Version version : last_writes)
     history_.add(history::Arrival{matches.node, version, cluster_.run_time()});
@@ -184,16 +187,17 @@ void Versions::see(const Matches& matches) {
 
 /// A group may have found more than the number of a key, such as "k3".
 bool Versions::was_written(Version version, std::string_view key) const {
-  if (version <= 0 || version > history_.holdings().versions()) return false;
-  const history::Holdings::Write& write = history_.holdings().write(static_cast<Slot>(version - 1));
+  if (version <= 0 || version > history_.observed_versions().versions()) return false;
+  const history::ObservedVersions::Write& write =
+      history_.observed_versions().write(static_cast<VersionIndex>(version - 1));
   return !write.deletes && (key.empty() || key.find(fmt::to_string(write.key)) != std::string_view::npos);
 }
 
 /// A number that nobody wrote. Each counts once, wherever it spreads.
 void Versions::note_stray(NodeId node, const std::string& number) {
-  const scenario::Ask& read = watcher_.ask(node);
-  const std::size_t most = read.takes_any_number ? 1 : 20;
-  if (!has_load() || history_.phase().phase >= history::Phase::end || strays_.size() == most ||
+  const scenario::RequestSpec& read = watcher_.ask(node);
+  const std::size_t max = read.takes_any_number ? 1 : 20;
+  if (!has_load() || history_.phase().phase >= history::Phase::end || strays_.size() == max ||
       !strays_.insert(number).second)
     return;
   if (read.takes_any_number && scenario::is_map(scenario_) &&
@@ -201,7 +205,7 @@ void Versions::note_stray(NodeId node, const std::string& number) {
     throw CannotRun(fmt::format(
         R"("read" in [nodes] takes any number for a write, and node {} showed {}, which nobody had written. Give it a "match" or a "jq" that finds only the values of the map)",
         node, number));
-  if (!read.takes_any_number && history_.holdings().versions() == 0 &&
+  if (!read.takes_any_number && history_.observed_versions().versions() == 0 &&
       !history_.excuses().has(history::Excuse::Cause::damage))
     throw CannotRun(
         fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
@@ -210,18 +214,18 @@ void Versions::note_stray(NodeId node, const std::string& number) {
                     node, number, shortened(read.match)));
   metrics::Finding finding = {
       .text = fmt::format("node {} shows version {} at {}, which nobody wrote", node, number,
-                          shown_time(cluster_.run_time())),
-      .flaw = checks::kWrongValue,
+                          format_time(cluster_.run_time())),
+      .kind = checks::kWrongValue,
       .node = node,
       .at = cluster_.run_time(),
-      .figure = std::string(checks::kCrashes),
+      .metric = std::string(checks::kCrashes),
       .scope = {.since = answered_[node] < 0 ? kNever : answered_[node] - cluster_.began()}};
   if (read.takes_any_number)
     finding = {.text = fmt::format("\"read\" takes any number for a write, and node {} showed {}, which "
                                    "nobody had written. Hearsay ignores that, but a smaller one would pass "
                                    "for a write: give \"read\" a \"match\" that finds only writes",
                                    node, number),
-               .flaw = checks::kStrayNumber,
+               .kind = checks::kStrayNumber,
                .node = node};
   history_.add(std::move(finding));
 }
@@ -240,7 +244,7 @@ std::vector<NodeId> Versions::mute() const {
 }
 
 std::string Versions::why_nothing() const {
-  const bool has_none = history_.holdings().acknowledged() == 0;
+  const bool has_none = history_.observed_versions().acknowledged() == 0;
   if ((has_none || (!has_read_ && has_deletes_)) && !refusal_.empty())
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;

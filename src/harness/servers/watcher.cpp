@@ -5,28 +5,29 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "scenario/filter.hpp"
 
 namespace hearsay::harness {
 namespace {
 
-constexpr std::size_t kMostFound = 4'096;  // bytes
+constexpr std::size_t kMaxFound = 4'096;  // bytes
 
-bool needs_requests(const scenario::Ask& ask) {
-  return ask.form != scenario::Ask::Form::log && ask.form != scenario::Ask::Form::wire;
+bool needs_requests(const scenario::RequestSpec& request) {
+  return request.form != scenario::RequestSpec::Form::log &&
+         request.form != scenario::RequestSpec::Form::wire;
 }
 
-/// Returns what the pattern finds besides its group "life". What that group finds goes to `life`. Unless the
-/// `other` pattern of the request has that group, too, it is an ordinary one.
+/// Returns what the pattern finds besides its group "life". What that group finds goes to `incarnation`.
+/// Unless the `other` pattern of the request has that group, too, it is an ordinary one.
 std::vector<std::string_view> names_in(const scenario::Pattern& pattern, const scenario::Pattern& other,
-                                       std::string_view text, std::string& life) {
-  const std::optional<std::size_t> place = pattern.group_named(scenario::kLife);
-  if (!place || !other.group_named(scenario::kLife)) return pattern.all_in(text);
+                                       std::string_view text, std::string& incarnation) {
+  const std::optional<std::size_t> index = pattern.group_named(scenario::kIncarnation);
+  if (!index || !other.group_named(scenario::kIncarnation)) return pattern.all_in(text);
   std::vector<std::string_view> names;
   for (std::vector<std::string_view>& groups : pattern.groups_in(text)) {
-    life = std::exchange(groups[*place], "").substr(0, kMostFound);
+    incarnation = std::exchange(groups[*index], "").substr(0, kMaxFound);
     if (const auto name = std::ranges::find(groups, false, &std::string_view::empty); name != groups.end())
       names.push_back(*name);
   }
@@ -35,8 +36,8 @@ std::vector<std::string_view> names_in(const scenario::Pattern& pattern, const s
 
 }  // namespace
 
-Watcher::Watcher(std::string_view key, const AskOf& ask_of, const Cluster& cluster, Requests& requests,
-                 Hooks hooks)
+Watcher::Watcher(std::string_view key, const RequestOf& request_of, const Cluster& cluster,
+                 Requests& requests, Hooks hooks)
     : key_(key),
       cluster_(cluster),
       requests_(requests),
@@ -44,11 +45,11 @@ Watcher::Watcher(std::string_view key, const AskOf& ask_of, const Cluster& clust
       ways_(cluster.nodes()),
       nodes_(cluster.nodes()) {
   for (NodeId node = 0; node < cluster.nodes(); ++node) {
-    const scenario::Ask* const own = ask_of(cluster.server(node));
+    const scenario::RequestSpec* const own = request_of(cluster.server(node));
     if (own == nullptr) continue;
-    auto way = std::ranges::find(all_ways_, own, [](const Way& each) { return &each.ask; });
+    auto way = std::ranges::find(all_ways_, own, [](const WatchedRequest& each) { return &each.request; });
     if (way == all_ways_.end()) {
-      way = all_ways_.insert(way, Way{*own, scenario::Pattern(own->match)});
+      way = all_ways_.insert(way, WatchedRequest{*own, scenario::Pattern(own->match)});
       if (!own->gone.empty()) way->gone.emplace(own->gone);
       if (!own->list.empty()) way->list.emplace(own->list);
     }
@@ -75,7 +76,7 @@ void Watcher::follow(NodeId node, Tick since) {
   if (hooks_.follows) hooks_.follows(node);
 }
 
-void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text) {
+void Watcher::hear(scenario::RequestSpec::Form form, NodeId node, std::string_view text) {
   while (watches(node) && form == ask(node).form && !text.empty()) {
     std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
@@ -85,19 +86,19 @@ void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text)
 }
 
 void Watcher::filter_line(NodeId node, std::string_view line) {
-  const scenario::Filtered results = scenario::filtered_line(ask(node).jq, line);
+  const scenario::FilterOutput results = scenario::filtered_line(ask(node).jq, line);
   has_heard_ = true;
   has_heard_json_ |= results.is_json;
   if (!results.error.empty() && error_of_a_line_.empty())
     error_of_a_line_ =
-        fmt::format("{}; the line is {}", printable(results.error.substr(0, 200)), shown(line));
+        fmt::format("{}; the line is {}", printable(results.error.substr(0, 200)), quoted_output(line));
   for (const std::string& result : results.lines) take_line(node, result);
 }
 
 std::string Watcher::doubt_of_filter() const {
   std::string error = error_of_a_line_;
-  for (const Way& way : all_ways_)
-    if (error.empty()) error = printable(requests_.error_of_a_line(way.ask));
+  for (const WatchedRequest& way : all_ways_)
+    if (error.empty()) error = printable(requests_.error_of_a_line(way.request));
   return error.empty()
              ? ""
              : fmt::format("the jq filter of {} in [nodes] fails for a line: {}", quote(key_), error);
@@ -185,22 +186,22 @@ void Watcher::take_line(NodeId node, std::string_view line) {
   }
   if (own.has_keys) {
     for (const std::vector<std::string_view>& groups : match.groups_in(text)) {
-      nodes_[node].answer.keys.emplace_back(groups.front().substr(0, kMostFound));
-      last_found_ = nodes_[node].answer.found.emplace_back(groups.back().substr(0, kMostFound));
+      nodes_[node].answer.keys.emplace_back(groups.front().substr(0, kMaxFound));
+      last_found_ = nodes_[node].answer.found.emplace_back(groups.back().substr(0, kMaxFound));
     }
     return;
   }
   Matches change = {.node = node, .asked = cluster_.now()};
   std::vector<std::string_view> found =
-      gone ? names_in(*gone, match, nodes_[node].windows[0].add(*gone, line), change.life)
+      gone ? names_in(*gone, match, nodes_[node].windows[0].add(*gone, line), change.incarnation)
            : std::vector<std::string_view>();
   change.is_gone = !found.empty();
   saw_gone_ |= change.is_gone;
-  if (found.empty()) found = gone ? names_in(match, *gone, text, change.life) : match.all_in(text);
+  if (found.empty()) found = gone ? names_in(match, *gone, text, change.incarnation) : match.all_in(text);
   if (found.empty()) return;
-  last_found_ = found.back().substr(0, kMostFound);
+  last_found_ = found.back().substr(0, kMaxFound);
   for (const std::string_view each : found)
-    (follows(node) ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMostFound));
+    (follows(node) ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMaxFound));
   if (follows(node)) hooks_.saw(change);
 }
 
@@ -208,18 +209,18 @@ void Watcher::take_line(NodeId node, std::string_view line) {
 void Watcher::take_list(NodeId node, std::string_view list) {
   Matches all = {.node = node, .is_whole = key_ == "members", .asked = cluster_.now()};
   for (const std::string_view each : ways_[node]->match.all_in(list))
-    last_found_ = all.found.emplace_back(each.substr(0, kMostFound));
+    last_found_ = all.found.emplace_back(each.substr(0, kMaxFound));
   hooks_.saw(all);
 }
 
 void Watcher::ended(NodeId node, const std::string& failure) {
   constexpr Duration kToFollowAgain = kSecond;
-  constexpr Duration kMostWhileForming = 5 * kSecond;
+  constexpr Duration kMaxWhileForming = 5 * kSecond;
   Watched& watched = nodes_[node];
   watched.is_open = false;
   watched.is_stale &= watched.answer.asked < asked_again_;
-  const Duration every = std::max(ask(node).every, hooks_.least_period ? hooks_.least_period(node) : 0);
-  const Duration period = has_formed_ ? every : std::min(every, kMostWhileForming);
+  const Duration every = std::max(ask(node).every, hooks_.min_period ? hooks_.min_period(node) : 0);
+  const Duration period = has_formed_ ? every : std::min(every, kMaxWhileForming);
   watched.due = cluster_.now() + (follows(node) ? kToFollowAgain : watched.is_stale ? 0 : period);
   follow(node, kNever);
   watched.failure = failure;
@@ -240,7 +241,8 @@ std::string Watcher::doubt_of_gone() const {
   if (!gone || saw_gone_) return "";
   const std::string best = lines_.best_for(own.gone);
   return fmt::format("the pattern \"gone\" in [nodes], '{}', has matched no line, so it may be wrong{}",
-                     shortened(own.gone), best.empty() ? "" : "; this line came closest: " + shown(best));
+                     shortened(own.gone),
+                     best.empty() ? "" : "; this line came closest: " + quoted_output(best));
 }
 
 std::string Watcher::why_nothing(std::string_view wanted) const {
@@ -253,7 +255,7 @@ std::string Watcher::why_nothing(std::string_view wanted) const {
   if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }))
     return last_failure_;
   if (!last_found_.empty())
-    return fmt::format("{} finds {}, which is not {}{}", pattern, shown(last_found_), wanted,
+    return fmt::format("{} finds {}, which is not {}{}", pattern, quoted_output(last_found_), wanted,
                        own.has_default_match
                            ? "; add \"match\", a pattern with parentheses around the part that is"
                        : match.groups() == 0 ? "; put parentheses around the part that is"
@@ -271,10 +273,11 @@ std::string Watcher::why_nothing(std::string_view wanted) const {
                        lines_.closest_to(own.list));
   if (!lines_.empty()) return pattern + " matches no line" + lines_.closest_to(own.match);
   if (own.json)
-    return fmt::format("no answer to {} in [nodes] has anything at {}", quote(key_), shown(*own.json));
-  if (own.form == scenario::Ask::Form::wire)
+    return fmt::format("no answer to {} in [nodes] has anything at {}", quote(key_),
+                       quoted_output(*own.json));
+  if (own.form == scenario::RequestSpec::Form::wire)
     return "no datagram and no body of an HTTP request reached any node";
-  if (own.form != scenario::Ask::Form::log && own.form != scenario::Ask::Form::input)
+  if (own.form != scenario::RequestSpec::Form::log && own.form != scenario::RequestSpec::Form::input)
     return fmt::format("all answers to {} in [nodes] are empty", quote(key_));
   return "the log is empty: the server writes it to a file, or buffers it; `stdbuf -oL` before the command "
          "may help";

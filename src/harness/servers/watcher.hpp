@@ -26,7 +26,7 @@ struct Matches {
   bool is_gone = false;                ///< `gone` found it, not `match`
   Tick asked = 0;                      ///< on the clock of the machines
   std::vector<std::string> keys = {};  ///< of a map: one for each of `found`, if the pattern finds them
-  std::string life = {};               ///< The group "life" of the pattern has found this.
+  std::string incarnation = {};        ///< The group "life" of the pattern has found this.
   Tick stirred = kNever;  ///< when `stir` was first called since the answer before; kNever: it was not
 };
 
@@ -39,23 +39,25 @@ class Watcher {
 
     /// In place of `saw`: the ask is a question, and this gets each answer, with the time of the question.
     std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
-    std::function<Duration(NodeId)> least_period = {};  ///< It may lengthen "every" for a while.
+    std::function<Duration(NodeId)> min_period = {};  ///< It may lengthen "every" for a while.
     std::uint32_t keys = 0;  ///< A request that asks for each key of a map asks for so many.
   };
 
   /// The request of a node; null: it has none, and is not watched. Some node must have one.
-  using AskOf = std::function<const scenario::Ask*(const scenario::Server&)>;
-  static AskOf single(std::optional<scenario::Ask> scenario::Server::*ask) {
-    return [ask](const scenario::Server& server) { return server.*ask ? &*(server.*ask) : nullptr; };
+  using RequestOf = std::function<const scenario::RequestSpec*(const scenario::Server&)>;
+  static RequestOf single(std::optional<scenario::RequestSpec> scenario::Server::*request) {
+    return
+        [request](const scenario::Server& server) { return server.*request ? &*(server.*request) : nullptr; };
   }
 
   /// All arguments must outlive the watcher. `key` names the ask in errors.
-  Watcher(std::string_view key, const AskOf& ask_of, const Cluster& cluster, Requests& requests, Hooks hooks);
+  Watcher(std::string_view key, const RequestOf& request_of, const Cluster& cluster, Requests& requests,
+          Hooks hooks);
 
   std::string_view key() const { return key_; }
   bool watches(NodeId node) const { return ways_[node] != nullptr; }
   /// Of a node that it watches.
-  const scenario::Ask& ask(NodeId node) const { return ways_[node]->ask; }
+  const scenario::RequestSpec& ask(NodeId node) const { return ways_[node]->request; }
   bool follows(NodeId node) const { return watches(node) && ask(node).every == 0; }
 
   /// The node is ready, or went down. Its requests are cancelled by others.
@@ -63,7 +65,7 @@ class Watcher {
   void stop(NodeId node);
 
   /// A line of the node's log, or bytes that the network delivered to it.
-  void hear(scenario::Ask::Form form, NodeId node, std::string_view text);
+  void hear(scenario::RequestSpec::Form form, NodeId node, std::string_view text);
 
   /// What the node shows may have changed. So it is asked again, at least `gap` after the last time.
   void stir(NodeId node, Duration gap);
@@ -102,8 +104,8 @@ class Watcher {
 
  private:
   /// A request, which many nodes may share, with its patterns.
-  struct Way {
-    const scenario::Ask& ask;
+  struct WatchedRequest {
+    const scenario::RequestSpec& request;
     scenario::Pattern match;
     std::optional<scenario::Pattern> gone = {};
     std::optional<scenario::Pattern> list = {};
@@ -134,8 +136,8 @@ class Watcher {
   const Cluster& cluster_;
   Requests& requests_;
   Hooks hooks_;
-  std::list<Way> all_ways_;       // errors are about the first
-  std::vector<const Way*> ways_;  // by node
+  std::list<WatchedRequest> all_ways_;       // errors are about the first
+  std::vector<const WatchedRequest*> ways_;  // by node
   std::vector<Watched> nodes_;
   NearLines lines_;
   std::string last_found_;

@@ -31,7 +31,7 @@ struct Connection {
   bool has_sent_last = false;  ///< It has received nothing since it last sent.
   Tick waits_since = kNever;  ///< It has found nothing to read then, and has neither sent nor received since.
 
-  bool is_writable() const { return tcp.room() >= tcp.send_buffer() / 3; }
+  bool is_writable() const { return tcp.space() >= tcp.send_buffer() / 3; }
   bool is_over() const { return tcp.state() == Tcp::State::closed || tcp.state() == Tcp::State::time_wait; }
 };
 

@@ -45,7 +45,7 @@ bool Directory::is_for_machines(const Address& address) const {
   if (subnet_)
     return address.is_v4() && address.number() > subnet_->first && address.number() < subnet_->broadcast();
   const std::uint8_t last = address.ip.back();
-  if (!address.is_v4() || !address.is_loopback() || last == 0 || last > kMostMachines) return false;
+  if (!address.is_v4() || !address.is_loopback() || last == 0 || last > kMaxMachines) return false;
   return network_of(address) > 0 && network_of(address) <= 1 + (last <= size() ? moves_[last - 1U] : 0);
 }
 
@@ -60,8 +60,8 @@ std::optional<std::size_t> Directory::machine_at(const Address& address) const {
   for (std::size_t machine = 0; !fixed_.empty() && machine < size(); ++machine)
     if (this->address(machine).ip == address.ip) return machine;
   if (!fixed_.empty() || address.number() <= subnet_->first + subnet_->skipped) return {};
-  const std::size_t place = address.number() - subnet_->first - subnet_->skipped - 1;
-  return place / size() > moves_[place % size()] ? std::nullopt : std::optional(place % size());
+  const std::size_t index = address.number() - subnet_->first - subnet_->skipped - 1;
+  return index / size() > moves_[index % size()] ? std::nullopt : std::optional(index % size());
 }
 
 const Directory::Entry* Directory::find(std::string_view name) const {

@@ -18,9 +18,9 @@ namespace hearsay::host::net {
 
 class Directory {
  public:
-  static constexpr std::size_t kMostMachines = 254;
+  static constexpr std::size_t kMaxMachines = 254;
 
-  /// One machine for each host name, at most kMostMachines. The subnet must have room for them.
+  /// One machine for each host name, at most kMaxMachines. The subnet must have room for them.
   explicit Directory(std::vector<std::string> names, std::optional<Subnet> subnet = {});
 
   std::size_t size() const { return names_.size(); }

@@ -13,13 +13,13 @@ NamePort::NamePort(Stack& stack, NameServer& server)
       server_(server),
       listener_(std::make_shared<Socket>(stack, Protocol::tcp, false, false)) {
   listener_->is_listening_ = true;
-  listener_->most_waiting_ = Socket::kMostBacklog;
+  listener_->max_waiting_ = Socket::kMaxBacklog;
 }
 
 /// A real server drops queries, too, if too many wait.
 void NamePort::plan(Due due, Tick at) {
-  constexpr std::size_t kMostWaiting = 10'000;
-  if (!due.packet.bytes.empty() && due_.size() < kMostWaiting) due_.emplace(at, std::move(due));
+  constexpr std::size_t kMaxWaiting = 10'000;
+  if (!due.packet.bytes.empty() && due_.size() < kMaxWaiting) due_.emplace(at, std::move(due));
 }
 
 void NamePort::take_datagram(const Packet& packet, Tick now) {

@@ -69,7 +69,7 @@ class NameServer {
   };
 
   /// What the faults do to one lookup.
-  struct Fate {
+  struct LookupEffect {
     const Directory* directory;
     bool is_missing = false;
     bool is_unanswered = false;
@@ -77,7 +77,7 @@ class NameServer {
   };
 
   bool is_open_for(const Open& open, std::size_t machine, const std::string& name) const;
-  Fate fate_of(std::size_t machine, const std::string& name);
+  LookupEffect fate_of(std::size_t machine, const std::string& name);
 
   const Directory& directory_;
   std::list<Open> open_;

@@ -9,9 +9,9 @@
 
 namespace hearsay::host::net {
 
-/// Each set has at most kMost entries.
+/// Each set has at most kMax entries.
 struct Remarks {
-  static constexpr std::size_t kMost = 64;
+  static constexpr std::size_t kMax = 64;
 
   std::set<std::string> lacking = {};    ///< what programs used, and the host does not have: "raw sockets"
   std::set<std::string> written = {};    ///< paths outside of the node's folder that they opened to write
@@ -20,7 +20,7 @@ struct Remarks {
 
   template <typename T>
   static void add(std::set<T>& to, T what) {
-    if (to.size() < kMost) to.insert(std::move(what));
+    if (to.size() < kMax) to.insert(std::move(what));
   }
 };
 

@@ -106,7 +106,7 @@ int Socket::listen(int backlog) {
   if (!is_bound_) bind(local_);
   if (!is_listening_ && stack_.is_taken(*this, local_)) return -EADDRINUSE;
   is_listening_ = true;
-  most_waiting_ = std::min<std::size_t>(static_cast<unsigned>(backlog), kMostBacklog);
+  max_waiting_ = std::min<std::size_t>(static_cast<unsigned>(backlog), kMaxBacklog);
   stack_.note_listener(local_.port);
   return 0;
 }
@@ -201,8 +201,8 @@ bool Socket::is_connecting() const { return connection_ && connection_->tcp.stat
 
 // ---- Bytes.
 
-std::size_t Socket::room() const {
-  return connection_ ? connection_->tcp.room() : protocol_ == Protocol::udp ? kMostDatagram : 0;
+std::size_t Socket::space() const {
+  return connection_ ? connection_->tcp.space() : protocol_ == Protocol::udp ? kMaxDatagram : 0;
 }
 
 std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& to, bool more) {
@@ -210,14 +210,14 @@ std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& 
   if (protocol_ == Protocol::udp && !begun_ && !more && !options_.is_corked) return send_datagram(bytes, to);
   if (protocol_ == Protocol::udp) {
     auto [all, first_to] = std::exchange(begun_, {}).value_or(std::pair(std::string(), to));
-    if (all.append(bytes).size() > kMostDatagram) return -EMSGSIZE;
+    if (all.append(bytes).size() > kMaxDatagram) return -EMSGSIZE;
     if (!more && !options_.is_corked)
       return std::min<std::int64_t>(send_datagram(all, first_to), std::ssize(bytes));
     begun_.emplace(std::move(all), first_to);
     return std::ssize(bytes);
   }
   if (!connection_ || connection_->is_over() || connection_->tcp.is_finished()) return -EPIPE;
-  if (is_connecting() || room() == 0) return -EAGAIN;
+  if (is_connecting() || space() == 0) return -EAGAIN;
   const std::size_t count = connection_->tcp.write(bytes, stack_.now_);
   connection_->has_sent_last = true;
   connection_->waits_since = kNever;
@@ -227,7 +227,7 @@ std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& 
 
 std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<Address>& to) {
   if (!to && !peer_) return -EDESTADDRREQ;
-  if (bytes.size() > kMostDatagram) return -EMSGSIZE;
+  if (bytes.size() > kMaxDatagram) return -EMSGSIZE;
   Address target = to ? *to : *peer_;
   if (target.is_any()) target = Address::localhost(target.port);
   target = stack_.meant(protocol_, target);
@@ -263,10 +263,10 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
 }
 
 int Socket::set_member(const Membership& membership, bool is_member) {
-  constexpr std::size_t kMost = 20;
+  constexpr std::size_t kMax = 20;
   if (!membership.group.is_multicast()) return -EINVAL;
   if (groups_.contains(membership) == is_member) return is_member ? -EADDRINUSE : -EADDRNOTAVAIL;
-  if (is_member && membership.group.is_v4() && groups_.size() >= kMost) return -ENOBUFS;
+  if (is_member && membership.group.is_v4() && groups_.size() >= kMax) return -ENOBUFS;
   if (is_member) {
     stack_.groups_.insert(membership);
     groups_.insert(membership);
@@ -293,8 +293,8 @@ void Socket::note_wait() {
   if (connection_) connection_->waits_since = std::min(connection_->waits_since, stack_.now_);
 }
 
-Socket::Received Socket::receive(std::size_t most, bool peeks) {
-  if (protocol_ == Protocol::udp) return receive_datagram(most, peeks);
+Socket::Received Socket::receive(std::size_t max, bool peeks) {
+  if (protocol_ == Protocol::udp) return receive_datagram(max, peeks);
   if (!connection_) return {.error = -ENOTCONN};
   Tcp& tcp = connection_->tcp;
   if (tcp.unread().empty()) {
@@ -302,7 +302,7 @@ Socket::Received Socket::receive(std::size_t most, bool peeks) {
     if (const int error = take_error()) return {.error = -error};
     return {.error = connection_->is_over() || reads_no_more_ ? 0 : -EAGAIN};
   }
-  Received received = {.bytes = std::string(tcp.unread().substr(0, most))};
+  Received received = {.bytes = std::string(tcp.unread().substr(0, max))};
   received.size = received.bytes.size();
   if (peeks) return received;
   tcp.read(received.size);
@@ -312,19 +312,19 @@ Socket::Received Socket::receive(std::size_t most, bool peeks) {
   return received;
 }
 
-Socket::Received Socket::receive_datagram(std::size_t most, bool peeks) {
+Socket::Received Socket::receive_datagram(std::size_t max, bool peeks) {
   if (const int error = take_error()) return {.error = -error};
   if (datagrams_.empty()) return {.error = reads_no_more_ ? 0 : -EAGAIN};
   const Packet& first = datagrams_.front();
   Received received = {0,
-                       first.bytes.substr(0, most),
+                       first.bytes.substr(0, max),
                        first.from,
                        first.bytes.size(),
                        first.group.value_or(first.to),
                        first.time_to_live,
                        first.is_on_loopback};
   if (peeks) return received;
-  if (received.size > most && !stack_.is_own(first.from)) stack_.truncation_ = {received.size, most};
+  if (received.size > max && !stack_.is_own(first.from)) stack_.truncation_ = {received.size, max};
   buffered_ -= received.size + kCostOfDatagram;
   datagrams_.pop_front();
   return received;

@@ -32,8 +32,8 @@ struct Membership {
 /// Stack::open makes it. The destructor closes it.
 class Socket {
  public:
-  static constexpr std::size_t kMostDatagram = 65'507;
-  static constexpr std::size_t kMostBacklog = 4'096;
+  static constexpr std::size_t kMaxDatagram = 65'507;
+  static constexpr std::size_t kMaxBacklog = 4'096;
 
   struct Options {
     bool is_v6_only = false;
@@ -81,7 +81,7 @@ class Socket {
   int set_member(const Membership& membership, bool is_member);
 
   /// How many bytes `send` would take now.
-  std::size_t room() const;
+  std::size_t space() const;
 
   struct Received {
     int error = 0;           ///< negative; -EAGAIN: nothing has come
@@ -92,7 +92,7 @@ class Socket {
     std::uint8_t time_to_live = 0;
     bool is_on_loopback = false;  ///< of a multicast
   };
-  Received receive(std::size_t most, bool peeks = false);
+  Received receive(std::size_t max, bool peeks = false);
 
   /// Its program has found nothing to read, and has set no limit to its wait.
   void note_wait();
@@ -146,7 +146,7 @@ class Socket {
   void drop_backlog();
   int connect_stream(const Address& to);
   std::int64_t send_datagram(std::string_view bytes, const std::optional<Address>& to);
-  Received receive_datagram(std::size_t most, bool peeks);
+  Received receive_datagram(std::size_t max, bool peeks);
   void take_datagram(const Packet& packet);
 
   Stack& stack_;
@@ -165,7 +165,7 @@ class Socket {
   std::shared_ptr<Connection> connection_;
   bool told_connected_ = false;
   bool is_listening_ = false;
-  std::size_t most_waiting_ = 0;
+  std::size_t max_waiting_ = 0;
   std::deque<std::shared_ptr<Connection>> waiting_;  // for `accept`
 
   // UDP

@@ -37,7 +37,7 @@ void Stack::run(Tick now) {
 // ---- Sockets and ports.
 
 std::shared_ptr<Socket> Stack::open(Protocol protocol, bool is_v6, bool is_of_client) {
-  return sockets_ < kMostSockets ? std::make_shared<Socket>(*this, protocol, is_v6, is_of_client) : nullptr;
+  return sockets_ < kMaxSockets ? std::make_shared<Socket>(*this, protocol, is_v6, is_of_client) : nullptr;
 }
 
 std::optional<Address> Stack::listener_at(std::uint16_t port) const {
@@ -88,7 +88,7 @@ std::vector<Stack::Reader> Stack::waiting_readers() const {
 }
 
 void Stack::note_outside(std::string what) {
-  if (outside_.size() < kMostOutside && !what.empty()) outside_.insert(std::move(what));
+  if (outside_.size() < kMaxOutside && !what.empty()) outside_.insert(std::move(what));
 }
 
 /// So a connection that localhost refused before was not meant for a server outside.
@@ -126,7 +126,7 @@ std::uint16_t Stack::free_port_of(std::size_t machine, std::uint32_t number) {
 }
 
 std::uint16_t Stack::free_port() {
-  static_assert(kFreePorts > kMostSockets);
+  static_assert(kFreePorts > kMaxSockets);
   std::uint32_t& given = host_ != nullptr ? host_->ports_given : ports_given_;
   const auto has = [](std::uint16_t port) {
     return [port](const Stack* stack) { return stack->bound_.contains(port); };
@@ -351,7 +351,7 @@ void Stack::take_syn(const Packet& packet) {
     }
     return send(reset_in_answer_to(packet));
   }
-  if (listener->waiting_.size() > listener->most_waiting_) return;
+  if (listener->waiting_.size() > listener->max_waiting_) return;
   const std::shared_ptr<Connection> connection =
       add_connection({packet.to, packet.from}, packet.is_of_client);
   connection->seeks_listener = true;

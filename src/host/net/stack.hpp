@@ -32,12 +32,12 @@ struct Connection;
 /// Linux: the machine sends FIN or RST, and refuses new connections.
 class Stack {
  public:
-  static constexpr std::size_t kMostSockets = 4'096;  ///< more fail with ENFILE
+  static constexpr std::size_t kMaxSockets = 4'096;  ///< more fail with ENFILE
   static constexpr std::uint32_t kFreePorts = 28'232;
-  static constexpr std::size_t kMostOutside = 16;
-  static constexpr std::size_t kMostLeaving = 200'000;
-  static constexpr std::size_t kMostLeavingBytes = std::size_t{64}
-                                                   << 20;  ///< of datagrams; TCP has its windows
+  static constexpr std::size_t kMaxOutside = 16;
+  static constexpr std::size_t kMaxLeaving = 200'000;
+  static constexpr std::size_t kMaxLeavingBytes = std::size_t{64}
+                                                  << 20;  ///< of datagrams; TCP has its windows
 
   /// `directory` must outlive it. With `loops_out`, also the packets for this machine leave
   /// it, except those of clients. That serves a program which holds all its nodes.
@@ -61,7 +61,7 @@ class Stack {
   }
 
   /// Whether so many packets wait for `take_packets` that their sender must be stopped.
-  bool is_flooded() const { return leaving_.size() > kMostLeaving || leaving_bytes_ > kMostLeavingBytes; }
+  bool is_flooded() const { return leaving_.size() > kMaxLeaving || leaving_bytes_ > kMaxLeavingBytes; }
 
   /// The last datagram from another machine of which a program read only the beginning.
   struct Truncation {
@@ -120,7 +120,7 @@ class Stack {
 
   /// What programs tried to reach outside of the machines, and were refused: "10.0.0.7:80", "localhost:5432"
   /// if nobody here ever listened there, the path of a socket, or the host name in a DNS query. At most
-  /// kMostOutside.
+  /// kMaxOutside.
   const std::set<std::string>& outside() const { return outside_; }
   void note_outside(std::string what);
 

@@ -9,8 +9,8 @@ namespace {
 
 // Linux's defaults.
 constexpr Duration kFirstTimeout = kSecond;
-constexpr Duration kLeastTimeout = 200 * kMillisecond;
-constexpr Duration kMostTimeout = 120 * kSecond;
+constexpr Duration kMinTimeout = 200 * kMillisecond;
+constexpr Duration kMaxTimeout = 120 * kSecond;
 constexpr Duration kTimeWait = 60 * kSecond;
 constexpr int kSynRetries = 6;
 constexpr int kSynAckRetries = 5;
@@ -106,10 +106,11 @@ void Tcp::transmit(Segment& segment, Tick now) {
 void Tcp::send_what_fits(Tick now) {
   if (state_ != State::open) return;
   const auto is_under_way = [](const Segment& segment) { return !segment.is_selected && !segment.is_lost; };
-  auto room = static_cast<std::int64_t>(congestion_window_) - std::ranges::count_if(in_flight_, is_under_way);
+  auto space =
+      static_cast<std::int64_t>(congestion_window_) - std::ranges::count_if(in_flight_, is_under_way);
   for (Segment& segment : in_flight_)
-    if (segment.is_lost && room-- > 0) transmit(segment, now);
-  for (; room > 0 && unsent_from_ < unsent_.size() && next_sequence_ < window_end_; --room) {
+    if (segment.is_lost && space-- > 0) transmit(segment, now);
+  for (; space > 0 && unsent_from_ < unsent_.size() && next_sequence_ < window_end_; --space) {
     std::string bytes = unsent_.substr(unsent_from_, std::min(segment_, window_end_ - next_sequence_));
     use_up(unsent_, unsent_from_, bytes.size());
     send_new({.bytes = std::move(bytes)}, now);
@@ -220,7 +221,7 @@ void Tcp::take_in_order(const Packet& packet) {
 // ---- The program reads, writes and closes.
 
 std::size_t Tcp::write(std::string_view bytes, Tick now) {
-  bytes = bytes.substr(0, room());
+  bytes = bytes.substr(0, space());
   unsent_ += bytes;
   send_what_fits(now);
   return bytes.size();
@@ -269,15 +270,15 @@ void Tcp::fail(int error) {
 
 Duration Tcp::timeout() const {
   const Duration first =
-      round_trip_ < 0 ? kFirstTimeout : round_trip_ + std::max(kLeastTimeout, 4 * variation_);
-  return std::min(first << timeouts_, kMostTimeout);
+      round_trip_ < 0 ? kFirstTimeout : round_trip_ + std::max(kMinTimeout, 4 * variation_);
+  return std::min(first << timeouts_, kMaxTimeout);
 }
 
 /// A probe asks for an acknowledgement: because the other side had no room, or to see whether it is alive.
 Tick Tcp::next_probe() const {
   if (state_ != State::open || !in_flight_.empty()) return kNever;
   if (unsent_from_ < unsent_.size())
-    return std::max(heard_, probed_) + std::min(kFirstTimeout << std::min(probes_, kRetries), kMostTimeout);
+    return std::max(heard_, probed_) + std::min(kFirstTimeout << std::min(probes_, kRetries), kMaxTimeout);
   if (!options_.keeps_alive) return kNever;
   return probes_ == 0 ? heard_ + options_.idle : probed_ + options_.interval;
 }
@@ -295,11 +296,11 @@ void Tcp::expire(Tick now) {
 }
 
 void Tcp::time_out(Tick now) {
-  const int most = state_ == State::syn_sent       ? kSynRetries
-                   : state_ == State::syn_received ? kSynAckRetries
-                   : is_orphan_                    ? kOrphanRetries
-                                                   : kRetries;
-  if (options_.user_timeout > 0 ? now >= waits_since_ + options_.user_timeout : timeouts_ >= most)
+  const int max = state_ == State::syn_sent       ? kSynRetries
+                  : state_ == State::syn_received ? kSynAckRetries
+                  : is_orphan_                    ? kOrphanRetries
+                                                  : kRetries;
+  if (options_.user_timeout > 0 ? now >= waits_since_ + options_.user_timeout : timeouts_ >= max)
     return fail(ETIMEDOUT);
   if (timeouts_ == 0 && has_opened_) threshold_ = std::max(std::min(congestion_window_, 20.0) / 2, 2.0);
   timeouts_ = std::min(timeouts_ + 1, kRetries);

@@ -54,9 +54,9 @@ class Tcp {
 
   // ---- The program.
 
-  /// Takes at most `room` bytes, and returns how many.
+  /// Takes at most `space` bytes, and returns how many.
   std::size_t write(std::string_view bytes, Tick now);
-  std::size_t room() const { return send_buffer() - std::min(send_buffer(), unacknowledged()); }
+  std::size_t space() const { return send_buffer() - std::min(send_buffer(), unacknowledged()); }
   std::size_t send_buffer() const { return options_.send_buffer > 0 ? options_.send_buffer : grown_buffer_; }
   std::size_t unacknowledged() const { return unsent_.size() - unsent_from_ + bytes_in_flight_; }
 

@@ -10,50 +10,50 @@
 
 namespace hearsay::host {
 
-Nanos Call::now() const { return machine.now = std::max(machine.now, process.clock()); }
+Nanos Syscall::now() const { return machine.now = std::max(machine.now, process.clock()); }
 
-Nanos Call::time_left() const { return std::max<Nanos>(thread.wait.until - now(), 0); }
+Nanos Syscall::time_left() const { return std::max<Nanos>(thread.wait.until - now(), 0); }
 
-std::string Call::reachable(std::string path) const {
+std::string Syscall::reachable(std::string path) const {
   constexpr std::string_view kSelf = "/proc/self/";
   const std::string own = "/proc/" + std::to_string(process.id()) + '/';
   return path.starts_with(kSelf) ? path.replace(0, kSelf.size(), own)
                                  : own + (path.starts_with('/') ? "root" : "cwd/") + path;
 }
 
-std::uint64_t Call::pending_signals() const {
+std::uint64_t Syscall::pending_signals() const {
   return machine.has_had_signals ? status_of(thread.id).pending : 0;
 }
 
-std::optional<Nanos> Call::polled(Nanos takes, Nanos pause) const {
-  constexpr Nanos kMostAhead = 100'000;
+std::optional<Nanos> Syscall::polled(Nanos takes, Nanos pause) const {
+  constexpr Nanos kMaxAhead = 100'000;
   constexpr Nanos kLonger = 10'000;
   machine.now = now() + takes;
-  if (pause == 0 && machine.now - machine.began < kMostAhead) return {};
+  if (pause == 0 && machine.now - machine.began < kMaxAhead) return {};
   return machine.now + std::max(++thread.polls * kLonger, pause);
 }
 
-Answer Call::wait_for(Wait wait, Nanos timeout) const {
-  Call same = *this;
+SyscallResult Syscall::wait_for(SyscallWait wait, Nanos timeout) const {
+  Syscall same = *this;
   wait.until = after(timeout);
   thread.wait = wait;
   if (wait.attempt != nullptr)
-    if (const std::optional<Answer> answer = wait.attempt(same)) return *answer;
+    if (const std::optional<SyscallResult> answer = wait.attempt(same)) return *answer;
   if (timeout > 0) {
     thread.polls = 0;
-    return Answer::wait(wait);
+    return SyscallResult::wait(wait);
   }
   if (const std::optional<Nanos> until = polled(kToYield)) {
     wait.until = *until;
-    wait.on_signal = [](Call&) -> std::optional<Answer> { return {}; };
-    return Answer::wait(wait);
+    wait.on_signal = [](Syscall&) -> std::optional<SyscallResult> { return {}; };
+    return SyscallResult::wait(wait);
   }
-  Answer answer = wait.on_timeout != nullptr ? wait.on_timeout(same) : Answer::give(0);
-  if (answer.kind == Answer::Kind::give) answer.kind = Answer::Kind::yield;
+  SyscallResult answer = wait.on_timeout != nullptr ? wait.on_timeout(same) : SyscallResult::give(0);
+  if (answer.kind == SyscallResult::Kind::give) answer.kind = SyscallResult::Kind::yield;
   return answer;
 }
 
-int Call::add_file(const std::shared_ptr<File>& added, int flags, std::optional<int> as) const {
+int Syscall::add_file(const std::shared_ptr<File>& added, int flags, std::optional<int> as) const {
   if (!added->ours) return -errno;
   seccomp_notif_addfd request = {};
   request.id = thread.call.id;
@@ -69,6 +69,6 @@ int Call::add_file(const std::shared_ptr<File>& added, int flags, std::optional<
   return descriptor;
 }
 
-Answer answer_of(long result) { return Answer::give(result < 0 ? -errno : result); }
+SyscallResult answer_of(long result) { return SyscallResult::give(result < 0 ? -errno : result); }
 
 }  // namespace hearsay::host

@@ -13,9 +13,9 @@
 
 namespace hearsay::host {
 
-class Call {
+class Syscall {
  public:
-  Call(Machine& of, Thread& by) : machine(of), thread(by), process(*by.process) {}
+  Syscall(Machine& of, Thread& by) : machine(of), thread(by), process(*by.process) {}
 
   int number() const { return thread.call.data.nr; }
   std::uint64_t argument(int which) const { return thread.call.data.args[which]; }
@@ -52,7 +52,7 @@ class Call {
 
   /// Ends the call at once if `wait.attempt` succeeds. Else the call waits at most for `timeout`. With a
   /// timeout of 0, it polls.
-  Answer wait_for(Wait wait, Nanos timeout) const;
+  SyscallResult wait_for(SyscallWait wait, Nanos timeout) const;
 
   /// A thread that polls or reads the clock in a loop waits for something. Each such call `takes` some time,
   /// which moves the node's clock ahead. Returns nothing while the clock is only a little ahead. Else returns
@@ -69,6 +69,6 @@ class Call {
 };
 
 /// The result of a call that this process made in place of the node.
-Answer answer_of(long result);
+SyscallResult answer_of(long result);
 
 }  // namespace hearsay::host

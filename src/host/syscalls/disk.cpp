@@ -28,22 +28,22 @@
 namespace hearsay::host {
 namespace {
 
-Answer on_fsync(Call& call) {
-  if (!is_open(call.process.id(), call.integer(0))) return Answer::give(-EBADF);
+SyscallResult on_fsync(Syscall& call) {
+  if (!is_open(call.process.id(), call.integer(0))) return SyscallResult::give(-EBADF);
   if (Disk* disk = call.machine.disk) disk->sync(path_of_file(call.process.id(), call.integer(0)));
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Answer on_sync(Call& call) {
+SyscallResult on_sync(Syscall& call) {
   const std::string file = path_of_file(call.process.id(), call.integer(0));
   if (Disk* disk = call.machine.disk; disk != nullptr && (call.number() == SYS_sync || disk->is_with(file)))
     disk->sync_all();
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Answer on_msync(Call& call) {
+SyscallResult on_msync(Syscall& call) {
   Disk* const disk = call.machine.disk;
-  if (disk == nullptr || (call.integer(2) & MS_SYNC) == 0) return Answer::go_on();
+  if (disk == nullptr || (call.integer(2) & MS_SYNC) == 0) return SyscallResult::go_on();
   const auto page = static_cast<std::uint64_t>(getpagesize());
   std::ifstream maps(fmt::format("/proc/{}/maps", call.process.id()));
   for (std::string line; std::getline(maps, line);) {
@@ -57,23 +57,23 @@ Answer on_msync(Call& call) {
                                                  end > call.argument(0))
       disk->sync(line.substr(path), static_cast<off_t>(offset + until - begin));
   }
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Answer on_resize(Call& call) {
+SyscallResult on_resize(Syscall& call) {
   Disk* const disk = call.machine.disk;
-  if (disk == nullptr) return Answer::go_on();
+  if (disk == nullptr) return SyscallResult::go_on();
   const std::string file =
       call.number() == SYS_truncate ? call.path(0) : path_of_file(call.process.id(), call.integer(0));
   if (call.number() != SYS_fallocate)
     disk->resize(file, static_cast<off_t>(call.argument(1)));
   else if ((call.integer(1) & FALLOC_FL_KEEP_SIZE) == 0)
     disk->resize(file, static_cast<off_t>(call.argument(2) + call.argument(3)));
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
 /// The descriptor to which a call writes; -1: none.
-int written_descriptor(const Call& call) {
+int written_descriptor(const Syscall& call) {
   switch (call.number()) {
     case SYS_write:
     case SYS_writev:
@@ -91,7 +91,7 @@ int written_descriptor(const Call& call) {
 }
 
 /// Where a write ends at most. Nothing: it moves the position of its descriptor there.
-std::optional<off_t> end_of_write(const Call& call, bool appends) {
+std::optional<off_t> end_of_write(const Syscall& call, bool appends) {
   const int number = call.number();
   if (number == SYS_copy_file_range || number == SYS_splice)
     return call.argument(3) == 0 ? std::nullopt
@@ -106,15 +106,15 @@ std::optional<off_t> end_of_write(const Call& call, bool appends) {
   return static_cast<off_t>(end);
 }
 
-Answer on_io_setup(Call& call) {
+SyscallResult on_io_setup(Syscall& call) {
   if (Disk* disk = call.machine.disk)
     disk->keep_all("it uses asynchronous I/O, whose syncs Hearsay cannot see");
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
 TrappedCall about_files(
     int number, std::string_view name, TrappedCall::OnFiles files,
-    Answer (*handle)(Call&) = [](Call&) { return Answer::go_on(); }) {
+    SyscallResult (*handle)(Syscall&) = [](Syscall&) { return SyscallResult::go_on(); }) {
   return {.number = number, .name = name, .handle = handle, .files = files};
 }
 
@@ -127,7 +127,7 @@ void note_synced_write(Machine& machine) {
                      write->end ? *write->end : file_info(write->process, write->descriptor, "pos:", 10));
 }
 
-void mind_synced_write(const Call& call) {
+void mind_synced_write(const Syscall& call) {
   const int descriptor = call.machine.disk == nullptr ? -1 : written_descriptor(call);
   const std::shared_ptr<File> file = descriptor < 0 ? nullptr : call.file(descriptor);
   if (!file || file->kind != File::Kind::plain) return;
@@ -138,17 +138,17 @@ void mind_synced_write(const Call& call) {
                                  end_of_write(call, (flags() & O_APPEND) != 0)};
 }
 
-bool is_stop_before(const Call& call, const TrappedCall& row) {
+bool is_stop_before(const Syscall& call, const TrappedCall& row) {
   using OnFiles = TrappedCall::OnFiles;
   if (row.files != OnFiles::none && row.files != OnFiles::looks) return call.machine.stops_before(true);
-  if (const std::optional<Opening> opening = opening_of(call))
+  if (const std::optional<OpenRequest> opening = opening_of(call))
     return (opening->flags & (O_CREAT | O_TRUNC)) != 0 && call.machine.stops_before(true);
   const std::shared_ptr<File> file = row.is_write ? call.file(call.integer(0)) : nullptr;
   return file && (file->kind == File::Kind::plain || file->kind == File::Kind::network) &&
          call.machine.stops_before(file->kind == File::Kind::plain);
 }
 
-Family disk_calls() {
+SyscallFamily disk_calls() {
   using OnFiles = TrappedCall::OnFiles;
   return {about_files(HEARSAY_CALL(fsync), OnFiles::syncs, on_fsync),
           about_files(HEARSAY_CALL(fdatasync), OnFiles::syncs, on_fsync),

@@ -10,9 +10,9 @@ namespace hearsay::host {
 /// Call these before each handler. The first tells the disk of the last call, if that wrote to a file with
 /// O_SYNC or O_DSYNC: only now is it known how far. The second looks whether this call does.
 void note_synced_write(Machine& machine);
-void mind_synced_write(const Call& call);
+void mind_synced_write(const Syscall& call);
 
 /// Whether the call sends or changes a file, and Machine::stops_before wants the node to stop there.
-bool is_stop_before(const Call& call, const TrappedCall& row);
+bool is_stop_before(const Syscall& call, const TrappedCall& row);
 
 }  // namespace hearsay::host

@@ -31,9 +31,9 @@ namespace {
 
 // ---- Files that have a path.
 
-Answer open_text(Call& call, const std::string& text, int flags) {
+SyscallResult open_text(Syscall& call, const std::string& text, int flags) {
   Descriptor file(memfd_create("text", MFD_CLOEXEC));
-  if (file && pwrite(file.number(), text.data(), text.size(), 0) < 0) return Answer::give(-errno);
+  if (file && pwrite(file.number(), text.data(), text.size(), 0) < 0) return SyscallResult::give(-errno);
   return give_file(call, File::Kind::plain, std::move(file), flags);
 }
 
@@ -55,7 +55,7 @@ const std::string& text_of_processors() {
 }
 
 /// Returns a line with a UUID of version 4.
-std::string text_of_uuid(const Block& bits) {
+std::string text_of_uuid(const RandomBlock& bits) {
   return fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:04x}{:08x}\n", bits[0], bits[1] >> 16, bits[1] & 0xfff,
                      0x8000 | bits[2] >> 18, bits[2] & 0xffff, bits[3]);
 }
@@ -86,11 +86,11 @@ Descriptor open_in_proc(const std::string& path, int flags) {
   return Descriptor(open(path.c_str(), flags | O_CLOEXEC, 0));
 }
 
-Answer on_open(Call& call) {
-  const Opening opening = opening_of(call).value();
+SyscallResult on_open(Syscall& call) {
+  const OpenRequest opening = opening_of(call).value();
   const std::string path = call.process.text_at(opening.path);
   const int flags = opening.flags;
-  if (std::ranges::count(call.machine.absent, path) > 0) return Answer::give(-ENOENT);
+  if (std::ranges::count(call.machine.absent, path) > 0) return SyscallResult::give(-ENOENT);
   call.machine.creates_files |= (flags & O_CREAT) != 0;
   keep_assertions(call.machine, path, flags);
   if (path == "/proc/uptime") {
@@ -103,126 +103,127 @@ Answer on_open(Call& call) {
   if (path == "/proc/cpuinfo") return open_text(call, text_of_processors(), flags);
   if (path.ends_with("/clocksource0/current_clocksource")) return open_text(call, "hpet\n", flags);
   if (call.machine.network != nullptr) {
-    if (const std::optional<Answer> refusal = mind_opening(call, path, opening)) return *refusal;
+    if (const std::optional<SyscallResult> refusal = mind_opening(call, path, opening)) return *refusal;
     if (const std::optional<std::string> text = text_of_machine(call, path, flags))
       return open_text(call, *text, flags);
   }
   // Java names a file there after its process id, and warns on standard output if two runs have the same.
-  if (path.starts_with("/tmp/hsperfdata_")) return Answer::give(-EACCES);
+  if (path.starts_with("/tmp/hsperfdata_")) return SyscallResult::give(-EACCES);
   const std::string real = real_path(call.machine, path);
-  if (real == path) return Answer::go_on();
+  if (real == path) return SyscallResult::go_on();
   return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);
 }
 
 // ---- Files that we make for the process. O_CLOEXEC has the same value in the flags of all these calls.
 
-Answer on_pipe(Call& call) {
+SyscallResult on_pipe(Syscall& call) {
   const int flags = call.number() == SYS_pipe2 ? call.integer(1) : 0;
   std::array<int, 2> ends = {};
-  if (pipe2(ends.data(), flags | O_CLOEXEC) != 0) return Answer::give(-errno);
+  if (pipe2(ends.data(), flags | O_CLOEXEC) != 0) return SyscallResult::give(-errno);
   return give_pair(call, File::Kind::pollable, ends, flags, 0);
 }
 
-Answer on_epoll_create(Call& call) {
+SyscallResult on_epoll_create(Syscall& call) {
   const int flags = call.number() == SYS_epoll_create1 ? call.integer(0) : 0;
   File epoll = {
       .kind = File::Kind::pollable, .ours = Descriptor(epoll_create1(flags | O_CLOEXEC)), .is_epoll = true};
   const auto file = std::make_shared<File>(std::move(epoll));
   if (std::exchange(call.process.keeps_place_for_epoll, false) && call.add_file(file, flags, kEpollOfGo) >= 0)
-    return Answer::give(kEpollOfGo);
-  return Answer::give(call.add_file(file, flags));
+    return SyscallResult::give(kEpollOfGo);
+  return SyscallResult::give(call.add_file(file, flags));
 }
 
-Answer on_eventfd(Call& call) {
+SyscallResult on_eventfd(Syscall& call) {
   const int flags = call.number() == SYS_eventfd2 ? call.integer(1) : 0;
   const auto count = static_cast<unsigned>(call.argument(0));
   return give_file(call, File::Kind::pollable, Descriptor(eventfd(count, flags | O_CLOEXEC)), flags);
 }
 
-Answer on_inotify_init(Call& call) {
+SyscallResult on_inotify_init(Syscall& call) {
   const int flags = call.number() == SYS_inotify_init1 ? call.integer(0) : 0;
   return give_file(call, File::Kind::pollable, Descriptor(inotify_init1(flags | O_CLOEXEC)), flags);
 }
 
-Answer on_pidfd_open(Call& call) {
+SyscallResult on_pidfd_open(Syscall& call) {
   const pid_t process = real_id(call.machine, call.integer(0));
   return give_file(call, File::Kind::pollable, Descriptor(syscall(SYS_pidfd_open, process, call.integer(1))),
                    O_CLOEXEC);
 }
 
 /// Programs do without it, since older kernels and containers refuse it, too.
-Answer on_io_uring_setup(Call& call) {
+SyscallResult on_io_uring_setup(Syscall& call) {
   call.machine.refused_io_uring = call.machine.calls;
-  return Answer::give(-ENOSYS);
+  return SyscallResult::give(-ENOSYS);
 }
 
 // ---- Descriptors are copied and closed.
 
 /// dup, and fcntl with F_DUPFD. We make the copy, because only then do we learn its number.
-Answer on_dup(Call& call) {
+SyscallResult on_dup(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || !file->ours || file->is_reopened) return Answer::go_on();
-  if (call.number() == SYS_dup) return Answer::give(call.add_file(file, 0));
+  if (!file || !file->ours || file->is_reopened) return SyscallResult::go_on();
+  if (call.number() == SYS_dup) return SyscallResult::give(call.add_file(file, 0));
   int number = call.integer(2);
-  if (number < 0) return Answer::give(-EINVAL);
+  if (number < 0) return SyscallResult::give(-EINVAL);
   while (is_open(call.process.id(), number)) ++number;
-  return Answer::give(call.add_file(file, call.integer(1) == F_DUPFD_CLOEXEC ? O_CLOEXEC : 0, number));
+  return SyscallResult::give(call.add_file(file, call.integer(1) == F_DUPFD_CLOEXEC ? O_CLOEXEC : 0, number));
 }
 
-Answer on_dup2(Call& call) {
+SyscallResult on_dup2(Syscall& call) {
   Files& files = call.process.files;
   const std::shared_ptr<File> file = files.known(call.integer(0));
   if (file || is_open(call.process.id(), call.integer(0))) files.set(call.integer(1), file);
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
-Answer on_close(Call& call) {
+SyscallResult on_close(Syscall& call) {
   call.process.files.set(call.integer(0), nullptr);
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
-Answer on_close_range(Call& call) {
+SyscallResult on_close_range(Syscall& call) {
   if ((call.argument(2) & CLOSE_RANGE_CLOEXEC) == 0)
     call.process.files.erase(static_cast<std::uint32_t>(call.argument(0)),
                              static_cast<std::uint32_t>(call.argument(1)));
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
 }  // namespace
 
-std::optional<Opening> opening_of(const Call& call) {
+std::optional<OpenRequest> opening_of(const Syscall& call) {
   switch (call.number()) {
     case SYS_open:
-      return Opening{AT_FDCWD, call.argument(0), call.integer(1)};
+      return OpenRequest{AT_FDCWD, call.argument(0), call.integer(1)};
     case SYS_creat:
-      return Opening{AT_FDCWD, call.argument(0), O_CREAT | O_WRONLY | O_TRUNC};
+      return OpenRequest{AT_FDCWD, call.argument(0), O_CREAT | O_WRONLY | O_TRUNC};
     case SYS_openat:
-      return Opening{call.integer(0), call.argument(1), call.integer(2)};
+      return OpenRequest{call.integer(0), call.argument(1), call.integer(2)};
     case SYS_openat2:
-      return Opening{call.integer(0), call.argument(1), static_cast<int>(call.get<std::uint64_t>(2))};
+      return OpenRequest{call.integer(0), call.argument(1), static_cast<int>(call.get<std::uint64_t>(2))};
     default:
       return {};
   }
 }
 
-Answer give_file(Call& call, File::Kind kind, Descriptor ours, int flags) {
-  if (!ours) return Answer::give(-errno);
-  return Answer::give(call.add_file(std::make_shared<File>(File{kind, std::move(ours)}), flags));
+SyscallResult give_file(Syscall& call, File::Kind kind, Descriptor ours, int flags) {
+  if (!ours) return SyscallResult::give(-errno);
+  return SyscallResult::give(call.add_file(std::make_shared<File>(File{kind, std::move(ours)}), flags));
 }
 
-Answer give_pair(Call& call, File::Kind kind, const std::array<int, 2>& ours, int flags, int argument) {
+SyscallResult give_pair(Syscall& call, File::Kind kind, const std::array<int, 2>& ours, int flags,
+                        int argument) {
   std::array<Descriptor, 2> files = {Descriptor(ours[0]), Descriptor(ours[1])};
   std::array<int, 2> numbers = {};
   for (std::size_t i = 0; i < 2; ++i) {
-    const Answer answer = give_file(call, kind, std::move(files[i]), flags);
+    const SyscallResult answer = give_file(call, kind, std::move(files[i]), flags);
     if (answer.result < 0) return answer;
     numbers[i] = static_cast<int>(answer.result);
   }
   call.put(argument, numbers);
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Family file_calls() {
+SyscallFamily file_calls() {
   return {{HEARSAY_CALL(open), on_open},
           {HEARSAY_CALL(creat), on_open},
           {HEARSAY_CALL(openat), on_open},
@@ -245,7 +246,7 @@ Family file_calls() {
           {HEARSAY_CALL(close_range), on_close_range}};
 }
 
-void keep_place_for_epoll(const Call& call) {
+void keep_place_for_epoll(const Syscall& call) {
   Process& process = call.process;
   process.keeps_place_for_epoll =
       process.is_go && call.machine.network != nullptr && !is_open(process.id(), kEpollOfGo) &&

@@ -27,7 +27,7 @@ void wake_thread(Thread& thread) {
 }
 
 /// The threads of the process that wait for a futex, the longest first.
-std::vector<Thread*> waiters_of(const Call& call, std::uint64_t futex) {
+std::vector<Thread*> waiters_of(const Syscall& call, std::uint64_t futex) {
   std::vector<Thread*> waiters;
   for (const auto& thread : call.machine.threads)
     if (thread->state == Thread::State::waiting && thread->wait.futex == futex &&
@@ -39,10 +39,10 @@ std::vector<Thread*> waiters_of(const Call& call, std::uint64_t futex) {
 }
 
 /// Another process may have a shared futex at another address. So its waiters wake if the value changed.
-int wake_futex(const Call& call, std::uint64_t futex, int most) {
+int wake_futex(const Syscall& call, std::uint64_t futex, int max) {
   int woken = 0;
   for (Thread* thread : waiters_of(call, futex)) {
-    if (woken >= most) break;
+    if (woken >= max) break;
     wake_thread(*thread);
     ++woken;
   }
@@ -51,27 +51,27 @@ int wake_futex(const Call& call, std::uint64_t futex, int most) {
   return woken;
 }
 
-Answer wait_for_futex(Call& call) {
+SyscallResult wait_for_futex(Syscall& call) {
   std::uint32_t value = 0;
-  if (!call.process.read(call.argument(0), &value, sizeof value)) return Answer::give(-EFAULT);
+  if (!call.process.read(call.argument(0), &value, sizeof value)) return SyscallResult::give(-EFAULT);
   const auto time = call.get<timespec>(3);
-  if (!is_valid(time)) return Answer::give(-EINVAL);
-  if (value != static_cast<std::uint32_t>(call.argument(2))) return Answer::give(-EAGAIN);
+  if (!is_valid(time)) return SyscallResult::give(-EINVAL);
+  if (value != static_cast<std::uint32_t>(call.argument(2))) return SyscallResult::give(-EAGAIN);
   Nanos timeout = call.argument(3) == 0 ? kForever : nanos(time);
   const bool is_absolute = timeout != kForever && futex_operation(call.thread.call.data) == FUTEX_WAIT_BITSET;
   const bool is_date = is_absolute && (call.argument(1) & FUTEX_CLOCK_REALTIME) != 0;
   if (is_absolute) timeout = std::max<Nanos>(call.machine.instant_of(time, is_date) - call.now(), 0);
-  return call.wait_for({.on_timeout = [](Call&) { return Answer::give(-ETIMEDOUT); },
+  return call.wait_for({.on_timeout = [](Syscall&) { return SyscallResult::give(-ETIMEDOUT); },
                         .futex = call.argument(0),
                         .ends_at_date = is_date,
                         .has_no_work = true},
                        timeout);
 }
 
-Answer requeue_futex(Call& call) {
+SyscallResult requeue_futex(Syscall& call) {
   const bool compares = futex_operation(call.thread.call.data) == FUTEX_CMP_REQUEUE;
   if (compares && call.get<std::uint32_t>(0) != static_cast<std::uint32_t>(call.argument(5)))
-    return Answer::give(-EAGAIN);
+    return SyscallResult::give(-EAGAIN);
   const int woken = wake_futex(call, call.argument(0), call.integer(2));
   int moved = 0;
   for (Thread* thread : waiters_of(call, call.argument(0))) {
@@ -79,11 +79,11 @@ Answer requeue_futex(Call& call) {
     thread->wait.futex = call.argument(4);
     ++moved;
   }
-  return Answer::give(woken + moved);
+  return SyscallResult::give(woken + moved);
 }
 
 /// FUTEX_WAKE_OP changes a second futex, and wakes its waiters too if its old value passes a test.
-Answer change_and_wake_futex(Call& call) {
+SyscallResult change_and_wake_futex(Syscall& call) {
   const int code = call.integer(5);
   const auto field = [code](int shift) { return (code << (20 - shift)) >> 20; };  // 12 bits with a sign
   const int operand = code < 0 ? 1 << (field(12) & 31) : field(12);
@@ -94,28 +94,29 @@ Answer change_and_wake_futex(Call& call) {
                                     old<field(0), old <= field(0), old> field(0), old >= field(0)};
   const auto change = static_cast<std::size_t>(code >> 28 & 7);
   const auto test = static_cast<std::size_t>(code >> 24 & 15);
-  if (change >= changed.size() || test >= passes.size()) return Answer::give(-ENOSYS);
+  if (change >= changed.size() || test >= passes.size()) return SyscallResult::give(-ENOSYS);
   call.put(4, changed[change]);
   const int woken = wake_futex(call, call.argument(0), call.integer(2));
-  return Answer::give(woken + (passes[test] ? wake_futex(call, call.argument(4), call.integer(3)) : 0));
+  return SyscallResult::give(woken +
+                             (passes[test] ? wake_futex(call, call.argument(4), call.integer(3)) : 0));
 }
 
 /// Futexes that inherit priority go to the kernel. A thread that has to wait for one ends virtual time.
-Answer on_futex(Call& call) {
+SyscallResult on_futex(Syscall& call) {
   switch (futex_operation(call.thread.call.data)) {
     case FUTEX_WAIT:
     case FUTEX_WAIT_BITSET:
       return wait_for_futex(call);
     case FUTEX_WAKE:
     case FUTEX_WAKE_BITSET:
-      return Answer::give(wake_futex(call, call.argument(0), std::max(call.integer(2), 1)));
+      return SyscallResult::give(wake_futex(call, call.argument(0), std::max(call.integer(2), 1)));
     case FUTEX_REQUEUE:
     case FUTEX_CMP_REQUEUE:
       return requeue_futex(call);
     case FUTEX_WAKE_OP:
       return change_and_wake_futex(call);
     default:
-      return Answer::go_on();
+      return SyscallResult::go_on();
   }
 }
 
@@ -131,6 +132,6 @@ void wake_changed_futexes(Machine& machine) {
   }
 }
 
-Family futex_calls() { return {{HEARSAY_CALL(futex), on_futex}}; }
+SyscallFamily futex_calls() { return {{HEARSAY_CALL(futex), on_futex}}; }
 
 }  // namespace hearsay::host

@@ -21,45 +21,46 @@ constexpr pid_t kIdOfHearsay = kFirstLastingId + kIds;
 
 /// The C library cancels threads with signals of its own. Their handlers ignore a signal unless its sender is
 /// what getpid returns.
-Answer on_getpid(Call& call) {
-  return Answer::give(std::exchange(call.thread.asks_for_sender, false) ? getpid() : call.process.shown_id);
+SyscallResult on_getpid(Syscall& call) {
+  return SyscallResult::give(std::exchange(call.thread.asks_for_sender, false) ? getpid()
+                                                                               : call.process.format_id);
 }
 
-Answer on_getppid(Call& call) {
+SyscallResult on_getppid(Syscall& call) {
   const auto& all = call.machine.processes;
   const auto parent = std::ranges::find(all, call.process.parent(), &Process::id);
-  if (parent != all.end()) return Answer::give((*parent)->shown_id);
-  if (call.machine.container) return Answer::give(call.process.shown_id == 1 ? 0 : 1);
-  return call.machine.holds_signals ? Answer::give(kIdOfHearsay) : Answer::go_on();
+  if (parent != all.end()) return SyscallResult::give((*parent)->format_id);
+  if (call.machine.container) return SyscallResult::give(call.process.format_id == 1 ? 0 : 1);
+  return call.machine.holds_signals ? SyscallResult::give(kIdOfHearsay) : SyscallResult::go_on();
 }
 
 /// For calls that have only numbers as arguments, and a process id as the first one.
-Answer on_call_about_process(Call& call) {
+SyscallResult on_call_about_process(Syscall& call) {
   const pid_t process = real_id(call.machine, call.integer(0));
-  if (process == call.integer(0)) return Answer::go_on();
+  if (process == call.integer(0)) return SyscallResult::go_on();
   return answer_of(syscall(call.number(), process));
 }
 
 /// A node leads its process group from the start.
-Answer on_setpgid(Call& call) {
+SyscallResult on_setpgid(Syscall& call) {
   const auto is_lasting = [&](int which) {
     return real_id(call.machine, call.integer(which)) != call.integer(which);
   };
-  return is_lasting(0) || is_lasting(1) ? Answer::give(0) : Answer::go_on();
+  return is_lasting(0) || is_lasting(1) ? SyscallResult::give(0) : SyscallResult::go_on();
 }
 
-Answer on_priority(Call& call) {
+SyscallResult on_priority(Syscall& call) {
   const pid_t process = real_id(call.machine, call.integer(1));
-  if (process == call.integer(1) || call.integer(0) != PRIO_PROCESS) return Answer::go_on();
+  if (process == call.integer(1) || call.integer(0) != PRIO_PROCESS) return SyscallResult::go_on();
   return answer_of(syscall(call.number(), PRIO_PROCESS, process, call.integer(2)));
 }
 
-Answer on_prlimit(Call& call) {
+SyscallResult on_prlimit(Syscall& call) {
   const pid_t process = real_id(call.machine, call.integer(0));
-  if (process == call.integer(0)) return Answer::go_on();
+  if (process == call.integer(0)) return SyscallResult::go_on();
   const auto wanted = call.get<rlimit>(2);
   rlimit old = {};
-  const Answer answer = answer_of(
+  const SyscallResult answer = answer_of(
       syscall(SYS_prlimit64, process, call.integer(1), call.argument(2) == 0 ? nullptr : &wanted, &old));
   call.put(3, old);
   return answer;
@@ -70,14 +71,14 @@ Answer on_prlimit(Call& call) {
 /// Without `holds_signals`, a signal that we send for a thread could end the very call that sends it.
 void give_lasting_id(const Machine& machine, Process& process) {
   if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0)
-    process.shown_id = 1;
-  else if (machine.holds_signals && process.shown_id == process.id())
-    process.shown_id = kFirstLastingId + static_cast<pid_t>(process.draw()[0] % kIds);
+    process.format_id = 1;
+  else if (machine.holds_signals && process.format_id == process.id())
+    process.format_id = kFirstLastingId + static_cast<pid_t>(process.draw()[0] % kIds);
 }
 
 pid_t real_id(const Machine& machine, pid_t id) {
   for (const auto& process : machine.processes)
-    if (process->shown_id == id || process->shown_id == -id) return id < 0 ? -process->id() : process->id();
+    if (process->format_id == id || process->format_id == -id) return id < 0 ? -process->id() : process->id();
   return id == kIdOfHearsay && !machine.container ? getpid() : id;
 }
 
@@ -99,8 +100,8 @@ void note_sender(Machine& machine, pid_t thread, int signal) {
       each->asks_for_sender = true;
 }
 
-Family identity_calls() {
-  const Condition of_another = {0, {0}, true};
+SyscallFamily identity_calls() {
+  const TrapCondition of_another = {0, {0}, true};
   return {{HEARSAY_CALL(getpid), on_getpid},
           {HEARSAY_CALL(getppid), on_getppid},
           {HEARSAY_CALL(getpgid), on_call_about_process, of_another},

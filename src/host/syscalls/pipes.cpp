@@ -19,14 +19,14 @@ namespace hearsay::host {
 namespace {
 
 /// The bytes that the call has not yet written, or the first of them. Empty if they cannot be read.
-std::string next_piece(const Call& call, const std::vector<Buffer>& buffers) {
-  constexpr std::uint64_t kMost = 1 << 18;  // more than a datagram can have by default
+std::string next_piece(const Syscall& call, const std::vector<Buffer>& buffers) {
+  constexpr std::uint64_t kMax = 1 << 18;  // more than a datagram can have by default
   std::string bytes;
   std::uint64_t from = call.thread.moved;
   for (const Buffer& buffer : buffers) {
     const std::uint64_t skipped = std::min(from, buffer.size);
     const std::size_t before = bytes.size();
-    bytes.resize(before + std::min(buffer.size - skipped, kMost - before));
+    bytes.resize(before + std::min(buffer.size - skipped, kMax - before));
     if (!call.process.read(buffer.address + skipped, bytes.data() + before, bytes.size() - before)) return "";
     from -= skipped;
   }
@@ -45,13 +45,13 @@ long write_at_once(const File& file, const std::string& bytes) {
   return count < 0 ? -error : count;
 }
 
-std::optional<Answer> give_written(Call& call) {
-  if (call.thread.moved == 0) return Answer::go_on();
-  return Answer::give(static_cast<std::int64_t>(call.thread.moved));
+std::optional<SyscallResult> give_written(Syscall& call) {
+  if (call.thread.moved == 0) return SyscallResult::go_on();
+  return SyscallResult::give(static_cast<std::int64_t>(call.thread.moved));
 }
 
 /// The kernel itself gives an error, with its signal. It also passes descriptors.
-std::optional<Answer> write_what_fits(Call& call) {
+std::optional<SyscallResult> write_what_fits(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (!file) return give_written(call);
   const std::vector<Buffer> buffers = buffers_of(call);
@@ -59,7 +59,7 @@ std::optional<Answer> write_what_fits(Call& call) {
   for (const Buffer& buffer : buffers) size += std::min<std::uint64_t>(buffer.size, INT_MAX);
   const bool has_control = call.number() == SYS_sendmsg && call.get<msghdr>(1).msg_controllen > 0;
   if ((size <= PIPE_BUF || has_control) && call.thread.moved == 0 && events_of(call, *file, POLLOUT) != 0)
-    return Answer::go_on();
+    return SyscallResult::go_on();
   if (has_control) return {};
   if ((events_of(call, *file, 0) & POLLERR) != 0) return give_written(call);
   for (bool has_drained = false; call.thread.moved < size;) {
@@ -80,20 +80,22 @@ std::optional<Answer> write_what_fits(Call& call) {
 
 }  // namespace
 
-Answer wait_to_write(Call& asked) {
+SyscallResult wait_to_write(Syscall& asked) {
   const bool sends = asked.number() == SYS_sendto || asked.number() == SYS_sendmsg;
   const std::shared_ptr<File> file =
       sends ? asked.process.files.known(asked.integer(0)) : asked.file(asked.integer(0));
   if (!file || (file->kind != File::Kind::pollable && file->kind != File::Kind::socket) ||
       (flags_of_transfer(asked) & MSG_DONTWAIT) != 0 || is_non_blocking(asked, *file))
-    return Answer::go_on();
+    return SyscallResult::go_on();
   asked.thread.moved = 0;
-  return asked.wait_for(
-      {.attempt = write_what_fits,
-       .on_timeout =
-           [](Call& call) { return call.thread.moved == 0 ? Answer::give(-EAGAIN) : *give_written(call); },
-       .on_signal = give_written},
-      timeout_of_real(*file, SO_SNDTIMEO));
+  return asked.wait_for({.attempt = write_what_fits,
+                         .on_timeout =
+                             [](Syscall& call) {
+                               return call.thread.moved == 0 ? SyscallResult::give(-EAGAIN)
+                                                             : *give_written(call);
+                             },
+                         .on_signal = give_written},
+                        timeout_of_real(*file, SO_SNDTIMEO));
 }
 
 }  // namespace hearsay::host

@@ -15,21 +15,21 @@
 namespace hearsay::host {
 namespace {
 
-constexpr std::uint64_t kMostPolled = 1 << 16;
+constexpr std::uint64_t kMaxPolled = 1 << 16;
 
 /// The timeout of a call, from its argument `which`. Negative if it is invalid.
-Nanos timeout_in_milliseconds(const Call& call, int which) {
+Nanos timeout_in_milliseconds(const Syscall& call, int which) {
   return call.integer(which) < 0 ? kForever : call.integer(which) * kNanosInMillisecond;
 }
 
-Nanos timeout_in_timespec(const Call& call, int which) {
+Nanos timeout_in_timespec(const Syscall& call, int which) {
   if (call.argument(which) == 0) return kForever;
   const auto time = call.get<timespec>(which);
   return is_valid(time) ? nanos(time) : -1;
 }
 
 /// Where the signals are that the call blocks while it waits; 0: it blocks those that the thread blocks.
-std::uint64_t mask_address(const Call& call) {
+std::uint64_t mask_address(const Syscall& call) {
   switch (call.number()) {
     case SYS_ppoll:
       return call.argument(3);
@@ -44,26 +44,26 @@ std::uint64_t mask_address(const Call& call) {
 }
 
 /// Whether the call unblocks a signal that is pending.
-bool lets_signal_in(const Call& call) {
+bool lets_signal_in(const Syscall& call) {
   const std::uint64_t mask = call.machine.has_had_signals ? mask_address(call) : 0;
   return mask != 0 && (call.pending_signals() & ~call.process.at<std::uint64_t>(mask)) != 0;
 }
 
 /// Lets the kernel make the call, since only it can change the mask and deliver the signal. It does so only
 /// if it finds none of the files ready.
-Answer go_on_to_signal(const Call& call, const std::vector<int>& descriptors) {
+SyscallResult go_on_to_signal(const Syscall& call, const std::vector<int>& descriptors) {
   for (const int descriptor : descriptors)
     if (const std::shared_ptr<File> socket = virtual_socket(call, descriptor)) look_idle(*socket);
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
 /// A call with a mask of its own has seen all signals that it lets in already.
-std::optional<Answer> interrupt_poll(Call& call) {
+std::optional<SyscallResult> interrupt_poll(Syscall& call) {
   if (mask_address(call) != 0) return {};
-  return Answer::give(-EINTR);
+  return SyscallResult::give(-EINTR);
 }
 
-void look_at_files(const Call& call, std::vector<pollfd>& files) {
+void look_at_files(const Syscall& call, std::vector<pollfd>& files) {
   for (pollfd& each : files) {
     const std::shared_ptr<File> file = each.fd < 0 ? nullptr : call.file(each.fd);
     each.revents =
@@ -72,21 +72,21 @@ void look_at_files(const Call& call, std::vector<pollfd>& files) {
 }
 
 /// A call without a timeout has found nothing to read from this descriptor.
-void note_endless_wait(const Call& call, int descriptor) {
+void note_endless_wait(const Syscall& call, int descriptor) {
   if (const std::shared_ptr<File> file = virtual_socket(call, descriptor)) file->socket->note_wait();
 }
 
 // ---- poll
 
-Nanos timeout_of_poll(const Call& call) {
+Nanos timeout_of_poll(const Syscall& call) {
   return call.number() == SYS_poll ? timeout_in_milliseconds(call, 2) : timeout_in_timespec(call, 2);
 }
 
 /// Returns nothing if no file is ready, unless the call `ends` anyway.
-std::optional<Answer> look_for_poll(Call& call, bool ends) {
+std::optional<SyscallResult> look_for_poll(Syscall& call, bool ends) {
   std::vector<pollfd> files(call.argument(1));
   if (!call.process.read(call.argument(0), files.data(), files.size() * sizeof(pollfd)))
-    return Answer::give(-EFAULT);
+    return SyscallResult::give(-EFAULT);
   look_at_files(call, files);
   const auto ready = std::ssize(files) - std::ranges::count(files, 0, &pollfd::revents);
   if (ready == 0 && !ends) {
@@ -102,14 +102,14 @@ std::optional<Answer> look_for_poll(Call& call, bool ends) {
   call.process.write(call.argument(0), files.data(), files.size() * sizeof(pollfd));
   if (call.number() == SYS_ppoll && call.thread.wait.until != kForever)
     call.put(2, timespec_of(call.time_left()));
-  return Answer::give(ready);
+  return SyscallResult::give(ready);
 }
 
-Answer on_poll(Call& asked) {
+SyscallResult on_poll(Syscall& asked) {
   const Nanos timeout = timeout_of_poll(asked);
-  if (timeout < 0 || asked.argument(1) > kMostPolled) return Answer::give(-EINVAL);
-  return asked.wait_for({.attempt = [](Call& call) { return look_for_poll(call, false); },
-                         .on_timeout = [](Call& call) { return *look_for_poll(call, true); },
+  if (timeout < 0 || asked.argument(1) > kMaxPolled) return SyscallResult::give(-EINVAL);
+  return asked.wait_for({.attempt = [](Syscall& call) { return look_for_poll(call, false); },
+                         .on_timeout = [](Syscall& call) { return *look_for_poll(call, true); },
                          .on_signal = interrupt_poll},
                         timeout);
 }
@@ -117,7 +117,7 @@ Answer on_poll(Call& asked) {
 // ---- select
 
 /// Linux writes how much of the timeout is left.
-void tell_time_left(const Call& call) {
+void tell_time_left(const Syscall& call) {
   if (call.thread.wait.until == kForever) return;
   if (call.number() == SYS_select)
     call.put(4, timeval_of(call.time_left()));
@@ -125,10 +125,10 @@ void tell_time_left(const Call& call) {
     call.put(4, timespec_of(call.time_left()));
 }
 
-std::optional<Answer> look_for_select(Call& call, bool ends) {
+std::optional<SyscallResult> look_for_select(Syscall& call, bool ends) {
   constexpr std::array<short, 3> kAsked = {POLLIN, POLLOUT, POLLPRI};
   constexpr std::array<int, 3> kReady = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
-  const auto count = std::min<std::size_t>(static_cast<std::size_t>(call.integer(0)), kMostPolled);
+  const auto count = std::min<std::size_t>(static_cast<std::size_t>(call.integer(0)), kMaxPolled);
   const std::size_t words = (count + 63) / 64;
   std::array<std::vector<std::uint64_t>, 3> sets;
   std::int64_t ready = 0;
@@ -139,12 +139,12 @@ std::optional<Answer> look_for_select(Call& call, bool ends) {
     if (address == 0) continue;
     std::vector<std::uint64_t>& set = sets[which];
     set.resize(words);
-    if (!call.process.read(address, set.data(), 8 * words)) return Answer::give(-EFAULT);
+    if (!call.process.read(address, set.data(), 8 * words)) return SyscallResult::give(-EFAULT);
     for (std::size_t number = 0; number < 64 * words; ++number) {
       const std::uint64_t bit = std::uint64_t{1} << number % 64;
       if ((set[number / 64] & bit) == 0) continue;
       const std::shared_ptr<File> file = number < count ? call.file(static_cast<int>(number)) : nullptr;
-      if (!file && number < count) return Answer::give(-EBADF);
+      if (!file && number < count) return SyscallResult::give(-EBADF);
       if (file) descriptors.push_back(static_cast<int>(number));
       if (file && (events_of(call, *file, kAsked[which]) & kReady[which]) != 0)
         ++ready;
@@ -161,18 +161,18 @@ std::optional<Answer> look_for_select(Call& call, bool ends) {
   for (std::size_t which = 0; which < 3; ++which)
     call.process.write(call.argument(static_cast<int>(which) + 1), sets[which].data(),
                        8 * sets[which].size());
-  return Answer::give(ready);
+  return SyscallResult::give(ready);
 }
 
-Answer on_select(Call& asked) {
+SyscallResult on_select(Syscall& asked) {
   const Nanos timeout = asked.number() == SYS_select && asked.argument(4) != 0
                             ? nanos(asked.get<timeval>(4))
                             : timeout_in_timespec(asked, 4);
-  if (timeout < 0 || asked.integer(0) < 0) return Answer::give(-EINVAL);
-  return asked.wait_for({.attempt = [](Call& call) { return look_for_select(call, false); },
-                         .on_timeout = [](Call& call) { return *look_for_select(call, true); },
+  if (timeout < 0 || asked.integer(0) < 0) return SyscallResult::give(-EINVAL);
+  return asked.wait_for({.attempt = [](Syscall& call) { return look_for_select(call, false); },
+                         .on_timeout = [](Syscall& call) { return *look_for_select(call, true); },
                          .on_signal =
-                             [](Call& call) {
+                             [](Syscall& call) {
                                tell_time_left(call);
                                return interrupt_poll(call);
                              }},
@@ -183,23 +183,23 @@ Answer on_select(Call& asked) {
 
 /// An epoll file is readable if it has events. But in this process, a signalfd in it would show our own
 /// signals.
-std::optional<Answer> look_for_epoll(Call& call) {
+std::optional<SyscallResult> look_for_epoll(Syscall& call) {
   call.machine.standard.flush();
   const std::uint64_t awaited = call.machine.has_had_signals ? call.process.files.signals() : 0;
   if ((awaited != 0 && (call.pending_signals() & awaited) != 0) || lets_signal_in(call))
-    return Answer::go_on();
+    return SyscallResult::go_on();
   if (const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0))) {
-    if (const std::optional<Answer> answer = give_virtual_events(call, *epoll)) return answer;
+    if (const std::optional<SyscallResult> answer = give_virtual_events(call, *epoll)) return answer;
     if (epoll->ready && !epoll->has_kernel_watches) return {};
   }
   return go_on_if_readable(call);
 }
 
 /// Go rounds its timeout down, wakes too early, and waits another millisecond. We spare it the first wake.
-Answer on_epoll_wait(Call& call) {
+SyscallResult on_epoll_wait(Syscall& call) {
   Nanos timeout =
       call.number() == SYS_epoll_pwait2 ? timeout_in_timespec(call, 3) : timeout_in_milliseconds(call, 3);
-  if (timeout < 0 || call.integer(2) <= 0) return Answer::give(-EINVAL);
+  if (timeout < 0 || call.integer(2) <= 0) return SyscallResult::give(-EINVAL);
   if (call.process.is_go && timeout > kNanosInMillisecond) timeout = later(timeout, kNanosInMillisecond);
   return call.wait_for({.attempt = look_for_epoll, .on_signal = interrupt_poll, .has_no_work = true},
                        timeout);
@@ -207,7 +207,7 @@ Answer on_epoll_wait(Call& call) {
 
 }  // namespace
 
-short events_of(const Call& call, const File& file, short events) {
+short events_of(const Syscall& call, const File& file, short events) {
   if (file.kind == File::Kind::plain || file.kind == File::Kind::random)
     return static_cast<short>(events & (POLLIN | POLLOUT | POLLRDNORM | POLLWRNORM));
   if (file.socket) return static_cast<short>(file.socket->events() & (events | POLLERR | POLLHUP));
@@ -223,7 +223,7 @@ short events_of(const Call& call, const File& file, short events) {
   return ours.revents;
 }
 
-Family poll_calls() {
+SyscallFamily poll_calls() {
   return {{HEARSAY_CALL(poll), on_poll},
           {HEARSAY_CALL(ppoll), on_poll},
           {HEARSAY_CALL(select), on_select},

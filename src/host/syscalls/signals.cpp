@@ -15,7 +15,7 @@
 namespace hearsay::host {
 namespace {
 
-bool is_outside_of_container(const Call& call, pid_t process) {
+bool is_outside_of_container(const Syscall& call, pid_t process) {
   const Machine& machine = call.machine;
   if (!machine.container || process == 0 || call.number() == SYS_pidfd_send_signal) return false;
   if (call.number() == SYS_tkill)
@@ -26,16 +26,16 @@ bool is_outside_of_container(const Call& call, pid_t process) {
 }
 
 /// If the call names a process by an id that the kernel does not know, we send the signal.
-Answer on_kill(Call& call) {
+SyscallResult on_kill(Syscall& call) {
   call.machine.signalled();
   const pid_t process = real_id(call.machine, call.integer(0));
   if (is_outside_of_container(call, process)) {
     const auto& of_server = call.machine.process_of_server;
     const pid_t other = of_server && call.number() == SYS_kill ? of_server(call.integer(0)) : 0;
-    return other > 0 ? answer_of(kill(other, call.integer(1))) : Answer::give(-ESRCH);
+    return other > 0 ? answer_of(kill(other, call.integer(1))) : SyscallResult::give(-ESRCH);
   }
   if (process == call.integer(0) || call.number() == SYS_tkill || call.number() == SYS_pidfd_send_signal)
-    return Answer::go_on();
+    return SyscallResult::go_on();
   if (call.number() == SYS_kill) return answer_of(kill(process, call.integer(1)));
   if (call.number() == SYS_tgkill) {
     note_sender(call.machine, call.integer(1), call.integer(2));
@@ -48,39 +48,40 @@ Answer on_kill(Call& call) {
                        : syscall(SYS_rt_sigqueueinfo, process, call.integer(1), &info));
 }
 
-Answer on_pause(Call& call) { return call.wait_for({}, kForever); }
+SyscallResult on_pause(Syscall& call) { return call.wait_for({}, kForever); }
 
 /// The call has a mask of its own, so it ends for other signals than those that wake its thread.
-Answer on_sigsuspend(Call& asked) {
-  const auto attempt = [](Call& call) -> std::optional<Answer> {
+SyscallResult on_sigsuspend(Syscall& asked) {
+  const auto attempt = [](Syscall& call) -> std::optional<SyscallResult> {
     if ((call.pending_signals() & ~call.get<std::uint64_t>(0)) == 0) return {};
-    return Answer::go_on();
+    return SyscallResult::go_on();
   };
-  return asked.wait_for({.attempt = attempt, .on_signal = [](Call&) { return std::optional<Answer>(); }},
-                        kForever);
+  return asked.wait_for(
+      {.attempt = attempt, .on_signal = [](Syscall&) { return std::optional<SyscallResult>(); }}, kForever);
 }
 
-Answer on_sigtimedwait(Call& asked) {
-  const auto attempt = [](Call& call) -> std::optional<Answer> {
+SyscallResult on_sigtimedwait(Syscall& asked) {
+  const auto attempt = [](Syscall& call) -> std::optional<SyscallResult> {
     if ((call.pending_signals() & call.get<std::uint64_t>(0)) == 0) return {};
-    return Answer::go_on();
+    return SyscallResult::go_on();
   };
   const auto timeout = asked.get<timespec>(2);
-  if (!is_valid(timeout)) return Answer::give(-EINVAL);
-  return asked.wait_for({.attempt = attempt, .on_timeout = [](Call&) { return Answer::give(-EAGAIN); }},
-                        asked.argument(2) == 0 ? kForever : nanos(timeout));
+  if (!is_valid(timeout)) return SyscallResult::give(-EINVAL);
+  return asked.wait_for(
+      {.attempt = attempt, .on_timeout = [](Syscall&) { return SyscallResult::give(-EAGAIN); }},
+      asked.argument(2) == 0 ? kForever : nanos(timeout));
 }
 
 /// A signalfd shows the signals of the process that reads it, whoever made it.
-Answer on_signalfd(Call& call) {
+SyscallResult on_signalfd(Syscall& call) {
   const auto signals = call.get<std::uint64_t>(1);
   const int flags = call.number() == SYS_signalfd4 ? call.integer(3) : 0;
   const bool is_new = call.integer(0) == -1;
-  const Answer answer =
+  const SyscallResult answer =
       is_new ? give_file(call, File::Kind::signals,
                          Descriptor(syscall(SYS_signalfd4, -1, &signals, sizeof signals, flags | O_CLOEXEC)),
                          flags)
-             : Answer::go_on();
+             : SyscallResult::go_on();
   const std::shared_ptr<File> file =
       call.process.files.known(is_new ? static_cast<int>(answer.result) : call.integer(0));
   if (file && file->kind == File::Kind::signals) file->signals = signals;
@@ -89,7 +90,7 @@ Answer on_signalfd(Call& call) {
 
 }  // namespace
 
-Family signal_calls() {
+SyscallFamily signal_calls() {
   return {{HEARSAY_CALL(kill), on_kill},
           {HEARSAY_CALL(tkill), on_kill},
           {HEARSAY_CALL(tgkill), on_kill},

@@ -32,22 +32,22 @@ namespace hearsay::host {
 namespace {
 
 /// A netlink socket takes the id of its process as its address, so the process must make it.
-Answer on_socket(Call& call) {
-  if (call.integer(0) == AF_NETLINK) return Answer::go_on();
+SyscallResult on_socket(Syscall& call) {
+  if (call.integer(0) == AF_NETLINK) return SyscallResult::go_on();
   const int type = call.integer(1);
   return give_file(call, File::Kind::socket,
                    Descriptor(socket(call.integer(0), type | SOCK_CLOEXEC, call.integer(2))), type);
 }
 
-Answer on_socketpair(Call& call) {
+SyscallResult on_socketpair(Syscall& call) {
   std::array<int, 2> pair = {};
   if (socketpair(call.integer(0), call.integer(1) | SOCK_CLOEXEC, call.integer(2), pair.data()) != 0)
-    return Answer::give(-errno);
+    return SyscallResult::give(-errno);
   return give_pair(call, File::Kind::socket, pair, call.integer(1), 3);
 }
 
 /// One spelling for each path, whichever folder the process is in.
-std::string resolved(const Call& call, const std::string& path) {
+std::string resolved(const Syscall& call, const std::string& path) {
   std::error_code error;
   const std::filesystem::path found = std::filesystem::weakly_canonical(call.reachable(path), error);
   return error ? path : found.string();
@@ -72,7 +72,7 @@ bool is_taken(const std::string& local) {
 }
 
 /// The path or the abstract name in a sockaddr; empty: it is no local one.
-std::string local_address(const Call& call, std::uint64_t at, std::uint64_t given) {
+std::string local_address(const Syscall& call, std::uint64_t at, std::uint64_t given) {
   constexpr std::uint64_t kFamily = offsetof(sockaddr_un, sun_path);
   sockaddr_un address = {};
   const std::uint64_t size =
@@ -90,7 +90,7 @@ std::set<std::string>& own_sockets(Machine& machine) {
 
 /// A name that is taken cannot be bound, so it stays that of another program. Replaces the port by 0, so that
 /// parallel runs each get a free port and do not conflict.
-Answer on_bind(Call& call) {
+SyscallResult on_bind(Syscall& call) {
   const std::string local = local_address(call, call.argument(1), call.argument(2));
   if (local.starts_with('\0')) {
     if (!is_taken(local)) own_sockets(call.machine).insert(local);
@@ -103,36 +103,36 @@ Answer on_bind(Call& call) {
   static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
   if (family == AF_INET || family == AF_INET6)
     call.process.put(call.argument(1) + offsetof(sockaddr_in, sin_port), in_port_t{0});
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
-bool is_elsewhere(const Call& call, std::uint64_t address) {
+bool is_elsewhere(const Syscall& call, std::uint64_t address) {
   const auto family = address == 0 ? sa_family_t{AF_UNSPEC} : call.process.at<sa_family_t>(address);
   return family != AF_NETLINK && family != AF_UNSPEC;
 }
 
 /// For a call that connects or sends to a sockaddr. Some functions of the C library connect to a path, to
 /// find out whether a system service runs.
-Answer reach(const Call& call, std::uint64_t address, std::uint64_t size, const char* what) {
-  if (!is_elsewhere(call, address)) return Answer::go_on();
+SyscallResult reach(const Syscall& call, std::uint64_t address, std::uint64_t size, const char* what) {
+  if (!is_elsewhere(call, address)) return SyscallResult::go_on();
   const std::string path = local_address(call, address, size);
   net::Stack* const network = call.machine.network;
   const bool is_file = !path.empty() && path[0] != 0;
   const std::string identity = is_file ? identity_of(call.reachable(path)) : path;
   if (own_sockets(call.machine).contains(identity)) {
     if (network != nullptr) network->hidden_work = network->hidden_work.value_or(0);
-    return Answer::go_on();
+    return SyscallResult::go_on();
   }
-  if (is_file && identity.empty()) return Answer::go_on();
+  if (is_file && identity.empty()) return SyscallResult::go_on();
   if (network == nullptr) throw NotVirtual(what);
   if (!path.empty() && !path.ends_with("/nscd/socket"))
     network->note_outside(is_file ? resolved(call, path) : '@' + path.substr(1));
-  return Answer::give(-ECONNREFUSED);
+  return SyscallResult::give(-ECONNREFUSED);
 }
 
 /// Whether the listener that a connect names has a full queue. We try to connect a socket that is connected
 /// already. That changes nothing, and Linux fails with EAGAIN for a full queue before it fails with EISCONN.
-bool finds_full_queue(const Call& call, const File& file) {
+bool finds_full_queue(const Syscall& call, const File& file) {
   std::string name = local_address(call, call.argument(1), call.argument(2));
   int type = 0;
   socklen_t size = sizeof type;
@@ -154,20 +154,20 @@ bool finds_full_queue(const Call& call, const File& file) {
 }
 
 /// The process connects by itself, so that the listener sees its credentials.
-std::optional<Answer> connect_if_room(Call& call) {
-  const Answer answer = reach(call, call.argument(1), call.argument(2), "it connects to a server");
+std::optional<SyscallResult> connect_if_space(Syscall& call) {
+  const SyscallResult answer = reach(call, call.argument(1), call.argument(2), "it connects to a server");
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (answer.kind == Answer::Kind::go_on && file && finds_full_queue(call, *file)) return {};
+  if (answer.kind == SyscallResult::Kind::go_on && file && finds_full_queue(call, *file)) return {};
   return answer;
 }
 
-Answer on_connect(Call& call) {
+SyscallResult on_connect(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  return file ? wait_to_connect(call, *file, connect_if_room)
-              : connect_if_room(call).value_or(Answer::go_on());
+  return file ? wait_to_connect(call, *file, connect_if_space)
+              : connect_if_space(call).value_or(SyscallResult::go_on());
 }
 
-Answer on_send(Call& call) {
+SyscallResult on_send(Syscall& call) {
   constexpr const char* kWhat = "it sends network packets";
   const bool has_header = call.number() != SYS_sendto;
   const auto header = has_header ? call.get<msghdr>(1) : msghdr{};
@@ -176,9 +176,9 @@ Answer on_send(Call& call) {
   return reach(call, name, has_header ? header.msg_namelen : call.argument(5), kWhat);
 }
 
-std::optional<Answer> accept_connection(Call& call) {
+std::optional<SyscallResult> accept_connection(Syscall& call) {
   const std::shared_ptr<File> listener = call.file(call.integer(0));
-  if (!listener) return Answer::give(-EBADF);
+  if (!listener) return SyscallResult::give(-EBADF);
   if (events_of(call, *listener, POLLIN) == 0) return {};
   const int flags = call.number() == SYS_accept4 ? call.integer(3) : 0;
   sockaddr_storage peer = {};
@@ -194,9 +194,9 @@ std::optional<Answer> accept_connection(Call& call) {
 }
 
 /// The kernel answers a netlink socket at once.
-Answer on_receive(Call& call) {
+SyscallResult on_receive(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || file->kind != File::Kind::socket) return Answer::go_on();
+  if (!file || file->kind != File::Kind::socket) return SyscallResult::go_on();
   if (call.number() == SYS_accept || call.number() == SYS_accept4)
     return wait_to_read(call, *file, accept_connection);
   return wait_to_read(call, *file, receive_from_abstract_name, (flags_of_transfer(call) & MSG_DONTWAIT) == 0);
@@ -204,11 +204,13 @@ Answer on_receive(Call& call) {
 
 }  // namespace
 
-Answer wait_to_connect(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&)) {
+SyscallResult wait_to_connect(Syscall& call, const File& file,
+                              std::optional<SyscallResult> (*attempt)(Syscall&)) {
   return call.wait_for(
       {.attempt = attempt,
-       .on_timeout = [](Call&) { return Answer::give(-EAGAIN); },
-       .on_signal = [](Call& woken) { return std::optional(Answer::give(-error_at_signal(woken))); }},
+       .on_timeout = [](Syscall&) { return SyscallResult::give(-EAGAIN); },
+       .on_signal =
+           [](Syscall& woken) { return std::optional(SyscallResult::give(-error_at_signal(woken))); }},
       is_non_blocking(call, file) ? 0 : timeout_of_real(file, SO_SNDTIMEO));
 }
 
@@ -218,7 +220,7 @@ void note_bound_socket(Machine& machine) {
     own_sockets(machine).insert(identity);
 }
 
-Family socket_calls() {
+SyscallFamily socket_calls() {
   return {{HEARSAY_CALL(socket), on_socket},
           {HEARSAY_CALL(socketpair), on_socketpair},
           {HEARSAY_CALL(bind), on_bind},

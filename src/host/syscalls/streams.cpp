@@ -21,17 +21,17 @@ namespace hearsay::host {
 namespace {
 
 /// Calls `use` with each buffer of a read or write, until it returns false.
-void for_each_buffer(const Call& call, auto use) {
+void for_each_buffer(const Syscall& call, auto use) {
   if (call.number() == SYS_read || call.number() == SYS_write)
     return static_cast<void>(use(Buffer{call.argument(1), call.argument(2)}));
   for (const Buffer& buffer : buffers_of(call))
     if (!use(buffer)) return;
 }
 
-std::optional<Answer> read_input(Call& call) {
-  End& end = call.machine.standard;
-  if (!end.is_pipe_empty()) return Answer::go_on();
-  if (end.unsent().empty()) return end.is_closed() ? std::optional(Answer::give(0)) : std::nullopt;
+std::optional<SyscallResult> read_input(Syscall& call) {
+  StreamEnd& end = call.machine.standard;
+  if (!end.is_pipe_empty()) return SyscallResult::go_on();
+  if (end.unsent().empty()) return end.is_closed() ? std::optional(SyscallResult::give(0)) : std::nullopt;
   std::size_t count = 0;
   for_each_buffer(call, [&](const Buffer& buffer) {
     const std::string_view bytes = end.unsent().substr(count, buffer.size);
@@ -40,53 +40,53 @@ std::optional<Answer> read_input(Call& call) {
     return true;
   });
   end.sent(count);
-  return Answer::give(count == 0 ? -EFAULT : static_cast<std::int64_t>(count));
+  return SyscallResult::give(count == 0 ? -EFAULT : static_cast<std::int64_t>(count));
 }
 
-Answer read_random(Call& call) {
+SyscallResult read_random(Syscall& call) {
   std::int64_t count = 0;
   for_each_buffer(call, [&](const Buffer& buffer) {
     const std::uint64_t drawn = draw_into(call.process, buffer.address, buffer.size);
     count += static_cast<std::int64_t>(drawn);
     return drawn == buffer.size;
   });
-  return Answer::give(count);
+  return SyscallResult::give(count);
 }
 
-std::optional<Answer> read_timer(Call& call) {
+std::optional<SyscallResult> read_timer(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
-  return file && file->is_cancelled && take_expirations(*file) ? Answer::give(-ECANCELED)
+  return file && file->is_cancelled && take_expirations(*file) ? SyscallResult::give(-ECANCELED)
                                                                : go_on_if_readable(call);
 }
 
-Answer on_read(Call& call) {
+SyscallResult on_read(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (!file || file->kind == File::Kind::plain || file->kind == File::Kind::output || call.argument(2) == 0)
-    return Answer::go_on();
+    return SyscallResult::go_on();
   if (file->kind == File::Kind::random) return read_random(call);
   const bool is_input = file->kind == File::Kind::input;
-  Answer answer = wait_to_read(call, *file,
-                               is_input                          ? read_input
-                               : file->kind == File::Kind::timer ? read_timer
-                                                                 : go_on_if_readable);
+  SyscallResult answer = wait_to_read(call, *file,
+                                      is_input                          ? read_input
+                                      : file->kind == File::Kind::timer ? read_timer
+                                                                        : go_on_if_readable);
   answer.waits.reads_input = is_input;
   return answer;
 }
 
 /// Returns nothing if the process has no such memory.
-std::optional<std::string> bytes_to_write(const Call& call, std::uint64_t most) {
+std::optional<std::string> bytes_to_write(const Syscall& call, std::uint64_t max) {
   std::string bytes;
   bool fails = false;
   for_each_buffer(call, [&](const Buffer& buffer) {
     const std::size_t before = bytes.size();
-    bytes.resize(before + std::min(buffer.size, most - before));
+    bytes.resize(before + std::min(buffer.size, max - before));
     fails = !call.process.read(buffer.address, bytes.data() + before, bytes.size() - before);
     return !fails;
   });
   return fails ? std::nullopt : std::optional(std::move(bytes));
 }
 
-void note_output(Call& call, std::string_view bytes, bool is_relayed) {
+void note_output(Syscall& call, std::string_view bytes, bool is_relayed) {
   Machine& machine = call.machine;
   call.process.output.add(call.thread.id, machine.now, bytes);
   if (!machine.standard.is_full())
@@ -95,7 +95,7 @@ void note_output(Call& call, std::string_view bytes, bool is_relayed) {
 
 /// Whether the call writes standard output or error to a wrapper or a file, or has opened them again by their
 /// names. What a user sends to /dev/null is no evidence.
-bool writes_output_elsewhere(Call& call) {
+bool writes_output_elsewhere(Syscall& call) {
   const int number = call.integer(0);
   const std::shared_ptr<File> file = call.file(number);
   if (!file) return false;
@@ -107,30 +107,31 @@ bool writes_output_elsewhere(Call& call) {
 }
 
 /// Without a network or a disk, only writes to the descriptors 1 and 2 are trapped.
-Answer on_write(Call& call) {
-  constexpr std::uint64_t kMost = 64 << 20;  // bytes in one call; the program writes the rest again
-  constexpr std::uint64_t kMostRelayed = 1 << 20;
+SyscallResult on_write(Syscall& call) {
+  constexpr std::uint64_t kMax = 64 << 20;  // bytes in one call; the program writes the rest again
+  constexpr std::uint64_t kMaxRelayed = 1 << 20;
   Machine& machine = call.machine;
   const bool notes_output = machine.traces.begins != nullptr;
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file || file->kind != File::Kind::output) {
     if (notes_output && writes_output_elsewhere(call))
-      note_output(call, bytes_to_write(call, kMostRelayed).value_or(""), true);
+      note_output(call, bytes_to_write(call, kMaxRelayed).value_or(""), true);
     return wait_to_write(call);
   }
   if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
-  const std::optional<std::string> written = bytes_to_write(call, kMost);
-  if (!written) return Answer::give(-EFAULT);
+  const std::optional<std::string> written = bytes_to_write(call, kMax);
+  if (!written) return SyscallResult::give(-EFAULT);
   const std::string& bytes = *written;
   if (notes_output) note_output(call, bytes, false);
   machine.standard.receive(bytes);
   machine.has_stopped = machine.stops_after && machine.stops_after(bytes);
-  return machine.has_stopped ? Answer::wait({}) : Answer::give(static_cast<std::int64_t>(bytes.size()));
+  return machine.has_stopped ? SyscallResult::wait({})
+                             : SyscallResult::give(static_cast<std::int64_t>(bytes.size()));
 }
 
 }  // namespace
 
-bool is_non_blocking(const Call& call, const File& file) {
+bool is_non_blocking(const Syscall& call, const File& file) {
   const long flags = file.is_reopened ? file_info(call.process.id(), call.integer(0), "flags:", 8)
                                       : fcntl(file.ours.number(), F_GETFL);
   return (flags & O_NONBLOCK) != 0;
@@ -143,13 +144,13 @@ Nanos timeout_of_real(const File& file, int option) {
   return nanos(timeout) == 0 ? kForever : nanos(timeout);
 }
 
-std::vector<Buffer> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count) {
+std::vector<Buffer> buffers_at(const Syscall& call, std::uint64_t address, std::uint64_t count) {
   std::vector<Buffer> buffers(std::min<std::uint64_t>(count, IOV_MAX));
   call.process.read(address, buffers.data(), buffers.size() * sizeof(Buffer));
   return buffers;
 }
 
-std::vector<Buffer> buffers_of(const Call& call) {
+std::vector<Buffer> buffers_of(const Syscall& call) {
   const int number = call.number();
   if (number == SYS_read || number == SYS_write || number == SYS_sendto || number == SYS_recvfrom)
     return {{call.argument(1), call.argument(2)}};
@@ -159,21 +160,22 @@ std::vector<Buffer> buffers_of(const Call& call) {
   return buffers_at(call, reinterpret_cast<std::uint64_t>(header.msg_iov), header.msg_iovlen);
 }
 
-std::optional<Answer> go_on_if_readable(Call& call) {
+std::optional<SyscallResult> go_on_if_readable(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (file && events_of(call, *file, POLLIN) == 0) return {};
   if (call.number() == SYS_recvmsg && !call.machine.passed.empty()) call.machine.receives = &call.process;
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
-Answer wait_to_read(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&), bool may_wait) {
+SyscallResult wait_to_read(Syscall& call, const File& file, std::optional<SyscallResult> (*attempt)(Syscall&),
+                           bool may_wait) {
   const Nanos timeout = !may_wait || is_non_blocking(call, file) ? 0 : timeout_of_real(file, SO_RCVTIMEO);
-  return call.wait_for({.attempt = attempt, .on_timeout = [](Call&) { return Answer::give(-EAGAIN); }},
-                       timeout);
+  return call.wait_for(
+      {.attempt = attempt, .on_timeout = [](Syscall&) { return SyscallResult::give(-EAGAIN); }}, timeout);
 }
 
-Family stream_calls() {
-  const Condition to_output_or_error = {0, {STDOUT_FILENO, STDERR_FILENO}};
+SyscallFamily stream_calls() {
+  const TrapCondition to_output_or_error = {0, {STDOUT_FILENO, STDERR_FILENO}};
   return {{HEARSAY_CALL(read), on_read},
           {HEARSAY_CALL(readv), on_read},
           {HEARSAY_CALL(write), on_write, to_output_or_error, true},

@@ -18,8 +18,9 @@ const TrappedCall* row_of(const std::vector<TrappedCall>& table, int number) {
   return found != table.end() && found->number == number ? &*found : nullptr;
 }
 
-std::vector<TrappedCall> with_families(std::vector<TrappedCall> table, const std::vector<Family>& families) {
-  for (const Family& family : families)
+std::vector<TrappedCall> with_families(std::vector<TrappedCall> table,
+                                       const std::vector<SyscallFamily>& families) {
+  for (const SyscallFamily& family : families)
     for (const TrappedCall& row : family) {
       std::erase_if(table, [&](const TrappedCall& other) { return other.number == row.number; });
       if (row.number >= 0) table.push_back(row);
@@ -32,10 +33,10 @@ std::vector<TrappedCall> with_families(std::vector<TrappedCall> table, const std
 
 const std::vector<TrappedCall>& trapped_calls(bool has_network) {
 // Declares the function of a family, and calls it.
-#define ROW(name)                 \
-  [] {                            \
-    extern Family name##_calls(); \
-    return name##_calls();        \
+#define ROW(name)                        \
+  [] {                                   \
+    extern SyscallFamily name##_calls(); \
+    return name##_calls();               \
   }()
   static const std::vector<TrappedCall> plain =
       with_families({}, {ROW(time), ROW(timer), ROW(futex), ROW(file), ROW(disk), ROW(stream), ROW(poll),
@@ -53,9 +54,9 @@ const TrappedCall& trapped_call(int number, bool has_network) {
   return *row;
 }
 
-Answer handle_without_network(Call& call) {
+SyscallResult handle_without_network(Syscall& call) {
   const TrappedCall* row = row_of(trapped_calls(false), call.number());
-  return row != nullptr ? row->handle(call) : Answer::go_on();
+  return row != nullptr ? row->handle(call) : SyscallResult::go_on();
 }
 
 void count_call(int number) {

@@ -14,7 +14,7 @@ namespace hearsay::host {
 
 /// A call is trapped only if the lower half of an argument has one of these values, or `unless` it has.
 /// Without values, it is always trapped.
-struct Condition {
+struct TrapCondition {
   std::size_t argument = 0;
   std::vector<std::uint32_t> values = {};
   bool unless = false;
@@ -24,8 +24,9 @@ struct Condition {
 struct TrappedCall {
   int number;
   std::string_view name;
-  Answer (*handle)(Call& call);  ///< null: the call does nothing, and returns 0 without being trapped
-  Condition when = {};
+  SyscallResult (*handle)(
+      Syscall& call);  ///< null: the call does nothing, and returns 0 without being trapped
+  TrapCondition when = {};
   bool is_write = false;  ///< without a network, it is trapped only in nodes that ask for that
 
   /// If each of these arguments has its value, the call returns 0 without being trapped.
@@ -42,14 +43,14 @@ struct TrappedCall {
 /// The number and the name of a call, for its row.
 #define HEARSAY_CALL(name) SYS_##name, #name
 
-using Family = std::vector<TrappedCall>;
+using SyscallFamily = std::vector<TrappedCall>;
 
 /// Sorted by number. With a virtual network, the rows of calls/network come in, and replace others.
 const std::vector<TrappedCall>& trapped_calls(bool has_network);
 const TrappedCall& trapped_call(int number, bool has_network);
 
 /// Handles a call as in a node without a virtual network.
-Answer handle_without_network(Call& call);
+SyscallResult handle_without_network(Syscall& call);
 
 /// Counts the trapped calls of all nodes of this process, for the benchmark.
 void count_call(int number);

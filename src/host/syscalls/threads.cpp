@@ -19,41 +19,41 @@
 namespace hearsay::host {
 namespace {
 
-Answer on_first_call(Call&) { return Answer::go_on(); }
+SyscallResult on_first_call(Syscall&) { return SyscallResult::go_on(); }
 
-Answer on_clone(Call& call) {
+SyscallResult on_clone(Syscall& call) {
   std::uint64_t flags = call.number() == SYS_vfork ? CLONE_VFORK : 0;
   if (call.number() == SYS_clone) flags = call.argument(0);
   if (call.number() == SYS_clone3) flags = call.get<std::uint64_t>(0);
-  return {.kind = Answer::Kind::fork, .result = static_cast<std::int64_t>(flags)};
+  return {.kind = SyscallResult::Kind::fork, .result = static_cast<std::int64_t>(flags)};
 }
 
-Answer on_execve(Call& call) {
+SyscallResult on_execve(Syscall& call) {
   call.now();  // the new program gets a new clock
   call.process.calls_exec();
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
-Answer on_thread_exit(Call& call) {
+SyscallResult on_thread_exit(Syscall& call) {
   call.now();
   if (call.number() == SYS_exit_group && !call.machine.is_client) {
     call.process.exiting = program_of(call.process.id());
     if (is_python(call.process.exiting))
       call.process.is_deliberate = call.integer(0) != 1 || is_in_sys_exit(call.thread, call.machine.now);
   }
-  return {.kind = call.number() == SYS_exit ? Answer::Kind::exit : Answer::Kind::exit_all};
+  return {.kind = call.number() == SYS_exit ? SyscallResult::Kind::exit : SyscallResult::Kind::exit_all};
 }
 
 /// A thread whose call is trapped cannot stop for a tracer, which would then wait for ever. The check for
 /// leaks of the sanitizers is such a tracer. Containers refuse the call in the same way.
-Answer on_ptrace(Call& call) {
+SyscallResult on_ptrace(Syscall& call) {
   if (call.machine.network != nullptr)
     call.machine.network->lacks("ptrace, as the sanitizers' check for leaks needs it");
-  return Answer::give(-EPERM);
+  return SyscallResult::give(-EPERM);
 }
 
 /// The child that the call waits for; not positive: any.
-pid_t awaited_child(const Call& call) {
+pid_t awaited_child(const Syscall& call) {
   constexpr int kByDescriptor = 3;  // P_PIDFD
   if (call.number() == SYS_wait4) return call.integer(0);
   if (call.integer(0) == kByDescriptor)
@@ -62,37 +62,39 @@ pid_t awaited_child(const Call& call) {
 }
 
 /// Without any such child, the call fails at once.
-std::optional<Answer> go_on_if_child_ended(Call& call) {
+std::optional<SyscallResult> go_on_if_child_ended(Syscall& call) {
   std::vector<pid_t> children = children_of(call.process.id());
   if (const pid_t meant = awaited_child(call); meant > 0)
     std::erase_if(children, [meant](pid_t child) { return child != meant; });
   const auto has_ended = [&](pid_t child) { return std::ranges::count(call.machine.ended, child) > 0; };
   if (!children.empty() && std::ranges::none_of(children, has_ended)) return {};
-  return Answer::go_on();
+  return SyscallResult::go_on();
 }
 
-Answer on_wait(Call& asked) {
+SyscallResult on_wait(Syscall& asked) {
   const bool polls = (asked.argument(asked.number() == SYS_wait4 ? 2 : 3) & WNOHANG) != 0;
-  return asked.wait_for(
-      {.attempt = go_on_if_child_ended,
-       .on_timeout =
-           [](Call& call) { return call.number() == SYS_wait4 ? Answer::give(0) : Answer::go_on(); }},
-      polls ? 0 : kForever);
+  return asked.wait_for({.attempt = go_on_if_child_ended,
+                         .on_timeout =
+                             [](Syscall& call) {
+                               return call.number() == SYS_wait4 ? SyscallResult::give(0)
+                                                                 : SyscallResult::go_on();
+                             }},
+                        polls ? 0 : kForever);
 }
 
 /// All machines look alike. With one processor, runtimes do not start more threads than can run.
-Answer on_sched_getaffinity(Call& call) {
+SyscallResult on_sched_getaffinity(Syscall& call) {
   const int count = call.process.is_go ? processors_of_go(call.machine) : 1;
   const std::uint64_t processors = (std::uint64_t{1} << count) - 1;
-  if (call.argument(1) < sizeof processors) return Answer::go_on();
+  if (call.argument(1) < sizeof processors) return SyscallResult::go_on();
   call.put(2, processors);
-  return Answer::give(sizeof processors);
+  return SyscallResult::give(sizeof processors);
 }
 
 }  // namespace
 
-Family thread_calls() {
-  const Condition unless_launching = {5, {kLaunchMark}, true};
+SyscallFamily thread_calls() {
+  const TrapCondition unless_launching = {5, {kLaunchMark}, true};
   return {{HEARSAY_CALL(clone), on_clone},
           {HEARSAY_CALL(clone3), on_clone},
           {HEARSAY_CALL(fork), on_clone},

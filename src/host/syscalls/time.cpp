@@ -22,7 +22,7 @@ namespace {
 /// starts, it therefore waits four times as long after each batch of reads, until about 0.1 s has passed. But
 /// it may also just have much work, and later its peers would miss it. So any other batch takes no longer
 /// than it might on a slow machine.
-Nanos pause_after_reads(Call& call, std::uint64_t reads) {
+Nanos pause_after_reads(Syscall& call, std::uint64_t reads) {
   constexpr std::array<Nanos, 7> kMicroseconds = {0, 400, 1'600, 6'400, 25'600, 102'400, 1'000};
   const std::uint64_t all = call.thread.clock_reads = call.thread.earlier_clock_reads + reads;
   if (all % kReadsToYield >= reads || all / kReadsToYield < 2) return 0;
@@ -30,49 +30,50 @@ Nanos pause_after_reads(Call& call, std::uint64_t reads) {
   return 1'000 * kMicroseconds[std::min(all / kReadsToYield, kMicroseconds.size()) - 1];
 }
 
-std::optional<Answer> wait_on(Call&) { return {}; }
+std::optional<SyscallResult> wait_on(Syscall&) { return {}; }
 
 /// Ends a call that reads the clock, by `tell`. A thread that does so in a loop has to wait first.
-Answer read_clock(Call& call, Answer (*tell)(Call&)) {
+SyscallResult read_clock(Syscall& call, SyscallResult (*tell)(Syscall&)) {
   const std::optional<Nanos> until = call.polled(kToReadClock, pause_after_reads(call, 1));
-  return until ? Answer::wait({.until = *until, .on_timeout = tell, .on_signal = wait_on}) : tell(call);
+  return until ? SyscallResult::wait({.until = *until, .on_timeout = tell, .on_signal = wait_on})
+               : tell(call);
 }
 
-Answer on_clock_gettime(Call& asked) {
-  if (counts_computing(asked.integer(0))) return Answer::go_on();
-  if (asked.integer(0) > CLOCK_TAI) return Answer::give(-EINVAL);
-  return read_clock(asked, [](Call& call) {
+SyscallResult on_clock_gettime(Syscall& asked) {
+  if (counts_computing(asked.integer(0))) return SyscallResult::go_on();
+  if (asked.integer(0) > CLOCK_TAI) return SyscallResult::give(-EINVAL);
+  return read_clock(asked, [](Syscall& call) {
     call.put(1, timespec_of(call.now() + (shows_date(call.integer(0)) ? call.machine.date_of_boot : 0)));
-    return Answer::give(0);
+    return SyscallResult::give(0);
   });
 }
 
-Answer on_gettimeofday(Call& asked) {
-  return read_clock(asked, [](Call& call) {
+SyscallResult on_gettimeofday(Syscall& asked) {
+  return read_clock(asked, [](Syscall& call) {
     call.put(0, timeval_of(call.now() + call.machine.date_of_boot));
     call.put(1, std::uint64_t{0});  // the time zone
-    return Answer::give(0);
+    return SyscallResult::give(0);
   });
 }
 
-Answer on_time(Call& asked) {
-  return read_clock(asked, [](Call& call) {
+SyscallResult on_time(Syscall& asked) {
+  return read_clock(asked, [](Syscall& call) {
     const std::int64_t seconds = (call.now() + call.machine.date_of_boot) / kNanosInSecond;
     call.put(0, seconds);
-    return Answer::give(seconds);
+    return SyscallResult::give(seconds);
   });
 }
 
-Answer on_times(Call& asked) {
-  return read_clock(asked, [](Call& call) {
+SyscallResult on_times(Syscall& asked) {
+  return read_clock(asked, [](Syscall& call) {
     const Nanos tick = kNanosInSecond / sysconf(_SC_CLK_TCK);
     call.put(0, tms{call.process.computed() / tick, 0, 0, 0});
-    return Answer::give(call.now() / tick);
+    return SyscallResult::give(call.now() / tick);
   });
 }
 
-Answer on_sysinfo(Call& asked) {
-  return read_clock(asked, [](Call& call) {
+SyscallResult on_sysinfo(Syscall& asked) {
+  return read_clock(asked, [](Syscall& call) {
     struct sysinfo real = {};
     sysinfo(&real);
     struct sysinfo about = {};  // The real load and the free memory would differ from run to run.
@@ -83,56 +84,56 @@ Answer on_sysinfo(Call& asked) {
     about.procs = 1;
     about.uptime = call.now() / kNanosInSecond;
     call.put(0, about);
-    return Answer::give(0);
+    return SyscallResult::give(0);
   });
 }
 
 /// The code that reads the clock makes this call after each batch of reads.
-Answer on_sched_yield(Call& call) {
+SyscallResult on_sched_yield(Syscall& call) {
   const bool reads_clock = call.process.is_in_vdso(call.thread.call.data.instruction_pointer);
   const Nanos pause = reads_clock ? pause_after_reads(call, kReadsToYield) : 0;
   if (pause == 0) return call.wait_for({}, 0);
-  return Answer::wait({.until = call.polled(kToYield, pause).value(), .on_signal = wait_on});
+  return SyscallResult::wait({.until = call.polled(kToYield, pause).value(), .on_signal = wait_on});
 }
 
 /// A sleep that a signal ends tells how much of it is left, unless it is absolute.
-std::optional<Answer> interrupt_sleep(Call& call) {
+std::optional<SyscallResult> interrupt_sleep(Syscall& call) {
   if (call.number() == SYS_nanosleep)
     call.put(1, timespec_of(call.time_left()));
   else if ((call.argument(1) & TIMER_ABSTIME) == 0)
     call.put(3, timespec_of(call.time_left()));
-  return Answer::give(-EINTR);
+  return SyscallResult::give(-EINTR);
 }
 
-Answer sleep_for_span(Call& call, Nanos span) {
-  Answer answer = call.wait_for({.on_signal = interrupt_sleep}, span <= kToYield ? 0 : span);
+SyscallResult sleep_for_span(Syscall& call, Nanos span) {
+  SyscallResult answer = call.wait_for({.on_signal = interrupt_sleep}, span <= kToYield ? 0 : span);
   if (span > kToYield) let_sysmon_oversleep(call.machine, call.thread, span, answer.waits);
   return answer;
 }
 
-Answer on_nanosleep(Call& call) {
+SyscallResult on_nanosleep(Syscall& call) {
   const auto span = call.get<timespec>(0);
-  return is_valid(span) ? sleep_for_span(call, nanos(span)) : Answer::give(-EINVAL);
+  return is_valid(span) ? sleep_for_span(call, nanos(span)) : SyscallResult::give(-EINVAL);
 }
 
-Answer on_clock_nanosleep(Call& call) {
-  if (counts_computing(call.integer(0))) return Answer::go_on();
+SyscallResult on_clock_nanosleep(Syscall& call) {
+  if (counts_computing(call.integer(0))) return SyscallResult::go_on();
   const auto time = call.get<timespec>(2);
-  if (!is_valid(time)) return Answer::give(-EINVAL);
+  if (!is_valid(time)) return SyscallResult::give(-EINVAL);
   if ((call.argument(1) & TIMER_ABSTIME) == 0 || nanos(time) == kForever)
     return sleep_for_span(call, nanos(time));
   const bool is_date = shows_date(call.integer(0));
-  Answer answer = sleep_for_span(call, call.machine.instant_of(time, is_date) - call.now());
+  SyscallResult answer = sleep_for_span(call, call.machine.instant_of(time, is_date) - call.now());
   answer.waits.ends_at_date = is_date;
   return answer;
 }
 
 /// The kernel would go on with a timed wait on the real clock.
-Answer on_restart_syscall(Call&) { return Answer::give(-EINTR); }
+SyscallResult on_restart_syscall(Syscall&) { return SyscallResult::give(-EINTR); }
 
 }  // namespace
 
-Family time_calls() {
+SyscallFamily time_calls() {
   return {{HEARSAY_CALL(clock_gettime), on_clock_gettime},
           {HEARSAY_CALL(gettimeofday), on_gettimeofday},
           {HEARSAY_CALL(time), on_time},

@@ -56,79 +56,80 @@ void send_timer_signal(Timer& timer, std::int64_t expirations) {
     syscall(SYS_rt_sigqueueinfo, process, timer.signal, &info);
 }
 
-itimerspec setting_of(const Call& call, const Timer& timer) {
+itimerspec setting_of(const Syscall& call, const Timer& timer) {
   const Nanos left = timer.at == kForever ? 0 : std::max<Nanos>(timer.at - call.now(), 1);
   return {timespec_of(timer.every), timespec_of(left)};
 }
 
 /// Sets a timer as the argument `wanted` says, and writes its old setting to the next argument.
-Answer set_timer(Call& call, Timer& timer, int wanted, bool is_absolute) {
+SyscallResult set_timer(Syscall& call, Timer& timer, int wanted, bool is_absolute) {
   const auto setting = call.get<itimerspec>(wanted);
-  if (call.argument(wanted) == 0 || !is_valid_setting(setting)) return Answer::give(-EINVAL);
+  if (call.argument(wanted) == 0 || !is_valid_setting(setting)) return SyscallResult::give(-EINVAL);
   call.put(wanted + 1, setting_of(call, timer));
   timer.every = nanos(setting.it_interval);
   timer.at = is_absolute ? std::max<Nanos>(call.machine.instant_of(setting.it_value, timer.shows_date), 0)
                          : call.after(nanos(setting.it_value));
   timer.is_set_to_date = is_absolute && timer.shows_date;
   if (nanos(setting.it_value) == 0) timer.at = kForever;
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 // ---- The alarm of a process.
 
-Timer* timer_with_id(const Call& call, int id) {
+Timer* timer_with_id(const Syscall& call, int id) {
   const auto is_it = [&](const Timer& timer) { return timer.process == &call.process && timer.id == id; };
   const auto found = std::ranges::find_if(call.machine.timers, is_it);
   return found == call.machine.timers.end() ? nullptr : &*found;
 }
 
-Timer& alarm_of(const Call& call) {
+Timer& alarm_of(const Syscall& call) {
   if (Timer* timer = timer_with_id(call, 0)) return *timer;
   return call.machine.timers.emplace_back(Timer{.process = &call.process, .signal = SIGALRM});
 }
 
-itimerval interval_of(const Call& call, const Timer& timer) {
+itimerval interval_of(const Syscall& call, const Timer& timer) {
   const Nanos left = nanos(setting_of(call, timer).it_value);
   return {timeval_of(timer.every), timeval_of(left == 0 ? 0 : std::max<Nanos>(left, 1000))};
 }
 
 /// Returns the seconds that were left: rounded, but not to 0.
-Answer on_alarm(Call& call) {
+SyscallResult on_alarm(Syscall& call) {
   Timer& timer = alarm_of(call);
   const Nanos left = nanos(setting_of(call, timer).it_value);
   const auto seconds = static_cast<std::uint32_t>(call.argument(0));
   timer.at = seconds == 0 ? kForever : call.after(seconds * kNanosInSecond);
   timer.every = 0;
-  return Answer::give(left == 0 ? 0 : std::max<Nanos>((left + kNanosInSecond / 2) / kNanosInSecond, 1));
+  return SyscallResult::give(left == 0 ? 0
+                                       : std::max<Nanos>((left + kNanosInSecond / 2) / kNanosInSecond, 1));
 }
 
-Answer on_setitimer(Call& call) {
+SyscallResult on_setitimer(Syscall& call) {
   const auto setting = call.get<itimerval>(1);
   for (const timeval& time : {setting.it_value, setting.it_interval})
-    if (time.tv_sec < 0 || time.tv_usec < 0 || time.tv_usec >= 1'000'000) return Answer::give(-EINVAL);
+    if (time.tv_sec < 0 || time.tv_usec < 0 || time.tv_usec >= 1'000'000) return SyscallResult::give(-EINVAL);
   Timer& timer = alarm_of(call);
   call.put(2, interval_of(call, timer));
   const bool is_off = nanos(setting.it_value) == 0;
   timer.at = is_off ? kForever : call.after(nanos(setting.it_value));
   timer.every = is_off ? 0 : nanos(setting.it_interval);
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Answer on_getitimer(Call& call) {
+SyscallResult on_getitimer(Syscall& call) {
   call.put(1, interval_of(call, alarm_of(call)));
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 // ---- POSIX timers.
 
-Answer on_timer_create(Call& call) {
+SyscallResult on_timer_create(Syscall& call) {
   struct Event {  // the beginning of sigevent
     std::uint64_t value;
     int signal;
     int notify;
     pid_t thread;
   };
-  if (!has_virtual_timers(call.integer(0))) return Answer::go_on();
+  if (!has_virtual_timers(call.integer(0))) return SyscallResult::go_on();
   int id = kFirstTimerId;
   while (timer_with_id(call, id) != nullptr) ++id;
   const Event event = call.argument(1) == 0 ? Event{static_cast<std::uint64_t>(id), SIGALRM, SIGEV_SIGNAL, 0}
@@ -137,8 +138,8 @@ Answer on_timer_create(Call& call) {
   if (std::ranges::count(std::array<int, 4>{SIGEV_SIGNAL, SIGEV_NONE, SIGEV_THREAD, SIGEV_THREAD_ID},
                          event.notify) == 0 ||
       (sends && (event.signal <= 0 || event.signal >= NSIG)))
-    return Answer::give(-EINVAL);
-  if (call.argument(2) == 0) return Answer::give(-EFAULT);
+    return SyscallResult::give(-EINVAL);
+  if (call.argument(2) == 0) return SyscallResult::give(-EFAULT);
   call.machine.timers.push_back({.process = &call.process,
                                  .id = id,
                                  .shows_date = shows_date(call.integer(0)),
@@ -146,58 +147,58 @@ Answer on_timer_create(Call& call) {
                                  .thread = event.notify == SIGEV_THREAD_ID ? event.thread : 0,
                                  .value = event.value});
   call.put(2, id);
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Answer on_posix_timer(Call& call) {
+SyscallResult on_posix_timer(Syscall& call) {
   Timer* timer = call.integer(0) >= kFirstTimerId ? timer_with_id(call, call.integer(0)) : nullptr;
-  if (timer == nullptr) return Answer::go_on();
+  if (timer == nullptr) return SyscallResult::go_on();
   switch (call.number()) {
     case SYS_timer_settime:
       return set_timer(call, *timer, 2, (call.argument(1) & TIMER_ABSTIME) != 0);
     case SYS_timer_getoverrun:
-      return Answer::give(timer->overruns);
+      return SyscallResult::give(timer->overruns);
     case SYS_timer_gettime:
-      if (call.argument(1) == 0) return Answer::give(-EFAULT);
+      if (call.argument(1) == 0) return SyscallResult::give(-EFAULT);
       call.put(1, setting_of(call, *timer));
       break;
     default:
       call.machine.timers.erase(call.machine.timers.begin() + (timer - call.machine.timers.data()));
   }
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 // ---- Timers that are files.
 
-Answer on_timerfd_create(Call& call) {
+SyscallResult on_timerfd_create(Syscall& call) {
   if (!has_virtual_timers(call.integer(0)) || call.integer(0) == CLOCK_TAI ||
       (call.integer(1) & ~(TFD_CLOEXEC | TFD_NONBLOCK)) != 0)
-    return Answer::give(-EINVAL);
+    return SyscallResult::give(-EINVAL);
   const auto file =
       std::make_shared<File>(File{File::Kind::timer, Descriptor(eventfd(0, call.integer(1) | EFD_CLOEXEC))});
   const int descriptor = call.add_file(file, call.integer(1));
   call.machine.timers.push_back({.file = file, .shows_date = shows_date(call.integer(0))});
-  return Answer::give(descriptor);
+  return SyscallResult::give(descriptor);
 }
 
-Answer on_timerfd(Call& call) {
+SyscallResult on_timerfd(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || file->kind != File::Kind::timer) return Answer::go_on();
+  if (!file || file->kind != File::Kind::timer) return SyscallResult::go_on();
   Timer& timer =
       *std::ranges::find(call.machine.timers, file, [](const Timer& each) { return each.file.lock(); });
   const bool only_reads = call.number() == SYS_timerfd_gettime;
-  if (call.argument(only_reads ? 1 : 2) == 0) return Answer::give(-EFAULT);
+  if (call.argument(only_reads ? 1 : 2) == 0) return SyscallResult::give(-EFAULT);
   if (only_reads) {
     call.put(1, setting_of(call, timer));
-    return Answer::give(0);
+    return SyscallResult::give(0);
   }
   if ((call.integer(1) & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)) != 0 ||
       !is_valid_setting(call.get<itimerspec>(2)))
-    return Answer::give(-EINVAL);
+    return SyscallResult::give(-EINVAL);
   const bool was_cancelled = take_expirations(*file);
-  const Answer answer = set_timer(call, timer, 2, (call.argument(1) & TFD_TIMER_ABSTIME) != 0);
+  const SyscallResult answer = set_timer(call, timer, 2, (call.argument(1) & TFD_TIMER_ABSTIME) != 0);
   timer.cancels = timer.is_set_to_date && (call.argument(1) & TFD_TIMER_CANCEL_ON_SET) != 0;
-  return was_cancelled && timer.cancels && timer.at != kForever ? Answer::give(-ECANCELED) : answer;
+  return was_cancelled && timer.cancels && timer.at != kForever ? SyscallResult::give(-ECANCELED) : answer;
 }
 
 }  // namespace
@@ -233,8 +234,8 @@ void fire_timers(Machine& machine) {
   }
 }
 
-Family timer_calls() {
-  const Condition of_real_time = {0, {ITIMER_REAL}};
+SyscallFamily timer_calls() {
+  const TrapCondition of_real_time = {0, {ITIMER_REAL}};
   return {{HEARSAY_CALL(alarm), on_alarm},
           {HEARSAY_CALL(setitimer), on_setitimer, of_real_time},
           {HEARSAY_CALL(getitimer), on_getitimer, of_real_time},

@@ -9,45 +9,45 @@ namespace hearsay::host {
 namespace {
 
 /// `Effective` is the argument that has the effective id. -1 leaves it as it is.
-template <std::uint32_t Ids::*Which, int Effective>
-Answer on_set_id(Call& call) {
+template <std::uint32_t UserIds::*Which, int Effective>
+SyscallResult on_set_id(Syscall& call) {
   if (call.integer(Effective) != -1)
     call.process.ids.*Which = static_cast<std::uint32_t>(call.integer(Effective));
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-template <std::uint32_t Ids::*Which>
-Answer on_get_id(Call& call) {
-  return Answer::give(call.process.ids.*Which);
+template <std::uint32_t UserIds::*Which>
+SyscallResult on_get_id(Syscall& call) {
+  return SyscallResult::give(call.process.ids.*Which);
 }
 
-template <std::uint32_t Ids::*Which>
-Answer on_get_ids(Call& call) {
+template <std::uint32_t UserIds::*Which>
+SyscallResult on_get_ids(Syscall& call) {
   for (int each = 0; each < 3; ++each) call.put(each, call.process.ids.*Which);
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 }  // namespace
 
-Family user_calls() {
-  Family all = {{HEARSAY_CALL(setuid), on_set_id<&Ids::user, 0>},
-                {HEARSAY_CALL(setgid), on_set_id<&Ids::group, 0>},
-                {HEARSAY_CALL(setreuid), on_set_id<&Ids::user, 1>},
-                {HEARSAY_CALL(setregid), on_set_id<&Ids::group, 1>},
-                {HEARSAY_CALL(setresuid), on_set_id<&Ids::user, 1>},
-                {HEARSAY_CALL(setresgid), on_set_id<&Ids::group, 1>},
-                {HEARSAY_CALL(getuid), on_get_id<&Ids::user>},
-                {HEARSAY_CALL(getgid), on_get_id<&Ids::group>},
-                {HEARSAY_CALL(geteuid), on_get_id<&Ids::user>},
-                {HEARSAY_CALL(getegid), on_get_id<&Ids::group>},
-                {HEARSAY_CALL(getresuid), on_get_ids<&Ids::user>},
-                {HEARSAY_CALL(getresgid), on_get_ids<&Ids::group>},
-                {HEARSAY_CALL(setgroups), nullptr},
-                {HEARSAY_CALL(getgroups), nullptr},
-                {HEARSAY_CALL(chown), nullptr},
-                {HEARSAY_CALL(fchown), nullptr},
-                {HEARSAY_CALL(lchown), nullptr},
-                {HEARSAY_CALL(fchownat), nullptr}};
+SyscallFamily user_calls() {
+  SyscallFamily all = {{HEARSAY_CALL(setuid), on_set_id<&UserIds::user, 0>},
+                       {HEARSAY_CALL(setgid), on_set_id<&UserIds::group, 0>},
+                       {HEARSAY_CALL(setreuid), on_set_id<&UserIds::user, 1>},
+                       {HEARSAY_CALL(setregid), on_set_id<&UserIds::group, 1>},
+                       {HEARSAY_CALL(setresuid), on_set_id<&UserIds::user, 1>},
+                       {HEARSAY_CALL(setresgid), on_set_id<&UserIds::group, 1>},
+                       {HEARSAY_CALL(getuid), on_get_id<&UserIds::user>},
+                       {HEARSAY_CALL(getgid), on_get_id<&UserIds::group>},
+                       {HEARSAY_CALL(geteuid), on_get_id<&UserIds::user>},
+                       {HEARSAY_CALL(getegid), on_get_id<&UserIds::group>},
+                       {HEARSAY_CALL(getresuid), on_get_ids<&UserIds::user>},
+                       {HEARSAY_CALL(getresgid), on_get_ids<&UserIds::group>},
+                       {HEARSAY_CALL(setgroups), nullptr},
+                       {HEARSAY_CALL(getgroups), nullptr},
+                       {HEARSAY_CALL(chown), nullptr},
+                       {HEARSAY_CALL(fchown), nullptr},
+                       {HEARSAY_CALL(lchown), nullptr},
+                       {HEARSAY_CALL(fchownat), nullptr}};
   for (TrappedCall& row : all) row.is_of_containers = true;
   return all;
 }

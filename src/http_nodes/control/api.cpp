@@ -46,10 +46,10 @@ std::string_view name_of(const Node& rule) {
 Location whole_body() { return {.file = "/"}; }
 
 /// The rule at `place` of the body. It opens now if it has no `at`.
-Node opening_at(Table rule, const Location& place, Tick now) {
-  const Location where{.file = (place == whole_body() ? "" : place.file) + "/at"};
+Node opening_at(Table rule, const Location& location, Tick now) {
+  const Location where{.file = (location == whole_body() ? "" : location.file) + "/at"};
   if (rule.find("at") == nullptr) rule.put({"at", where, {where, Text{fmt::format("{}us", now), where}}});
-  return {place, std::move(rule)};
+  return {location, std::move(rule)};
 }
 
 void refuse_unknown_keys(const Table& table, std::string_view allowed) {
@@ -76,7 +76,7 @@ Response no_such_fault(std::string_view name) {
   return error(404, "there is no fault with this name", name, "a name that GET /faults shows");
 }
 
-Json account(const metrics::Messages& messages) {
+Json account(const metrics::MessageCounts& messages) {
   return {
       {"sent", messages.sent},       {"delivered", messages.delivered}, {"dropped", messages.dropped},
       {"failed", messages.failed},   {"in_flight", messages.in_flight}, {"duplicated", messages.duplicated},
@@ -85,7 +85,7 @@ Json account(const metrics::Messages& messages) {
 
 Json quantiles_in_ms(const metrics::CommitLatencies& latencies) {
   Json all;
-  for (const auto& [name, share] : metrics::kLatencyFigures) {
+  for (const auto& [name, share] : metrics::kLatencyQuantiles) {
     const std::optional<Duration> time = latencies.at(share);
     all[std::string(name)] = time ? Json(milliseconds(*time)) : Json();
   }
@@ -128,8 +128,8 @@ void refuse_any_key(std::string_view body) {
     refuse(to_string(member.where), fmt::format("unknown key \"{}\"", member.key), "no body, or {}");
 }
 
-template <bool (Controlled::*act)(NodeId)>
-bool without_parameters(Controlled& cluster, NodeId node, std::string_view body) {
+template <bool (ControlledCluster::*act)(NodeId)>
+bool without_parameters(ControlledCluster& cluster, NodeId node, std::string_view body) {
   refuse_any_key(body);
   return (cluster.*act)(node);
 }
@@ -138,21 +138,23 @@ bool without_parameters(Controlled& cluster, NodeId node, std::string_view body)
 struct Verb {
   std::string_view name;
   std::string_view refusal;
-  bool (*act)(Controlled& cluster, NodeId node, std::string_view body);
+  bool (*act)(ControlledCluster& cluster, NodeId node, std::string_view body);
 };
 
 constexpr Verb kVerbs[] = {
     {"kill", "is down already",
-     [](Controlled& cluster, NodeId node, std::string_view body) { return cluster.kill(node, wipes(body)); }},
-    {"restart", "is up already", without_parameters<&Controlled::restart>},
-    {"pause", "is paused or down already", without_parameters<&Controlled::pause>},
-    {"resume", "was not paused by a request", without_parameters<&Controlled::resume>},
+     [](ControlledCluster& cluster, NodeId node, std::string_view body) {
+       return cluster.kill(node, wipes(body));
+     }},
+    {"restart", "is up already", without_parameters<&ControlledCluster::restart>},
+    {"pause", "is paused or down already", without_parameters<&ControlledCluster::pause>},
+    {"resume", "was not paused by a request", without_parameters<&ControlledCluster::resume>},
 };
 
 }  // namespace
 
-Api::Api(const scenario::Scenario& scenario, const scenario::Known& known, std::string token,
-         Controlled& cluster)
+Api::Api(const scenario::Scenario& scenario, const scenario::Registry& known, std::string token,
+         ControlledCluster& cluster)
     : scenario_(scenario),
       known_(known),
       token_(std::move(token)),
@@ -164,8 +166,8 @@ Api::Api(const scenario::Scenario& scenario, const scenario::Known& known, std::
 
 Response Api::answer(const Request& request) {
   if (auto refusal = refusal_of(request, token_)) return *std::move(refusal);
-  if (request.body.size() > kMostBody)
-    return error(413, "the body is too long", "body", fmt::format("at most {} bytes", kMostBody));
+  if (request.body.size() > kMaxBody)
+    return error(413, "the body is too long", "body", fmt::format("at most {} bytes", kMaxBody));
   try {
     return route(request);
   } catch (const InputError& wrong) {
@@ -257,7 +259,7 @@ Response Api::metrics() {
     messages.emplace_back(fmt::format("{{fate=\"{}\"}}", name), count.get<std::uint64_t>());
   add("messages", "counter", "Messages by outcome.", messages);
   Samples hits;
-  for (const metrics::Evidence& fault : cluster_.evidence())
+  for (const metrics::FaultHits& fault : cluster_.fault_hits())
     hits.emplace_back(
         fmt::format("{{fault={}}}", Json(fault.name).dump(-1, ' ', false, Json::error_handler_t::replace)),
         fault.hit);
@@ -270,15 +272,15 @@ Response Api::as_scenario() {
   std::optional<std::string> toml = history_.to_toml(cluster_.status().in_time);
   if (toml) return {.body = *std::move(toml), .type = "application/toml"};
   return error(507, "the faults changed too often for one scenario", "/scenario",
-               fmt::format("at most {} faults", scenario::kMostFaults));
+               fmt::format("at most {} faults", scenario::kMaxFaults));
 }
 
 Response Api::faults() {
   Json all = Json::array();
-  const std::vector<metrics::Evidence> evidence = cluster_.evidence();
+  const std::vector<metrics::FaultHits> hits = cluster_.fault_hits();
   for (const Node& rule : rules_) {
     Json shown = to_json(*rule.as<Table>());
-    for (const metrics::Evidence& seen : evidence)
+    for (const metrics::FaultHits& seen : hits)
       if (seen.name == name_of(rule))
         shown["evidence"] = {{"eligible", seen.eligible}, {"hit", seen.hit}, {"off", seen.off}};
     all.push_back(std::move(shown));
@@ -297,27 +299,27 @@ Response Api::add_fault(std::string_view body) {
 }
 
 Response Api::change_fault(std::string_view name, std::string_view body) {
-  const std::size_t place = find(name);
-  if (place == rules_.size()) return no_such_fault(name);
+  const std::size_t index = find(name);
+  if (index == rules_.size()) return no_such_fault(name);
   const Tick now = cluster_.status().now;
   std::vector<std::string> removed;
   Table changes = parse_object(body, &removed);
-  refuse_taken_name(changes, place);
+  refuse_taken_name(changes, index);
   Array rules = rules_;
-  auto& rule = std::get<Table>(rules[place].value);
+  auto& rule = std::get<Table>(rules[index].value);
   for (const std::string& key : removed) rule.erase(key);
   for (Member& change : changes.members) rule.put(std::move(change));
-  rules[place].where = whole_body();
+  rules[index].where = whole_body();
   put_in_force(std::move(rules), now);
-  return ok(to_json(*rules_[place].as<Table>()));
+  return ok(to_json(*rules_[index].as<Table>()));
 }
 
 Response Api::remove_fault(std::string_view name) {
-  const std::size_t place = find(name);
-  if (place == rules_.size()) return no_such_fault(name);
+  const std::size_t index = find(name);
+  if (index == rules_.size()) return no_such_fault(name);
   const Tick now = cluster_.status().now;
   Array rules = rules_;
-  rules.erase(rules.begin() + static_cast<std::ptrdiff_t>(place));
+  rules.erase(rules.begin() + static_cast<std::ptrdiff_t>(index));
   put_in_force(std::move(rules), now);
   return ok({{"removed", name}});
 }
@@ -375,17 +377,17 @@ void Api::put_in_force(Array rules, Tick now) {
 }
 
 std::size_t Api::find(std::string_view name) const {
-  std::size_t place = 0;
-  while (place < rules_.size() && name_of(rules_[place]) != name) ++place;
-  return place;
+  std::size_t index = 0;
+  while (index < rules_.size() && name_of(rules_[index]) != name) ++index;
+  return index;
 }
 
 /// Throws if another rule than `own` has the name. That rule is not in the body, so the error points to no
 /// place.
 void Api::refuse_taken_name(const Table& rule, std::size_t own) const {
   const Text* name = rule.find_text("name");
-  const std::size_t place = name != nullptr ? find(name->text) : own;
-  if (place == own || place == rules_.size()) return;
+  const std::size_t index = name != nullptr ? find(name->text) : own;
+  if (index == own || index == rules_.size()) return;
   refuse("/name", fmt::format("another fault is called {} already", quote(name->text)),
          "a name that no other fault has");
 }

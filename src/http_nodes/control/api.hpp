@@ -34,13 +34,13 @@
 namespace hearsay::control {
 
 /// The most bytes that the body of a request may have.
-inline constexpr std::size_t kMostBody = 1 << 20;
+inline constexpr std::size_t kMaxBody = 1 << 20;
 
 class Api {
  public:
   /// `scenario` is what the cluster runs. `known` is what new faults may name. `cluster` must outlive this.
-  Api(const scenario::Scenario& scenario, const scenario::Known& known, std::string token,
-      Controlled& cluster);
+  Api(const scenario::Scenario& scenario, const scenario::Registry& known, std::string token,
+      ControlledCluster& cluster);
 
   Response answer(const Request& request);
 
@@ -66,11 +66,11 @@ class Api {
   void refuse_taken_name(const scenario::Table& rule, std::size_t own) const;
 
   scenario::Scenario scenario_;
-  scenario::Known known_;
+  scenario::Registry known_;
   std::string token_;
-  Controlled& cluster_;
+  ControlledCluster& cluster_;
   scenario::Array rules_;  // as written
-  History history_;
+  ControlHistory history_;
 };
 
 }  // namespace hearsay::control

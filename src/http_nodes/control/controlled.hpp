@@ -23,13 +23,13 @@ struct Status {
   std::uint64_t published = 0;
   std::uint64_t in_time = 0;  ///< versions published on schedule, not by clients or POST /publish
   std::uint64_t committed = 0;
-  metrics::Messages messages;  ///< so far
+  metrics::MessageCounts messages;  ///< so far
 };
 
 /// Call this only on the cluster's thread. Each change affects all versions of the run.
-class Controlled {
+class ControlledCluster {
  public:
-  virtual ~Controlled() = default;
+  virtual ~ControlledCluster() = default;
 
   virtual Status status() = 0;
 
@@ -37,7 +37,7 @@ class Controlled {
   virtual const metrics::CommitLatencies& latencies() = 0;
 
   /// What each fault has hit so far, in the order of the rules.
-  virtual std::vector<metrics::Evidence> evidence() = 0;
+  virtual std::vector<metrics::FaultHits> fault_hits() = 0;
 
   /// Replaces all faults at once. A fault that did not change goes on. What a removed fault did to nodes is
   /// undone. A new fault skips what it would have done to nodes before `since`.

@@ -60,7 +60,7 @@ std::vector<Opening> openings(const scenario::Window& times, bool lasts, Tick fr
   const faults::Window window(times);
   const std::uint64_t next = window.first_from(from);
   for (std::uint64_t k = lasts ? window.opening(from).value_or(next) : next;
-       window.begin(k) < until && all.size() <= scenario::kMostFaults; ++k) {
+       window.begin(k) < until && all.size() <= scenario::kMaxFaults; ++k) {
     const Tick begin = window.begin(k);
     const Tick end = times.length == kNever ? kNever : begin + times.length;
     const bool repeats = times.every > 0 && until == kNever && begin >= from;
@@ -80,7 +80,8 @@ void rename(Table& rule, std::set<std::string>& names) {
 
 }  // namespace
 
-void History::replace_faults(const Array& rules, const std::vector<scenario::Fault>& faults, Tick now) {
+void ControlHistory::replace_faults(const Array& rules, const std::vector<scenario::Fault>& faults,
+                                    Tick now) {
   std::set<std::string> in_force;
   for (const Node& rule : rules) in_force.insert(scenario::to_toml(*rule.as<Table>()));
   for (Done& done : done_)
@@ -92,7 +93,7 @@ void History::replace_faults(const Array& rules, const std::vector<scenario::Fau
       done_.push_back({*rules[i].as<Table>(), std::move(written), faults.at(i).window, now});
 }
 
-void History::act_on_node(NodeId node, std::string_view verb, bool wipes, Tick now) {
+void ControlHistory::act_on_node(NodeId node, std::string_view verb, bool wipes, Tick now) {
   if (verb == "restart") return end(fmt::format("kill {}", node), now);
   if (verb == "resume") return end(fmt::format("pause {}", node), now);
   Table rule;
@@ -104,14 +105,14 @@ void History::act_on_node(NodeId node, std::string_view verb, bool wipes, Tick n
 }
 
 /// Ends the last action on the node.
-void History::end(const std::string& written, Tick now) {
+void ControlHistory::end(const std::string& written, Tick now) {
   const auto last = std::find_if(done_.rbegin(), done_.rend(), [&](const Done& done) {
     return done.until == kNever && done.written == written;
   });
   if (last != done_.rend()) last->until = now;
 }
 
-std::optional<std::string> History::to_toml(std::uint64_t versions) const {
+std::optional<std::string> ControlHistory::to_toml(std::uint64_t versions) const {
   Table tree = *scenario_;
   std::set<std::string> names;
   Array rules;
@@ -125,7 +126,7 @@ std::optional<std::string> History::to_toml(std::uint64_t versions) const {
       if (end != kNever) end_after(rule, end - begin);
       rules.push_back({{}, std::move(rule)});
     }
-  if (rules.size() > scenario::kMostFaults) return {};
+  if (rules.size() > scenario::kMaxFaults) return {};
   tree.erase("expect");  // `up` judges nothing, and the phase of an expectation may be gone
   if (rules.empty())
     tree.erase("fault");

@@ -16,10 +16,10 @@
 
 namespace hearsay::control {
 
-class History {
+class ControlHistory {
  public:
   /// `scenario` is what the cluster was started with.
-  explicit History(std::shared_ptr<const scenario::Table> scenario) : scenario_(std::move(scenario)) {}
+  explicit ControlHistory(std::shared_ptr<const scenario::Table> scenario) : scenario_(std::move(scenario)) {}
 
   /// From `now` on, the faults are exactly `rules`. `faults` has the same ones, as they were read.
   void replace_faults(const scenario::Array& rules, const std::vector<scenario::Fault>& faults, Tick now);

@@ -22,14 +22,14 @@ using scenario::Node;
 using scenario::Table;
 using scenario::Text;
 
-constexpr int kMostDepth = 16;
-constexpr int kMostKeys = 5'000;  // the largest allowed number of faults has fewer
+constexpr int kMaxDepth = 16;
+constexpr int kMaxKeys = 5'000;  // the largest allowed number of faults has fewer
 
 /// Refuses the whole body.
 [[noreturn]] void refuse_body(std::string what) { refuse("body", std::move(what), "one JSON object"); }
 
-std::string below(const std::string& place, std::string_view key) {
-  std::string pointer = place + "/";
+std::string below(const std::string& location, std::string_view key) {
+  std::string pointer = location + "/";
   for (const char letter : key) {
     if (letter == '~')
       pointer += "~0";
@@ -46,10 +46,10 @@ class Strict {
  public:
   bool operator()(int depth, Json::parse_event_t event, const Json& parsed) {
     using Event = Json::parse_event_t;
-    if (depth > kMostDepth) refuse_body(fmt::format("nested deeper than {}", kMostDepth));
+    if (depth > kMaxDepth) refuse_body(fmt::format("nested deeper than {}", kMaxDepth));
     if (event == Event::object_start) keys_.emplace_back();
     if (event == Event::object_end) keys_.pop_back();
-    if (event == Event::key && ++count_ > kMostKeys) refuse_body(fmt::format("has over {} keys", kMostKeys));
+    if (event == Event::key && ++count_ > kMaxKeys) refuse_body(fmt::format("has over {} keys", kMaxKeys));
     if (event == Event::key && !keys_.back().insert(parsed.get<std::string>()).second)
       refuse_body(fmt::format("key {} is written twice in one object", parsed.dump()));
     return true;
@@ -70,30 +70,31 @@ Json parse(std::string_view text) {
   }
 }
 
-Node to_node(const Json& value, const std::string& place);
+Node to_node(const Json& value, const std::string& location);
 
-Table to_table(const Json& object, const std::string& place) {
+Table to_table(const Json& object, const std::string& location) {
   Table table;
   for (const auto& [key, value] : object.items()) {
-    const std::string where = below(place, key);
+    const std::string where = below(location, key);
     table.put({key, Location{where}, to_node(value, where)});
   }
   return table;
 }
 
-Array to_array(const Json& array, const std::string& place) {
+Array to_array(const Json& array, const std::string& location) {
   Array nodes;
-  for (const Json& value : array) nodes.push_back(to_node(value, below(place, std::to_string(nodes.size()))));
+  for (const Json& value : array)
+    nodes.push_back(to_node(value, below(location, std::to_string(nodes.size()))));
   return nodes;
 }
 
-Node to_node(const Json& value, const std::string& place) {
-  const Location where{place};
+Node to_node(const Json& value, const std::string& location) {
+  const Location where{location};
   switch (value.type()) {
     case Json::value_t::object:
-      return {where, to_table(value, place)};
+      return {where, to_table(value, location)};
     case Json::value_t::array:
-      return {where, to_array(value, place)};
+      return {where, to_array(value, location)};
     case Json::value_t::string:
       return {where, Text{value.get<std::string>(), where}};
     case Json::value_t::boolean:
@@ -107,7 +108,7 @@ Node to_node(const Json& value, const std::string& place) {
     case Json::value_t::number_float:
       return {where, value.get<double>()};
     default:
-      refuse(place, "null is not allowed", "a value; or leave the key out");
+      refuse(location, "null is not allowed", "a value; or leave the key out");
   }
 }
 

@@ -25,12 +25,12 @@ Response error(int status, std::string_view what, std::string_view where, std::s
 }
 
 void refuse(std::string where, std::string what, std::string allowed) {
-  throw InputError(std::vector<Problem>{{{std::move(where)}, std::move(what), std::move(allowed)}});
+  throw InputError(std::vector<InputProblem>{{{std::move(where)}, std::move(what), std::move(allowed)}});
 }
 
-Response bad_input(const std::vector<Problem>& problems) {
+Response bad_input(const std::vector<InputProblem>& problems) {
   Json all = Json::array();
-  for (const Problem& problem : problems)
+  for (const InputProblem& problem : problems)
     all.push_back(one(problem.what, to_string(problem.where), problem.allowed));
   return {.status = 400, .body = line({{"errors", std::move(all)}})};
 }

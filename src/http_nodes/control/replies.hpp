@@ -21,6 +21,6 @@ Response error(int status, std::string_view what, std::string_view where, std::s
 [[noreturn]] void refuse(std::string where, std::string what, std::string allowed);
 
 /// Like `error`, for bad input: lists all of its problems.
-Response bad_input(const std::vector<Problem>& problems);
+Response bad_input(const std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::control

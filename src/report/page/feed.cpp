@@ -15,7 +15,7 @@ namespace {
 Json quantiles_in_us(const metrics::CommitLatencies* latencies) {
   Json all;
   if (latencies == nullptr || latencies->committed() + latencies->lost() == 0) return all;
-  for (const auto& [name, share] : metrics::kLatencyFigures) {
+  for (const auto& [name, share] : metrics::kLatencyQuantiles) {
     const std::optional<Duration> time = latencies->at(share);
     all[std::string(name)] = time ? Json(*time) : Json();
   }
@@ -52,7 +52,7 @@ bool Feed::has_news(const VersionRecord& record, bool settled, Tick now) {
   }
   commits_.erase(record.version);
   finished_.emplace_back(record, recorder_.take(record.version));
-  if (finished_.size() > kMostVersions) finished_.pop_front();
+  if (finished_.size() > kMaxVersions) finished_.pop_front();
   return true;
 }
 
@@ -65,7 +65,7 @@ bool Feed::writes_have_news(const VersionRecord& record, Tick now) {
   const auto known = std::ranges::find_if(written_, same);
   if (known == written_.end()) {
     written_.push_back({record, learned, now});
-    if (written_.size() > kMostVersions) forget_written();
+    if (written_.size() > kMaxVersions) forget_written();
     return recorder_.spreads().contains(record.version);
   }
   const bool learned_more = known->learned != learned && now - known->told >= kSecond;
@@ -95,14 +95,15 @@ void Feed::forget_written() {
 
 std::string Feed::version(const VersionRecord& record) const {
   const auto written = recorder_.spreads().find(record.version);
-  const Spread& spread = written == recorder_.spreads().end() ? finished_.back().second : written->second;
+  const SpreadCurve& spread =
+      written == recorder_.spreads().end() ? finished_.back().second : written->second;
   return text_of(version_object(record, spread, {kTick}));
 }
 
 /// Stays with one version, so that the page can watch it spread, and then takes the newest.
-const Spread* Feed::watch(Tick now) {
+const SpreadCurve* Feed::watch(Tick now) {
   constexpr Duration kLongestWatch = 6 * kSecond;
-  const std::map<Version, Spread>& open = recorder_.spreads();
+  const std::map<Version, SpreadCurve>& open = recorder_.spreads();
   if (open.empty() || !written_.empty()) return nullptr;  // versions with entries are sent at once
   auto watched = open.find(watched_);
   if (watched == open.end() || now - watched->second.published > kLongestWatch)
@@ -113,7 +114,7 @@ const Spread* Feed::watch(Tick now) {
 
 std::string Feed::status(const Now& now) {
   Json open;
-  if (const Spread* spread = watch(now.at)) {
+  if (const SpreadCurve* spread = watch(now.at)) {
     VersionRecord record = {.version = spread->version, .published = spread->published};
     if (const auto commit = commits_.find(record.version); commit != commits_.end())
       record.committed = commit->second;
@@ -132,7 +133,7 @@ std::string Feed::status(const Now& now) {
        {"wiped", std::move(wiped)},
        {"open", std::move(open)},
        {"messages", account(now.messages)},
-       {"faults", fault_objects(faults_, now.evidence, scenario_.seed, scenario_.cluster.nodes, now.at)}});
+       {"faults", fault_objects(faults_, now.hits, scenario_.seed, scenario_.cluster.nodes, now.at)}});
 }
 
 std::string Feed::recording(const Now& now) const {
@@ -144,7 +145,7 @@ std::string Feed::recording(const Now& now) const {
   for (const auto& [node, wipe] : recorder_.wipes())
     if (wipe.at != kNever) recording["node_events"].push_back({wipe.at, node, "wiped"});
   recording["messages"] = account(now.messages);
-  recording["faults"] = fault_objects(faults_, now.evidence, scenario_.seed, scenario_.cluster.nodes, now.at);
+  recording["faults"] = fault_objects(faults_, now.hits, scenario_.seed, scenario_.cluster.nodes, now.at);
   recording["commit_latency_us"] = quantiles_in_us(now.latencies);
   recording["controls"] = controls_;
   recording["versions"] = Json::array();

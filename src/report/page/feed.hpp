@@ -28,8 +28,8 @@ class Feed {
     std::uint64_t committed = 0;
     std::vector<NodeId> down = {};
     std::vector<NodeId> paused = {};
-    metrics::Messages messages = {};
-    std::vector<metrics::Evidence> evidence = {};  ///< also of faults that are gone
+    metrics::MessageCounts messages = {};
+    std::vector<metrics::FaultHits> hits = {};  ///< also of faults that are gone
     const metrics::CommitLatencies* latencies = nullptr;
   };
 
@@ -59,16 +59,16 @@ class Feed {
 
   bool writes_have_news(const metrics::VersionRecord& record, Tick now);
   void forget_written();
-  const Spread* watch(Tick now);
+  const SpreadCurve* watch(Tick now);
 
-  static constexpr std::size_t kMostVersions = 100;  // and as many again that carry entries
-  static constexpr Tick kTick = 100;                 // microseconds
+  static constexpr std::size_t kMaxVersions = 100;  // and as many again that carry entries
+  static constexpr Tick kTick = 100;                // microseconds
 
   const scenario::Scenario& scenario_;
   Recorder& recorder_;
   bool controls_;
   std::vector<ShownFault> faults_;  // in the order of their evidence
-  std::deque<std::pair<metrics::VersionRecord, Spread>> finished_;
+  std::deque<std::pair<metrics::VersionRecord, SpreadCurve>> finished_;
   std::vector<Written> written_;
   std::map<Version, Tick> commits_;  // of the versions that have not settled; kNever: none yet
   Version watched_ = 0;              // the open version that statuses show

@@ -9,7 +9,7 @@
 #include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "faults/window.hpp"
-#include "report/figures.hpp"
+#include "report/metric_cells.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -25,7 +25,7 @@ Json value_of(const scenario::Value& value) {
   return nullptr;
 }
 
-Json gossip_object(const scenario::Gossip& gossip) {
+Json gossip_object(const scenario::GossipConfig& gossip) {
   Json parameters = Json::object();
   for (const auto& [name, value] : gossip.parameters)
     if (Json shown = value_of(value); !shown.is_null()) parameters[name] = std::move(shown);
@@ -46,11 +46,11 @@ Json parameters_of(const scenario::Fault& fault) {
 
 /// The last windows of a fault that opened until `end`. A window that is still open has null as its end.
 Json windows_of(const scenario::Fault& fault, Tick end, Tick removed) {
-  constexpr std::uint64_t kMost = 1'000;
+  constexpr std::uint64_t kMax = 1'000;
   const faults::Window window(fault.window);
   const std::uint64_t opened = window.first_from(std::min(end, removed) + 1);
   Json windows = Json::array();
-  for (std::uint64_t opening = opened - std::min(opened, kMost); opening < opened; ++opening) {
+  for (std::uint64_t opening = opened - std::min(opened, kMax); opening < opened; ++opening) {
     const Tick begin = window.begin(opening);
     const Tick closes =
         fault.window.length == kNever ? removed : std::min(begin + fault.window.length, removed);
@@ -76,7 +76,7 @@ Json write_object(const Write* write) {
 /// Two letters for each node pack better than numbers. The first two stand for the initiator.
 void add_node(std::string& letters, NodeId node) {
   constexpr std::int64_t kLetters = 40;
-  static_assert('0' + Recorder::kMostNodes / kLetters <= '~');
+  static_assert('0' + Recorder::kMaxNodes / kLetters <= '~');
   const std::int64_t number = sender(node) + 1;
   letters += static_cast<char>('0' + number / kLetters);
   letters += static_cast<char>('0' + number % kLetters);
@@ -85,13 +85,13 @@ void add_node(std::string& letters, NodeId node) {
 /// Dropped messages in four columns: when each was dropped, its sender, its receiver, and the fault that
 /// dropped it. For messages that are not shown, `unshown` has their number for each fault and receiver.
 template <typename Ticks>
-void add_losses(Json& version, const Spread& spread, std::uint64_t every, Ticks ticks) {
-  std::vector<Spread::Loss> losses = spread.losses;
+void add_losses(Json& version, const SpreadCurve& spread, std::uint64_t every, Ticks ticks) {
+  std::vector<SpreadCurve::Loss> losses = spread.losses;
   std::ranges::sort(losses, {},
                     [](const auto& loss) { return std::tuple(loss.at, sender(loss.from), loss.to); });
-  std::map<Fate, std::uint64_t> left;
-  for (const Spread::Loss& loss : losses) ++left[loss.fate];
-  std::map<Fate, std::vector<std::uint64_t>> unshown;
+  std::map<FaultId, std::uint64_t> left;
+  for (const SpreadCurve::Loss& loss : losses) ++left[loss.dropped_by];
+  std::map<FaultId, std::vector<std::uint64_t>> unshown;
   Json times = Json::array();
   Json faults = Json::array();
   std::string senders;
@@ -114,26 +114,26 @@ void add_losses(Json& version, const Spread& spread, std::uint64_t every, Ticks 
 
 }  // namespace
 
-Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metrics::Evidence>& evidence,
+Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metrics::FaultHits>& hits,
                    std::uint64_t seed, NodeId nodes, Tick now) {
   Json all = Json::array();
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const auto& [fault, removed] = faults[i];
     all.push_back({{"name", fault.name},
                    {"kind", fault.kind},
-                   {"on_nodes", evidence[i].on_nodes},
-                   {"eligible", evidence[i].eligible},
-                   {"hit", evidence[i].hit},
+                   {"on_nodes", hits[i].on_nodes},
+                   {"eligible", hits[i].eligible},
+                   {"hit", hits[i].hit},
                    {"parameters", parameters_of(fault)},
                    {"windows", windows_of(fault, now, removed)},
                    {"in_force", removed == kNever && may_be_open(fault, now)}});
-    if (nodes > Recorder::kMostNodes) continue;
+    if (nodes > Recorder::kMaxNodes) continue;
     if (const auto sides = faults::sides_of(fault, seed, nodes); !sides.empty()) all.back()["sides"] = sides;
   }
   return all;
 }
 
-Json account(const metrics::Messages& messages) {
+Json account(const metrics::MessageCounts& messages) {
   return {{"sent", messages.sent},
           {"delivered", messages.delivered},
           {"dropped", messages.dropped},
@@ -141,7 +141,7 @@ Json account(const metrics::Messages& messages) {
           {"in_flight", messages.in_flight}};
 }
 
-Json version_object(const metrics::VersionRecord& record, const Spread& spread, const Scale& scale) {
+Json version_object(const metrics::VersionRecord& record, const SpreadCurve& spread, const Scale& scale) {
   const auto ticks = [&](Tick at) { return (at - record.published) / scale.tick; };
   Json learned = Json::array();
   Json flight = Json::array();
@@ -173,7 +173,7 @@ Json version_object(const metrics::VersionRecord& record, const Spread& spread, 
 
 Json about(const scenario::Scenario& scenario, const std::string& world, Tick now, Tick tick) {
   const NodeId nodes = scenario.cluster.nodes;
-  const bool shares = nodes > Recorder::kMostNodes;
+  const bool shares = nodes > Recorder::kMaxNodes;
   return {{"name", scenario.name},
           {"world", world},
           {"seed", scenario.seed},

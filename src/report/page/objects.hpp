@@ -25,10 +25,10 @@ struct Scale {
 /// What all recordings begin with.
 Json about(const scenario::Scenario& scenario, const std::string& world, Tick now, Tick tick);
 
-Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metrics::Evidence>& evidence,
+Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metrics::FaultHits>& hits,
                    std::uint64_t seed, NodeId nodes, Tick now);
-Json account(const metrics::Messages& messages);
-Json version_object(const metrics::VersionRecord& record, const Spread& spread, const Scale& scale);
+Json account(const metrics::MessageCounts& messages);
+Json version_object(const metrics::VersionRecord& record, const SpreadCurve& spread, const Scale& scale);
 
 std::string text_of(const Json& json);
 

@@ -8,31 +8,31 @@ using metrics::Event;
 
 namespace {
 
-constexpr std::size_t kMostAgain = 10'000;
+constexpr std::size_t kMaxAgain = 10'000;
 
 }  // namespace
 
 metrics::EventSink* Recorder::events() {
   its_sink_ = observer_.events();
-  return nodes_ <= kMostNodes ? this : its_sink_;
+  return nodes_ <= kMaxNodes ? this : its_sink_;
 }
 
 /// If there are many nodes, a share has learned a version when its last node has.
 void Recorder::learned(Version version, Tick at, NodeId holders, bool commits) {
   observer_.learned(version, at, holders, commits);
-  if (nodes_ <= kMostNodes) return;
+  if (nodes_ <= kMaxNodes) return;
   if (holders == 1) spreads_[version].learnings.resize(kShares);
   const auto found = spreads_.find(version);
   if (found == spreads_.end()) return;  // nodes that were wiped learn a version that was taken already
-  Spread& spread = found->second;
+  SpreadCurve& spread = found->second;
   const std::uint64_t shares = std::uint64_t{holders} * kShares / nodes_;
   if (shares > 0 && spread.learnings[shares - 1].at == kNever) spread.learnings[shares - 1].at = at;
 }
 
-Spread Recorder::take(Version version) {
+SpreadCurve Recorder::take(Version version) {
   node_events_.clear();
   auto taken = spreads_.extract(version);
-  return taken ? std::move(taken.mapped()) : Spread();
+  return taken ? std::move(taken.mapped()) : SpreadCurve();
 }
 
 void Recorder::happened(const Event& event) {
@@ -57,7 +57,7 @@ void Recorder::note(const Event& event, Version version) {
   }
   const auto found = spreads_.find(version);
   if (found == spreads_.end()) return;
-  Spread& spread = found->second;
+  SpreadCurve& spread = found->second;
   const auto lacks = [&] { return spread.learnings[event.to].at == kNever; };
   switch (event.kind) {
     case Event::Kind::learn:
@@ -66,30 +66,30 @@ void Recorder::note(const Event& event, Version version) {
         spread.learnings[event.to] = {event.at, event.left, event.from};
         return;
       }
-      if (spread.again.size() == kMostAgain) spread.again.erase(spread.again.begin());
+      if (spread.again.size() == kMaxAgain) spread.again.erase(spread.again.begin());
       spread.again.emplace_back(event.to, event.at);
       return;
     case Event::Kind::send:
       ++spread.sent;
-      if (event.fate != kGoesOn && lacks())
-        spread.losses.push_back({event.at, event.from, event.to, event.fate});
+      if (event.fault != kNoFault && lacks())
+        spread.losses.push_back({event.at, event.from, event.to, event.fault});
       return;
     case Event::Kind::fail:
-      if (lacks()) spread.losses.push_back({event.at, event.from, event.to, kGoesOn});
+      if (lacks()) spread.losses.push_back({event.at, event.from, event.to, kNoFault});
       return;
     default:
       return;
   }
 }
 
-/// A new life means that the node was wiped.
+/// A new incarnation means that the node was wiped.
 void Recorder::note_node(const Event& event) {
-  using What = NodeEvent::What;
+  using Type = NodeEvent::Type;
   Wipe& wipe = wipes_[event.to];
-  const bool wiped = wipe.life != event.life;
-  if (wiped) wipe = {event.life, event.at};
-  node_events_.push_back({event.kind == Event::Kind::up ? What::up : What::down, event.at, event.to});
-  if (wiped) node_events_.push_back({What::wiped, event.at, event.to});
+  const bool wiped = wipe.incarnation != event.incarnation;
+  if (wiped) wipe = {event.incarnation, event.at};
+  node_events_.push_back({event.kind == Event::Kind::up ? Type::up : Type::down, event.at, event.to});
+  if (wiped) node_events_.push_back({Type::wiped, event.at, event.to});
 }
 
 }  // namespace hearsay::page

@@ -16,7 +16,7 @@
 namespace hearsay::page {
 
 /// How one version spread. Times count from the start of the run.
-struct Spread {
+struct SpreadCurve {
   struct Learning {
     Tick at = kNever;  ///< kNever: the node never learned the version
     Tick left = 0;     ///< when the message that told it was sent
@@ -27,7 +27,8 @@ struct Spread {
     Tick at;
     NodeId from;
     NodeId to;
-    Fate fate;  ///< the fault that dropped it; kGoesOn: its receiver was down, or its connection broke
+    FaultId
+        dropped_by;  ///< the fault that dropped it; kNoFault: its receiver was down, or its connection broke
   };
 
   Version version = 0;
@@ -41,7 +42,7 @@ struct Spread {
 };
 
 struct NodeEvent {
-  enum class What { down, up, wiped } what;
+  enum class Type { down, up, wiped } what;
   Tick at;
   NodeId node;
 };
@@ -54,31 +55,31 @@ struct Belief {
   bool is_alive;
 };
 
-/// When a node last lost its memory and began a new life.
+/// When a node last lost its memory and began a new incarnation.
 struct Wipe {
-  Life life = 0;
+  Incarnation incarnation = 0;
   Tick at = kNever;  ///< kNever: never
 };
 
 /// An observer that passes everything on to another observer. It asks for all events of a run, unless the run
-/// has more than kMostNodes nodes. Then each entry of `learnings` stands for a share of the nodes, and has no
+/// has more than kMaxNodes nodes. Then each entry of `learnings` stands for a share of the nodes, and has no
 /// sender.
 class Recorder final : public engine::Observer, private metrics::EventSink {
  public:
-  static constexpr NodeId kMostNodes = 3'000;
+  static constexpr NodeId kMaxNodes = 3'000;
   static constexpr NodeId kShares = 1'000;
 
   /// `observer` must outlive it.
   Recorder(engine::Observer& observer, NodeId nodes) : observer_(observer), nodes_(nodes) {}
 
-  const std::map<Version, Spread>& spreads() const { return spreads_; }
+  const std::map<Version, SpreadCurve>& spreads() const { return spreads_; }
   const std::vector<NodeEvent>& node_events() const { return node_events_; }
   const std::vector<Belief>& beliefs() const { return beliefs_; }
   const std::map<NodeId, Wipe>& wipes() const { return wipes_; }
 
   /// Returns how a version spread, and forgets it. Also forgets all node events. So memory stays bounded in a
   /// cluster that runs for ever.
-  Spread take(Version version);
+  SpreadCurve take(Version version);
 
   void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
   void published(Version version) override { observer_.published(version); }
@@ -99,7 +100,7 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   engine::Observer& observer_;
   metrics::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
   NodeId nodes_;
-  std::map<Version, Spread> spreads_;
+  std::map<Version, SpreadCurve> spreads_;
   std::vector<NodeEvent> node_events_;
   std::vector<Belief> beliefs_;
   std::map<NodeId, Wipe> wipes_;

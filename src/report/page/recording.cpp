@@ -20,28 +20,29 @@ using metrics::VersionRecord;
 /// With more nodes than this, the recording has less detail, so that it stays small.
 constexpr NodeId kFew = 300;
 
-std::string_view to_string(NodeEvent::What what) {
-  if (what == NodeEvent::What::wiped) return "wiped";
-  return what == NodeEvent::What::up ? "up" : "down";
+std::string_view to_string(NodeEvent::Type what) {
+  if (what == NodeEvent::Type::wiped) return "wiped";
+  return what == NodeEvent::Type::up ? "up" : "down";
 }
 
 Json node_event_row(const NodeEvent& event) { return {event.at, event.node, to_string(event.what)}; }
 
 /// Returns when the programs of nodes ended and started. A node is up while its program runs, also before it
 /// is ready.
-std::vector<NodeEvent> node_events_in(const metrics::Journal& journal, NodeId nodes) {
+std::vector<NodeEvent> node_events_in(const metrics::RunLog& run_log, NodeId nodes) {
   std::vector<NodeEvent> events;
   std::vector<bool> runs_at_first(nodes);
-  for (const metrics::Journal::Life& life : journal.lives) {
-    if (life.ends < 0) continue;
-    if (life.starts <= 0 && !runs_at_first[life.node])
-      runs_at_first[life.node] = true;
+  for (const metrics::RunLog::ProcessRun& incarnation : run_log.processes) {
+    if (incarnation.ends < 0) continue;
+    if (incarnation.starts <= 0 && !runs_at_first[incarnation.node])
+      runs_at_first[incarnation.node] = true;
     else
-      events.push_back({NodeEvent::What::up, life.starts, life.node});
-    if (life.ends != kNever) events.push_back({NodeEvent::What::down, life.ends, life.node});
+      events.push_back({NodeEvent::Type::up, incarnation.starts, incarnation.node});
+    if (incarnation.ends != kNever)
+      events.push_back({NodeEvent::Type::down, incarnation.ends, incarnation.node});
   }
   for (NodeId node = 0; node < nodes; ++node)
-    if (!runs_at_first[node]) events.insert(events.begin(), {NodeEvent::What::down, 0, node});
+    if (!runs_at_first[node]) events.insert(events.begin(), {NodeEvent::Type::down, 0, node});
   std::ranges::stable_sort(events, {}, &NodeEvent::at);
   return events;
 }
@@ -57,8 +58,8 @@ Scale scale_of(const Outcome& run, const Recorder& recorder) {
   const Tick tick = std::max<Tick>(longest / (few ? 4'000 : 1'000), 1);
   std::uint64_t losses = 0;
   for (const auto& [version, spread] : recorder.spreads()) losses += spread.losses.size();
-  const std::uint64_t most = run.versions.size() * run.nodes / 2;
-  return {tick, few ? 1 : 1 + losses / (most + 1)};
+  const std::uint64_t max = run.versions.size() * run.nodes / 2;
+  return {tick, few ? 1 : 1 + losses / (max + 1)};
 }
 
 Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& scale) {
@@ -66,7 +67,7 @@ Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& 
   for (const VersionRecord& record : run.versions) {
     const auto spread = recorder.spreads().find(record.version);
     all.push_back(
-        version_object(record, spread == recorder.spreads().end() ? Spread() : spread->second, scale));
+        version_object(record, spread == recorder.spreads().end() ? SpreadCurve() : spread->second, scale));
   }
   return all;
 }
@@ -75,14 +76,14 @@ Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& 
 Json latency_object(const metrics::Summary& summary) {
   Json all;
   if (summary.latencies.empty()) return all;
-  for (const auto& [name, share] : metrics::kLatencyFigures) {
+  for (const auto& [name, share] : metrics::kLatencyQuantiles) {
     const std::optional<Duration> time = metrics::latency(summary, share);
     all[std::string(name)] = time ? Json(*time) : Json();
   }
   return all;
 }
 
-Json judged_object(const verdict::Judged& judged) {
+Json judged_object(const verdict::ExpectationResult& judged) {
   return {{"that", judged.that}, {"verdict", verdict::to_string(judged.verdict)}, {"why", judged.why}};
 }
 
@@ -91,11 +92,11 @@ Json remedy_object(const Remedy& remedy) {
       {"with", remedy.with}, {"saves", remedy.saves}, {"loses", remedy.loses}, {"messages", remedy.messages}};
 }
 
-/// Rounds and cues move the faults of programs, so the journal has their windows.
+/// Rounds and cues move the faults of programs, so the run log has their windows.
 void add_steps(Json& recording, const report::Result& judged, const Outcome& run) {
-  const metrics::Journal& journal = *run.programs.value().journal;
+  const metrics::RunLog& run_log = *run.programs.value().run_log;
   for (Json& fault : recording["faults"]) fault["windows"] = Json::array();
-  for (const metrics::Journal::Step& step : journal.steps) {
+  for (const metrics::RunLog::Step& step : run_log.steps) {
     const Json played = fault_objects({{faults::rule_of(step, judged.scenario)}},
                                       {run.faults.at(step.fault - 1U)}, run.seed, run.nodes, run.duration)
                             .front();
@@ -104,10 +105,10 @@ void add_steps(Json& recording, const report::Result& judged, const Outcome& run
     for (const Json& window : played["windows"]) fault["windows"].push_back(window);
   }
   Json steps = Json::array();
-  for (const auto& [at, name, text] : faults::instructions_for(journal, judged.scenario, run.duration))
+  for (const auto& [at, name, text] : faults::instructions_for(run_log, judged.scenario, run.duration))
     steps.push_back({at, text});
   Json commands = Json::array();
-  for (const metrics::Journal::Start& start : journal.starts) commands.push_back({start.node, start.command});
+  for (const metrics::RunLog::Start& start : run_log.starts) commands.push_back({start.node, start.command});
   recording["recipe"] = {
       {"program", judged.program}, {"commands", commands}, {"steps", steps}, {"repeat", judged.command}};
 }
@@ -146,14 +147,14 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
       });
   recording["messages"] = account(run.messages);
   recording["faults"] = fault_objects(faults, run.faults, run.seed, run.nodes, run.duration);
-  const metrics::Journal* const journal = run.programs ? run.programs->journal.get() : nullptr;
+  const metrics::RunLog* const run_log = run.programs ? run.programs->run_log.get() : nullptr;
   recording["node_events"] = report::array_of(
-      journal != nullptr ? node_events_in(*journal, run.nodes) : recorder.node_events(), node_event_row);
+      run_log != nullptr ? node_events_in(*run_log, run.nodes) : recorder.node_events(), node_event_row);
   recording["remedies"] = report::array_of(remedies, remedy_object);
   recording["controls"] = false;
   recording["virtual"] = run.programs && !run.lag;
   recording["traffic"] = nullptr;
-  if (journal != nullptr) add_steps(recording, judged, run);
+  if (run_log != nullptr) add_steps(recording, judged, run);
   recording["versions"] = version_objects(run, recorder, scale);
   // This is large, so it comes last: an object copies its values when it grows.
   recording["traffic"] = traffic_of(scenario, run, recorder);

@@ -19,13 +19,13 @@
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
 #include "history/json_log.hpp"
-#include "metrics/journal.hpp"
+#include "metrics/run_log.hpp"
 
 namespace hearsay::page {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using metrics::Journal;
+using metrics::RunLog;
 
 /// Gives each word a number, in the order in which they come.
 class Numbering {
@@ -43,19 +43,19 @@ class Numbering {
   std::vector<std::string> words_;
 };
 
-/// The greatest length at which to cut these texts, so that they fit into kMostBodyBytes.
+/// The greatest length at which to cut these texts, so that they fit into kMaxBodyBytes.
 template <typename Item>
 std::size_t length_that_fits(const std::vector<Item>& items, std::string Item::*text) {
   std::vector<std::size_t> sizes;
   sizes.reserve(items.size());
   for (const Item& item : items) sizes.push_back((item.*text).size());
   std::ranges::sort(sizes);
-  std::size_t room = kMostBodyBytes;
+  std::size_t space = kMaxBodyBytes;
   for (std::size_t i = 0; i < sizes.size(); ++i) {
-    if (const std::size_t share = room / (sizes.size() - i); sizes[i] > share) return share;
-    room -= sizes[i];
+    if (const std::size_t share = space / (sizes.size() - i); sizes[i] > share) return share;
+    space -= sizes[i];
   }
-  return kMostBodyBytes;
+  return kMaxBodyBytes;
 }
 
 /// One character from U+0000 to U+00FF for each byte, since JSON cannot hold other bytes than UTF-8.
@@ -69,32 +69,32 @@ std::string as_characters(std::string_view bytes) {
   return text;
 }
 
-void add_messages(Json& traffic, const Journal& journal, NodeId nodes) {
-  const std::vector<Journal::Message>& messages = journal.messages;
-  for (const Journal::Message* event : journal.connection_events())
+void add_messages(Json& traffic, const RunLog& run_log, NodeId nodes) {
+  const std::vector<RunLog::Message>& messages = run_log.messages;
+  for (const RunLog::Message* event : run_log.connection_events())
     traffic["connections"].push_back(
         {event - messages.data() + 1, event->connection.verb(), event->connection.words(event->to)});
   Numbering names;
   Numbering types;
   for (NodeId node = 0; node < nodes; ++node) names("n" + std::to_string(node));
-  const std::size_t most = length_that_fits(messages, &Journal::Message::body);
+  const std::size_t max = length_that_fits(messages, &RunLog::Message::body);
   Json rows = Json::array();
   Tick before = 0;
-  for (const Journal::Message& message : messages) {
+  for (const RunLog::Message& message : messages) {
     const std::size_t from = names(message.from);
     rows.push_back({message.sent - std::exchange(before, message.sent),
                     message.ended == kNever ? -1 : message.ended - message.sent, from, names(message.to),
                     types(message.type), static_cast<int>(message.end), message.fault - 1,
                     message.is_copy ? 1 : 0, message.body.size(),
-                    as_characters(std::string_view(message.body).substr(0, most)), message.versions});
+                    as_characters(std::string_view(message.body).substr(0, max)), message.versions});
   }
   traffic["names"] = names.words();
   traffic["types"] = types.words();
   traffic["messages"] = std::move(rows);
 }
 
-Json line_rows(const std::vector<Journal::Line>& lines) {
-  const std::size_t most = length_that_fits(lines, &Journal::Line::text);
+Json line_rows(const std::vector<RunLog::Line>& lines) {
+  const std::size_t max = length_that_fits(lines, &RunLog::Line::text);
   Json rows = Json::array();
   for (const auto& [at, node, logged] : lines) {
     const std::string text = history::readable_line(logged);
@@ -102,45 +102,45 @@ Json line_rows(const std::vector<Journal::Line>& lines) {
     row.reserve(3);
     row.emplace_back(at);
     row.emplace_back(node);
-    row.emplace_back(text.size() > most ? text.substr(0, most) + "…" : text);
+    row.emplace_back(text.size() > max ? text.substr(0, max) + "…" : text);
   }
   return rows;
 }
 
-/// The gravest come first, and at most twenty of each figure.
-Json finding_objects(const metrics::Programs& found, Tick end) {
-  constexpr std::size_t kMost = 20;
-  constexpr std::array kStories = {"version", "moment", "members", "usage"};
-  std::vector<const checks::Figure*> figures = checks::figures();
-  std::ranges::stable_sort(figures, {}, [](const checks::Figure* figure) { return -figure->gravity; });
-  figures.push_back(nullptr);
+/// The gravest come first, and at most twenty of each metric.
+Json finding_objects(const metrics::ProgramResult& found, Tick end) {
+  constexpr std::size_t kMax = 20;
+  constexpr std::array kTimelines = {"version", "moment", "members", "usage"};
+  std::vector<const checks::MetricSpec*> metrics = checks::metric_specs();
+  std::ranges::stable_sort(metrics, {}, [](const checks::MetricSpec* metric) { return -metric->gravity; });
+  metrics.push_back(nullptr);
   Json all = Json::array();
-  for (const checks::Figure* figure : figures) {
-    std::vector<metrics::Finding> findings = found.findings_of(figure == nullptr ? "" : figure->name);
-    findings.resize(std::min(findings.size(), kMost));
+  for (const checks::MetricSpec* metric : metrics) {
+    std::vector<metrics::Finding> findings = found.findings_of(metric == nullptr ? "" : metric->name);
+    findings.resize(std::min(findings.size(), kMax));
     for (const metrics::Finding& finding : findings)
-      all.push_back(
-          {{"figure", finding.figure},
-           {"is_mistake", figure != nullptr && figure->counts_findings()},
-           {"story", figure == nullptr ? "moment" : kStories.at(static_cast<std::size_t>(figure->story))},
-           {"title", checks::title_of(finding)},
-           {"text", finding.text},
-           {"should", finding.flaw.should},
-           {"version", finding.version},
-           {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
-           {"at_us", finding.at == kNever ? Json() : Json(finding.at)},
-           {"shows_us", checks::shows_at(finding, end)},
-           {"quoted",
-            finding.quoted ? Json::array({finding.quoted->from, finding.quoted->arrived}) : Json()}});
+      all.push_back({{"figure", finding.metric},
+                     {"is_mistake", metric != nullptr && metric->counts_findings()},
+                     {"story", metric == nullptr ? "moment"
+                                                 : kTimelines.at(static_cast<std::size_t>(metric->timeline))},
+                     {"title", checks::title_of(finding)},
+                     {"text", finding.text},
+                     {"should", finding.kind.should},
+                     {"version", finding.version},
+                     {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
+                     {"at_us", finding.at == kNever ? Json() : Json(finding.at)},
+                     {"shows_us", checks::shows_at(finding, end)},
+                     {"quoted", finding.quoted ? Json::array({finding.quoted->from, finding.quoted->arrived})
+                                               : Json()}});
   }
   return all;
 }
 
 /// Which nodes each fault paused, slowed or skewed in its first thousand windows.
 Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) {
-  constexpr std::uint64_t kMost = 1'000;
+  constexpr std::uint64_t kMax = 1'000;
   Json rows = Json::array();
-  for (const Journal::Step& step : run.programs.value().journal->steps) {
+  for (const RunLog::Step& step : run.programs.value().run_log->steps) {
     const std::size_t index = step.fault - 1U;
     const scenario::Fault fault = faults::rule_of(step, scenario);
     using scenario::Effect;
@@ -148,10 +148,10 @@ Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) 
                        fault.effect == Effect::stalls || fault.effect == Effect::skews;
     if (!holds || run.faults.at(index).off) continue;
     const faults::Window window(fault.window);
-    faults::Selection chosen(fault.get<scenario::Selector>("nodes"),
-                             faults::context_of(fault, run.seed, run.nodes), "nodes");
-    faults::Limit limit(fault.limit);
-    for (std::uint64_t opening = 0; opening < std::min(window.first_from(run.duration + 1), kMost); ++opening)
+    faults::NodeSelection chosen(fault.get<scenario::Selector>("nodes"),
+                                 faults::context_of(fault, run.seed, run.nodes), "nodes");
+    faults::NodeLimit limit(fault.limit);
+    for (std::uint64_t opening = 0; opening < std::min(window.first_from(run.duration + 1), kMax); ++opening)
       for (const NodeId node : chosen.nodes(opening)) {
         if (limit.spent()) break;
         limit.count();
@@ -165,11 +165,11 @@ Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) 
 }  // namespace
 
 Json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run, const Recorder& recorder) {
-  if (!run.programs || !run.programs->journal) return nullptr;
-  const Journal& journal = *run.programs->journal;
+  if (!run.programs || !run.programs->run_log) return nullptr;
+  const RunLog& run_log = *run.programs->run_log;
   const bool has_members = scenario::has_members(scenario);
-  Json traffic = {{"servers", journal.has_packets},
-                  {"whole", journal.is_whole},
+  Json traffic = {{"servers", run_log.has_packets},
+                  {"whole", run_log.is_whole},
                   {"findings", finding_objects(*run.programs, run.duration)},
                   {"holds", hold_rows(scenario, run)},
                   {"lines", nullptr},
@@ -179,22 +179,22 @@ Json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
                   {"late", Json::array()},
                   {"usage", Json::array()},
                   {"beliefs", has_members ? Json::array() : Json()}};
-  for (const auto& [at, node, words, by, is_leave] : journal.changes)
+  for (const auto& [at, node, words, by, is_leave] : run_log.changes)
     traffic["changes"].push_back({at, node, words, by - 1, is_leave ? 1 : 0});
-  for (const auto& [node, starts, ready, ends] : journal.lives)
+  for (const auto& [node, starts, ready, ends] : run_log.processes)
     if (starts >= 0 && ready > starts)
       traffic["starts"].push_back(
           {node, starts, std::min({ready, ends, run.duration}), ready == kNever ? 0 : 1});
-  for (const metrics::Usage& own : journal.usage)
+  for (const metrics::ResourceUsage& own : run_log.usage)
     traffic["usage"].push_back(
         {own.at, own.node, own.packets, own.largest, own.sockets, own.files, own.threads, own.memory});
   for (const faults::LateNode& late : faults::late_nodes(scenario)) traffic["late"].push_back(late.node);
   if (has_members)
     for (const auto& [at, node, about, is_alive] : recorder.beliefs())
       traffic["beliefs"].push_back({at, node, about, is_alive ? 1 : 0});
-  add_messages(traffic, journal, run.nodes);
+  add_messages(traffic, run_log, run.nodes);
   traffic["lines"] =
-      line_rows(journal.lines);  // This comes last, since an object copies its values when it grows.
+      line_rows(run_log.lines);  // This comes last, since an object copies its values when it grows.
   return traffic;
 }
 

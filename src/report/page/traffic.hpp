@@ -13,9 +13,9 @@ namespace hearsay::page {
 
 /// If all bodies together have more bytes, the page has only the beginning of the longest ones. The same
 /// holds for the lines of logs.
-inline constexpr std::size_t kMostBodyBytes = std::size_t{16} << 20;
+inline constexpr std::size_t kMaxBodyBytes = std::size_t{16} << 20;
 
-/// Null if the run has no journal.
+/// Null if the run has no run log.
 nlohmann::ordered_json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
                                   const Recorder& recorder);
 

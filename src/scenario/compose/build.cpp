@@ -30,7 +30,7 @@ std::string context_at(const std::string& written, const Project& project) {
 }
 
 std::string secret_option(const Yaml& entry, const Project& project) {
-  const std::string& name = text_of(entry.is == Yaml::Is::map ? entry["source"] : entry);
+  const std::string& name = text_of(entry.is == Yaml::Type::map ? entry["source"] : entry);
   const Yaml& given = project["secrets"][name];
   return fmt::format("id={},{}", entry["target"] ? entry["target"].text : name,
                      given["file"] ? "src=" + project.path_of(given["file"].text).string()
@@ -50,7 +50,7 @@ const Yaml* service_of_context(const std::string& context, const Yaml& entry, co
 Table own_build_of(const Yaml& build, const Project& project, std::set<std::string>& ignored) {
   Table written;
   written.set_text("context",
-                   context_at(build.is == Yaml::Is::map ? build["context"].text : text_of(build), project),
+                   context_at(build.is == Yaml::Type::map ? build["context"].text : text_of(build), project),
                    build.where);
   Array options;
   const auto add = [&](std::string_view option, const std::string& value) {

@@ -32,8 +32,8 @@ struct Service {
 NodeId replicas_of(const Yaml& service) {
   const Yaml& written = service["deploy"]["replicas"] ? service["deploy"]["replicas"] : service["scale"];
   const std::optional<NodeId> count = written ? parse_number<NodeId>(written.text) : 1;
-  if (!count || *count > kMostProcesses)
-    fail(written.where, fmt::format("{} must be a number from 0 to {}", quote(written.key), kMostProcesses));
+  if (!count || *count > kMaxProcesses)
+    fail(written.where, fmt::format("{} must be a number from 0 to {}", quote(written.key), kMaxProcesses));
   return *count;
 }
 
@@ -48,7 +48,7 @@ class Translation {
  public:
   Translation(const Project& project, const Table& changes) : project_(project), changes_(changes) {}
 
-  Composed translate() {
+  ComposeResult translate() {
     const Location& where = project_["services"].where;
     if (const Yaml& include = project_["include"])
       fail(include.where,
@@ -103,8 +103,8 @@ class Translation {
     check_keys_of(service, ignored_);
     services_.push_back({&service, nodes_, replicas_of(service), mounts_of(service, project_, ignored_)});
     nodes_ += services_.back().count;
-    if (nodes_ > kMostProcesses)
-      fail(service.where, fmt::format("at most {} containers are possible", kMostProcesses));
+    if (nodes_ > kMaxProcesses)
+      fail(service.where, fmt::format("at most {} containers are possible", kMaxProcesses));
     for (const ServiceMount& mount : services_.back().mounts) users_[mount.source] += services_.back().count;
     for (const std::string& name : networks_of(service)) {
       const Yaml& network = project_["networks"][name];
@@ -150,7 +150,7 @@ class Translation {
   }
 
   void add_names_with_networks() {
-    constexpr std::size_t kMostNames = 1'000;
+    constexpr std::size_t kMaxNames = 1'000;
     for (const Service& service : services_) add_name(service.yaml->key, service);
     const std::map<std::string, std::set<NodeId>> plain = names_;
     for (const Service& service : services_)
@@ -159,7 +159,7 @@ class Translation {
           const auto own = nodes.lower_bound(service.first);
           const auto end = nodes.lower_bound(service.first + service.count);
           if (const std::string whole = lower_case(fmt::format("{}.{}", name, domain));
-              own != end && names_.size() < kMostNames && domain_name().read({{}, Text{whole, {}}}).value)
+              own != end && names_.size() < kMaxNames && domain_name().read({{}, Text{whole, {}}}).value)
             names_[whole].insert(own, end);
         }
   }
@@ -296,7 +296,7 @@ class Translation {
 
 }  // namespace
 
-Composed description_of(const Project& project, const Table& services) {
+ComposeResult description_of(const Project& project, const Table& services) {
   return Translation(project, services).translate();
 }
 

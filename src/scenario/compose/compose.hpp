@@ -10,12 +10,12 @@
 
 namespace hearsay::scenario::compose {
 
-struct Composed {
+struct ComposeResult {
   Table tree;
   std::vector<std::string> notes;  ///< These sentences tell the user what has no effect.
 };
 
 /// `services` is the table of that name in a description that extends the file. Throws InputError.
-Composed description_of(const Project& project, const Table& services);
+ComposeResult description_of(const Project& project, const Table& services);
 
 }  // namespace hearsay::scenario::compose

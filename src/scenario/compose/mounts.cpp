@@ -66,7 +66,7 @@ Volume long_volume(const Yaml& entry, std::set<std::string>& ignored) {
 
 ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::string>& ignored) {
   const auto [type, source, target, is_empty] =
-      entry.is == Yaml::Is::map ? long_volume(entry, ignored) : short_volume(text_of(entry), ignored);
+      entry.is == Yaml::Type::map ? long_volume(entry, ignored) : short_volume(text_of(entry), ignored);
   if (type == "bind") return bind_mount(source, target, entry.where, project);
   ServiceMount mount = mount_at(target, entry.where);
   if (type == "tmpfs") return {mount.written.set("temporary", true, entry.where)};
@@ -86,7 +86,7 @@ ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::
 /// `kind` is "configs" or "secrets", and `folder` is where they lie unless they have an absolute target.
 ServiceMount given_file(const Yaml& entry, const std::string& kind, const fs::path& folder,
                         const Project& project) {
-  const std::string& name = text_of(entry.is == Yaml::Is::map ? entry["source"] : entry);
+  const std::string& name = text_of(entry.is == Yaml::Type::map ? entry["source"] : entry);
   const Yaml& given = project[kind][name];
   ServiceMount mount = mount_at(folder / (entry["target"] ? entry["target"].text : name), entry.where);
   if (const fs::path file = project.path_of(given["file"].text); given["file"]) {
@@ -119,7 +119,7 @@ std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project,
   for (const char* const kind : {"configs", "secrets"})
     for (const Yaml& entry : list_of(service[kind])) {
       note_unread(entry, kind, {"source", "target"}, ignored);
-      note_unread(project[kind][entry.is == Yaml::Is::map ? entry["source"].text : entry.text], kind,
+      note_unread(project[kind][entry.is == Yaml::Type::map ? entry["source"].text : entry.text], kind,
                   {"name", "file", "content", "environment"}, ignored);
     }
   for (const Yaml& entry : list_of(service["configs"]))

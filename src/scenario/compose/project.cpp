@@ -25,7 +25,7 @@ Project::Project(const std::string& text, const std::filesystem::path& path, Rea
   if (root_["apiVersion"])
     fail({path.string()},
          "is a manifest of Kubernetes. Hearsay reads compose files, and descriptions in TOML");
-  if (root_["services"].is != Yaml::Is::map && !root_["include"])
+  if (root_["services"].is != Yaml::Type::map && !root_["include"])
     fail({path.string()},
          "is no compose file: it has no \"services\". In a file of version 1, move the services below that "
          "key. Any other description must be TOML");
@@ -40,12 +40,12 @@ Project::Project(const std::string& text, const std::filesystem::path& path, Rea
 }
 
 void Project::interpolate(Yaml& value) {
-  constexpr std::size_t kMostBytes = 16 << 20;
+  constexpr std::size_t kMaxBytes = 16 << 20;
   value.is_plain &= value.text.find('$') == std::string::npos;
   value.text = interpolated(
       value.text, [this](const std::string& name) { return variable(name); }, value.where, unset_);
   bytes_ += value.text.size();
-  if (bytes_ > kMostBytes) fail(value.where, "with its variables, the file has more than 16 MiB");
+  if (bytes_ > kMaxBytes) fail(value.where, "with its variables, the file has more than 16 MiB");
   for (Yaml& item : value.items) interpolate(item);
 }
 
@@ -72,7 +72,7 @@ std::filesystem::path Project::path_of(const std::string& written) const {
 }
 
 const std::string& text_of(const Yaml& value) {
-  if (value.is != Yaml::Is::scalar) refuse_form(value, "a text");
+  if (value.is != Yaml::Type::scalar) refuse_form(value, "a text");
   return value.text;
 }
 
@@ -86,20 +86,20 @@ bool is_true(const Yaml& value) {
 void note_unread(const Yaml& map, std::string_view prefix, std::initializer_list<std::string_view> read,
                  std::set<std::string>& ignored) {
   for (const Yaml& entry : map.items)
-    if (map.is == Yaml::Is::map && !entry.key.starts_with("x-") && std::ranges::count(read, entry.key) == 0)
+    if (map.is == Yaml::Type::map && !entry.key.starts_with("x-") && std::ranges::count(read, entry.key) == 0)
       ignored.insert(fmt::format("{}.{}", prefix, entry.key));
 }
 
 std::vector<Yaml> list_of(const Yaml& value) {
-  if (value.is == Yaml::Is::map) refuse_form(value, "a list");
-  return value.is == Yaml::Is::scalar ? std::vector{value} : value.items;
+  if (value.is == Yaml::Type::map) refuse_form(value, "a list");
+  return value.is == Yaml::Type::scalar ? std::vector{value} : value.items;
 }
 
 std::vector<Yaml> entries_of(const Yaml& value) {
-  if (value.is == Yaml::Is::scalar) refuse_form(value, "a list or a map");
+  if (value.is == Yaml::Type::scalar) refuse_form(value, "a list or a map");
   std::vector<Yaml> all = value.items;
   for (Yaml& each : all)
-    if (value.is == Yaml::Is::list) each = {.where = each.where, .key = text_of(each)};
+    if (value.is == Yaml::Type::list) each = {.where = each.where, .key = text_of(each)};
   return all;
 }
 

@@ -16,7 +16,7 @@ namespace hearsay::scenario::compose {
 namespace {
 
 std::vector<std::string> arguments_in(const Yaml& value) {
-  if (value.is == Yaml::Is::scalar) return words_of(value.text, value.where);
+  if (value.is == Yaml::Type::scalar) return words_of(value.text, value.where);
   std::vector<std::string> words;
   for (const Yaml& each : list_of(value)) words.push_back(text_of(each));
   return words;
@@ -60,7 +60,7 @@ Variables variables_in_files_of(const Yaml& service, const OwnVariables& own, co
   };
   std::vector<std::string> sources = {kFromEnvironment, project.path_of(".env")};
   for (const Yaml& entry : list_of(service["env_file"])) {
-    const Yaml& path = entry.is == Yaml::Is::map ? entry["path"] : entry;
+    const Yaml& path = entry.is == Yaml::Type::map ? entry["path"] : entry;
     if (entry["format"]) fail(entry["format"].where, R"(Hearsay cannot read an "env_file" with "format")");
     if (std::error_code error; entry["required"] && !is_true(entry["required"]) &&
                                !std::filesystem::exists(project.path_of(text_of(path)), error))
@@ -96,9 +96,9 @@ std::string restart_policy_of(const Yaml& service) {
   static const Pattern known("^(?:none|on-failure|any|)$");
   if (!known.is_in(policy["condition"].text))
     fail(policy["condition"].where, R"("condition" must be none, on-failure or any)");
-  const Yaml& most = policy["max_attempts"];
+  const Yaml& max = policy["max_attempts"];
   return policy["condition"].text == "none"         ? "no"
-         : policy["condition"].text == "on-failure" ? "on-failure" + (most ? ':' + text_of(most) : "")
+         : policy["condition"].text == "on-failure" ? "on-failure" + (max ? ':' + text_of(max) : "")
                                                     : "always";
 }
 
@@ -138,7 +138,7 @@ void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
       "attach|"
       "pull_policy|platform|develop|dns\\w*|mac_address|cgroup\\w*|storage_opt|userns_mode|runtime|isolation)"
       "$");
-  if (service.is != Yaml::Is::map)
+  if (service.is != Yaml::Type::map)
     fail(service.where, fmt::format("the service {} must be a map with an \"image\"", quote(service.key)));
   for (const Yaml& entry : service.items)
     if (harmless.is_in(entry.key) || (entry.key == "network_mode" && entry.text == "bridge"))
@@ -180,7 +180,7 @@ Table group_of_service(const Yaml& service, const Project& project) {
   const Yaml& test = health["test"];
   if (is_true(health["disable"]) || test) {
     const std::vector<std::string> words = is_true(health["disable"]) ? std::vector<std::string>()
-                                           : test.is == Yaml::Is::scalar
+                                           : test.is == Yaml::Type::scalar
                                                ? std::vector<std::string>{"CMD-SHELL", test.text}
                                                : arguments_in(test);
     const Node invariant = invariant_of_health(words, health.where);

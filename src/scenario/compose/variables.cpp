@@ -13,7 +13,7 @@
 namespace hearsay::scenario::compose {
 namespace {
 
-constexpr std::size_t kMostInterpolated = 1 << 20;
+constexpr std::size_t kMaxInterpolated = 1 << 20;
 
 std::string_view variable_at(std::string_view text) {
   static const Pattern name(R"(^[A-Za-z_]\w*)");
@@ -26,9 +26,9 @@ std::string_view variable_at(std::string_view text) {
 /// Returns the length of the text that begins with a brace, with the brace that closes it. It is 0 if there
 /// is none.
 std::size_t length_of_braces(std::string_view text) {
-  constexpr int kMostOpen = 32;
+  constexpr int kMaxOpen = 32;
   int open = 0;
-  for (std::size_t at = 0; at < text.size() && open <= kMostOpen; ++at) {
+  for (std::size_t at = 0; at < text.size() && open <= kMaxOpen; ++at) {
     open += (text[at] == '{' ? 1 : 0) - (text[at] == '}' ? 1 : 0);
     if (open == 0) return at + 1;
   }
@@ -104,7 +104,7 @@ std::string interpolated(std::string_view text, const Lookup& lookup, const Loca
       result += '$';
       if (text.starts_with('$')) text.remove_prefix(1);
     }
-    if (result.size() > kMostInterpolated) fail(where, "with its variables, this text has more than 1 MiB");
+    if (result.size() > kMaxInterpolated) fail(where, "with its variables, this text has more than 1 MiB");
   }
   return result.append(text);
 }

@@ -58,7 +58,7 @@ class YamlParser {
 
  private:
   using Event = std::unique_ptr<fy_event, std::function<void(fy_event*)>>;
-  static constexpr int kMostDepth = 64;
+  static constexpr int kMaxDepth = 64;
 
   [[noreturn]] void refuse() const {
     void* place = nullptr;
@@ -83,10 +83,10 @@ class YamlParser {
 
   /// Adds a value to the size of the document.
   void count(const Yaml& value, int depth, const Location& where) {
-    constexpr std::size_t kMostValues = 200'000;
-    constexpr std::size_t kMostBytes = 16 << 20;
+    constexpr std::size_t kMaxValues = 200'000;
+    constexpr std::size_t kMaxBytes = 16 << 20;
     bytes_ += value.key.size() + value.text.size();
-    if (++values_ > kMostValues || bytes_ > kMostBytes || depth > kMostDepth)
+    if (++values_ > kMaxValues || bytes_ > kMaxBytes || depth > kMaxDepth)
       fail(where, "the YAML is too large: with its aliases it may have 200,000 values, 16 MiB and 64 levels");
     for (const Yaml& item : value.items) count(item, depth + 1, where);
   }
@@ -105,15 +105,15 @@ class YamlParser {
           event->scalar.value == nullptr || fy_token_scalar_style(event->scalar.value) == FYSS_PLAIN;
       value.is_plain = is_plain && event->scalar.tag == nullptr;
       if (!is_plain || !std::set<std::string>{"", "~", "null", "Null", "NULL"}.contains(value.text))
-        value.is = Yaml::Is::scalar;
+        value.is = Yaml::Type::scalar;
     } else if (event->type == FYET_SEQUENCE_START) {
       anchor = text_of(event->sequence_start.anchor);
-      value.is = Yaml::Is::list;
+      value.is = Yaml::Type::list;
       for (Event item = next(); item->type != FYET_SEQUENCE_END; item = next())
         value.items.push_back(value_of(item, depth + 1));
     } else {
       anchor = text_of(event->mapping_start.anchor);
-      value.is = Yaml::Is::map;
+      value.is = Yaml::Type::map;
       value.items = entries(depth + 1);
     }
     if (anchor.empty()) return value;
@@ -140,8 +140,8 @@ class YamlParser {
       if (!key.items.empty())
         fail(key.where, "a key must be a plain text; put a value with {…} or […] in quotes");
       if (key.text == "<<") {
-        for (const Yaml& map : value.is == Yaml::Is::list ? value.items : std::vector{value}) {
-          if (map.is != Yaml::Is::map) fail(key.where, "\"<<\" needs a map, or a list of maps");
+        for (const Yaml& map : value.is == Yaml::Type::list ? value.items : std::vector{value}) {
+          if (map.is != Yaml::Type::map) fail(key.where, "\"<<\" needs a map, or a list of maps");
           merged.insert(merged.end(), map.items.begin(), map.items.end());
         }
         continue;
@@ -171,7 +171,7 @@ class YamlParser {
 const Yaml& Yaml::operator[](std::string_view name) const {
   static const Yaml kNull;
   const auto found = std::ranges::find(items, name, &Yaml::key);
-  return is == Is::map && found != items.end() ? *found : kNull;
+  return is == Type::map && found != items.end() ? *found : kNull;
 }
 
 Yaml parse_yaml(const std::string& text, const std::string& file) {

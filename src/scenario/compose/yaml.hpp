@@ -13,9 +13,9 @@ namespace hearsay::scenario::compose {
 
 /// A value of YAML, after aliases and "<<" have been expanded.
 struct Yaml {
-  enum class Is : std::uint8_t { null, scalar, list, map };
+  enum class Type : std::uint8_t { null, scalar, list, map };
 
-  Is is = Is::null;
+  Type is = Type::null;
   Location where = {};
   std::string key = {};          ///< An entry of a map has one.
   std::string text = {};         ///< A scalar has one.
@@ -25,7 +25,7 @@ struct Yaml {
   /// Returns a null if this is no map, or lacks the key.
   const Yaml& operator[](std::string_view name) const;
 
-  explicit operator bool() const { return is != Is::null; }
+  explicit operator bool() const { return is != Type::null; }
 };
 
 /// Reads the only document of the text. Throws InputError, also if it expands to more than 200,000 values or

@@ -26,9 +26,9 @@ struct FaultKeys : KeysOfTable {
       "kind",
       +[](const KeyContext& context) { return choice(names_of(context.known->faults, &FaultKind::name)); },
       {"what the fault does; `hearsay list faults` explains each kind", ""});
-  TypedKey<Selector> from = add("from", selector_in<Selects::senders>,
+  TypedKey<Selector> from = add("from", selector_in<SelectorContext::senders>,
                                 {"a fault on messages hits only those of these senders", "*"});
-  TypedKey<Selector> to = add("to", selector_in<Selects::receivers>,
+  TypedKey<Selector> to = add("to", selector_in<SelectorContext::receivers>,
                               {"a fault on messages hits only those to these receivers", "*"});
   TypedKey<std::string> protocol =
       add("protocol", choice({"udp", "tcp", "ip", "http"}),
@@ -39,14 +39,15 @@ struct FaultKeys : KeysOfTable {
       add("port", whole_number(1, kHighestPort, 7946),
           {"a fault on the messages of servers hits only those from or to this port", "any port"});
   TypedKey<Selector> opened_by =
-      add("opened_by", selector_in<Selects::nodes>,
+      add("opened_by", selector_in<SelectorContext::nodes>,
           {"a fault on the messages of servers hits only the TCP connections that these nodes opened", "*"});
-  TypedKey<Times> at = add(
+  TypedKey<DurationBounds> at = add(
       "at", times(0, "5s"),
       {"when the fault starts, counted from the start of the run; from a range, each seed picks its own time",
        "the end of the warmup"});
-  TypedKey<Times> length = add("for", times(1, "10s"), {"how long the fault lasts", "until the run settles"});
-  TypedKey<Times> until =
+  TypedKey<DurationBounds> length =
+      add("for", times(1, "10s"), {"how long the fault lasts", "until the run settles"});
+  TypedKey<DurationBounds> until =
       add("until", times(1, "30s"), {"when the fault ends; in place of \"for\"", "when the run settles"});
   TypedKey<Duration> every =
       add("every", duration(1, "20s"), {"the fault repeats with this period", "only once"});
@@ -72,7 +73,8 @@ struct WhenKeys : KeysOfTable {
 
   TypedKey<std::string> log =
       add("log", regular_expression(), {"a pattern for the log line that starts the fault", ""});
-  TypedKey<Selector> on = add("on", selector_in<Selects::nodes>, {"only the logs of these nodes count", "*"});
+  TypedKey<Selector> on =
+      add("on", selector_in<SelectorContext::nodes>, {"only the logs of these nodes count", "*"});
   TypedKey<Duration> after =
       add("after", duration(0, "20ms"), {"the fault starts this long after the line", "0s"});
   TypedKey<Duration> within =

@@ -18,12 +18,12 @@ namespace hearsay::scenario {
 
 /// What the values of some keys depend on. Both must outlive the types that are made from them.
 struct KeyContext {
-  const Members* members = nullptr;
-  const Known* known = nullptr;
+  const ClusterNames* members = nullptr;
+  const Registry* known = nullptr;
 };
 
 /// What a declaration says besides the name and the type.
-struct About {
+struct KeyDocumentation {
   std::string meaning = {};
   std::string fallback = {};  ///< It names the default. It is empty if the key is required.
 
@@ -40,8 +40,8 @@ struct About {
 
 struct DeclaredKey {
   std::string_view name;
-  About about;
-  std::function<Allowed(const KeyContext&)> allowed;
+  KeyDocumentation about;
+  std::function<AllowedValues(const KeyContext&)> allowed;
 
   bool is_in(std::string_view variant) const {
     return about.only_in.empty() || std::ranges::count(about.only_in, variant) > 0;
@@ -72,20 +72,20 @@ class KeysOfTable {
 
   /// Declares a key whose type depends on the context.
   template <typename T>
-  TypedKey<T> add(std::string_view name, ValueType<T> (*type)(const KeyContext&), About about) {
+  TypedKey<T> add(std::string_view name, ValueType<T> (*type)(const KeyContext&), KeyDocumentation about) {
     return typed<T>(name, type, std::move(about));
   }
 
   template <typename T>
-  TypedKey<T> add(std::string_view name, const ValueType<T>& type, About about) {
+  TypedKey<T> add(std::string_view name, const ValueType<T>& type, KeyDocumentation about) {
     return typed<T>(
         name, [type](const KeyContext&) { return type; }, std::move(about));
   }
 
   /// Declares a key whose value is a table or a list with a reader of its own.
-  DeclaredKey add(std::string_view name, const char* takes, About about) {
+  DeclaredKey add(std::string_view name, const char* takes, KeyDocumentation about) {
     return all.emplace_back(
-        DeclaredKey{name, std::move(about), [takes](const KeyContext&) { return Allowed{takes}; }});
+        DeclaredKey{name, std::move(about), [takes](const KeyContext&) { return AllowedValues{takes}; }});
   }
 
   /// Declares a key that is another table of the file.
@@ -101,10 +101,11 @@ class KeysOfTable {
 
  private:
   template <typename T>
-  TypedKey<T> typed(std::string_view name, std::function<ValueType<T>(const KeyContext&)> type, About about) {
+  TypedKey<T> typed(std::string_view name, std::function<ValueType<T>(const KeyContext&)> type,
+                    KeyDocumentation about) {
     const auto allowed = [type](const KeyContext& context) {
       ValueType<T> own = type(context);
-      return Allowed{std::move(own.allowed), std::move(own.words)};
+      return AllowedValues{std::move(own.allowed), std::move(own.words)};
     };
     return {all.emplace_back(DeclaredKey{name, std::move(about), allowed}), std::move(type)};
   }
@@ -116,7 +117,7 @@ const Keys& declared() {
   return keys;
 }
 
-template <Selects What>
+template <SelectorContext What>
 ValueType<Selector> selector_in(const KeyContext& context) {
   return selector(What, *context.members);
 }

@@ -20,7 +20,7 @@ namespace {
 /// meaning.
 void add_to_list(const DeclaredKey& key, std::string_view of, const KeyContext& context,
                  std::vector<ListedKey>& keys) {
-  const Allowed allowed = key.allowed(context);
+  const AllowedValues allowed = key.allowed(context);
   auto same = std::ranges::find(keys, key.name, [](const ListedKey& each) { return each.key.name; });
   if (same == keys.end()) same = keys.insert(same, {key, allowed, {}});
   std::vector<std::string_view>& words = same->allowed.words;
@@ -30,7 +30,7 @@ void add_to_list(const DeclaredKey& key, std::string_view of, const KeyContext& 
   if (!words.empty()) same->allowed.text = listed(words, "or");
 
   if (key.about.meaning.empty()) return;
-  for (Meaning& meaning : same->meanings)
+  for (KeyMeaning& meaning : same->meanings)
     if (meaning.text == key.about.meaning && meaning.fallback == key.about.fallback) {
       meaning.of += fmt::format(", {}", of);
       return;
@@ -40,8 +40,8 @@ void add_to_list(const DeclaredKey& key, std::string_view of, const KeyContext& 
 
 }  // namespace
 
-std::vector<ListedTable> listed_tables(const Known& known) {
-  static const Members members;
+std::vector<ListedTable> listed_tables(const Registry& known) {
+  static const ClusterNames members;
   const KeyContext context = {&members, &known};
   std::vector<ListedTable> tables;
   const auto add_table = [&](const KeysOfTable& table) {

@@ -12,7 +12,7 @@
 namespace hearsay::scenario {
 
 /// What a key means for some faults, protocols or requests.
-struct Meaning {
+struct KeyMeaning {
   std::string of;  ///< It is "kill, stop". It is empty if the key means the same for all.
   std::string text;
   std::string fallback;  ///< It is empty if the key is required.
@@ -20,8 +20,8 @@ struct Meaning {
 
 struct ListedKey {
   DeclaredKey key;
-  Allowed allowed;
-  std::vector<Meaning> meanings;  ///< A table of the file and a retired key have none.
+  AllowedValues allowed;
+  std::vector<KeyMeaning> meanings;  ///< A table of the file and a retired key have none.
 };
 
 struct ListedTable {
@@ -31,6 +31,6 @@ struct ListedTable {
 };
 
 /// The top of a file comes first.
-std::vector<ListedTable> listed_tables(const Known& known);
+std::vector<ListedTable> listed_tables(const Registry& known);
 
 }  // namespace hearsay::scenario

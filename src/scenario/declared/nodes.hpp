@@ -339,7 +339,7 @@ struct NodeGroupKeys : KeysOfTable {
   NodeGroupKeys() : KeysOfTable("nodes.group", true) {}
 
   TypedKey<Selector> nodes =
-      add("nodes", selector_in<Selects::nodes>,
+      add("nodes", selector_in<SelectorContext::nodes>,
           {"which nodes differ from [nodes]; the first group that has a node counts", ""});
   TypedKey<std::string> name =
       add("name", domain_name(), {"what faults, \"after\" and DNS call its nodes", "none"});

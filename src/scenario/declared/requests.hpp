@@ -35,12 +35,12 @@ inline ValueType<std::string> json_pointer() {
 inline ValueType<std::string> jq_filter() {
   ValueType<std::string> type = any_text("'.members[].name'");
   type.allowed = "a jq filter, such as '.members[].name'";
-  type.read = [text = type.read](const Node& node) -> Reading<std::string> {
-    Reading<std::string> filter = text(node);
+  type.read = [text = type.read](const Node& node) -> ParsedValue<std::string> {
+    ParsedValue<std::string> filter = text(node);
     const std::string mistake = filter.value ? mistake_in_filter(*filter.value) : "";
     return mistake.empty()
                ? filter
-               : Reading<std::string>{
+               : ParsedValue<std::string>{
                      {}, "is not a filter for jq " + std::string(release_of_jq()) + ": " + mistake};
   };
   return type;
@@ -154,11 +154,12 @@ struct RequestKeys : KeysOfTable {
                                            "invariant must hold again within this time after the faults",
                                 .fallback = "none",
                                 .only_in = {"actions", "remove", "invariants"}});
-  TypedKey<Duration> calm = add("calm", duration(0, "3s"),
-                                {.meaning = "the time of an action is checked only if the cluster has been "
-                                            "converged for this long, with no other step; needs \"within\"",
-                                 .fallback = "30s",
-                                 .only_in = {"actions", "remove"}});
+  TypedKey<Duration> fault_free =
+      add("calm", duration(0, "3s"),
+          {.meaning = "the time of an action is checked only if the cluster has been "
+                      "converged for this long, with no other step; needs \"within\"",
+           .fallback = "30s",
+           .only_in = {"actions", "remove"}});
   TypedKey<std::string> severity =
       add("severity", choice({"fail", "warn"}),
           {.meaning = "warn: the action or the invariant never fails a run; needs "

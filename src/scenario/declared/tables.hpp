@@ -15,7 +15,7 @@
 
 namespace hearsay::scenario {
 
-inline constexpr std::int64_t kMostKeys = 10'000;
+inline constexpr std::int64_t kMaxKeys = 10'000;
 
 struct TopKeys : KeysOfTable {
   TopKeys() : KeysOfTable("") {}
@@ -81,13 +81,14 @@ struct NetworkKeys : KeysOfTable {
 struct LatencyGroupKeys : KeysOfTable {
   LatencyGroupKeys() : KeysOfTable("network.group", true) {}
 
-  TypedKey<std::vector<Sides>> between =
-      add("between", +[](const KeyContext& context) { return sides(Selects::latencies, *context.members); },
+  TypedKey<std::vector<PartitionSides>> between =
+      add("between",
+          +[](const KeyContext& context) { return sides(SelectorContext::latencies, *context.members); },
           {"messages between two sides have the group's latency, both ways; in place of \"nodes\". Two lists "
            "of two nodes, such as [[0, 1], [2, 3]], are two pairs, not two sides",
            "none"});
   TypedKey<Selector> nodes =
-      add("nodes", selector_in<Selects::latencies>,
+      add("nodes", selector_in<SelectorContext::latencies>,
           {"messages among these nodes have the group's latency; required without \"between\"", "none"});
   TypedKey<DurationModel> latency =
       add("latency", duration_model(),
@@ -115,7 +116,7 @@ struct PublishKeys : KeysOfTable {
   TypedKey<std::int64_t> fanout =
       add("fanout", +[](const KeyContext& context) { return count_of_nodes(1, *context.members, 3); },
           {"to how many random nodes the initiator sends each version", "the fanout of [gossip]"});
-  TypedKey<std::int64_t> keys = add("keys", whole_number(1, kMostKeys, 10),
+  TypedKey<std::int64_t> keys = add("keys", whole_number(1, kMaxKeys, 10),
                                     {"how many different keys versions can write; needs \"entries\", or a "
                                      "server with {key}. With \"owned\", each node gets at least one",
                                      fmt::to_string(plain().publish.keys)});
@@ -124,7 +125,7 @@ struct PublishKeys : KeysOfTable {
           {"how many keys each version writes; above 0, nodes write the versions, not the initiator",
            fmt::to_string(plain().publish.entries)});
   TypedKey<Selector> writers =
-      add("writers", selector_in<Selects::nodes>,
+      add("writers", selector_in<SelectorContext::nodes>,
           {"a random one of these nodes writes each version; needs \"entries\"", "*"});
 };
 

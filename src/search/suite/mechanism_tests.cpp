@@ -12,16 +12,17 @@ namespace {
 
 class MechanismTests {
  public:
-  MechanismTests(const Subject& subject, const testgen::TestCase& blank, const std::vector<NodeId>& members)
-      : subject_(subject), blank_(blank), members_(members) {}
+  MechanismTests(const ProgramUnderTest& program, const testgen::TestCase& blank,
+                 const std::vector<NodeId>& members)
+      : program_(program), blank_(blank), members_(members) {}
 
   std::vector<Test> all() && {
     add_tests_of_probes();
     add_tests_of_news();
     add_tests_of_restarts();
     add_tests_of_rejoining();
-    if (!subject_.server().value().roles.empty()) add_test_of_roles();
-    return std::move(rows_);
+    if (!program_.server().value().roles.empty()) add_test_of_roles();
+    return std::move(tests_);
   }
 
  private:
@@ -84,7 +85,7 @@ class MechanismTests {
          testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), 2 * kDetect,
                           3 * kDetect)})
         .ends_at_any_phase = true;
-    const testgen::Step ageing = pauses(8);
+    const testgen::TestStep ageing = pauses(8);
     add("aged restart",
         "One node refutes several suspicions, and then restarts. It must overrule what the others remember "
         "of it.",
@@ -92,7 +93,7 @@ class MechanismTests {
   }
 
   void add_tests_of_rejoining() {
-    const testgen::Step blip =
+    const testgen::TestStep blip =
         testgen::step_of("blip", "power-off", of_last_ + "\nstate = \"keep\"", kEarly, kSecond / 10);
     add_blip("power blip",
              "The last machine loses power for {a moment}, which no peer notices. It must catch up.", 2,
@@ -125,53 +126,53 @@ class MechanismTests {
         4 * kDetect);
   }
 
-  testgen::Step pauses(std::uint64_t count) const {
-    testgen::Step step = testgen::step_of("pauses", "pause", of_last_, kSecond, 2 * kDetect / 5);
+  testgen::TestStep pauses(std::uint64_t count) const {
+    testgen::TestStep step = testgen::step_of("pauses", "pause", of_last_, kSecond, 2 * kDetect / 5);
     step.window.every = kDetect + 300 * kMillisecond;  // A round period would fall in step with timers.
     step.limit = count;
     return step;
   }
 
-  static testgen::Step restart(NodeId node, Duration at, Duration down) {
+  static testgen::TestStep restart(NodeId node, Duration at, Duration down) {
     return testgen::step_of("restart", "kill", fmt::format("nodes = {}\nstate = \"keep\"", node), at, down);
   }
 
-  void add_blip(std::string_view name, const char* about, std::size_t least_members,
-                std::vector<testgen::Step> steps, Duration after) {
-    Test& row = add(name, about, least_members, std::move(steps), after);
-    row.precedes_detection = row.meets_a_write = true;
+  void add_blip(std::string_view name, const char* about, std::size_t min_members,
+                std::vector<testgen::TestStep> steps, Duration after) {
+    Test& test = add(name, about, min_members, std::move(steps), after);
+    test.precedes_detection = test.meets_a_write = true;
   }
 
   /// Clients write until so long `after` the last step.
-  Test& add(std::string_view name, const char* about, std::size_t least_members,
-            std::vector<testgen::Step> steps, Duration after = 0) {
+  Test& add(std::string_view name, const char* about, std::size_t min_members,
+            std::vector<testgen::TestStep> steps, Duration after = 0) {
     const testgen::TestCase course = {.nodes = blank_.nodes, .steps = std::move(steps)};
-    Test& row = rows_.emplace_back(
-        server_test(subject_, blank_, name, about, course.steps_end() + after, course.steps, 20));
-    if (course.has(scenario::Effect::stops)) row.test.is_durable &= subject_.crash;
-    if (subject_.has_one_process()) row.why_not = "all nodes share one process";
-    if (members_.size() < least_members)
-      row.why_not = fmt::format("it needs at least {} members", least_members);
-    return row;
+    Test& test = tests_.emplace_back(
+        server_test(program_, blank_, name, about, course.steps_end() + after, course.steps, 20));
+    if (course.has(scenario::Effect::stops)) test.test.is_durable &= program_.crash;
+    if (program_.has_one_process()) test.why_not = "all nodes share one process";
+    if (members_.size() < min_members)
+      test.why_not = fmt::format("it needs at least {} members", min_members);
+    return test;
   }
 
-  const Subject& subject_;
+  const ProgramUnderTest& program_;
   const testgen::TestCase& blank_;
   const std::vector<NodeId>& members_;
-  std::vector<NodeId> mortal_ = mortal_among(members_, subject_, blank_.nodes);
+  std::vector<NodeId> mortal_ = mortal_among(members_, program_, blank_.nodes);
   // A cluster without such nodes leaves their tests out.
   std::vector<NodeId> middle_ = members_.size() > 2 ? std::vector(members_.begin() + 1, members_.end() - 1)
                                                     : std::vector{blank_.nodes};
   NodeId last_ = members_.back();
   std::string of_last_ = fmt::format("nodes = {}", last_);
-  std::vector<Test> rows_;
+  std::vector<Test> tests_;
 };
 
 }  // namespace
 
-std::vector<Test> mechanism_tests(const Subject& subject, const testgen::TestCase& blank,
+std::vector<Test> mechanism_tests(const ProgramUnderTest& program, const testgen::TestCase& blank,
                                   const std::vector<NodeId>& members) {
-  return MechanismTests(subject, blank, members).all();
+  return MechanismTests(program, blank, members).all();
 }
 
 }  // namespace hearsay::search

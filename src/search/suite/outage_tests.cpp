@@ -85,25 +85,25 @@ constexpr auto kOutageTests = std::to_array<OutageTest>({
 });
 
 struct OutageTests {
-  const Subject& subject;
+  const ProgramUnderTest& program;
   const testgen::TestCase& blank;
   const std::vector<NodeId>& members;
 
   NodeId any_mortal() const {
-    const std::vector<NodeId> all = mortal_among(members, subject, blank.nodes);
+    const std::vector<NodeId> all = mortal_among(members, program, blank.nodes);
     const bool spares_first =
-        scenario::has_one_contact(subject.file.programs) && all.front() == 0 && all.size() > 1;
-    return all[faults::Draw(Key(blank.seed, "changes"))
+        scenario::has_one_contact(program.file.programs) && all.front() == 0 && all.size() > 1;
+    return all[faults::RandomSource(RandomKey(blank.seed, "changes"))
                    .number("victim", spares_first ? 1 : 0, all.size() - 1)];
   }
 
   /// Returns the first node without which an invariant with "needs_any" must still hold, if there is one.
   std::vector<NodeId> primary() const {
-    for (const auto& [name, invariant] : subject.server().value().invariants)
-      for (const NodeId node : scenario::targets_among(subject.file.programs, blank.nodes))
+    for (const auto& [name, invariant] : program.server().value().invariants)
+      for (const NodeId node : scenario::targets_among(program.file.programs, blank.nodes))
         if (invariant.needs_any && !scenario::selects(*invariant.needs_any, node) &&
             !(invariant.needs_all && scenario::selects(*invariant.needs_all, node)) &&
-            cluster_of(scenario::server_of(subject.file.programs, node)).empty())
+            cluster_of(scenario::server_of(program.file.programs, node)).empty())
           return {node};
     return {};
   }
@@ -113,39 +113,39 @@ struct OutageTests {
     using Nodes = std::vector<NodeId>;
     switch (who) {
       case Who::first:
-        return {std::min(scenario::targets_among(subject.file.programs, blank.nodes).front(),
-                         subject.seeds.empty() ? blank.nodes : subject.seeds.front())};
+        return {std::min(scenario::targets_among(program.file.programs, blank.nodes).front(),
+                         program.seeds.empty() ? blank.nodes : program.seeds.front())};
       case Who::second:
-        return members.size() > 2 && !subject.server().value().roles.empty() ? Nodes{members[1]} : Nodes();
+        return members.size() > 2 && !program.server().value().roles.empty() ? Nodes{members[1]} : Nodes();
       case Who::last:
         return members.size() > 1 ? Nodes{members.back()} : Nodes();
       case Who::last_two:
         return members.size() > 2 ? Nodes(members.end() - 2, members.end()) : Nodes();
       case Who::seeds:
-        return std::ranges::includes(subject.seeds, members) ? Nodes() : subject.seeds;
+        return std::ranges::includes(program.seeds, members) ? Nodes() : program.seeds;
       case Who::primary:
         return primary();
       case Who::any_mortal:
         return {any_mortal()};
       case Who::last_mortal:
-        return {mortal_among(members, subject, blank.nodes).back()};
+        return {mortal_among(members, program, blank.nodes).back()};
       case Who::mortal_before_last:
         break;
     }
     if (members.size() < 4) return {};
-    return {mortal_among({members.begin() + 1, members.end() - 1}, subject, blank.nodes).back()};
+    return {mortal_among({members.begin() + 1, members.end() - 1}, program, blank.nodes).back()};
   }
 
   bool fits(const OutageTest& test) const {
     const bool needs_join = test.then == Then::joins || test.back == Back::emptied;
     return !nodes_of(test.who).empty() && blank.nodes > (test.back == Back::as_before ? 1U : 2U) &&
            (test.back != Back::moved ||
-            scenario::has_spare_addresses(subject.file.programs, subject.file.cluster.nodes)) &&
-           (!needs_join || faults::Stage{subject.file.programs, blank.nodes, 0, 0}.can_join());
+            scenario::has_spare_addresses(program.file.programs, program.file.cluster.nodes)) &&
+           (!needs_join || faults::GeneratorContext{program.file.programs, blank.nodes, 0, 0}.can_join());
   }
 
-  /// FixedRows::aim moves a second step once it has measured the detection.
-  std::vector<testgen::Step> steps_of(const OutageTest& test) const {
+  /// FixedTests::aim moves a second step once it has measured the detection.
+  std::vector<testgen::TestStep> steps_of(const OutageTest& test) const {
     const std::string keys = fmt::format(
         "nodes = [{}]\nstate = \"{}\"\n{}", fmt::join(nodes_of(test.who), ", "),
         test.back == Back::emptied ? "wipe" : "keep", test.back == Back::moved ? "address = \"new\"" : "");
@@ -162,33 +162,34 @@ struct OutageTests {
 
   /// Without --crash, only the versions after a restart count. So a late one needs more writes.
   Test row_of(const OutageTest& test) const {
-    Test row = server_test(subject, blank, test.name, test.about, test.during, steps_of(test),
-                           test.at == kLate && test.seconds_down > 0 ? 60 : 20);
-    row.test.is_durable &= subject.crash;
-    row.may_not_apply = true;
-    row.is_extra = test.back != Back::as_before;
-    row.races_detection = test.then != Then::nothing;
-    return row;
+    Test entry = server_test(program, blank, test.name, test.about, test.during, steps_of(test),
+                             test.at == kLate && test.seconds_down > 0 ? 60 : 20);
+    entry.test.is_durable &= program.crash;
+    entry.may_not_apply = true;
+    entry.is_extra = test.back != Back::as_before;
+    entry.races_detection = test.then != Then::nothing;
+    return entry;
   }
 };
 
 }  // namespace
 
-std::vector<NodeId> mortal_among(const std::vector<NodeId>& nodes, const Subject& subject, NodeId size) {
+std::vector<NodeId> mortal_among(const std::vector<NodeId>& nodes, const ProgramUnderTest& program_under_test,
+                                 NodeId size) {
   std::vector<NodeId> some = nodes;
   std::erase_if(some, [&](NodeId node) {
-    return testgen::lost_group(subject.file.programs, size, {node}).has_value();
+    return testgen::lost_group(program_under_test.file.programs, size, {node}).has_value();
   });
   return some.empty() ? nodes : some;
 }
 
-std::vector<Test> outage_tests(const Subject& subject, const testgen::TestCase& blank,
+std::vector<Test> outage_tests(const ProgramUnderTest& program, const testgen::TestCase& blank,
                                const std::vector<NodeId>& members) {
-  const OutageTests table = {subject, blank, members};
-  std::vector<Test> rows;
+  const OutageTests table = {program, blank, members};
+  std::vector<Test> tests;
   for (const OutageTest& test : kOutageTests)
-    if (table.fits(test)) rows.push_back(table.row_of(test));
-  return rows;
+    if (table.fits(test)) tests.push_back(table.row_of(test));
+  return tests;
 }
 
 }  // namespace hearsay::search

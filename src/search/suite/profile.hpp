@@ -6,20 +6,20 @@
 #include <vector>
 
 #include "search/suite/test.hpp"
-#include "testgen/menu.hpp"
+#include "testgen/fault_catalog.hpp"
 
 namespace hearsay::search {
 
-struct Profile {
-  std::string (*title)(const Subject& subject);
+struct TestProfile {
+  std::string (*title)(const ProgramUnderTest& program);
 
   /// The first has no fault. Then come the cheap ones that find most, and the extra ones last.
-  std::vector<Test> (*fixed_tests)(const Subject& subject, std::uint64_t seed);
+  std::vector<Test> (*fixed_tests)(const ProgramUnderTest& program, std::uint64_t seed);
 
   Duration quiet;  ///< between the faults and the last read, at least
-  const testgen::Scale& (*scale)();
-  std::uint64_t work;        ///< the steps of the usual search, at least
-  std::uint64_t least_runs;  ///< no run counts for more than this part of that work
+  const testgen::SearchScale& (*scale)();
+  std::uint64_t work;      ///< the steps of the usual search, at least
+  std::uint64_t min_runs;  ///< no run counts for more than this part of that work
   std::uint64_t work_of_run =
       0;  ///< each counts for at least this, since starting its processes takes no steps
   std::uint64_t work_with_rows =
@@ -30,10 +30,10 @@ struct Profile {
   std::uint64_t work_before_row = 0;
 
   /// What failing steps do that the users' usual tool does not, as a sentence. Null: there is no such tool.
-  std::string (*beyond)(const std::vector<testgen::Step>& steps) = nullptr;
+  std::string (*beyond)(const std::vector<testgen::TestStep>& steps) = nullptr;
 };
 
-Profile maelstrom_profile();
-Profile server_profile();
+TestProfile maelstrom_profile();
+TestProfile server_profile();
 
 }  // namespace hearsay::search

@@ -13,20 +13,21 @@ namespace hearsay::search {
 inline constexpr Duration kEarly = 5 * kSecond + 100 * kMillisecond;
 
 /// Returns a test in which clients spread so many writes over `during`.
-Test server_test(const Subject& subject, const testgen::TestCase& blank, std::string_view name,
-                 const char* about, Duration during, std::vector<testgen::Step> steps, Duration writes);
+Test server_test(const ProgramUnderTest& program, const testgen::TestCase& blank, std::string_view name,
+                 const char* about, Duration during, std::vector<testgen::TestStep> steps, Duration writes);
 
 /// Returns those of these nodes that may die for good. If none may, it returns all, and the test does not
 /// apply.
-std::vector<NodeId> mortal_among(const std::vector<NodeId>& nodes, const Subject& subject, NodeId size);
+std::vector<NodeId> mortal_among(const std::vector<NodeId>& nodes, const ProgramUnderTest& program,
+                                 NodeId size);
 
 /// Each returns the tests of its table that fit the server.
-std::vector<Test> outage_tests(const Subject& subject, const testgen::TestCase& blank,
+std::vector<Test> outage_tests(const ProgramUnderTest& program, const testgen::TestCase& blank,
                                const std::vector<NodeId>& members);
-std::vector<Test> action_tests(const Subject& subject, const testgen::TestCase& blank);
+std::vector<Test> action_tests(const ProgramUnderTest& program, const testgen::TestCase& blank);
 
 /// Returns the tests that only the standard suite has. Those that do not fit the server say why.
-std::vector<Test> mechanism_tests(const Subject& subject, const testgen::TestCase& blank,
+std::vector<Test> mechanism_tests(const ProgramUnderTest& program, const testgen::TestCase& blank,
                                   const std::vector<NodeId>& members);
 
 }  // namespace hearsay::search

@@ -8,7 +8,7 @@
 namespace hearsay::search {
 
 /// `try` tests a server in this order, which puts those first that find most bugs for their work.
-/// docs/contributing/benchmarks.md has the figures. A variant follows the test that it varies. The expensive
+/// docs/contributing/benchmarks.md has the metrics. A variant follows the test that it varies. The expensive
 /// tests come last.
 std::span<const TestEntry> all_tests() {
   using enum UsedBy;

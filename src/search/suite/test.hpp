@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "metrics/outcome.hpp"
-#include "search/suite/subject.hpp"
+#include "search/suite/program_under_test.hpp"
 #include "store/record/record.hpp"
 #include "testgen/test_case.hpp"
 #include "verdict/failure.hpp"
@@ -32,7 +32,7 @@ inline constexpr std::string_view kLateRestart = "late restart";
 /// The times in the tests of servers suit a cluster that detects a dead machine within this time.
 inline constexpr Duration kUsualDetection = 8 * kSecond;
 
-inline constexpr std::string_view kCalm = "calm";
+inline constexpr std::string_view kFaultFree = "calm";
 inline constexpr std::string_view kSearch = record::kGenerated;
 inline constexpr std::string_view kShrinking =
     "shrinking";  ///< It names the candidates of the minimizer that fail in another way.
@@ -77,29 +77,29 @@ struct Test {
 };
 
 /// The program on fast links, without steps and writes.
-testgen::TestCase blank_test(const Subject& subject, std::uint64_t seed);
+testgen::TestCase blank_test(const ProgramUnderTest& program, std::uint64_t seed);
 
 /// A step of this way for a fixed row. The seed chooses its nodes.
-testgen::Step drawn_step(std::string_view way, const testgen::TestCase& test, const Subject& subject,
-                         Duration at, Duration length);
+testgen::TestStep drawn_step(std::string_view way, const testgen::TestCase& test,
+                             const ProgramUnderTest& program, Duration at, Duration length);
 
 /// How long a version may take under faults. A program that gossips rarely needs longer.
-Duration deadline_for(const metrics::Outcome& calm);
+Duration deadline_for(const metrics::Outcome& fault_free);
 
 /// For sentences: "a one-way partition".
-std::string noun_of(const testgen::Step& step);
+std::string noun_of(const testgen::TestStep& step);
 
 /// The text of its scenario file, with the expectations and a deadline that its faults need.
-std::string toml_of(const Test& row, const Subject& subject);
+std::string toml_of(const Test& entry, const ProgramUnderTest& program);
 
 /// Returns that scenario with the demands of `try`. Each counts only if the run can judge it.
-scenario::Scenario scenario_of(const Test& row, const Subject& subject);
+scenario::Scenario scenario_of(const Test& entry, const ProgramUnderTest& program);
 
 /// A run of a row, and what the judge says of it.
 struct TestResult {
-  TestResult(const Test& row, const Subject& subject, metrics::Outcome of_run);
+  TestResult(const Test& entry, const ProgramUnderTest& program, metrics::Outcome of_run);
 
-  const metrics::Programs& found() const { return outcome.programs.value(); }
+  const metrics::ProgramResult& found() const { return outcome.programs.value(); }
   /// Whether it shows a bug that [[known]] does not accept.
   bool fails() const { return std::ranges::any_of(bugs, &verdict::Failure::is_new); }
 
@@ -116,8 +116,8 @@ struct TestResult {
   /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
   bool lacks_verdict() const;
 
-  /// The longest time of such a figure. It is empty if the run shows none, or if one has no end.
-  std::optional<Duration> longest(std::string_view figure) const;
+  /// The longest time of such a metric. It is empty if the run shows none, or if one has no end.
+  std::optional<Duration> longest(std::string_view metric) const;
 
   /// Whether an acknowledged version did not reach all nodes. For some programs that is no failure.
   bool loses_versions() const;
@@ -128,7 +128,7 @@ struct TestResult {
   hearsay::scenario::Scenario scenario;
   metrics::Outcome outcome;
 
-  verdict::Judgement judgement;
+  verdict::ScenarioResult judgement;
   std::vector<verdict::Failure> failures;  ///< one for each expectation that is broken
   std::vector<verdict::Failure> bugs;
 };

@@ -11,8 +11,8 @@ namespace {
 void sort_by_byte(const std::vector<Arrival>& from, std::vector<Arrival>& to, unsigned shift) {
   std::array<std::uint32_t, 256> places = {};
   for (const Arrival arrival : from) ++places[arrival.offset() >> shift & 255];
-  std::uint32_t place = 0;
-  for (std::uint32_t& count : places) place += std::exchange(count, place);
+  std::uint32_t index = 0;
+  for (std::uint32_t& count : places) index += std::exchange(count, index);
   for (const Arrival arrival : from) to[places[arrival.offset() >> shift & 255]++] = arrival;
 }
 

@@ -11,12 +11,12 @@ namespace hearsay::batch {
 class Arrival {
  public:
   /// `offset` microseconds after the beginning of a window; less than 2^16.
-  Arrival(std::uint32_t offset, Slot version, NodeId to)
+  Arrival(std::uint32_t offset, VersionIndex version, NodeId to)
       : bits_(std::uint64_t{offset} << 48 | std::uint64_t{version} << 28 | to) {}
   Arrival() = default;
 
   std::uint32_t offset() const { return static_cast<std::uint32_t>(bits_ >> 48); }
-  Slot version() const { return static_cast<Slot>(bits_ >> 28 & ((1U << 20) - 1)); }
+  VersionIndex version() const { return static_cast<VersionIndex>(bits_ >> 28 & ((1U << 20) - 1)); }
   NodeId to() const { return static_cast<NodeId>(bits_ & (kMaxNodes - 1)); }
 
  private:

@@ -17,7 +17,7 @@ class Calendar {
   explicit Calendar(unsigned bits) : bits_(bits), near_(kNear) {}
 
   /// Adds a message. It must not arrive before the window that was taken last.
-  void push(Slot version, NodeId to, Tick at) {
+  void push(VersionIndex version, NodeId to, Tick at) {
     const bool near = at >> bits_ < first_ + kNear;
     if (near) latest_ = std::max(latest_, at >> bits_);
     std::vector<Arrival>& window = near ? near_[place(at >> bits_)] : far_[at >> bits_];

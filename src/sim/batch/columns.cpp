@@ -27,9 +27,9 @@
 namespace hearsay::batch {
 namespace {
 
-constexpr std::size_t kMostSenders = 256;  // in one batch
+constexpr std::size_t kMaxSenders = 256;  // in one batch
 
-Schedule schedule_of(const scenario::Gossip& gossip) {
+Schedule schedule_of(const scenario::GossipConfig& gossip) {
   const auto interval = gossip.get<Duration>("interval");
   return {.first = gossip.get<std::string>("first") == "at-once" ? 0 : interval,
           .interval = interval,
@@ -44,9 +44,9 @@ struct Certain {
 
 /// Marks the messages that must travel. Faults dropped some of the others. The rest arrive before `horizon`
 /// at nodes that already hold the version. `horizon` and the latest arrival count from `first`.
-HEARSAY_WIDE Certain find_certain(const Batch& batch, Tick first, std::uint32_t horizon,
+HEARSAY_WIDE Certain find_certain(const MessageBatch& batch, Tick first, std::uint32_t horizon,
                                   const std::uint8_t* known, std::uint8_t* travels) {
-  const Fate* const fate = batch.fate().data();
+  const FaultId* const dropped_by = batch.dropped_by().data();
   const Tick* const at = batch.at().data();
   const std::uint32_t* const delay = batch.delay().data();
   const std::size_t size = batch.size();  // a local: else compilers think that the loop changes it
@@ -54,7 +54,7 @@ HEARSAY_WIDE Certain find_certain(const Batch& batch, Tick first, std::uint32_t 
   std::uint32_t latest = 0;
   for (std::size_t i = 0; i < size; ++i) {
     const std::uint32_t arrives = static_cast<std::uint32_t>(at[i] - first) + delay[i];
-    const std::uint32_t goes_on = fate[i] == kGoesOn ? 1 : 0;
+    const std::uint32_t goes_on = dropped_by[i] == kNoFault ? 1 : 0;
     const std::uint32_t certain = goes_on & known[i] & static_cast<std::uint32_t>(arrives < horizon);
     travels[i] = static_cast<std::uint8_t>(goes_on ^ certain);
     count += certain;
@@ -65,13 +65,13 @@ HEARSAY_WIDE Certain find_certain(const Batch& batch, Tick first, std::uint32_t 
 
 class Columns final : private faults::NodeControl {
  public:
-  Columns(const scenario::Scenario& scenario, const engine::World& world, engine::Observer& observer)
+  Columns(const scenario::Scenario& scenario, const engine::WorldTraits& world, engine::Observer& observer)
       : scenario_(scenario),
         observer_(observer),
         fanout_(static_cast<std::uint32_t>(scenario.gossip.get<std::uint64_t>("fanout"))),
         schedule_(schedule_of(scenario.gossip)),
         network_(scenario, world),
-        ledger_(engine::make_ledger(scenario)),
+        commit_counter_(engine::make_commit_counter(scenario)),
         end_(scenario::last_deadline(scenario)),
         heal_(engine::heal_of(scenario)),
         rounds_(schedule_),
@@ -86,39 +86,42 @@ class Columns final : private faults::NodeControl {
   /// Whether the accelerator supports the scenario.
   bool takes() const {
     constexpr Duration kShortestSpan = 64;
-    constexpr std::uint32_t kMostRounds = 1'000;
+    constexpr std::uint32_t kMaxRounds = 1'000;
     return !network_.faults().may_remember() && reaction() >= kShortestSpan &&
-           schedule_.rounds <= kMostRounds && end_ < Rounds::kLongest;
+           schedule_.rounds <= kMaxRounds && end_ < Rounds::kLongest;
   }
 
   metrics::Outcome run() {
     observer_.ready({});
     while (!done() && !interrupted_ && step()) continue;
     observer_.progress(progress());
-    const Tick now = interrupted_ ? now_ : done() ? std::max(ledger_.last_settled(), healed_) : end_;
-    return engine::finish(scenario_, network_, ledger_, now, interrupted_);
+    const Tick now = interrupted_ ? now_ : done() ? std::max(commit_counter_.last_settled(), healed_) : end_;
+    return engine::finish(scenario_, network_, commit_counter_, now, interrupted_);
   }
 
  private:
   bool done() const {
-    return ledger_.opened() == scenario_.publish.versions && ledger_.settled() && heal_ == kNever;
+    return commit_counter_.count_opened() == scenario_.publish.versions && commit_counter_.settled() &&
+           heal_ == kNever;
   }
 
   /// The least time from when a node learns a version until its first message about it can arrive.
-  Duration reaction() const { return schedule_.first + network_.least_latency(); }
+  Duration reaction() const { return schedule_.first + network_.min_latency(); }
 
   unsigned window_bits() const {
-    constexpr unsigned kMost = 13;  // so that the processor's caches hold what arrives in a window
-    return std::min(kMost, static_cast<unsigned>(std::bit_width(static_cast<std::uint64_t>(reaction()))) - 1);
+    constexpr unsigned kMax = 13;  // so that the processor's caches hold what arrives in a window
+    return std::min(kMax, static_cast<unsigned>(std::bit_width(static_cast<std::uint64_t>(reaction()))) - 1);
   }
 
   Tick next_action() const { return std::min(network_.faults().next_action(), heal_); }
   Tick next_publish() const {
-    if (ledger_.opened() == scenario_.publish.versions) return kNever;
-    return (static_cast<Tick>(ledger_.opened()) + 1) * scenario_.publish.interval;
+    if (commit_counter_.count_opened() == scenario_.publish.versions) return kNever;
+    return (static_cast<Tick>(commit_counter_.count_opened()) + 1) * scenario_.publish.interval;
   }
   Tick next_try() const { return due_tries_.empty() ? kNever : due_tries_.begin()->at; }
-  Tick next_deadline() const { return passed_ == ledger_.opened() ? kNever : ledger_.deadline(passed_) + 1; }
+  Tick next_deadline() const {
+    return passed_ == commit_counter_.count_opened() ? kNever : commit_counter_.deadline(passed_) + 1;
+  }
 
   /// False: the run has come to its end.
   bool step() {
@@ -144,14 +147,14 @@ class Columns final : private faults::NodeControl {
 
   void act(Tick now) {
     now_ = now;
-    network_.faults().act(now, *this, !ledger_.settled());
-    ledger_.commit_due(now);
+    network_.faults().act(now, *this, !commit_counter_.settled());
+    commit_counter_.commit_due(now);
     if (heal_ <= now) {
-      ledger_.healed(now);
+      commit_counter_.record_healing(now);
       healed_ = now;
       heal_ = kNever;
     }
-    for (const Slot version : ledger_.unsettled()) settle_if_over(version, now);
+    for (const VersionIndex version : commit_counter_.unsettled()) settle_if_over(version, now);
     note_work(0);
   }
 
@@ -166,8 +169,8 @@ class Columns final : private faults::NodeControl {
     down_.set(node);
     was_down_.set(node);
     ++downs_;
-    ledger_.down(node, now_, network_.faults().acting());
-    if (wipe) ledger_.wiped(node);
+    commit_counter_.record_down(node, now_, network_.faults().acting_fault());
+    if (wipe) commit_counter_.record_wipe(node);
     return true;
   }
 
@@ -176,7 +179,7 @@ class Columns final : private faults::NodeControl {
     down_.clear(node);
     --downs_;
     counts_from_.put(node, now_);
-    ledger_.up(node, now_);
+    commit_counter_.record_up(node, now_);
     return true;
   }
 
@@ -213,13 +216,13 @@ class Columns final : private faults::NodeControl {
 
   void publish() {
     const Tick at = next_publish();
-    const auto version = static_cast<Version>(ledger_.opened()) + 1;
-    const Slot slot = ledger_.open(version, at);
+    const auto version = static_cast<Version>(commit_counter_.count_opened()) + 1;
+    const VersionIndex index = commit_counter_.open(version, at);
     rounds_.open(at);
     last_.push_back(at);
-    network_.faults().unsettled();
+    network_.faults().count_pending_hits();
     observer_.published(version);
-    tell_cluster(slot, at, 0);
+    tell_cluster(index, at, 0);
   }
 
   void try_again() {
@@ -227,26 +230,27 @@ class Columns final : private faults::NodeControl {
     tell_cluster(next.version, next.at, next.number);
   }
 
-  void tell_cluster(Slot version, Tick at, Round number) {
+  void tell_cluster(VersionIndex version, Tick at, Round number) {
     tries_.begin(version, at, number);
-    batch_.start(version, ledger_.version(version), number, scenario_.publish.fanout, kInitiator, 0, at);
+    batch_.start(version, commit_counter_.version(version), number, scenario_.publish.fanout, kInitiator, 0,
+                 at);
     send_batch(1);
   }
 
   /// Finds out which of the initiator's messages fail. This is not known yet for a message that arrives after
   /// faults have acted on nodes again.
-  void await_answers(const Batch& batch) {
+  void await_answers(const MessageBatch& batch) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       const Tick arrives = batch.at()[i] + batch.delay()[i];
       const bool known = arrives < next_action();
       const bool unheard =
           (batch.marks(i) & kUnanswered) != 0 || network_.faults().cuts(batch.to()[i], kInitiator, arrives);
-      if (batch.fate()[i] != kGoesOn)
-        fail_try(batch.what(), batch.at()[i]);
+      if (batch.dropped_by()[i] != kNoFault)
+        fail_try(batch.content(), batch.at()[i]);
       else if (unheard || (known && !is_up(batch.to()[i])))
-        fail_try(batch.what(), arrives);
+        fail_try(batch.content(), arrives);
       else if (!known)
-        unanswered_.insert({arrives, batch.what(), batch.to()[i]});
+        unanswered_.insert({arrives, batch.content(), batch.to()[i]});
     }
   }
 
@@ -257,8 +261,8 @@ class Columns final : private faults::NodeControl {
     }
   }
 
-  void fail_try(Slot version, Tick at) {
-    const auto next = tries_.fail(version, at, ledger_.deadline(version));
+  void fail_try(VersionIndex version, Tick at) {
+    const auto next = tries_.fail(version, at, commit_counter_.deadline(version));
     if (next) due_tries_.insert({next->at, version, next->number});
   }
 
@@ -268,14 +272,14 @@ class Columns final : private faults::NodeControl {
     const Tick until = std::min(last, network_.faults().open_until(due.at) - 1);
     const Duration offset = schedule_.offset(due.round);
     std::size_t taken = 0;
-    rounds_.take(due, until, kMostSenders, [&](NodeId node, Tick learned) {
+    rounds_.take(due, until, kMaxSenders, [&](NodeId node, Tick learned) {
       from_[taken] = node;
       at_[taken++] = learned + offset;
     });
     const std::size_t senders = keep_senders_with_rounds(taken, offset);
     if (senders == 0) return settle_if_over(due.version, due.at);
-    batch_.start(due.version, ledger_.version(due.version), due.round, fanout_,
-                 std::span(from_).first(senders), std::span(life_).first(senders),
+    batch_.start(due.version, commit_counter_.version(due.version), due.round, fanout_,
+                 std::span(from_).first(senders), std::span(incarnation_).first(senders),
                  std::span(at_).first(senders));
     send_batch(senders);
   }
@@ -283,20 +287,20 @@ class Columns final : private faults::NodeControl {
   /// Removes the senders that lost their rounds, and looks up the lives of the others. Returns how many are
   /// left.
   std::size_t keep_senders_with_rounds(std::size_t senders, Duration offset) {
-    std::fill_n(life_.begin(), senders, 0);
+    std::fill_n(incarnation_.begin(), senders, 0);
     if (downs_ == 0 && counts_from_.empty()) return senders;
     marks_.resize(senders);
     was_down_.test(std::span(from_).first(senders), marks_.data());
     std::size_t kept = senders;
     for_each_nonzero(marks_, [&](std::size_t i) {
-      life_[i] = ledger_.life(from_[i]);
+      incarnation_[i] = commit_counter_.incarnation(from_[i]);
       if (has_rounds(from_[i], at_[i] - offset)) return;
       at_[i] = kNever;
       kept = std::min(kept, i);
     });
     for (std::size_t i = kept; i < senders; ++i) {
       from_[kept] = from_[i];
-      life_[kept] = life_[i];
+      incarnation_[kept] = incarnation_[i];
       at_[kept] = at_[i];
       kept += at_[i] != kNever ? 1 : 0;
     }
@@ -308,19 +312,19 @@ class Columns final : private faults::NodeControl {
     network_.judge(batch_);
     if (batch_.from()[0] == kInitiator) await_answers(batch_);
     leave(batch_);
-    while (const Batch* copies = network_.next_copies()) leave(*copies);
-    settle_if_over(batch_.what(), batch_.at().back());
+    while (const MessageBatch* copies = network_.next_copies()) leave(*copies);
+    settle_if_over(batch_.content(), batch_.at().back());
     note_work(batch_.size());
   }
 
   /// Most messages tell a node a version that it holds already. If nothing can happen to the node before the
   /// message arrives, the message surely arrives and changes nothing. So it need not travel.
-  void leave(const Batch& batch) {
-    const Slot version = batch.what();
-    ledger_.sent(batch, {&version, 1});
+  void leave(const MessageBatch& batch) {
+    const VersionIndex version = batch.content();
+    commit_counter_.record_sent(batch, {&version, 1});
     known_.resize(batch.size());
     travels_.resize(batch.size());
-    ledger_.holders_of(version).test(batch.to(), known_.data());
+    commit_counter_.holders_of(version).test(batch.to(), known_.data());
     for (std::size_t i = 0; downs_ != 0 && i < batch.size(); ++i)
       known_[i] = known_[i] != 0 && is_up(batch.to()[i]) ? 1 : 0;
     const Tick first = batch.at().front();
@@ -329,7 +333,7 @@ class Columns final : private faults::NodeControl {
         static_cast<std::uint32_t>(std::min(kFar, std::min(next_action(), end_ + 1) - first));
     const Certain certain = find_certain(batch, first, horizon, known_.data(), travels_.data());
     last_[version] = std::max(last_[version], first + certain.latest);
-    ledger_.delivered({&version, 1}, certain.count);
+    commit_counter_.record_delivered({&version, 1}, certain.count);
     for_each_nonzero(travels_, [&](std::size_t i) {
       calendar_.push(version, batch.to()[i], batch.at()[i] + batch.delay()[i]);
     });
@@ -341,41 +345,41 @@ class Columns final : private faults::NodeControl {
     unheld_.resize(arrivals.size());
     std::size_t unheld = 0;
     for (std::size_t i = 0; i < arrivals.size();) {
-      const Slot version = arrivals[i].version();
-      const Bits& held = ledger_.holders_of(version);
+      const VersionIndex version = arrivals[i].version();
+      const BitSet& held = commit_counter_.holders_of(version);
       std::uint32_t latest = 0;
       std::uint64_t delivered = 0;
       for (; i < arrivals.size() && arrivals[i].version() == version; ++i) {
         const NodeId to = arrivals[i].to();
         latest = std::max(latest, arrivals[i].offset());
         if (downs_ != 0 && !is_up(to)) {
-          ledger_.failed({&version, 1}, to);
+          commit_counter_.record_failed({&version, 1}, to);
           continue;
         }
         ++delivered;
         unheld_[unheld] = arrivals[i];
         unheld += held.test(to) ? 0 : 1;
       }
-      ledger_.delivered({&version, 1}, delivered);
+      commit_counter_.record_delivered({&version, 1}, delivered);
       last_[version] = std::max(last_[version], begin + latest);
-      if (ledger_.in_flight(version) == 0) landed_.push_back(version);
+      if (commit_counter_.in_flight(version) == 0) landed_.push_back(version);
     }
     unheld_.resize(unheld);
     learn(begin);
-    for (const Slot version : landed_) settle_if_over(version, last_[version]);
+    for (const VersionIndex version : landed_) settle_if_over(version, last_[version]);
     landed_.clear();
   }
 
   void learn(Tick begin) {
     sort(unheld_, spare_);
     for (const Arrival arrival : unheld_) {
-      const Slot version = arrival.version();
+      const VersionIndex version = arrival.version();
       const NodeId node = arrival.to();
-      if (ledger_.holds(version, node)) continue;  // another message came first
+      if (commit_counter_.holds(version, node)) continue;  // another message came first
       const Tick at = begin + arrival.offset();
-      const bool commits = ledger_.learned(version, node, at);
+      const bool commits = commit_counter_.record_learning(version, node, at);
       rounds_.learned(version, node, at);
-      observer_.learned(ledger_.version(version), at, ledger_.holders(version), commits);
+      observer_.learned(commit_counter_.version(version), at, commit_counter_.holders(version), commits);
     }
   }
 
@@ -385,52 +389,52 @@ class Columns final : private faults::NodeControl {
     for (; next_deadline() <= last; ++passed_) settle_if_over(passed_, next_deadline());
   }
 
-  void settle_if_over(Slot version, Tick at) {
-    if (ledger_.settled(version) || ledger_.in_flight(version) != 0) return;
+  void settle_if_over(VersionIndex version, Tick at) {
+    if (commit_counter_.settled(version) || commit_counter_.in_flight(version) != 0) return;
     if (std::ranges::find(due_tries_, version, &Try::version) != due_tries_.end()) return;
     if (rounds_.pending(version, [this](NodeId node, Tick learned) { return has_rounds(node, learned); }))
       return;
     const bool deaths_may_commit = scenario_.cluster.commit == scenario::CommitRule::alive &&
-                                   at <= ledger_.deadline(version) && network_.faults().may_kill();
-    if (!ledger_.committed(version) && deaths_may_commit) return;
-    ledger_.settle(version, std::max(at, last_[version]));
-    ledger_.release(version, network_.faults().may_kill());
+                                   at <= commit_counter_.deadline(version) && network_.faults().may_kill();
+    if (!commit_counter_.is_committed(version) && deaths_may_commit) return;
+    commit_counter_.settle(version, std::max(at, last_[version]));
+    commit_counter_.release(version, network_.faults().may_kill());
     rounds_.close(version);
   }
 
-  engine::Progress progress() const { return engine::progress_of(ledger_, now_, end_); }
+  engine::Progress progress() const { return engine::progress_of(commit_counter_, now_, end_); }
 
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;
   std::uint32_t fanout_;
   Schedule schedule_;
   engine::Network network_;
-  metrics::Ledger ledger_;
+  metrics::CommitCounter commit_counter_;
   Tick now_ = 0;
   Tick end_;
-  Tick healed_ = 0;  // when they have
-  Tick heal_;        // when all faults have healed, if the scenario asks for recovery
-  Slot passed_ = 0;  // so many versions are past their deadlines
+  Tick healed_ = 0;          // when they have
+  Tick heal_;                // when all faults have healed, if the scenario asks for recovery
+  VersionIndex passed_ = 0;  // so many versions are past their deadlines
   bool interrupted_ = false;
   Rounds rounds_;
   Calendar calendar_;
-  Targets targets_;
-  engine::Tries tries_;
-  Bits down_;
-  Bits was_down_;
+  BatchPeerSelector targets_;
+  engine::PublishAttempts tries_;
+  BitSet down_;
+  BitSet was_down_;
   NodeId downs_ = 0;
-  Sparse<Tick> counts_from_;  // a node has no rounds for versions learned before this time
-  engine::Pulse pulse_;
+  SparseNodeMap<Tick> counts_from_;  // a node has no rounds for versions learned before this time
+  engine::ProgressTicker pulse_;
 
   struct Try {
     Tick at;
-    Slot version;
+    VersionIndex version;
     Round number;
     friend auto operator<=>(const Try&, const Try&) = default;
   };
   struct Unanswered {
     Tick at;  // when it arrives
-    Slot version;
+    VersionIndex version;
     NodeId to;
     friend auto operator<=>(const Unanswered&, const Unanswered&) = default;
   };
@@ -438,16 +442,16 @@ class Columns final : private faults::NodeControl {
   std::multiset<Unanswered> unanswered_;  // its messages on their way
 
   std::vector<Tick> last_;  // by version: when a message of it last left or arrived
-  Batch batch_;
-  std::array<NodeId, kMostSenders> from_ = {};
-  std::array<Life, kMostSenders> life_ = {};
-  std::array<Tick, kMostSenders> at_ = {};
+  MessageBatch batch_;
+  std::array<NodeId, kMaxSenders> from_ = {};
+  std::array<Incarnation, kMaxSenders> incarnation_ = {};
+  std::array<Tick, kMaxSenders> at_ = {};
   std::vector<std::uint8_t> marks_;    // whether each sender of a batch was ever down
   std::vector<std::uint8_t> known_;    // marks for the messages of a batch: the receiver holds the version
   std::vector<std::uint8_t> travels_;  // the same: it is not certain what comes of it
   std::vector<Arrival> unheld_;        // what arrived and may teach something
   std::vector<Arrival> spare_;
-  std::vector<Slot> landed_;  // versions of which nothing is on its way any more
+  std::vector<VersionIndex> landed_;  // versions of which nothing is on its way any more
 };
 
 /// Whether the accelerator supports a fault: one on messages without memory, or one that only takes nodes
@@ -459,7 +463,7 @@ bool takes(const scenario::Fault& fault) {
 
 }  // namespace
 
-std::optional<metrics::Outcome> run(const scenario::Scenario& scenario, const engine::World& world,
+std::optional<metrics::Outcome> run(const scenario::Scenario& scenario, const engine::WorldTraits& world,
                                     engine::Observer& observer) {
   if (scenario.gossip.protocol != "push" || observer.events() != nullptr) return std::nullopt;
   if (scenario.publish.entries > 0)

@@ -13,7 +13,7 @@
 namespace hearsay::batch {
 
 /// Runs a scenario. Returns nothing, and does nothing, if the accelerator does not support the scenario.
-std::optional<metrics::Outcome> run(const scenario::Scenario& scenario, const engine::World& world,
+std::optional<metrics::Outcome> run(const scenario::Scenario& scenario, const engine::WorldTraits& world,
                                     engine::Observer& observer);
 
 }  // namespace hearsay::batch

@@ -2,7 +2,7 @@
 
 namespace hearsay::batch {
 
-void Rounds::learned(Slot version, NodeId node, Tick at) {
+void Rounds::learned(VersionIndex version, NodeId node, Tick at) {
   if (schedule_.rounds == 0) return;
   Log& log = *logs_[version];
   if (log.passed.empty()) log.passed.resize(schedule_.rounds);
@@ -11,7 +11,7 @@ void Rounds::learned(Slot version, NodeId node, Tick at) {
 }
 
 /// Makes the round due for the next node that has not had it.
-void Rounds::schedule(Slot version, Round round) {
+void Rounds::schedule(VersionIndex version, Round round) {
   const Log& log = *logs_[version];
   const std::uint64_t learning = log.learnings[log.passed[round - 1] - log.gone];
   due_.push({log.time_of(learning) + schedule_.offset(round), version, round});

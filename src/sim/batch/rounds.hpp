@@ -35,15 +35,15 @@ class Rounds {
 
   /// `open`: a version enters under the next index. `close`: no node will send the version any more.
   void open(Tick published) { logs_.push_back(std::make_unique<Log>(published)); }
-  void close(Slot version) { logs_[version].reset(); }
+  void close(VersionIndex version) { logs_[version].reset(); }
 
   /// A node learned a version. Calls must come in order of time.
-  void learned(Slot version, NodeId node, Tick at);
+  void learned(VersionIndex version, NodeId node, Tick at);
 
   /// A round of a version, and when the next node has it.
   struct Due {
     Tick at = kNever;
-    Slot version = 0;
+    VersionIndex version = 0;
     Round round = 0;
     friend auto operator<=>(const Due&, const Due&) = default;
   };
@@ -52,13 +52,13 @@ class Rounds {
   Due next() const { return due_.empty() ? Due{} : due_.top(); }
 
   /// Calls `sends(node, when it learned)` for the nodes that have this round at `until` or before, but for no
-  /// more than `most`. `due` must be what `next` gave.
+  /// more than `max`. `due` must be what `next` gave.
   template <typename Sends>
-  void take(const Due& due, Tick until, std::size_t most, Sends sends);
+  void take(const Due& due, Tick until, std::size_t max, Sends sends);
 
   /// Whether this version has rounds to come for any node where `sends(node, when it learned)` is true.
   template <typename Sends>
-  bool pending(Slot version, Sends sends) const {
+  bool pending(VersionIndex version, Sends sends) const {
     const Log& log = *logs_[version];
     return std::ranges::any_of(log.learnings, [&](std::uint64_t learning) {
       return sends(node_of(learning), log.time_of(learning));
@@ -80,7 +80,7 @@ class Rounds {
     std::uint64_t end() const { return gone + learnings.size(); }
   };
 
-  void schedule(Slot version, Round round);
+  void schedule(VersionIndex version, Round round);
 
   Schedule schedule_;
   std::vector<std::unique_ptr<Log>> logs_;  // by version; null once it is closed
@@ -88,17 +88,17 @@ class Rounds {
 };
 
 template <typename Sends>
-void Rounds::take(const Due& due, Tick until, std::size_t most, Sends sends) {
+void Rounds::take(const Due& due, Tick until, std::size_t max, Sends sends) {
   if (logs_[due.version] == nullptr) return due_.pop();
   Log& log = *logs_[due.version];
   std::uint64_t& passed = log.passed[due.round - 1];
   const Tick last = until - schedule_.offset(due.round);
   const std::uint64_t end = due.round == 1 ? log.end() : log.passed[due.round - 2];
   const std::uint64_t begin = passed;
-  const std::uint64_t room = std::min<std::uint64_t>(end - begin, most);
+  const std::uint64_t space = std::min<std::uint64_t>(end - begin, max);
   std::uint64_t taken = 0;  // a local stays in a register
   for (auto learning = log.learnings.begin() + static_cast<std::ptrdiff_t>(begin - log.gone);
-       taken < room && log.time_of(*learning) <= last; ++taken, ++learning)
+       taken < space && log.time_of(*learning) <= last; ++taken, ++learning)
     sends(node_of(*learning), log.time_of(*learning));
   passed += taken;
   due_.pop();

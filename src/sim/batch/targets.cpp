@@ -13,7 +13,7 @@ HEARSAY_WIDE void compare(std::size_t count, const NodeId* a, const NodeId* b, s
 
 // Most senders get distinct targets at the first draw. If there are few columns, each pair of columns is
 // compared to find the other senders. If there are many, every sender is checked.
-void Targets::address(Batch& batch, std::size_t senders) {
+void BatchPeerSelector::address(MessageBatch& batch, std::size_t senders) {
   constexpr std::size_t kFewColumns = 8;
   batch.draw(peers_.key());
   const std::size_t size = batch.size();

@@ -64,7 +64,7 @@ Duration longest_way(const Scenario& scenario) {
 
 /// The parameters of `push`.
 struct Push {
-  explicit Push(const scenario::Gossip& gossip)
+  explicit Push(const scenario::GossipConfig& gossip)
       : fanout(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("fanout"))),
         rounds(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("rounds"))),
         interval(gossip.get<Duration>("interval")) {}
@@ -85,11 +85,11 @@ bool in_time(const Push& push, const Scenario& scenario, double loss) {
 }
 
 bool small(const Push& push, const Scenario& scenario) {
-  constexpr double kMostSteps = 2e8;
+  constexpr double kMaxSteps = 2e8;
   const double nodes = scenario.cluster.nodes;
   const double fanout = std::max(push.fanout, scenario.publish.fanout);
-  return nodes * nodes * (fanout + 1) * (push.rounds + 1) <= kMostSteps &&
-         nodes * fanout * fanout <= kMostSteps;
+  return nodes * nodes * (fanout + 1) * (push.rounds + 1) <= kMaxSteps &&
+         nodes * fanout * fanout <= kMaxSteps;
 }
 
 }  // namespace

@@ -19,7 +19,7 @@
 //   within      how many versions committed within each time limit of an expectation
 //   expected    for each expectation that is not on a rate: 1 for a run in which it held, else 0
 //   rates       for each bound on a rate with `during`, or from above: the versions that meet it, per million
-//   figures     the figures of checks in each run, by name; times are in microseconds, and "-" is not judged
+//   metrics     the metrics of checks in each run, by name; times are in microseconds, and "-" is not judged
 //   findings    for the signature of each failure and warning: 1 for a run that has it, else 0
 //   slowest     the longest latency of a commit in each run
 //   signatures  in how many runs each crash or the like came
@@ -29,7 +29,7 @@
 // measured those. Otherwise a file has schema 8 only if a block has `rates`; schema 7 lacks them and `clock`.
 //
 // Only programs have the keys from `figures` to `signatures`, and may have 0 versions. Schema 6 lacks
-// `findings`, `slowest` and many figures, and schema 5 also `signatures`. So may a block in a newer file.
+// `findings`, `slowest` and many metrics, and schema 5 also `signatures`. So may a block in a newer file.
 // Schemas 3 and 4 measured programs by an earlier method, and schema 4 called that key `members`.
 //
 // Schema 2 has the same keys, but an earlier method measured them (metrics/method.hpp).
@@ -54,19 +54,19 @@ inline constexpr int kNewestSchema = 9;
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.
-inline constexpr std::uint64_t kMostRuns = 1'000'000;
-inline constexpr std::uint64_t kMostNumbers = 100'000'000;
-inline constexpr std::size_t kMostBytes = std::size_t{64} << 20;
+inline constexpr std::uint64_t kMaxRuns = 1'000'000;
+inline constexpr std::uint64_t kMaxNumbers = 100'000'000;
+inline constexpr std::size_t kMaxBytes = std::size_t{64} << 20;
 
-struct Block {
+struct BaselineEntry {
   std::string program;
   std::string world;
   std::string commit;  ///< "all" or "alive"
   std::map<std::string, std::string> keys = {};
-  regression::Samples figures = {};
+  regression::Samples samples = {};
   std::string time = {};     ///< "virtual" or "real" for a user's program; else empty
   bool clock_waits = false;  ///< Its live runs left out the lag of the machine.
-  metrics::Method method = metrics::Method::present;
+  metrics::MeasurementMethod method = metrics::MeasurementMethod::present;
   int earlier_schema = 0;  ///< The schema of `earlier`, if there is one.
   std::string earlier =
       {};  ///< of an earlier schema: the whole block as JSON, which is written back unchanged
@@ -75,7 +75,7 @@ struct Block {
 };
 
 /// The blocks, by scenario name.
-using Baseline = std::map<std::string, Block>;
+using Baseline = std::map<std::string, BaselineEntry>;
 
 /// Reads the file at `path`. Throws InputError if the file cannot be read, is not a regular file, is too
 /// large, or is not JSON (with line and column). Also throws it if the JSON is not a baseline, is of a newer

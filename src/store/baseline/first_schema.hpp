@@ -20,6 +20,6 @@ namespace hearsay::baseline {
 /// reached, no latencies, and no expectations. `numbers_left` counts down the numbers that the file may hold.
 /// Throws InputError if a line is malformed, or does not match its total.
 void read_first_schema(const Object& sample, std::uint64_t runs, std::uint64_t& numbers_left,
-                       regression::Samples& figures);
+                       regression::Samples& samples);
 
 }  // namespace hearsay::baseline

@@ -73,7 +73,7 @@ Json parse_json(std::string_view text, const std::string& file) {
   }
 }
 
-Object::Object(const Json& value, std::string place) : value_(value), place_(std::move(place)) {
+Object::Object(const Json& value, std::string location) : value_(value), place_(std::move(location)) {
   if (!value.is_object())
     throw InputError(fmt::format("{}: must be an object, not {}", place_, described(value)));
 }
@@ -100,13 +100,13 @@ std::string Object::text(std::string_view key) const {
   return value.get<std::string>();
 }
 
-std::uint64_t Object::number(std::string_view key, std::uint64_t least, std::uint64_t most) const {
+std::uint64_t Object::number(std::string_view key, std::uint64_t min, std::uint64_t max) const {
   const Json& value = at(key);
   if (value.is_number_unsigned()) {
     const auto number = value.get<std::uint64_t>();
-    if (number >= least && number <= most) return number;
+    if (number >= min && number <= max) return number;
   }
-  refuse(key, fmt::format("must be a whole number from {} to {}, not {}", least, most, described(value)));
+  refuse(key, fmt::format("must be a whole number from {} to {}, not {}", min, max, described(value)));
 }
 
 Object Object::object(std::string_view key) const { return {at(key), place_of(key)}; }

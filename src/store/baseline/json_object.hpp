@@ -21,14 +21,14 @@ nlohmann::json parse_json(std::string_view text, const std::string& file);
 class Object {
  public:
   /// Error texts begin with `place`.
-  Object(const nlohmann::json& value, std::string place);
+  Object(const nlohmann::json& value, std::string location);
 
   const nlohmann::json& json() const { return value_; }
   std::size_t size() const { return value_.size(); }
 
   bool has(std::string_view key) const { return value_.contains(std::string(key)); }
   std::string text(std::string_view key) const;
-  std::uint64_t number(std::string_view key, std::uint64_t least, std::uint64_t most) const;
+  std::uint64_t number(std::string_view key, std::uint64_t min, std::uint64_t max) const;
   Object object(std::string_view key) const;
 
   /// The duration that `text` is. An error points to the value of `key`.

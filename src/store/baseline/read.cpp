@@ -18,7 +18,7 @@ namespace hearsay::baseline {
 namespace {
 
 namespace fs = std::filesystem;
-using metrics::Method;
+using metrics::MeasurementMethod;
 
 int schema_of(const Object& object) {
   const std::string schema = object.text("schema");
@@ -35,9 +35,9 @@ int schema_of(const Object& object) {
 }
 
 /// The number of a schema is that of the method that measured it, up to 3.
-Method method_of(int schema) {
-  if (schema == kNewestSchema) return Method::present;
-  return schema > 4 ? Method::fifth : static_cast<Method>(std::min(schema, 3));
+MeasurementMethod method_of(int schema) {
+  if (schema == kNewestSchema) return MeasurementMethod::present;
+  return schema > 4 ? MeasurementMethod::fifth : static_cast<MeasurementMethod>(std::min(schema, 3));
 }
 
 /// Reads rows of one number a run.
@@ -45,7 +45,7 @@ class Rows {
  public:
   Rows(std::uint64_t runs, std::uint64_t& left) : runs_(runs), left_(left) {}
 
-  regression::Samples::Row read(const Object& object, const std::string& key, bool may_have_gaps = false) {
+  regression::Samples::PerRun read(const Object& object, const std::string& key, bool may_have_gaps = false) {
     if (runs_ > left_) object.refuse(key, "is one row too many: the baseline holds too many numbers");
     left_ -= runs_;
     auto found = decoded(object.text(key), runs_, may_have_gaps);
@@ -60,44 +60,44 @@ class Rows {
   std::uint64_t& left_;  // numbers of the whole file
 };
 
-void read_rows(const Object& object, Rows rows, regression::Samples& figures) {
-  figures.committed = rows.read(object, "committed");
-  figures.learned = rows.read(object, "learned");
-  figures.reached = rows.read(object, "reached");
-  figures.sent = rows.read(object, "sent");
-  if (object.has("acknowledged")) figures.acknowledged = rows.read(object, "acknowledged");
+void read_rows(const Object& object, Rows rows, regression::Samples& samples) {
+  samples.committed = rows.read(object, "committed");
+  samples.learned = rows.read(object, "learned");
+  samples.reached = rows.read(object, "reached");
+  samples.sent = rows.read(object, "sent");
+  if (object.has("acknowledged")) samples.acknowledged = rows.read(object, "acknowledged");
   const Object latency = object.object("latency");
   latency.allow({"p50", "p90", "p99"});
   for (const std::string& name : latency.keys()) {
     const Object pace = latency.object(name);
     pace.allow({"time", "committed"});
-    figures.pace[name] = {latency.duration(pace.text("time"), name), rows.read(pace, "committed")};
+    samples.pace[name] = {latency.duration(pace.text("time"), name), rows.read(pace, "committed")};
   }
   const Object within = object.object("within");
   for (const std::string& time : within.keys())
-    figures.within[within.duration(time, time)] = rows.read(within, time);
+    samples.within[within.duration(time, time)] = rows.read(within, time);
   const Object expected = object.object("expected");
-  for (const std::string& that : expected.keys()) figures.facts[that] = rows.read(expected, that);
+  for (const std::string& that : expected.keys()) samples.held_bounds[that] = rows.read(expected, that);
   for (const char* key : {"members", "figures"}) {
     if (!object.has(key)) continue;
     const Object named = object.object(key);
-    for (const std::string& name : named.keys()) figures.named[name] = rows.read(named, name, true);
+    for (const std::string& name : named.keys()) samples.named[name] = rows.read(named, name, true);
   }
   if (object.has("rates")) {
     const Object rates = object.object("rates");
-    for (const std::string& that : rates.keys()) figures.rates[that] = rows.read(rates, that, true);
+    for (const std::string& that : rates.keys()) samples.rates[that] = rows.read(rates, that, true);
   }
   if (object.has("findings")) {
     const Object findings = object.object("findings");
-    std::map<std::string, regression::Samples::Row>& all = figures.findings.emplace();
+    std::map<std::string, regression::Samples::PerRun>& all = samples.findings.emplace();
     for (const std::string& signature : findings.keys()) all[signature] = rows.read(findings, signature);
-    figures.slowest = rows.read(object, "slowest");
+    samples.slowest = rows.read(object, "slowest");
   }
   if (!object.has("signatures")) return;
   const Object signatures = object.object("signatures");
-  std::map<std::string, std::uint64_t>& counts = figures.signatures.emplace();
+  std::map<std::string, std::uint64_t>& counts = samples.signatures.emplace();
   for (const std::string& signature : signatures.keys())
-    counts[signature] = signatures.number(signature, 1, figures.runs());
+    counts[signature] = signatures.number(signature, 1, samples.runs());
 }
 
 std::string one_of(const Object& object, const std::string& key, std::string_view one,
@@ -114,8 +114,8 @@ std::map<std::string, std::string> read_keys(const Object& keys) {
   return all;
 }
 
-Block read_block(const Object& object, Method method, std::uint64_t& numbers_left) {
-  if (method == Method::first)
+BaselineEntry read_entry(const Object& object, MeasurementMethod method, std::uint64_t& numbers_left) {
+  if (method == MeasurementMethod::first)
     object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "unit",
                   "first", "fresh"});
   else
@@ -124,31 +124,32 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
                   "latency",    "within",   "expected",  "sum",     "time",    "members",  "figures",
                   "signatures", "findings", "slowest",   "clock",   "rates"});
   constexpr std::uint64_t kAny = ~std::uint64_t{0};
-  Block block{.program = object.text("program"),
-              .world = object.text("world"),
-              .commit = one_of(object, "commit", "all", "alive"),
-              .keys = read_keys(object.object("keys")),
-              .method = method};
-  if (method == Method::third && !object.has("time") && !object.has("acknowledged"))
-    block.method = Method::fifth;  // of a model
-  if (object.has("time")) block.time = one_of(object, "time", "virtual", "real");
-  if (block.method == Method::fifth && block.is_simulated()) block.method = Method::present;
-  block.clock_waits = object.has("clock") && one_of(object, "clock", "waiting", "wall") == "waiting";
-  block.figures = {.seed = object.number("seed", 0, kAny),
+  BaselineEntry entry{.program = object.text("program"),
+                      .world = object.text("world"),
+                      .commit = one_of(object, "commit", "all", "alive"),
+                      .keys = read_keys(object.object("keys")),
+                      .method = method};
+  if (method == MeasurementMethod::third && !object.has("time") && !object.has("acknowledged"))
+    entry.method = MeasurementMethod::fifth;  // of a model
+  if (object.has("time")) entry.time = one_of(object, "time", "virtual", "real");
+  if (entry.method == MeasurementMethod::fifth && entry.is_simulated())
+    entry.method = MeasurementMethod::present;
+  entry.clock_waits = object.has("clock") && one_of(object, "clock", "waiting", "wall") == "waiting";
+  entry.samples = {.seed = object.number("seed", 0, kAny),
                    .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),
                    .versions = object.number(
                        "versions", object.has("members") || object.has("figures") ? 0 : 1, kMaxVersions)};
-  const std::uint64_t runs = object.number("runs", 1, kMostRuns);
-  if (method == Method::first) {
-    read_first_schema(object.object("first"), runs, numbers_left, block.figures);
-    return block;
+  const std::uint64_t runs = object.number("runs", 1, kMaxRuns);
+  if (method == MeasurementMethod::first) {
+    read_first_schema(object.object("first"), runs, numbers_left, entry.samples);
+    return entry;
   }
-  read_rows(object, Rows(runs, numbers_left), block.figures);
-  const std::uint64_t sum = sum_of(block.figures);
+  read_rows(object, Rows(runs, numbers_left), entry.samples);
+  const std::uint64_t sum = sum_of(entry.samples);
   if (object.number("sum", 0, kAny) != sum)
     object.refuse(
         "sum", fmt::format("does not match the numbers, whose sum is {}: measure again with --update", sum));
-  return block;
+  return entry;
 }
 
 /// Why a file must not be opened. A pipe or a device may never end. Empty for a regular file.
@@ -171,19 +172,19 @@ Baseline read_text(std::string_view text, const std::string& file) {
   const int schema_of_file = schema_of(object);
   object.allow({"schema", "scenarios"});
   Baseline baseline;
-  std::uint64_t numbers_left = kMostNumbers;
+  std::uint64_t numbers_left = kMaxNumbers;
   const Object scenarios = object.object("scenarios");
   for (const std::string& name : scenarios.keys()) {
     const Object written = scenarios.object(name);
     const int schema = written.has("schema") ? schema_of(written) : schema_of_file;
-    Block block = read_block(written, method_of(schema), numbers_left);
-    if (block.method != Method::present) {
+    BaselineEntry entry = read_entry(written, method_of(schema), numbers_left);
+    if (entry.method != MeasurementMethod::present) {
       nlohmann::json earlier = written.json();
       earlier.erase("schema");
-      block.earlier = earlier.dump();
-      block.earlier_schema = schema;
+      entry.earlier = earlier.dump();
+      entry.earlier_schema = schema;
     }
-    baseline.emplace(name, std::move(block));
+    baseline.emplace(name, std::move(entry));
   }
   return baseline;
 }
@@ -195,9 +196,9 @@ Baseline read(const std::string& path) {
   if (!in) fail({path}, "cannot be read: " + std::generic_category().message(errno));
   std::error_code error;
   const std::uintmax_t size = fs::file_size(path, error);
-  if (error || size > kMostBytes)
+  if (error || size > kMaxBytes)
     fail({path}, error ? "cannot be read: " + error.message()
-                       : fmt::format("is larger than {} MiB", kMostBytes >> 20));
+                       : fmt::format("is larger than {} MiB", kMaxBytes >> 20));
   std::string text(size, '\0');
   if (!in.read(text.data(), static_cast<std::streamsize>(size))) fail({path}, "cannot be read");
   return read_text(text, path);

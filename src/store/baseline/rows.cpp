@@ -94,24 +94,24 @@ std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view text, s
   return at == runs * versions ? std::optional(std::move(commits)) : std::nullopt;
 }
 
-std::uint64_t sum_of(const regression::Samples& figures) {
-  std::uint64_t sum = figures.seed + figures.nodes + figures.versions;
-  const auto add = [&sum](const regression::Samples::Row& row) {
-    sum = std::accumulate(row.begin(), row.end(), sum);
+std::uint64_t sum_of(const regression::Samples& samples) {
+  std::uint64_t sum = samples.seed + samples.nodes + samples.versions;
+  const auto add = [&sum](const regression::Samples::PerRun& per_run) {
+    sum = std::accumulate(per_run.begin(), per_run.end(), sum);
   };
-  for (const regression::Samples::Row* row : {&figures.committed, &figures.learned, &figures.reached,
-                                              &figures.sent, &figures.acknowledged, &figures.slowest})
-    add(*row);
-  for (const auto& [name, pace] : figures.pace)
+  for (const regression::Samples::PerRun* per_run : {&samples.committed, &samples.learned, &samples.reached,
+                                                     &samples.sent, &samples.acknowledged, &samples.slowest})
+    add(*per_run);
+  for (const auto& [name, pace] : samples.pace)
     add(pace.committed), sum += static_cast<std::uint64_t>(pace.latency);
-  for (const auto& [time, row] : figures.within) add(row);
-  for (const auto& [that, row] : figures.facts) add(row);
-  for (const auto& [that, row] : figures.rates) add(row);
-  for (const auto& [name, row] : figures.named) add(row);
-  if (figures.findings)
-    for (const auto& [signature, row] : *figures.findings) add(row);
-  if (figures.signatures)
-    for (const auto& [signature, runs] : *figures.signatures) sum += runs;
+  for (const auto& [time, row] : samples.within) add(row);
+  for (const auto& [that, row] : samples.held_bounds) add(row);
+  for (const auto& [that, row] : samples.rates) add(row);
+  for (const auto& [name, row] : samples.named) add(row);
+  if (samples.findings)
+    for (const auto& [signature, row] : *samples.findings) add(row);
+  if (samples.signatures)
+    for (const auto& [signature, runs] : *samples.signatures) sum += runs;
   return sum;
 }
 

@@ -26,6 +26,6 @@ std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view line, s
                                                         std::uint64_t versions);
 
 /// The sum of all numbers.
-std::uint64_t sum_of(const regression::Samples& figures);
+std::uint64_t sum_of(const regression::Samples& samples);
 
 }  // namespace hearsay::baseline

@@ -20,54 +20,54 @@ namespace {
 namespace fs = std::filesystem;
 using Json = nlohmann::json;
 
-constexpr int kLeastSchema = 3;
+constexpr int kMinSchema = 3;
 
-Json object(const Block& block) {
-  if (!block.earlier.empty()) return Json::parse(block.earlier);
-  const regression::Samples& figures = block.figures;
+Json object(const BaselineEntry& entry) {
+  if (!entry.earlier.empty()) return Json::parse(entry.earlier);
+  const regression::Samples& samples = entry.samples;
   Json latency = Json::object();
-  for (const auto& [name, pace] : figures.pace)
+  for (const auto& [name, pace] : samples.pace)
     latency[name] = {{"time", format_duration(pace.latency)}, {"committed", coded(pace.committed)}};
   Json within = Json::object();
-  for (const auto& [time, row] : figures.within) within[format_duration(time)] = coded(row);
+  for (const auto& [time, row] : samples.within) within[format_duration(time)] = coded(row);
   Json expected = Json::object();
-  for (const auto& [that, row] : figures.facts) expected[that] = coded(row);
-  Json all = {{"program", block.program},
-              {"world", block.world},
-              {"commit", block.commit},
-              {"nodes", figures.nodes},
-              {"versions", figures.versions},
-              {"runs", figures.runs()},
-              {"seed", figures.seed},
-              {"keys", block.keys},
-              {"committed", coded(figures.committed)},
-              {"learned", coded(figures.learned)},
-              {"reached", coded(figures.reached)},
-              {"sent", coded(figures.sent)},
+  for (const auto& [that, row] : samples.held_bounds) expected[that] = coded(row);
+  Json all = {{"program", entry.program},
+              {"world", entry.world},
+              {"commit", entry.commit},
+              {"nodes", samples.nodes},
+              {"versions", samples.versions},
+              {"runs", samples.runs()},
+              {"seed", samples.seed},
+              {"keys", entry.keys},
+              {"committed", coded(samples.committed)},
+              {"learned", coded(samples.learned)},
+              {"reached", coded(samples.reached)},
+              {"sent", coded(samples.sent)},
               {"latency", latency},
               {"within", within},
               {"expected", expected},
-              {"sum", sum_of(figures)}};
-  if (!block.time.empty()) all["time"] = block.time;
-  if (block.clock_waits) all["clock"] = "waiting";
-  if (!figures.acknowledged.empty()) all["acknowledged"] = coded(figures.acknowledged);
-  for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row, true);
-  for (const auto& [that, row] : figures.rates) all["rates"][that] = coded(row, true);
-  if (figures.findings) {
-    all["slowest"] = coded(figures.slowest);
+              {"sum", sum_of(samples)}};
+  if (!entry.time.empty()) all["time"] = entry.time;
+  if (entry.clock_waits) all["clock"] = "waiting";
+  if (!samples.acknowledged.empty()) all["acknowledged"] = coded(samples.acknowledged);
+  for (const auto& [name, row] : samples.named) all["figures"][name] = coded(row, true);
+  for (const auto& [that, row] : samples.rates) all["rates"][that] = coded(row, true);
+  if (samples.findings) {
+    all["slowest"] = coded(samples.slowest);
     all["findings"] = Json::object();
-    for (const auto& [signature, row] : *figures.findings) all["findings"][signature] = coded(row);
+    for (const auto& [signature, row] : *samples.findings) all["findings"][signature] = coded(row);
   }
-  if (figures.signatures) all["signatures"] = *figures.signatures;
+  if (samples.signatures) all["signatures"] = *samples.signatures;
   return all;
 }
 
 /// Returns the oldest schema that can hold the block.
-int schema_for(const Block& block) {
-  if (!block.earlier.empty())
-    return block.method == metrics::Method::fifth ? block.earlier_schema : kLeastSchema;
-  if (!block.is_simulated()) return kNewestSchema;
-  return block.figures.rates.empty() ? kLeastSchema : kSchemaWithRates;
+int schema_for(const BaselineEntry& entry) {
+  if (!entry.earlier.empty())
+    return entry.method == metrics::MeasurementMethod::fifth ? entry.earlier_schema : kMinSchema;
+  if (!entry.is_simulated()) return kNewestSchema;
+  return entry.samples.rates.empty() ? kMinSchema : kSchemaWithRates;
 }
 
 std::string name_of_schema(int schema) { return fmt::format("{}{}", kSchemaPrefix, schema); }
@@ -75,7 +75,7 @@ std::string name_of_schema(int schema) { return fmt::format("{}{}", kSchemaPrefi
 }  // namespace
 
 std::string to_text(const Baseline& baseline) {
-  int schema = kLeastSchema;
+  int schema = kMinSchema;
   for (const auto& [name, block] : baseline) schema = std::max(schema, schema_for(block));
   Json scenarios = Json::object();
   for (const auto& [name, block] : baseline) {

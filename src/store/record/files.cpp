@@ -16,111 +16,118 @@
 namespace hearsay::record {
 
 template <>
-struct Declared<Item::Of> {
+struct Declared<CoverageItem::Category> {
   static constexpr std::array<std::string_view, 15> kWords = {
       "failure", "known", "warning",   "fault",    "action", "check",    "role",  "knob",
       "feature", "entry", "assertion", "survived", "pair",   "evidence", "caveat"};
 };
 
 template <>
-struct Declared<Example::Urgency> {
+struct Declared<Reproducer::Urgency> {
   static constexpr std::array<std::string_view, 3> kWords = {"broken", "usual", "expected"};
 };
 
 template <>
-struct Declared<Test::End> {
+struct Declared<TestRecord::End> {
   static constexpr std::array<std::string_view, 5> kWords = {"not run", "untested", "undecided", "passed",
                                                              "flawed"};
 };
 
 template <>
-struct Declared<Sighting> {
-  static constexpr std::tuple kFields = {Field{"runs", &Sighting::runs},
-                                         Field{"at", &Sighting::at},
-                                         Field{"place", &Sighting::place},
-                                         Field{"headline", &Sighting::is_headline},
-                                         Field{"text", &Sighting::text},
-                                         Field{"drawn_before", &Sighting::drawn_before},
-                                         Field{"brief", &Sighting::brief}.optional()};
+struct Declared<Occurrences> {
+  static constexpr std::tuple kFields = {Field{"runs", &Occurrences::runs},
+                                         Field{"at", &Occurrences::at},
+                                         Field{"place", &Occurrences::place},
+                                         Field{"headline", &Occurrences::is_headline},
+                                         Field{"text", &Occurrences::text},
+                                         Field{"drawn_before", &Occurrences::drawn_before},
+                                         Field{"brief", &Occurrences::brief}.optional()};
 };
 
 template <>
-struct Declared<Reach> {
+struct Declared<SearchReach> {
+  static constexpr std::tuple kFields = {Field{"least_nodes", &SearchReach::min_nodes},
+                                         Field{"most_nodes", &SearchReach::max_nodes},
+                                         Field{"most_writes", &SearchReach::max_writes},
+                                         Field{"steps", &SearchReach::steps},
+                                         Field{"steps_that_hit", &SearchReach::steps_that_hit},
+                                         Field{"runs_with_losses", &SearchReach::runs_with_losses},
+                                         Field{"longest_fault_us", &SearchReach::longest_fault},
+                                         Field{"agreed_after_us", &SearchReach::agreed_after},
+                                         Field{"agreed_within_us", &SearchReach::agreed_within},
+                                         Field{"longest_waits_us", &SearchReach::longest_waits}};
+};
+
+template <>
+struct Declared<RunCounts> {
   static constexpr std::tuple kFields = {
-      Field{"least_nodes", &Reach::least_nodes},        Field{"most_nodes", &Reach::most_nodes},
-      Field{"most_writes", &Reach::most_writes},        Field{"steps", &Reach::steps},
-      Field{"steps_that_hit", &Reach::steps_that_hit},  Field{"runs_with_losses", &Reach::runs_with_losses},
-      Field{"longest_fault_us", &Reach::longest_fault}, Field{"agreed_after_us", &Reach::agreed_after},
-      Field{"agreed_within_us", &Reach::agreed_within}, Field{"longest_waits_us", &Reach::longest_waits}};
+      Field{"runs", &RunCounts::runs},   Field{"passed", &RunCounts::passed},
+      Field{"clean", &RunCounts::clean}, Field{"unjudged", &RunCounts::unjudged},
+      Field{"bugs", &RunCounts::bugs},   Field{"counts", &RunCounts::counts},
+      Field{"reach", &RunCounts::reach}, Field{"fallen", &RunCounts::fallen}};
 };
 
 template <>
-struct Declared<Facts> {
-  static constexpr std::tuple kFields = {Field{"runs", &Facts::runs},   Field{"passed", &Facts::passed},
-                                         Field{"clean", &Facts::clean}, Field{"unjudged", &Facts::unjudged},
-                                         Field{"bugs", &Facts::bugs},   Field{"counts", &Facts::counts},
-                                         Field{"reach", &Facts::reach}, Field{"fallen", &Facts::fallen}};
-};
-
-template <>
-struct Declared<Test> {
-  static constexpr std::tuple kFields = {Field{"end", &Test::end},     Field{"text", &Test::text},
-                                         Field{"brief", &Test::brief}, Field{"stands_for", &Test::stands_for},
-                                         Field{"at", &Test::at},       Field{"place", &Test::place},
-                                         Field{"facts", &Test::facts}};
-};
-
-template <>
-struct Declared<Wanted> {
-  static constexpr std::tuple kFields = {Field{"what", &Wanted::what}, Field{"needs", &Wanted::needs},
-                                         Field{"place", &Wanted::place}, Field{"claim", &Wanted::is_claim}};
-};
-
-template <>
-struct Declared<Example> {
-  static constexpr std::tuple kFields = {Field{"signature", &Example::signature},
-                                         Field{"kind", &Example::kind},
-                                         Field{"test", &Example::test},
-                                         Field{"text", &Example::text},
-                                         Field{"known", &Example::why_known},
-                                         Field{"thresholds", &Example::thresholds},
-                                         Field{"story", &Example::story},
-                                         Field{"log", &Example::log},
-                                         Field{"folder", &Example::folder},
-                                         Field{"repeat", &Example::repeat},
-                                         Field{"scenario", &Example::scenario},
-                                         Field{"shard", &Example::shard},
-                                         Field{"check", &Example::check},
-                                         Field{"may_shrink", &Example::may_shrink},
-                                         Field{"same_as", &Example::same_as}.optional(),
-                                         Field{"urgency", &Example::urgency}.optional(),
-                                         Field{"names_a_symptom", &Example::names_a_symptom}.optional()};
-};
-
-template <>
-struct Declared<Part> {
+struct Declared<TestRecord> {
   static constexpr std::tuple kFields = {
-      Field{"finished", &Part::is_finished}, Field{"stopped", &Part::has_stopped},
-      Field{"rounds", &Part::rounds},        Field{"work", &Part::work},
-      Field{"spent_us", &Part::spent},       Field{"generated", &Part::generated},
-      Field{"all_runs", &Part::all_runs},    Field{"found", &Part::found}};
+      Field{"end", &TestRecord::end},     Field{"text", &TestRecord::text},
+      Field{"brief", &TestRecord::brief}, Field{"stands_for", &TestRecord::stands_for},
+      Field{"at", &TestRecord::at},       Field{"place", &TestRecord::place},
+      Field{"facts", &TestRecord::counts}};
 };
 
 template <>
-struct Declared<Identity> {
+struct Declared<SearchGoal> {
+  static constexpr std::tuple kFields = {Field{"what", &SearchGoal::what}, Field{"needs", &SearchGoal::needs},
+                                         Field{"place", &SearchGoal::place},
+                                         Field{"claim", &SearchGoal::is_claim}};
+};
+
+template <>
+struct Declared<Reproducer> {
+  static constexpr std::tuple kFields = {Field{"signature", &Reproducer::signature},
+                                         Field{"kind", &Reproducer::kind},
+                                         Field{"test", &Reproducer::test},
+                                         Field{"text", &Reproducer::text},
+                                         Field{"known", &Reproducer::why_known},
+                                         Field{"thresholds", &Reproducer::thresholds},
+                                         Field{"story", &Reproducer::timeline},
+                                         Field{"log", &Reproducer::log},
+                                         Field{"folder", &Reproducer::folder},
+                                         Field{"repeat", &Reproducer::repeat},
+                                         Field{"scenario", &Reproducer::scenario},
+                                         Field{"shard", &Reproducer::shard},
+                                         Field{"check", &Reproducer::check},
+                                         Field{"may_shrink", &Reproducer::may_shrink},
+                                         Field{"same_as", &Reproducer::same_as}.optional(),
+                                         Field{"urgency", &Reproducer::urgency}.optional(),
+                                         Field{"names_a_symptom", &Reproducer::names_a_symptom}.optional()};
+};
+
+template <>
+struct Declared<ShardRecord> {
   static constexpr std::tuple kFields = {
-      Field{"program", &Identity::program}, Field{"options", &Identity::options},
-      Field{"seed", &Identity::seed, std::numeric_limits<std::uint64_t>::max()},
-      Field{"maker", &Identity::maker}, Field{"shards", &Identity::shards, kMostShards}};
+      Field{"finished", &ShardRecord::is_finished}, Field{"stopped", &ShardRecord::has_stopped},
+      Field{"rounds", &ShardRecord::rounds},        Field{"work", &ShardRecord::work},
+      Field{"spent_us", &ShardRecord::spent},       Field{"generated", &ShardRecord::generated},
+      Field{"all_runs", &ShardRecord::all_runs},    Field{"found", &ShardRecord::found}};
+};
+
+template <>
+struct Declared<SearchIdentity> {
+  static constexpr std::tuple kFields = {
+      Field{"program", &SearchIdentity::program}, Field{"options", &SearchIdentity::options},
+      Field{"seed", &SearchIdentity::seed, std::numeric_limits<std::uint64_t>::max()},
+      Field{"maker", &SearchIdentity::maker}, Field{"shards", &SearchIdentity::shards, kMaxShards}};
 };
 
 /// The identity and the parts stand beside these.
 template <>
-struct Declared<Record> {
-  static constexpr std::tuple kFields = {Field{"conditions", &Record::conditions},
-                                         Field{"tests", &Record::tests}, Field{"wanted", &Record::wanted},
-                                         Field{"examples", &Record::examples},
-                                         Field{"pairs", &Record::pairs}.optional()};
+struct Declared<SearchRecord> {
+  static constexpr std::tuple kFields = {
+      Field{"conditions", &SearchRecord::conditions}, Field{"tests", &SearchRecord::tests},
+      Field{"wanted", &SearchRecord::wanted}, Field{"examples", &SearchRecord::examples},
+      Field{"pairs", &SearchRecord::pairs}.optional()};
 };
 
 namespace {
@@ -133,16 +140,16 @@ std::string dumped(const Json& json, int indent) {
   return json.dump(indent, ' ', false, Json::error_handler_t::replace);
 }
 
-Record record_in(const Json& json) {
-  auto record = value_in<Record>(json);
+SearchRecord record_in(const Json& json) {
+  auto record = value_in<SearchRecord>(json);
   record.identity = identity_in(json);
   for_each_in(json, "parts", [&](const Json& part) {
-    record.parts[shard_in(part, record.identity)] = value_in<Part>(part);
+    record.parts[shard_in(part, record.identity)] = value_in<ShardRecord>(part);
   });
   return record;
 }
 
-Record search_in(const Json& json) {
+SearchRecord search_in(const Json& json) {
   const auto schema = field_in<std::string>(json, "schema");
   if (schema == kSchemaOfSearch || schema == "hearsay/search/4") return record_in(json);
   if (schema == "hearsay/try/1")
@@ -150,7 +157,7 @@ Record search_in(const Json& json) {
                                                                 : old_result_in(json);
   for (const int old : {1, 2, 3})
     if (schema == fmt::format("hearsay/search/{}", old)) return old_search_in(json, old);
-  throw Damage(fmt::format("its schema is {}, not \"{}\"", shown(schema), kSchemaOfSearch));
+  throw DamagedRecord(fmt::format("its schema is {}, not \"{}\"", quoted_output(schema), kSchemaOfSearch));
 }
 
 Nights nights_in(const Json& json) {
@@ -159,21 +166,21 @@ Nights nights_in(const Json& json) {
   if (schema == "hearsay/nights/1")
     nights = old_nights_in(json);
   else if (schema != kSchemaOfNights && schema != "hearsay/nights/2")
-    throw Damage(fmt::format("its schema is {}, not \"{}\"", shown(schema), kSchemaOfNights));
+    throw DamagedRecord(fmt::format("its schema is {}, not \"{}\"", quoted_output(schema), kSchemaOfNights));
   else
     for_each_in(json, "nights", [&](const Json& night) {
       nights.all.push_back(
           {record_in(night), field_in<std::int64_t>(night, "date"), field_in<std::string>(night, "label")});
     });
-  if (nights.all.empty()) throw Damage("it has no night");
+  if (nights.all.empty()) throw DamagedRecord("it has no night");
   return nights;
 }
 
 template <typename Read>
 auto parsed(const std::string& text, const std::string& refusal, Read read) {
   const auto refused = [&](const std::string& why) {
-    constexpr std::size_t kMostBytes = 300;
-    return InputError(fmt::format("{}, or is damaged: {}", refusal, printable(why.substr(0, kMostBytes))));
+    constexpr std::size_t kMaxBytes = 300;
+    return InputError(fmt::format("{}, or is damaged: {}", refusal, printable(why.substr(0, kMaxBytes))));
   };
   if (const std::size_t last = text.find_last_not_of(" \t\r\n");
       last == std::string::npos || text[last] != '}')
@@ -183,36 +190,37 @@ auto parsed(const std::string& text, const std::string& refusal, Read read) {
     return read(Json::parse(text));
   } catch (const Json::exception& error) {
     throw refused(error.what());
-  } catch (const Damage& damage) {
+  } catch (const DamagedRecord& damage) {
     throw refused(damage.path + (damage.path.empty() ? "" : ": ") + damage.what());
   }
 }
 
 }  // namespace
 
-std::string key_of(const Item& item) {
-  return fmt::format("{} {}", Declared<Item::Of>::kWords.at(static_cast<std::size_t>(item.of)), item.name);
+std::string key_of(const CoverageItem& item) {
+  return fmt::format("{} {}", Declared<CoverageItem::Category>::kWords.at(static_cast<std::size_t>(item.of)),
+                     item.name);
 }
 
-Item item_named(std::string_view key) {
+CoverageItem item_named(std::string_view key) {
   const std::size_t blank = std::min(key.find(' '), key.size());
-  return {enum_named<Item::Of>(key.substr(0, blank)),
+  return {enum_named<CoverageItem::Category>(key.substr(0, blank)),
           std::string(key.substr(std::min(blank + 1, key.size())))};
 }
 
-Identity identity_in(const Json& json) {
-  auto identity = value_in<Identity>(json);
-  if (identity.shards == 0) throw Damage("it has no shard");
+SearchIdentity identity_in(const Json& json) {
+  auto identity = value_in<SearchIdentity>(json);
+  if (identity.shards == 0) throw DamagedRecord("it has no shard");
   return identity;
 }
 
-std::uint32_t shard_in(const Json& part, const Identity& identity) {
+std::uint32_t shard_in(const Json& part, const SearchIdentity& identity) {
   const auto shard = field_in<std::uint32_t>(part, "shard", identity.shards);
-  if (shard == 0) throw Damage("shards count from 1");
+  if (shard == 0) throw DamagedRecord("shards count from 1");
   return shard;
 }
 
-Json object_of(const Record& record) {
+Json object_of(const SearchRecord& record) {
   Json json = written(record);
   json.update(written(record.identity));
   json["parts"] = Json::array();
@@ -220,7 +228,7 @@ Json object_of(const Record& record) {
   return json;
 }
 
-std::string to_json(const Record& record) {
+std::string to_json(const SearchRecord& record) {
   Json json = object_of(record);
   json["schema"] = kSchemaOfSearch;
   return dumped(json, 2) + '\n';
@@ -238,7 +246,7 @@ std::string to_json(const Nights& nights) {
                      fmt::join(lines, ",\n"));
 }
 
-Record parse_record(const std::string& json, const std::string& file) {
+SearchRecord parse_record(const std::string& json, const std::string& file) {
   return parsed(json, file + ": is not a part of a search", search_in);
 }
 

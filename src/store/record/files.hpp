@@ -12,13 +12,13 @@
 namespace hearsay::record {
 
 /// What `try --json` writes has this object under the key "record".
-nlohmann::json object_of(const Record& record);
+nlohmann::json object_of(const SearchRecord& record);
 
-std::string to_json(const Record& record);
+std::string to_json(const SearchRecord& record);
 std::string to_json(const Nights& nights);
 
 /// Reads a part of any release, or what `try --json` wrote. Throws InputError, which calls the text `file`.
-Record parse_record(const std::string& json, const std::string& file);
+SearchRecord parse_record(const std::string& json, const std::string& file);
 
 /// Reads a file of nights of any release. Throws InputError, which calls the text `file`.
 Nights parse_nights(const std::string& json, const std::string& file);

@@ -14,17 +14,17 @@
 #include <tuple>
 #include <utility>
 
-#include "base/shown.hpp"
+#include "base/formatting.hpp"
 #include "base/unicode.hpp"
 
 namespace hearsay::record {
 namespace {
 
 /// Returns whether both may be saves of the same part. A finished part finds nothing more.
-bool may_be_one_part(const Part& one, const Part& other) {
+bool may_be_one_part(const ShardRecord& one, const ShardRecord& other) {
   if (one.is_finished && other.is_finished)
     return std::tie(one.all_runs, one.found) == std::tie(other.all_runs, other.found);
-  const auto has_all_of = [](const Part& later, const Part& earlier) {
+  const auto has_all_of = [](const ShardRecord& later, const ShardRecord& earlier) {
     return std::ranges::all_of(earlier.found,
                                [&](const auto& each) { return later.found.contains(each.first); });
   };
@@ -41,8 +41,8 @@ bool is_same_night(const Night& one, const Night& other) {
 }
 
 /// A night of release 0.6 has only the sum of its shards. Returns whether these old parts have made it.
-bool is_in_old_night(const Record& search, const Record& night) {
-  Record sum = {search.identity};
+bool is_in_old_night(const SearchRecord& search, const SearchRecord& night) {
+  SearchRecord sum = {search.identity};
   sum.identity.shards = 1;
   if (search.identity.shards == 1 || !search.conditions.empty() ||
       !night.identity.difference(sum.identity).empty() || !night.has_finished(1))
@@ -55,22 +55,24 @@ bool is_in_old_night(const Record& search, const Record& night) {
 /// A night, with the sums that all signatures need.
 struct Counted {
   std::size_t index;
-  const Record* record;
-  Facts generated = record->generated();
-  Facts total = record->total();
+  const SearchRecord* record;
+  RunCounts generated = record->generated();
+  RunCounts total = record->total();
   std::uint64_t runs_before = 0;
 
-  const Facts* facts_of(const std::string& test) const {
+  const RunCounts* run_values_of(const std::string& test) const {
     if (test == kGenerated) return &generated;
-    return record->tests.contains(test) ? &record->tests.at(test).facts : nullptr;
+    return record->tests.contains(test) ? &record->tests.at(test).counts : nullptr;
   }
 };
 
 /// Sums the sightings of a signature as a failure, a known failure and a warning.
-Sighting sightings_of(const std::string& signature, const Facts& facts) {
-  Sighting all = {.runs = 0, .drawn_before = std::numeric_limits<std::uint64_t>::max()};
-  for (const Item::Of standing : {Item::Of::failure, Item::Of::known_failure, Item::Of::warning})
-    if (const auto found = facts.bugs.find({standing, signature}); found != facts.bugs.end()) {
+Occurrences occurrences_of(const std::string& signature, const RunCounts& counts) {
+  Occurrences all = {.runs = 0, .drawn_before = std::numeric_limits<std::uint64_t>::max()};
+  for (const CoverageItem::Category standing :
+       {CoverageItem::Category::failure, CoverageItem::Category::known_failure,
+        CoverageItem::Category::warning})
+    if (const auto found = counts.bugs.find({standing, signature}); found != counts.bugs.end()) {
       all.runs += found->second.runs;
       all.drawn_before = std::min(all.drawn_before, found->second.drawn_before);
     }
@@ -79,14 +81,14 @@ Sighting sightings_of(const std::string& signature, const Facts& facts) {
 
 /// Whether another failure may have ended the runs that would have shown a signature: in a test that showed
 /// it, that failure is new, or has grown by at least half of the signature's share.
-bool may_hide(const std::string& signature, const Facts& then, const Facts& now) {
-  const auto share_of = [](const std::string& name, const Facts& facts) {
-    return static_cast<double>(sightings_of(name, facts).runs) /
-           static_cast<double>(std::max<std::uint64_t>(facts.runs, 1));
+bool may_hide(const std::string& signature, const RunCounts& then, const RunCounts& now) {
+  const auto share_of = [](const std::string& name, const RunCounts& counts) {
+    return static_cast<double>(occurrences_of(name, counts).runs) /
+           static_cast<double>(std::max<std::uint64_t>(counts.runs, 1));
   };
   return share_of(signature, then) > 0 && std::ranges::any_of(now.bugs, [&](const auto& each) {
            const double before = share_of(each.first.name, then);
-           return each.first.of != Item::Of::warning &&
+           return each.first.of != CoverageItem::Category::warning &&
                   (before == 0 || share_of(each.first.name, now) >= before + share_of(signature, then) / 2);
          });
 }
@@ -94,8 +96,8 @@ bool may_hide(const std::string& signature, const Facts& then, const Facts& now)
 bool may_hide(const std::string& signature, const Counted& then, const Counted& now) {
   return may_hide(signature, then.generated, now.generated) ||
          std::ranges::any_of(then.record->tests, [&](const auto& test) {
-           const Facts* const facts = now.facts_of(test.first);
-           return facts != nullptr && may_hide(signature, test.second.facts, *facts);
+           const RunCounts* const counts = now.run_values_of(test.first);
+           return counts != nullptr && may_hide(signature, test.second.counts, *counts);
          });
 }
 
@@ -111,7 +113,7 @@ struct Absence {
 /// missed the signature before. If nothing had changed, each run would be as likely as any other to show it.
 /// So chance alone puts all sightings among the earlier runs with the probability (earlier runs / all runs) ^
 /// sightings.
-void weigh(const Example& bug, const std::string& test, std::span<const Counted> nights, std::size_t last,
+void weigh(const Reproducer& bug, const std::string& test, std::span<const Counted> nights, std::size_t last,
            Absence& absence) {
   struct OfSeed {
     std::uint64_t sightings = 0, before = 0, since = 0;
@@ -121,20 +123,20 @@ void weigh(const Example& bug, const std::string& test, std::span<const Counted>
   std::uint64_t too_early = std::numeric_limits<std::uint64_t>::max();
   OfSeed all;
   for (std::size_t i = 0; i < nights.size(); ++i) {
-    const Facts* const facts = nights[i].facts_of(test);
-    if (facts == nullptr || nights[i].record->conditions != nights[last].record->conditions) continue;
+    const RunCounts* const counts = nights[i].run_values_of(test);
+    if (counts == nullptr || nights[i].record->conditions != nights[last].record->conditions) continue;
     OfSeed& own = seeds[nights[i].record->identity.seed];
-    has_come |= sightings_of(bug.signature, nights[i].total).runs > 0;
-    const Sighting seen = sightings_of(bug.signature, *facts);
+    has_come |= occurrences_of(bug.signature, nights[i].total).runs > 0;
+    const Occurrences seen = occurrences_of(bug.signature, *counts);
     own.sightings = std::max(own.sightings, seen.runs);
     too_early = std::min(too_early, seen.drawn_before);
-    const Item check = {Item::Of::check, bug.check};
-    const std::uint64_t judged = bug.check.empty()               ? facts->runs
-                                 : facts->counts.contains(check) ? facts->counts.at(check)
-                                                                 : 0;
+    const CoverageItem check = {CoverageItem::Category::check, bug.check};
+    const std::uint64_t judged = bug.check.empty()                ? counts->runs
+                                 : counts->counts.contains(check) ? counts->counts.at(check)
+                                                                  : 0;
     if (i > last && !may_hide(bug.signature, nights[last], nights[i]))
-      own.since = std::max(own.since, std::min({facts->clean, facts->runs, judged}));
-    if (i <= last && has_come) own.before = std::max(own.before, facts->runs);
+      own.since = std::max(own.since, std::min({counts->clean, counts->runs, judged}));
+    if (i <= last && has_come) own.before = std::max(own.before, counts->runs);
   }
   for (const auto& [seed, own] : seeds) {
     all.sightings += own.sightings;
@@ -150,31 +152,32 @@ void weigh(const Example& bug, const std::string& test, std::span<const Counted>
 /// It also sets `may_be_hidden` of the trend.
 std::string text_of_absence(Trend& trend, std::span<const Counted> nights, std::size_t last) {
   constexpr double kUnlikely = 0.05;
-  const Record& then = *nights[last].record;
-  const Record& now = *nights.back().record;
+  const SearchRecord& then = *nights[last].record;
+  const SearchRecord& now = *nights.back().record;
   Absence absence;
   if (!then.conditions.empty()) {
-    weigh(trend.example, std::string(kGenerated), nights, last, absence);
+    weigh(trend.reproducer, std::string(kGenerated), nights, last, absence);
     for (const auto& [name, test] : then.tests)
-      if (name != kGenerated) weigh(trend.example, name, nights, last, absence);
+      if (name != kGenerated) weigh(trend.reproducer, name, nights, last, absence);
   }
   std::string text = fmt::format(
       "{} made since night {}{}. Until then it came in {} of {}",
       trend.runs_since == 1 ? "1 run was" : fmt::format("{} runs were", trend.runs_since), trend.last_night,
       absence.runs == trend.runs_since ? ""
                                        : fmt::format(", and {} of them could have shown it", absence.runs),
-      trend.count, shown_count(trend.runs, "run"));
+      trend.count, format_count(trend.runs, "run"));
   trend.may_be_hidden =
       absence.chance >= kUnlikely && std::ranges::any_of(nights.subspan(last + 1), [&](const Counted& night) {
-        return may_hide(trend.example.signature, nights[last], night);
+        return may_hide(trend.reproducer.signature, nights[last], night);
       });
   if (trend.may_be_hidden)
     return text + ". It is unknown whether it still exists, since another failure may have hidden it";
   if (absence.runs == 0)
     return text + ". Only a new run of the same description that passes speaks for its absence";
   text += absence.chance < kUnlikely ? ", so it is probably gone" : ", so that may be chance";
-  const auto test = now.tests.find(trend.example.test);
-  if (now.conditions == then.conditions && test != now.tests.end() && test->second.end == Test::End::passed)
+  const auto test = now.tests.find(trend.reproducer.test);
+  if (now.conditions == then.conditions && test != now.tests.end() &&
+      test->second.end == TestRecord::End::passed)
     text += fmt::format(". Its test \"{}\" passes now", printable(test->first));
   return text;
 }
@@ -186,37 +189,39 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
   };
   std::map<std::string, Seen> by_signature;
   for (std::size_t i = 0; i < nights.size(); ++i)
-    for (const auto& [item, sighting] : nights[i].total.bugs) {
+    for (const auto& [item, occurrences] : nights[i].total.bugs) {
       const auto [each, is_first] = by_signature.try_emplace(item.name, Seen{.trend = {}, .first = i});
       auto& [trend, first, last] = each->second;
-      if (is_first) trend.first_run = nights[i].runs_before + std::min(sighting.at, nights[i].total.runs);
-      trend.count += sighting.runs;
+      if (is_first) trend.first_run = nights[i].runs_before + std::min(occurrences.at, nights[i].total.runs);
+      trend.count += occurrences.runs;
       if (!is_first && last == i) continue;  // The gravest standing of a night comes first.
       ++trend.nights;
       last = i;
       trend.standing = item.of;
       if (const auto example = nights[i].record->examples.find(item);
           example != nights[i].record->examples.end())
-        trend.example = example->second;
+        trend.reproducer = example->second;
     }
 
   std::vector<Trend> trends;
   const auto runs_until = [&](std::size_t i) { return nights[i].runs_before + nights[i].total.runs; };
   for (auto& [signature, seen] : by_signature) {
     auto& [trend, first, last] = seen;
-    using Is = Trend::Is;
-    trend.is = last + 1 < nights.size() ? Is::not_seen : trend.nights > 1 ? Is::seen_again : Is::fresh;
-    trend.key = trend.example.signature = signature;
+    using Status = Trend::Status;
+    trend.is = last + 1 < nights.size() ? Status::not_seen
+               : trend.nights > 1       ? Status::seen_again
+                                        : Status::fresh;
+    trend.key = trend.reproducer.signature = signature;
     trend.first_night = nights[first].index + 1;
     trend.last_night = nights[last].index + 1;
     trend.runs = runs_until(last) - nights[first].runs_before;
     trend.runs_since = runs_until(nights.size() - 1) - runs_until(last);
-    trend.text = fmt::format("it came in {} of {}", trend.count, shown_count(trend.runs, "run"));
-    if (trend.is == Is::seen_again)
+    trend.text = fmt::format("it came in {} of {}", trend.count, format_count(trend.runs, "run"));
+    if (trend.is == Status::seen_again)
       trend.text += fmt::format(", in {} of the {} nights since night {}", trend.nights, last - first + 1,
                                 trend.first_night);
-    if (trend.is == Is::not_seen)
-      trend.example.folder.clear(), trend.text = text_of_absence(trend, nights, last);
+    if (trend.is == Status::not_seen)
+      trend.reproducer.folder.clear(), trend.text = text_of_absence(trend, nights, last);
     trends.push_back(std::move(trend));
   }
   std::ranges::stable_sort(
@@ -260,17 +265,17 @@ std::size_t Nights::add(Night night) {
 }
 
 void Nights::forget_details() {
-  std::map<std::string, std::set<Item>> later_examples;
+  std::map<std::string, std::set<CoverageItem>> later_reproducers;
   for (auto night = all.rbegin(); night != all.rend(); ++night) {
-    Record& record = night->record;
-    const auto [later, is_last] = later_examples.try_emplace(history_of(record.identity.program));
-    std::set<Item>& explained = later->second;
+    SearchRecord& record = night->record;
+    const auto [later, is_last] = later_reproducers.try_emplace(history_of(record.identity.program));
+    std::set<CoverageItem>& explained = later->second;
     if (!is_last && record.missing().empty()) {
       std::erase_if(record.examples, [&](const auto& each) { return explained.contains(each.first); });
       record.wanted.clear();
       for (auto& [name, test] : record.tests) {
         test.text = test.brief = "";
-        for (auto& [item, sighting] : test.facts.bugs) sighting.text = "";
+        for (auto& [item, occurrences] : test.counts.bugs) occurrences.text = "";
       }
     }
     for (const auto& [item, example] : record.examples) explained.insert(item);
@@ -278,7 +283,7 @@ void Nights::forget_details() {
 }
 
 std::string_view Trend::word() const {
-  return is == Is::fresh ? "new" : is == Is::seen_again ? "seen again" : "not seen";
+  return is == Status::fresh ? "new" : is == Status::seen_again ? "seen again" : "not seen";
 }
 
 std::string history_of(const std::string& program) {
@@ -295,7 +300,7 @@ std::string history_of(const std::string& program) {
   return fmt::format("{}", fmt::join(files, " "));
 }
 
-std::vector<History> histories_of(const Nights& nights) {
+std::vector<NightHistory> histories_of(const Nights& nights) {
   std::map<std::string, std::vector<Counted>> by_name;
   for (std::size_t i = 0; i < nights.all.size(); ++i) {
     std::vector<Counted>& own = by_name[history_of(nights.all[i].record.identity.program)];
@@ -303,10 +308,10 @@ std::vector<History> histories_of(const Nights& nights) {
                    .record = &nights.all[i].record,
                    .runs_before = own.empty() ? 0 : own.back().runs_before + own.back().total.runs});
   }
-  std::vector<History> histories;
+  std::vector<NightHistory> histories;
   std::map<std::string, std::uint64_t> first_nights;
   for (const auto& [name, own] : by_name) {
-    History& history = histories.emplace_back(History{.name = name, .trends = trends_in(own)});
+    NightHistory& history = histories.emplace_back(NightHistory{.name = name, .trends = trends_in(own)});
     for (const Counted& night : own) {
       history.nights.push_back(night.index);
       history.runs += night.total.runs;
@@ -318,10 +323,10 @@ std::vector<History> histories_of(const Nights& nights) {
       first = std::min(first, trend.first_night);
     }
   }
-  for (History& history : histories)
+  for (NightHistory& history : histories)
     for (Trend& trend : history.trends)
       if (trend.first_night > first_nights.at(trend.key)) trend.key += '\n' + history.name;
-  std::ranges::sort(histories, std::greater(), [](const History& each) { return each.nights.back(); });
+  std::ranges::sort(histories, std::greater(), [](const NightHistory& each) { return each.nights.back(); });
   return histories;
 }
 

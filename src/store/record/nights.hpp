@@ -12,7 +12,7 @@
 namespace hearsay::record {
 
 struct Night {
-  Record record = {};
+  SearchRecord record = {};
   std::int64_t date =
       0;  ///< Its newest part was written this many seconds after 1970 began. It is only shown.
   std::string label = {};  ///< It is the user's own, such as a commit.
@@ -31,15 +31,16 @@ struct Nights {
 
 /// What the nights of a history say of a signature.
 struct Trend {
-  enum class Is : std::uint8_t { fresh, seen_again, not_seen };
+  enum class Status : std::uint8_t { fresh, seen_again, not_seen };
 
-  Is is = Is::fresh;
-  Item::Of standing = Item::Of::failure;  ///< It is that of the last night that had the signature.
-  Example example = {};                   ///< Only the last night keeps its folders.
-  std::string key = {};                   ///< It tells the signature from all others in the file.
-  std::uint64_t count = 0;                ///< This many runs showed it.
-  std::uint64_t nights = 0;               ///< It came in this many nights.
-  std::uint64_t first_night = 0;          ///< The first night of the file has the number 1.
+  Status is = Status::fresh;
+  CoverageItem::Category standing =
+      CoverageItem::Category::failure;  ///< It is that of the last night that had the signature.
+  Reproducer reproducer = {};           ///< Only the last night keeps its folders.
+  std::string key = {};                 ///< It tells the signature from all others in the file.
+  std::uint64_t count = 0;              ///< This many runs showed it.
+  std::uint64_t nights = 0;             ///< It came in this many nights.
+  std::uint64_t first_night = 0;        ///< The first night of the file has the number 1.
   std::uint64_t last_night = 0;
   std::uint64_t first_run = 0;  ///< It counts the runs of all nights of the history.
   std::uint64_t runs = 0;       ///< The nights from the first to the last one had this many.
@@ -53,12 +54,12 @@ struct Trend {
 };
 
 /// The nights of one description or program.
-struct History {
+struct NightHistory {
   std::string name = {};
   std::vector<std::size_t> nights = {};  ///< These are indexes of the file.
   std::vector<Trend> trends = {};        ///< The new ones come first, and those that were not seen come last.
   std::uint64_t runs = 0;
-  std::map<Item, std::uint64_t> counts = {};
+  std::map<CoverageItem, std::uint64_t> counts = {};
 
   /// This many different runs of the last description have passed since the last new signature came.
   std::uint64_t runs_without_news = 0;
@@ -68,6 +69,6 @@ struct History {
 std::string history_of(const std::string& program);
 
 /// The history of the last night comes first.
-std::vector<History> histories_of(const Nights& nights);
+std::vector<NightHistory> histories_of(const Nights& nights);
 
 }  // namespace hearsay::record

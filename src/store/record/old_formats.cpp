@@ -18,23 +18,24 @@ Value optional_in(const Json& object, const char* key, const Value& otherwise = 
   return object.contains(key) && !object[key].is_null() ? field_in<Value>(object, key) : otherwise;
 }
 
-void add_tested(const Json& json, Facts& facts) {
-  for (const auto& [key, of] :
-       {std::pair("faults", Item::Of::fault), {"actions", Item::Of::action}, {"checks", Item::Of::check}})
-    for (const auto& [name, count] : field_in<Counts>(json, key)) facts.counts[{of, name}] = count;
+void add_tested(const Json& json, RunCounts& counts) {
+  for (const auto& [key, of] : {std::pair("faults", CoverageItem::Category::fault),
+                                {"actions", CoverageItem::Category::action},
+                                {"checks", CoverageItem::Category::check}})
+    for (const auto& [name, count] : field_in<Counts>(json, key)) counts.counts[{of, name}] = count;
 }
 
 /// Reads the result of one shard into a record of its own.
 class OldResult {
  public:
-  OldResult(Record& record, std::uint32_t shard)
-      : record_(record), shard_(shard), facts_(record.parts[shard].generated) {}
+  OldResult(SearchRecord& record, std::uint32_t shard)
+      : record_(record), shard_(shard), counts_(record.parts[shard].generated) {}
 
   void read(const Json& json) {
     const auto verdict = field_in<std::string>(json, "verdict");
-    facts_.runs = field_in<std::uint64_t>(json, "runs");
+    counts_.runs = field_in<std::uint64_t>(json, "runs");
     first_runs_ = optional_in<Counts>(json, "first_runs");
-    if (json.contains("tested")) add_tested(json["tested"], facts_);
+    if (json.contains("tested")) add_tested(json["tested"], counts_);
     if (json.contains("failures"))
       for_each_in(json, "failures",
                   [&](const Json& each) { read_failure(each, optional_in(each, "signature")); });
@@ -42,54 +43,57 @@ class OldResult {
       read_failure(json.at("failure"), field_in<std::string>(json.at("failure"), "kind"));
     for (const auto& [signature, runs] : optional_in<Counts>(json, "warnings"))
       if (signature != kUnusedEntry && signature != kNeverHeld)
-        add_bug({Item::Of::warning, signature}, runs, {signature});
+        add_bug({CoverageItem::Category::warning, signature}, runs, {signature});
     for_each_in(json, "rows", [&](const Json& row) { read_row(row); });
 
     const bool has_coverage = json.contains("coverage") && !json["coverage"].is_null();
     record_.parts[shard_].has_stopped = !has_coverage && verdict == "fail";
     if (has_coverage) read_coverage(json["coverage"]);
     for (auto& [name, test] : record_.tests)
-      if (!has_coverage && verdict == "inconclusive" && test.end == Test::End::untested)
-        test.end = Test::End::undecided;
+      if (!has_coverage && verdict == "inconclusive" && test.end == TestRecord::End::untested)
+        test.end = TestRecord::End::undecided;
     record_.count_own_runs();
   }
 
-  void claim(Item::Of of, const std::string& what, const std::string& needs) {
-    record_.wanted.try_emplace({of, what}, Wanted{what, needs, record_.wanted.size(), true});
-    facts_.counts[{of, what}] = 1;
+  void claim(CoverageItem::Category of, const std::string& what, const std::string& needs) {
+    record_.wanted.try_emplace({of, what}, SearchGoal{what, needs, record_.wanted.size(), true});
+    counts_.counts[{of, what}] = 1;
   }
 
   void read_gaps(const Json& json) {
     for_each_in(json, "not_tested", [&](const Json& gap) {
-      claim(Item::Of::feature, field_in<std::string>(gap, "what"), field_in<std::string>(gap, "needs"));
+      claim(CoverageItem::Category::feature, field_in<std::string>(gap, "what"),
+            field_in<std::string>(gap, "needs"));
     });
   }
 
   /// The failures are in the order of the file.
-  std::vector<Item> failures;
+  std::vector<CoverageItem> failures;
 
  private:
-  void add_bug(const Item& item, std::uint64_t runs, Example example) {
-    const std::uint64_t at = first_runs_.contains(item.name) ? first_runs_.at(item.name) : facts_.runs;
-    facts_.bugs[item] = {runs, at, facts_.bugs.size(), false, example.text};
-    example.shard = shard_;
-    record_.examples[item] = std::move(example);
+  void add_bug(const CoverageItem& item, std::uint64_t runs, Reproducer reproducer) {
+    const std::uint64_t at = first_runs_.contains(item.name) ? first_runs_.at(item.name) : counts_.runs;
+    counts_.bugs[item] = {runs, at, counts_.bugs.size(), false, reproducer.text};
+    reproducer.shard = shard_;
+    record_.examples[item] = std::move(reproducer);
   }
 
   void read_failure(const Json& json, const std::string& signature) {
-    const Example example = {signature,
-                             field_in<std::string>(json, "kind"),
-                             optional_in(json, "row"),
-                             optional_in(json, "text"),
-                             optional_in(json, "known"),
-                             field_in<Texts>(json, "thresholds"),
-                             field_in<Texts>(json, "story"),
-                             field_in<Texts>(json, "log"),
-                             optional_in(json, "folder"),
-                             field_in<std::string>(json, "repeat"),
-                             optional_in(json, "scenario")};
-    failures.push_back({example.why_known.empty() ? Item::Of::failure : Item::Of::known_failure, signature});
-    add_bug(failures.back(), optional_in<std::uint64_t>(json, "count", 1), example);
+    const Reproducer reproducer = {signature,
+                                   field_in<std::string>(json, "kind"),
+                                   optional_in(json, "row"),
+                                   optional_in(json, "text"),
+                                   optional_in(json, "known"),
+                                   field_in<Texts>(json, "thresholds"),
+                                   field_in<Texts>(json, "story"),
+                                   field_in<Texts>(json, "log"),
+                                   optional_in(json, "folder"),
+                                   field_in<std::string>(json, "repeat"),
+                                   optional_in(json, "scenario")};
+    failures.push_back({reproducer.why_known.empty() ? CoverageItem::Category::failure
+                                                     : CoverageItem::Category::known_failure,
+                        signature});
+    add_bug(failures.back(), optional_in<std::uint64_t>(json, "count", 1), reproducer);
   }
 
   /// The first schema has one failure, and no signatures in its rows.
@@ -99,78 +103,86 @@ class OldResult {
     const auto name = field_in<std::string>(row, "name");
     std::string signature = optional_in(row, "signature");
     if (signature == kUnusedEntry || signature == kNeverHeld)
-      return claim(signature == kNeverHeld ? Item::Of::assertion : Item::Of::entry, text, "");
+      return claim(
+          signature == kNeverHeld ? CoverageItem::Category::assertion : CoverageItem::Category::entry, text,
+          "");
     if (result == "passed" || result == "untested") {
-      if (name == kGenerated && facts_.passed > 0) return;
-      Test test = {result == "passed" ? Test::End::passed : Test::End::untested, text,
-                   optional_in(row, "brief", text)};
+      if (name == kGenerated && counts_.passed > 0) return;
+      TestRecord test = {result == "passed" ? TestRecord::End::passed : TestRecord::End::untested, text,
+                         optional_in(row, "brief", text)};
       test.place = record_.tests.size();
       record_.tests[name] = std::move(test);
       return;
     }
-    if (result != "failed" && result != "warning") throw Damage(shown(result) + " is no result");
+    if (result != "failed" && result != "warning")
+      throw DamagedRecord(quoted_output(result) + " is no result");
     if (signature.empty()) signature = result == "failed" && !failures.empty() ? failures.front().name : text;
-    const Item known = {Item::Of::known_failure, signature};
-    const Item item = result == "failed"            ? Item{Item::Of::failure, signature}
-                      : facts_.bugs.contains(known) ? known
-                                                    : Item{Item::Of::warning, signature};
-    if (!facts_.bugs.contains(item)) add_bug(item, 1, {signature});
-    Example& example = record_.examples[item];
-    if (example.test.empty()) example.test = name, example.text = text;
-    if (example.scenario.empty()) example.scenario = optional_in(row, "scenario");
-    if (example.repeat.empty()) example.repeat = optional_in(row, "repeat");
-    if (facts_.bugs[item].text.empty()) facts_.bugs[item].text = text;
+    const CoverageItem known = {CoverageItem::Category::known_failure, signature};
+    const CoverageItem item = result == "failed" ? CoverageItem{CoverageItem::Category::failure, signature}
+                              : counts_.bugs.contains(known)
+                                  ? known
+                                  : CoverageItem{CoverageItem::Category::warning, signature};
+    if (!counts_.bugs.contains(item)) add_bug(item, 1, {signature});
+    Reproducer& reproducer = record_.examples[item];
+    if (reproducer.test.empty()) reproducer.test = name, reproducer.text = text;
+    if (reproducer.scenario.empty()) reproducer.scenario = optional_in(row, "scenario");
+    if (reproducer.repeat.empty()) reproducer.repeat = optional_in(row, "repeat");
+    if (counts_.bugs[item].text.empty()) counts_.bugs[item].text = text;
     if (name == kGenerated) return;
 
     // The test only shows the signature. The generated runs count it.
-    Test& test =
-        record_.tests.try_emplace(name, Test{.end = Test::End::flawed, .place = record_.tests.size()})
+    TestRecord& test =
+        record_.tests
+            .try_emplace(name, TestRecord{.end = TestRecord::End::flawed, .place = record_.tests.size()})
             .first->second;
-    test.facts.bugs[item] = {0, facts_.bugs[item].at, facts_.bugs[item].place, true, text};
+    test.counts.bugs[item] = {0, counts_.bugs[item].at, counts_.bugs[item].place, true, text};
   }
 
   void read_coverage(const Json& json) {
     read_gaps(json);
     for (const std::string& check : field_in<Texts>(json, "checks")) {
-      const Item item = {Item::Of::check, check.substr(0, check.find(", which"))};
-      record_.wanted.try_emplace(item, Wanted{check, "", record_.wanted.size()});
-      facts_.counts.try_emplace(item, 1);
+      const CoverageItem item = {CoverageItem::Category::check, check.substr(0, check.find(", which"))};
+      record_.wanted.try_emplace(item, SearchGoal{check, "", record_.wanted.size()});
+      counts_.counts.try_emplace(item, 1);
     }
     for (const std::string& fault : optional_in<Texts>(json, "faults"))
-      facts_.counts.try_emplace({Item::Of::fault, fault}, 1);
+      counts_.counts.try_emplace({CoverageItem::Category::fault, fault}, 1);
     for (const std::string& name : field_in<Texts>(json, "undecided"))
-      record_.tests[name].end = Test::End::undecided;
+      record_.tests[name].end = TestRecord::End::undecided;
   }
 
-  Record& record_;
+  SearchRecord& record_;
   std::uint32_t shard_;
-  Facts& facts_;
+  RunCounts& counts_;
   Counts first_runs_;
 };
 
-Item::Of standing_in(const Json& json) {
+CoverageItem::Category standing_in(const Json& json) {
   const auto word = field_in<std::string>(json, "standing");
-  if (word != "fails" && word != "known" && word != "warns") throw Damage(shown(word) + " is no standing");
-  return word == "fails" ? Item::Of::failure : word == "known" ? Item::Of::known_failure : Item::Of::warning;
+  if (word != "fails" && word != "known" && word != "warns")
+    throw DamagedRecord(quoted_output(word) + " is no standing");
+  return word == "fails"   ? CoverageItem::Category::failure
+         : word == "known" ? CoverageItem::Category::known_failure
+                           : CoverageItem::Category::warning;
 }
 
 }  // namespace
 
-Record old_result_in(const Json& json) {
-  Record record = {{field_in<std::string>(json, "program"), optional_in(json, "options"),
-                    field_in<std::uint64_t>(json, "seed", std::numeric_limits<std::uint64_t>::max()),
-                    optional_in(json, "build")}};
+SearchRecord old_result_in(const Json& json) {
+  SearchRecord record = {{field_in<std::string>(json, "program"), optional_in(json, "options"),
+                          field_in<std::uint64_t>(json, "seed", std::numeric_limits<std::uint64_t>::max()),
+                          optional_in(json, "build")}};
   OldResult(record, 1).read(json);
   record.parts[1].is_finished = !record.tests.contains("interrupted");
   return record;
 }
 
-Record old_search_in(const Json& json, int schema) {
-  Record all = {identity_in(json)};
+SearchRecord old_search_in(const Json& json, int schema) {
+  SearchRecord all = {identity_in(json)};
   for_each_in(json, "parts", [&](const Json& each) {
     const std::uint32_t shard = shard_in(each, all.identity);
-    Record own;
-    Part& part = own.parts[shard];
+    SearchRecord own;
+    ShardRecord& part = own.parts[shard];
     part.is_finished = !each.at("result").is_null();
     part.rounds = field_in<std::uint64_t>(each, "rounds");
     part.spent = field_in<Duration>(each, "spent_us");
@@ -187,7 +199,7 @@ Record old_search_in(const Json& json, int schema) {
 
 /// The file has one example of each signature. The last night that had the signature gets it.
 Nights old_nights_in(const Json& json) {
-  std::map<std::string, std::pair<Item::Of, Example>> signatures;
+  std::map<std::string, std::pair<CoverageItem::Category, Reproducer>> signatures;
   for_each_in(json, "signatures", [&](const Json& each) {
     const auto text = [&](const char* key) { return field_in<std::string>(each, key); };
     signatures[text("signature")] = {standing_in(each),
@@ -201,16 +213,16 @@ Nights old_nights_in(const Json& json) {
   std::map<std::string, std::size_t> last_nights;
   for_each_in(json, "nights", [&](const Json& each) {
     const auto text = [&](const char* key) { return field_in<std::string>(each, key); };
-    Record record = {{.program = text("program"), .options = text("options"), .maker = text("build")}};
-    Part& part = record.parts[1];
+    SearchRecord record = {{.program = text("program"), .options = text("options"), .maker = text("build")}};
+    ShardRecord& part = record.parts[1];
     part.is_finished = field_in<bool>(each, "finished");
     part.has_stopped = field_in<bool>(each, "stopped");
-    part.spent = field_in<Duration>(each, "spent_s", kMostCount / kSecond) * kSecond;
+    part.spent = field_in<Duration>(each, "spent_s", kMaxCount / kSecond) * kSecond;
     part.generated.runs = field_in<std::uint64_t>(each, "runs");
     add_tested(each, part.generated);
     for_each_in(each, "seen", [&](const Json& seen) {
       const auto about = signatures.find(field_in<std::string>(seen, "signature"));
-      if (about == signatures.end()) throw Damage("the file lacks this signature");
+      if (about == signatures.end()) throw DamagedRecord("the file lacks this signature");
       part.generated.bugs[{about->second.first, about->first}] = {field_in<std::uint64_t>(seen, "count"),
                                                                   field_in<std::uint64_t>(seen, "first_run")};
       last_nights[about->first] = nights.all.size();

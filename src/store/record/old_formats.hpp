@@ -10,18 +10,18 @@
 namespace hearsay::record {
 
 /// Reads `hearsay/search/1`, 2 or 3.
-Record old_search_in(const Json& json, int schema);
+SearchRecord old_search_in(const Json& json, int schema);
 
 /// Reads a `hearsay/try/1` that has no record.
-Record old_result_in(const Json& json);
+SearchRecord old_result_in(const Json& json);
 
 /// Reads `hearsay/nights/1`.
 Nights old_nights_in(const Json& json);
 
 /// Returns the number of a shard of this search.
-std::uint32_t shard_in(const Json& part, const Identity& identity);
+std::uint32_t shard_in(const Json& part, const SearchIdentity& identity);
 
 /// Reads the keys that name a search in a part of any release.
-Identity identity_in(const Json& json);
+SearchIdentity identity_in(const Json& json);
 
 }  // namespace hearsay::record

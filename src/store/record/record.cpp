@@ -29,24 +29,25 @@ void raise(Number& own, const Number& other) {
   own = std::max(own, other);
 }
 
-void combine(Reach& own, const Reach& other, Combine counts) {
-  own.least_nodes = std::min(own.least_nodes, other.least_nodes);
-  raise(own.most_nodes, other.most_nodes);
-  raise(own.most_writes, other.most_writes);
+void combine(SearchReach& own, const SearchReach& other, Combine counts) {
+  own.min_nodes = std::min(own.min_nodes, other.min_nodes);
+  raise(own.max_nodes, other.max_nodes);
+  raise(own.max_writes, other.max_writes);
   raise(own.longest_fault, other.longest_fault);
-  for (const auto count : {&Reach::steps, &Reach::steps_that_hit, &Reach::runs_with_losses})
+  for (const auto count : {&SearchReach::steps, &SearchReach::steps_that_hit, &SearchReach::runs_with_losses})
     own.*count = counts(own.*count, other.*count);
   std::tie(own.agreed_within, own.agreed_after) = std::max(
       std::pair(own.agreed_within, own.agreed_after), std::pair(other.agreed_within, other.agreed_after));
   unite(own.longest_waits, other.longest_waits, raise<Duration>);
 }
 
-void combine(Facts& own, const Facts& other, Combine counts) {
-  for (const auto count : {&Facts::runs, &Facts::passed, &Facts::clean, &Facts::unjudged, &Facts::fallen})
+void combine(RunCounts& own, const RunCounts& other, Combine counts) {
+  for (const auto count :
+       {&RunCounts::runs, &RunCounts::passed, &RunCounts::clean, &RunCounts::unjudged, &RunCounts::fallen})
     own.*count = counts(own.*count, other.*count);
   unite(own.counts, other.counts, [&](std::uint64_t& one, std::uint64_t two) { one = counts(one, two); });
-  unite(own.bugs, other.bugs, [&](Sighting& one, const Sighting& two) {
-    const Sighting& first = std::tie(two.at, two.place) < std::tie(one.at, one.place) ? two : one;
+  unite(own.bugs, other.bugs, [&](Occurrences& one, const Occurrences& two) {
+    const Occurrences& first = std::tie(two.at, two.place) < std::tie(one.at, one.place) ? two : one;
     one = {counts(one.runs, two.runs),
            first.at,
            first.place,
@@ -59,19 +60,20 @@ void combine(Facts& own, const Facts& other, Combine counts) {
   if (!own.reach) own.reach = other.reach;
 }
 
-void join_part(Part& own, const Part& other) {
+void join_part(ShardRecord& own, const ShardRecord& other) {
   own.is_finished |= other.is_finished;
   own.has_stopped |= other.has_stopped;
-  for (const auto count : {&Part::rounds, &Part::work, &Part::all_runs}) raise(own.*count, other.*count);
+  for (const auto count : {&ShardRecord::rounds, &ShardRecord::work, &ShardRecord::all_runs})
+    raise(own.*count, other.*count);
   raise(own.spent, other.spent);
   combine(own.generated, other.generated, greater_of);
   unite(own.found, other.found, raise<std::uint64_t>);
 }
 
 /// A run that was shrunk explains most. A fixed test explains more than a generated run.
-void join_example(Example& own, const Example& other) {
-  const auto rank_of = [](const Example& each) {
-    return std::tuple(each.story.empty(), each.same_as.empty(), each.test == kGenerated,
+void join_reproducer(Reproducer& own, const Reproducer& other) {
+  const auto rank_of = [](const Reproducer& each) {
+    return std::tuple(each.timeline.empty(), each.same_as.empty(), each.test == kGenerated,
                       each.scenario.empty(), each.shard, each.log.empty());
   };
   if (rank_of(other) < rank_of(own)) own = other;
@@ -86,7 +88,7 @@ bool are_same_options(const std::string& one, const std::string& other) {
 
 }  // namespace
 
-std::string Identity::difference(const Identity& other) const {
+std::string SearchIdentity::difference(const SearchIdentity& other) const {
   const std::string ours = scenario::concealed_options(options);
   const std::string theirs = scenario::concealed_options(other.options);
   if (other.program != program || !are_same_options(ours, theirs))
@@ -96,60 +98,60 @@ std::string Identity::difference(const Identity& other) const {
   return "";
 }
 
-bool Record::has_finished(std::uint32_t shard) const {
+bool SearchRecord::has_finished(std::uint32_t shard) const {
   return parts.contains(shard) && parts.at(shard).is_finished;
 }
 
-std::vector<std::uint32_t> Record::missing() const {
+std::vector<std::uint32_t> SearchRecord::missing() const {
   std::vector<std::uint32_t> numbers;
   for (std::uint32_t shard = 1; shard <= identity.shards; ++shard)
     if (!has_finished(shard)) numbers.push_back(shard);
   return numbers;
 }
 
-Facts Record::generated() const {
-  Facts all;
+RunCounts SearchRecord::generated() const {
+  RunCounts all;
   for (const auto& [shard, part] : parts) add(all, part.generated);
   return all;
 }
 
-Facts Record::total() const {
-  Facts all = generated();
-  for (const auto& [name, test] : tests) add(all, test.facts);
+RunCounts SearchRecord::total() const {
+  RunCounts all = generated();
+  for (const auto& [name, test] : tests) add(all, test.counts);
   return all;
 }
 
-void Record::count_own_runs() {
-  const Facts all = total();
-  Part& part = parts.begin()->second;
+void SearchRecord::count_own_runs() {
+  const RunCounts all = total();
+  ShardRecord& part = parts.begin()->second;
   part.all_runs = all.runs;
   part.found.clear();
-  for (const auto& [item, sighting] : all.bugs) part.found[item.name] += sighting.runs;
+  for (const auto& [item, occurrences] : all.bugs) part.found[item.name] += occurrences.runs;
 }
 
-void add(Facts& own, const Facts& other) { combine(own, other, sum_of); }
+void add(RunCounts& own, const RunCounts& other) { combine(own, other, sum_of); }
 
-void join(Test& own, const Test& other) {
-  Test joined = own.end < other.end ? other : own;
-  if (own.end != Test::End::not_run && other.end != Test::End::not_run)
+void join(TestRecord& own, const TestRecord& other) {
+  TestRecord joined = own.end < other.end ? other : own;
+  if (own.end != TestRecord::End::not_run && other.end != TestRecord::End::not_run)
     joined.at = std::min(own.at, other.at);
   joined.place = std::max(own.place, other.place);
-  joined.facts = own.facts;
-  combine(joined.facts, other.facts, greater_of);
+  joined.counts = own.counts;
+  combine(joined.counts, other.counts, greater_of);
   own = std::move(joined);
 }
 
-void join(Wanted& own, const Wanted& other) {
+void join(SearchGoal& own, const SearchGoal& other) {
   if (own.needs.empty()) own.needs = other.needs;
 }
 
-void join(Record& own, const Record& other) {
+void join(SearchRecord& own, const SearchRecord& other) {
   raise(own.conditions, other.conditions);
   raise(own.pairs, other.pairs);
-  unite(own.tests, other.tests, [](Test& one, const Test& two) { join(one, two); });
+  unite(own.tests, other.tests, [](TestRecord& one, const TestRecord& two) { join(one, two); });
   unite(own.parts, other.parts, join_part);
-  unite(own.wanted, other.wanted, [](Wanted& one, const Wanted& two) { join(one, two); });
-  unite(own.examples, other.examples, join_example);
+  unite(own.wanted, other.wanted, [](SearchGoal& one, const SearchGoal& two) { join(one, two); });
+  unite(own.examples, other.examples, join_reproducer);
 }
 
 }  // namespace hearsay::record

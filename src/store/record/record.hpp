@@ -27,8 +27,8 @@ namespace hearsay::record {
 inline constexpr std::string_view kGenerated = "search";
 
 /// Something that runs can show or test.
-struct Item {
-  enum class Of : std::uint8_t {
+struct CoverageItem {
+  enum class Category : std::uint8_t {
     failure,        ///< The name is a signature.
     known_failure,  ///< The name is a signature that an entry of [[known]] accepts.
     warning,        ///< The name is a signature.
@@ -47,14 +47,14 @@ struct Item {
     caveat,    ///< The name is a sentence that stands beside the verdict.
   };
 
-  Of of = Of::failure;
+  Category of = Category::failure;
   std::string name = {};
 
-  friend auto operator<=>(const Item&, const Item&) = default;
+  friend auto operator<=>(const CoverageItem&, const CoverageItem&) = default;
 };
 
 /// How often and when some runs showed a signature.
-struct Sighting {
+struct Occurrences {
   std::uint64_t runs = 1;
   std::uint64_t at = 0;      ///< The shard had made this many runs when it first came.
   std::uint64_t place = 0;   ///< It orders the signatures of that run. The gravest has 0.
@@ -66,10 +66,10 @@ struct Sighting {
 };
 
 /// How far the generated runs went that passed.
-struct Reach {
-  std::uint64_t least_nodes = 0;
-  std::uint64_t most_nodes = 0;
-  std::uint64_t most_writes = 0;
+struct SearchReach {
+  std::uint64_t min_nodes = 0;
+  std::uint64_t max_nodes = 0;
+  std::uint64_t max_writes = 0;
   std::uint64_t steps = 0;
   std::uint64_t steps_that_hit = 0;
   std::uint64_t runs_with_losses = 0;
@@ -80,19 +80,20 @@ struct Reach {
 };
 
 /// The facts of one run, or of many.
-struct Facts {
+struct RunCounts {
   std::uint64_t runs = 0;
   std::uint64_t passed = 0;    ///< These judged a living cluster to the end, and had no new failure.
   std::uint64_t clean = 0;     ///< These passed, and had no known failure either.
   std::uint64_t unjudged = 0;  ///< These generated runs should have judged a cluster, and did not.
-  std::map<Item, Sighting> bugs = {};
-  std::map<Item, std::uint64_t> counts = {};  ///< It says how many runs really tested or met each item.
-  std::optional<Reach> reach = {};
+  std::map<CoverageItem, Occurrences> bugs = {};
+  std::map<CoverageItem, std::uint64_t> counts =
+      {};  ///< It says how many runs really tested or met each item.
+  std::optional<SearchReach> reach = {};
   std::uint64_t fallen = 0;  ///< In these runs, crashes left no cluster to judge.
 };
 
 /// A fixed test.
-struct Test {
+struct TestRecord {
   /// If two shards differ, the later value counts.
   enum class End : std::uint8_t {
     not_run,
@@ -104,15 +105,15 @@ struct Test {
 
   End end = End::not_run;
   std::string text = {};
-  std::string brief = {};          ///< It says in one short line what held.
-  std::set<Item> stands_for = {};  ///< If other runs have met all of these, it may stay undecided.
-  std::uint64_t at = 0;            ///< The shard had made this many runs when the test ended.
-  std::uint64_t place = 0;         ///< It is the place of the test in the plan.
-  Facts facts = {};
+  std::string brief = {};                  ///< It says in one short line what held.
+  std::set<CoverageItem> stands_for = {};  ///< If other runs have met all of these, it may stay undecided.
+  std::uint64_t at = 0;                    ///< The shard had made this many runs when the test ended.
+  std::uint64_t place = 0;                 ///< It is the place of the test in the plan.
+  RunCounts counts = {};
 };
 
 /// Something that the search should test or meet.
-struct Wanted {
+struct SearchGoal {
   std::string what = {};
   std::string needs = {};  ///< It says what would test it. It is empty if nobody need test it.
   std::uint64_t place = 0;
@@ -123,7 +124,7 @@ struct Wanted {
 };
 
 /// The run that explains a signature.
-struct Example {
+struct Reproducer {
   /// The order of warnings.
   enum class Urgency : std::uint8_t {
     broken,  ///< A bound is missed, or an invariant is broken.
@@ -132,12 +133,12 @@ struct Example {
   };
 
   std::string signature = {};
-  std::string kind = {};  ///< It is the kind of the flaw, or empty.
+  std::string kind = {};  ///< It is the kind of the kind of finding, or empty.
   std::string test = {};  ///< It is the name of the test that showed it.
   std::string text = {};
   std::string why_known = {};
   std::vector<std::string> thresholds = {};
-  std::vector<std::string> story = {};
+  std::vector<std::string> timeline = {};
   std::vector<std::string> log = {};  ///< It is the end of the log of a node that crashed.
   std::string folder = {};            ///< It is empty if no folder was written.
   std::string repeat = {};            ///< It is a command.
@@ -152,13 +153,13 @@ struct Example {
 };
 
 /// What one shard has done besides the fixed tests.
-struct Part {
+struct ShardRecord {
   bool is_finished = false;
   bool has_stopped = false;  ///< It ended at its first failure.
   std::uint64_t rounds = 0;  ///< It has drawn this many runs. The next start goes on after them.
   std::uint64_t work = 0;    ///< Those runs have used this much of its budget.
   Duration spent = 0;        ///< It is the time by the wall clock, or 0 if that is not known.
-  Facts generated = {};
+  RunCounts generated = {};
 
   /// These count the runs of the shard with its fixed tests, and those with each signature. They tell a copy
   /// of a finished part from a second search with the same identity.
@@ -167,7 +168,7 @@ struct Part {
 };
 
 /// Parts belong to one search if they have the same identity.
-struct Identity {
+struct SearchIdentity {
   std::string program = {};
   std::string options = {};  ///< These are the options of `try`, as text.
   std::uint64_t seed = 1;
@@ -175,20 +176,20 @@ struct Identity {
   std::uint32_t shards = 1;
 
   /// Returns how `other` differs, or an empty text if it is the same search.
-  std::string difference(const Identity& other) const;
+  std::string difference(const SearchIdentity& other) const;
 };
 
-struct Record {
-  Identity identity = {};
+struct SearchRecord {
+  SearchIdentity identity = {};
 
   /// It is a checksum of all that decides what a run can show, except the seed and the build of the program.
   /// It is empty if that is not known.
   std::string conditions = {};
 
-  std::map<std::string, Test> tests = {};  ///< It also has those that never ran.
-  std::map<std::uint32_t, Part> parts = {};
-  std::map<Item, Wanted> wanted = {};
-  std::map<Item, Example> examples = {};
+  std::map<std::string, TestRecord> tests = {};  ///< It also has those that never ran.
+  std::map<std::uint32_t, ShardRecord> parts = {};
+  std::map<CoverageItem, SearchGoal> wanted = {};
+  std::map<CoverageItem, Reproducer> examples = {};
   std::uint64_t pairs = 0;  ///< The number of pairs of steps that the search could test.
 
   bool has_finished(std::uint32_t shard) const;
@@ -197,20 +198,20 @@ struct Record {
   std::vector<std::uint32_t> missing() const;
 
   /// Returns the sum of the generated runs of all shards.
-  Facts generated() const;
+  RunCounts generated() const;
 
   /// Returns the sum of all runs.
-  Facts total() const;
+  RunCounts total() const;
 
   /// Sets `all_runs` and `found` of the only part.
   void count_own_runs();
 };
 
-void add(Facts& own, const Facts& other);
-void join(Test& own, const Test& other);
-void join(Wanted& own, const Wanted& other);
+void add(RunCounts& own, const RunCounts& other);
+void join(TestRecord& own, const TestRecord& other);
+void join(SearchGoal& own, const SearchGoal& other);
 
 /// Both must have the same identity.
-void join(Record& own, const Record& other);
+void join(SearchRecord& own, const SearchRecord& other);
 
 }  // namespace hearsay::record

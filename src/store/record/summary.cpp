@@ -8,14 +8,14 @@
 #include <tuple>
 #include <utility>
 
+#include "base/formatting.hpp"
 #include "base/shard.hpp"
-#include "base/shown.hpp"
 #include "base/units.hpp"
 
 namespace hearsay::record {
 namespace {
 
-using Of = Item::Of;
+using Category = CoverageItem::Category;
 
 template <typename Key, typename Value>
 std::vector<Value> values_of(std::multimap<Key, Value> sorted) {
@@ -25,18 +25,18 @@ std::vector<Value> values_of(std::multimap<Key, Value> sorted) {
   return values;
 }
 
-std::string text_of_reach(const Reach& reach) {
+std::string text_of_reach(const SearchReach& reach) {
   std::string text = fmt::format(
-      " with {}{}", reach.least_nodes == reach.most_nodes ? "" : fmt::format("{} to ", reach.least_nodes),
-      shown_count(reach.most_nodes, "node"));
-  if (reach.most_writes > 0) text += fmt::format(", up to {} writes", reach.most_writes);
+      " with {}{}", reach.min_nodes == reach.max_nodes ? "" : fmt::format("{} to ", reach.min_nodes),
+      format_count(reach.max_nodes, "node"));
+  if (reach.max_writes > 0) text += fmt::format(", up to {} writes", reach.max_writes);
   if (reach.longest_fault >= kSecond)
     text += ", faults of up to " + format_duration(reach.longest_fault / kSecond * kSecond);
-  text += fmt::format("; {} of {} had an effect", reach.steps_that_hit, shown_count(reach.steps, "step"));
+  text += fmt::format("; {} of {} had an effect", reach.steps_that_hit, format_count(reach.steps, "step"));
   for (const auto& [what, wait] : reach.longest_waits)
     text += fmt::format("; {} within {}", what, format_duration(wait));
   if (reach.runs_with_losses > 0)
-    text += fmt::format("; {} lost writes", shown_count(reach.runs_with_losses, "run"));
+    text += fmt::format("; {} lost writes", format_count(reach.runs_with_losses, "run"));
   if (reach.agreed_within > 0)
     text += fmt::format("; in the slowest, nodes agreed after more than {} and at most {} without faults",
                         format_duration(reach.agreed_after), format_duration(reach.agreed_within));
@@ -45,15 +45,15 @@ std::string text_of_reach(const Reach& reach) {
 
 class Conclusions {
  public:
-  Conclusions(const Record& record, Scope scope) : record_(record), scope_(scope) {
+  Conclusions(const SearchRecord& record, SummaryScope scope) : record_(record), scope_(scope) {
     summary_ = {
         .identity = record.identity,
         .runs = total_.runs,
         .lines = lines_of_runs(record),
         .counts = total_.counts,
-        .has_stopped = !record.parts.empty() && count_parts(&Part::has_stopped) == record.parts.size(),
+        .has_stopped = !record.parts.empty() && count_parts(&ShardRecord::has_stopped) == record.parts.size(),
         .pairs = record.pairs,
-        .tested_pairs = counts_of(total_.counts, Of::pair).size()};
+        .tested_pairs = counts_of(total_.counts, Category::pair).size()};
   }
 
   Summary draw() && {
@@ -70,16 +70,16 @@ class Conclusions {
   }
 
  private:
-  std::size_t count_parts(bool Part::*is_so) const {
+  std::size_t count_parts(bool ShardRecord::*is_so) const {
     return static_cast<std::size_t>(
         std::ranges::count_if(record_.parts, [&](const auto& each) { return each.second.*is_so; }));
   }
 
-  bool is_finished() const { return count_parts(&Part::is_finished) == record_.parts.size(); }
-  std::uint64_t count_of(const Item& item) const {
+  bool is_finished() const { return count_parts(&ShardRecord::is_finished) == record_.parts.size(); }
+  std::uint64_t count_of(const CoverageItem& item) const {
     return total_.counts.contains(item) ? total_.counts.at(item) : 0;
   }
-  void add_line(Line line) { summary_.lines.push_back(std::move(line)); }
+  void add_line(TestSummary line) { summary_.lines.push_back(std::move(line)); }
 
   /// Shards run side by side, so the run of one shard stands for as many runs as there are shards.
   void list_bugs() {
@@ -88,46 +88,47 @@ class Conclusions {
                          static_cast<double>(std::max<std::uint64_t>(
                              fixed + generated_.runs / std::max<std::size_t>(record_.parts.size(), 1), 1));
     std::multimap<std::pair<std::uint64_t, std::uint64_t>, Bug> sorted;
-    for (const auto& [item, sighting] : total_.bugs) {
-      Bug bug = {item.of, record_.examples.contains(item) ? record_.examples.at(item) : Example(),
-                 sighting.runs};
-      bug.example.signature = item.name;
+    for (const auto& [item, occurrences] : total_.bugs) {
+      Bug bug = {item.of, record_.examples.contains(item) ? record_.examples.at(item) : Reproducer(),
+                 occurrences.runs};
+      bug.reproducer.signature = item.name;
       for (const auto& [key, example] : record_.examples)
-        if (key.of == Of::evidence && example.signature == item.name && bug.is_new())
+        if (key.of == Category::evidence && example.signature == item.name && bug.is_new())
           bug.more_evidence.push_back(example);
-      const double first = static_cast<double>(sighting.at) * (bug.example.test == kGenerated ? scale : 1);
+      const double first =
+          static_cast<double>(occurrences.at) * (bug.reproducer.test == kGenerated ? scale : 1);
       bug.first_run = static_cast<std::uint64_t>(std::min(first, static_cast<double>(total_.runs)));
-      sorted.emplace(std::pair(sighting.at, sighting.place), std::move(bug));
+      sorted.emplace(std::pair(occurrences.at, occurrences.place), std::move(bug));
     }
     summary_.bugs = values_of(std::move(sorted));
     // Shards may disagree on which symptom leads. Only an earlier, distinct failure can stand for another
     // one.
     std::set<std::string> distinct;
     for (Bug& bug : summary_.bugs) {
-      if (!distinct.contains(bug.example.same_as)) bug.example.same_as.clear();
-      if (bug.is_distinct()) distinct.insert(bug.example.signature);
+      if (!distinct.contains(bug.reproducer.same_as)) bug.reproducer.same_as.clear();
+      if (bug.is_distinct()) distinct.insert(bug.reproducer.signature);
     }
   }
 
   void list_generated_runs() {
     const std::string test(kGenerated);
     const std::uint64_t unjudged = generated_.unjudged;
-    const std::string runs = shown_count(generated_.passed, "run");
-    const std::optional<Reach>& reach = generated_.reach;
+    const std::string runs = format_count(generated_.passed, "run");
+    const std::optional<SearchReach>& reach = generated_.reach;
     if (summary_.has_stopped && generated_.runs + unjudged > 0) {
       if (std::ranges::none_of(generated_.bugs,
-                               [](const auto& each) { return each.first.of == Of::failure; }))
-        add_line({Line::End::not_run, test,
-                  "a failure ended the search after " + shown_count(generated_.runs, "run")});
+                               [](const auto& each) { return each.first.of == Category::failure; }))
+        add_line({TestSummary::End::not_run, test,
+                  "a failure ended the search after " + format_count(generated_.runs, "run")});
     } else if (generated_.passed > 0) {
-      add_line({Line::End::passed, test,
+      add_line({TestSummary::End::passed, test,
                 runs + (reach ? text_of_reach(*reach) : " passed") +
                     (unjudged == 0 ? "" : fmt::format("; {} more ended without a verdict", unjudged)),
                 "",
-                runs + (reach ? " with up to " + shown_count(reach->most_nodes, "node") : " passed") +
+                runs + (reach ? " with up to " + format_count(reach->max_nodes, "node") : " passed") +
                     (unjudged == 0 ? "" : fmt::format("; {} more had no verdict", unjudged))});
     } else if (unjudged > 0) {
-      add_line({Line::End::untested, test,
+      add_line({TestSummary::End::untested, test,
                 generated_.fallen > 0 ? "no run came to a verdict: crashes left no cluster to check"
                                       : "no run came to a verdict; give it more time with --for"});
     }
@@ -137,102 +138,103 @@ class Conclusions {
   /// judge after any fault, the tests with such crashes have none.
   void list_open_tests() {
     const bool has_judged_nothing = summary_.first_new() == nullptr &&
-                                    (total_.passed == 0 || counts_of(total_.counts, Of::fault).empty());
-    const char* const why = count_parts(&Part::has_stopped) > 0 ? "not run: a failure ended the search"
-                            : is_finished()                     ? "not run: the search left it out"
-                                                                : "not run: the search is not finished";
+                                    (total_.passed == 0 || counts_of(total_.counts, Category::fault).empty());
+    const char* const why = count_parts(&ShardRecord::has_stopped) > 0 ? "not run: a failure ended the search"
+                            : is_finished()                            ? "not run: the search left it out"
+                                            : "not run: the search is not finished";
     std::multimap<std::uint64_t, std::string> by_place;
     for (const auto& [name, test] : record_.tests) by_place.emplace(test.place, name);
     for (const std::string& name : values_of(std::move(by_place))) {
-      const Test& test = record_.tests.at(name);
+      const TestRecord& test = record_.tests.at(name);
       const bool is_covered =
           !test.stands_for.empty() &&
           std::ranges::all_of(test.stands_for, [this](auto& each) { return count_of(each) > 0; });
       const bool lacks_all_runs =
           name == kGenerated && total_.runs == 0 && is_finished() && summary_.undecided.empty();
-      if ((test.end == Test::End::undecided && !is_covered) || lacks_all_runs ||
-          (has_judged_nothing && (name == kGenerated ? generated_ : test.facts).fallen > 0))
+      if ((test.end == TestRecord::End::undecided && !is_covered) || lacks_all_runs ||
+          (has_judged_nothing && (name == kGenerated ? generated_ : test.counts).fallen > 0))
         summary_.undecided.push_back(name);
-      if (test.end == Test::End::not_run &&
+      if (test.end == TestRecord::End::not_run &&
           (name != kGenerated || generated_.runs + generated_.unjudged == 0))
-        add_line({Line::End::not_run, name, test.text.empty() ? why : test.text});
+        add_line({TestSummary::End::not_run, name, test.text.empty() ? why : test.text});
     }
   }
 
   /// That no run showed an entry or met an assertion is known only after all runs.
   void list_wanted() {
-    std::multimap<std::uint64_t, std::pair<Item, Wanted>> by_place;
+    std::multimap<std::uint64_t, std::pair<CoverageItem, SearchGoal>> by_place;
     for (const auto& each : record_.wanted) by_place.emplace(each.second.place, each);
-    const bool has_all_runs = (scope_ == Scope::own_part ? is_finished() : record_.missing().empty()) &&
-                              count_parts(&Part::has_stopped) == 0;
+    const bool has_all_runs =
+        (scope_ == SummaryScope::own_part ? is_finished() : record_.missing().empty()) &&
+        count_parts(&ShardRecord::has_stopped) == 0;
     std::vector<std::string> unmet;
     std::uint64_t assertions = 0;
     for (const auto& [item, wanted] : values_of(std::move(by_place))) {
       const bool is_open = wanted.is_claim ? count_of(item) == record_.parts.size() : count_of(item) == 0;
-      if (item.of == Of::check && !is_open) summary_.checks.push_back(wanted.what);
-      if (item.of == Of::caveat) summary_.caveats.push_back(item.name);
-      if (item.of == Of::entry) {
-        if (is_open && has_all_runs && !total_.bugs.contains({Of::warning, item.name}))
+      if (item.of == Category::check && !is_open) summary_.checks.push_back(wanted.what);
+      if (item.of == Category::caveat) summary_.caveats.push_back(item.name);
+      if (item.of == Category::entry) {
+        if (is_open && has_all_runs && !total_.bugs.contains({Category::warning, item.name}))
           warn(kUnusedEntry, "known", wanted.what);
-      } else if (item.of == Of::assertion && wanted.is_claim) {
+      } else if (item.of == Category::assertion && wanted.is_claim) {
         if (is_open) warn(kNeverHeld, "sometimes", wanted.what);
-      } else if (item.of == Of::assertion) {
+      } else if (item.of == Category::assertion) {
         ++assertions;
-        if (is_open) unmet.push_back(shown(item.name));
+        if (is_open) unmet.push_back(quoted_output(item.name));
       } else if (is_open && !wanted.needs.empty()) {
         summary_.gaps.push_back({item, wanted.what, wanted.needs});
       }
     }
     if (has_all_runs && assertions > 0)
-      list_assertions(std::move(unmet), shown_count(assertions, "assertion"));
+      list_assertions(std::move(unmet), format_count(assertions, "assertion"));
   }
 
   void list_assertions(std::vector<std::string> unmet, const std::string& all) {
-    constexpr std::size_t kMostNamed = 50;
+    constexpr std::size_t kMaxNamed = 50;
     const std::size_t count = unmet.size();
     const std::string all_held = fmt::format("each of {} held in some run", all);
-    if (count == 0) return add_line({Line::End::passed, "sometimes", all_held, "", all_held});
-    if (count > kMostNamed) unmet.resize(kMostNamed), unmet.emplace_back("and more");
+    if (count == 0) return add_line({TestSummary::End::passed, "sometimes", all_held, "", all_held});
+    if (count > kMaxNamed) unmet.resize(kMaxNamed), unmet.emplace_back("and more");
     warn(kNeverHeld, "sometimes",
          fmt::format("{} of {} never held, so no run tested that: {}", count, all, fmt::join(unmet, ", ")));
   }
 
   void warn(std::string_view signature, const std::string& test, const std::string& text) {
-    add_line({Line::End::warning, test, text, std::string(signature)});
-    if (!summary_.bugs.empty() && summary_.bugs.back().example.signature == signature)
+    add_line({TestSummary::End::warning, test, text, std::string(signature)});
+    if (!summary_.bugs.empty() && summary_.bugs.back().reproducer.signature == signature)
       ++summary_.bugs.back().runs;
     else
-      summary_.bugs.push_back({Of::warning, {std::string(signature), "", test, text}, 1, total_.runs});
+      summary_.bugs.push_back({Category::warning, {std::string(signature), "", test, text}, 1, total_.runs});
   }
 
   void count_tests() {
-    std::map<std::string, std::set<Line::End>> ends;
-    for (const Line& line : summary_.lines)
+    std::map<std::string, std::set<TestSummary::End>> ends;
+    for (const TestSummary& line : summary_.lines)
       if (line.test == kGenerated || record_.tests.contains(line.test)) ends[line.test].insert(line.end);
     TestCounts& counts = summary_.tests;
     for (const auto& [test, own] : ends)
-      ++(own.contains(Line::End::failed)    ? counts.failed
-         : own.contains(Line::End::warning) ? counts.warned
-         : own.contains(Line::End::passed)  ? counts.passed
-                                            : counts.skipped);
+      ++(own.contains(TestSummary::End::failed)    ? counts.failed
+         : own.contains(TestSummary::End::warning) ? counts.warned
+         : own.contains(TestSummary::End::passed)  ? counts.passed
+                                                   : counts.skipped);
   }
 
   void list_missing_parts() {
     const std::vector<std::uint32_t> missing = record_.missing();
-    if (scope_ == Scope::own_part) {
+    if (scope_ == SummaryScope::own_part) {
       if (!is_finished()) summary_.unfinished = "the search was interrupted";
     } else if (!missing.empty()) {
       summary_.unfinished = fmt::format("part{} {} of {}", missing.size() > 1 ? "s" : "", as_ranges(missing),
                                         record_.identity.shards);
-      add_line(
-          {Line::End::untested, std::string(kGenerated), "missing or unfinished: " + summary_.unfinished});
+      add_line({TestSummary::End::untested, std::string(kGenerated),
+                "missing or unfinished: " + summary_.unfinished});
     }
   }
 
-  const Record& record_;
-  Scope scope_;
-  Facts generated_ = record_.generated();
-  Facts total_ = record_.total();
+  const SearchRecord& record_;
+  SummaryScope scope_;
+  RunCounts generated_ = record_.generated();
+  RunCounts total_ = record_.total();
   Summary summary_;
 };
 
@@ -245,11 +247,12 @@ const Bug* Summary::first_new() const {
 
 const Bug* Summary::warning(std::string_view signature) const {
   const auto found = std::ranges::find_if(
-      bugs, [&](const Bug& each) { return each.warns() && each.example.signature == signature; });
+      bugs, [&](const Bug& each) { return each.warns() && each.reproducer.signature == signature; });
   return found == bugs.end() ? nullptr : &*found;
 }
 
-std::map<std::string, std::uint64_t> counts_of(const std::map<Item, std::uint64_t>& counts, Item::Of of) {
+std::map<std::string, std::uint64_t> counts_of(const std::map<CoverageItem, std::uint64_t>& counts,
+                                               CoverageItem::Category of) {
   std::map<std::string, std::uint64_t> by_name;
   for (const auto& [item, count] : counts)
     if (item.of == of) by_name[item.name] = count;
@@ -257,30 +260,34 @@ std::map<std::string, std::uint64_t> counts_of(const std::map<Item, std::uint64_
 }
 
 /// A signature has a line where it came first, and in each fixed test whose result it is.
-std::vector<Line> lines_of_runs(const Record& record) {
-  const Facts total = record.total();
-  std::multimap<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>, Line> sorted;
-  std::set<Item> told;
-  const auto add_bugs = [&](const std::string& test, const Facts& facts, std::uint64_t place) {
-    for (const auto& [item, sighting] : facts.bugs) {
-      const bool is_first = sighting.at == total.bugs.at(item).at && told.insert(item).second;
-      if (is_first || sighting.is_headline)
-        sorted.emplace(std::tuple(sighting.at, place, sighting.place),
-                       Line{item.of == Of::failure ? Line::End::failed : Line::End::warning, test,
-                            sighting.text, item.name, sighting.brief});
+std::vector<TestSummary> lines_of_runs(const SearchRecord& record) {
+  const RunCounts total = record.total();
+  std::multimap<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>, TestSummary> sorted;
+  std::set<CoverageItem> told;
+  const auto add_bugs = [&](const std::string& test, const RunCounts& counts, std::uint64_t index) {
+    for (const auto& [item, occurrences] : counts.bugs) {
+      const bool is_first = occurrences.at == total.bugs.at(item).at && told.insert(item).second;
+      if (is_first || occurrences.is_headline)
+        sorted.emplace(
+            std::tuple(occurrences.at, index, occurrences.place),
+            TestSummary{item.of == Category::failure ? TestSummary::End::failed : TestSummary::End::warning,
+                        test, occurrences.text, item.name, occurrences.brief});
     }
   };
   for (const auto& [name, test] : record.tests) {
-    if (test.end != Test::End::not_run && test.end != Test::End::flawed)
+    if (test.end != TestRecord::End::not_run && test.end != TestRecord::End::flawed)
       sorted.emplace(std::tuple(test.at, test.place, 0),
-                     Line{test.end == Test::End::passed ? Line::End::passed : Line::End::untested, name,
-                          test.text, "", test.brief});
-    add_bugs(name, test.facts, test.place);
+                     TestSummary{test.end == TestRecord::End::passed ? TestSummary::End::passed
+                                                                     : TestSummary::End::untested,
+                                 name, test.text, "", test.brief});
+    add_bugs(name, test.counts, test.place);
   }
   add_bugs(std::string(kGenerated), record.generated(), record.tests.size());
   return values_of(std::move(sorted));
 }
 
-Summary summarize(const Record& record, Scope scope) { return Conclusions(record, scope).draw(); }
+Summary summarize(const SearchRecord& record, SummaryScope scope) {
+  return Conclusions(record, scope).draw();
+}
 
 }  // namespace hearsay::record

@@ -20,7 +20,7 @@ inline constexpr std::string_view kUnusedEntry = "unused-entry";
 inline constexpr std::string_view kNeverHeld = "never-held";
 
 /// One result of a test. A test with several signatures has several lines.
-struct Line {
+struct TestSummary {
   enum class End : std::uint8_t { passed, failed, untested, warning, not_run };
 
   End end = End::passed;
@@ -32,21 +32,21 @@ struct Line {
 
 /// A failure, a known failure or a warning.
 struct Bug {
-  Item::Of standing = Item::Of::failure;
-  Example example = {};
+  CoverageItem::Category standing = CoverageItem::Category::failure;
+  Reproducer reproducer = {};
   std::uint64_t runs = 1;
   std::uint64_t first_run = 0;
-  std::vector<Example> more_evidence = {};  ///< Other kinds of step lead to the same signature.
+  std::vector<Reproducer> more_evidence = {};  ///< Other kinds of step lead to the same signature.
 
-  bool is_new() const { return standing == Item::Of::failure; }
+  bool is_new() const { return standing == CoverageItem::Category::failure; }
   /// Whether it counts as one new failure, and not as a further symptom of another one.
-  bool is_distinct() const { return is_new() && example.same_as.empty(); }
-  bool warns() const { return standing == Item::Of::warning; }
+  bool is_distinct() const { return is_new() && reproducer.same_as.empty(); }
+  bool warns() const { return standing == CoverageItem::Category::warning; }
 };
 
 /// Something that no run has tested.
 struct Gap {
-  Item item;
+  CoverageItem item;
   std::string what;
   std::string needs;
 };
@@ -60,12 +60,12 @@ struct TestCounts {
 };
 
 struct Summary {
-  Identity identity = {};
+  SearchIdentity identity = {};
   verdict::Verdict verdict = verdict::Verdict::pass;
   std::uint64_t runs = 0;
-  std::vector<Line> lines = {};
+  std::vector<TestSummary> lines = {};
   std::vector<Bug> bugs = {};  ///< They are in the order in which they came.
-  std::map<Item, std::uint64_t> counts = {};
+  std::map<CoverageItem, std::uint64_t> counts = {};
 
   bool has_stopped = false;              ///< A failure ended the search, so nobody asks what it tested.
   std::vector<std::string> checks = {};  ///< These have judged some run. The gravest comes first.
@@ -84,14 +84,15 @@ struct Summary {
 };
 
 /// Returns how many runs tested each item of one kind, by its name.
-std::map<std::string, std::uint64_t> counts_of(const std::map<Item, std::uint64_t>& counts, Item::Of of);
+std::map<std::string, std::uint64_t> counts_of(const std::map<CoverageItem, std::uint64_t>& counts,
+                                               CoverageItem::Category of);
 
 /// Returns the lines of single runs, in the order of those runs. Later runs only add to them.
-std::vector<Line> lines_of_runs(const Record& record);
+std::vector<TestSummary> lines_of_runs(const SearchRecord& record);
 
 /// A summary of `own_part` does not miss the other shards.
-enum class Scope : std::uint8_t { whole_search, own_part };
+enum class SummaryScope : std::uint8_t { whole_search, own_part };
 
-Summary summarize(const Record& record, Scope scope = Scope::whole_search);
+Summary summarize(const SearchRecord& record, SummaryScope scope = SummaryScope::whole_search);
 
 }  // namespace hearsay::record

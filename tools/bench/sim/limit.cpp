@@ -5,8 +5,8 @@
 #include <numeric>
 #include <stdexcept>
 
-#include "base/batch.hpp"
 #include "base/bits.hpp"
+#include "base/message_batch.hpp"
 #include "tools/bench/exchange.hpp"
 #include "tools/bench/process.hpp"
 #include "tools/bench/sim/contestant.hpp"
@@ -16,23 +16,24 @@ namespace {
 
 constexpr std::uint32_t kFanout = 4;  // one block of the generator
 
-Bits every_third(std::uint32_t nodes) {
-  Bits bits(nodes);
+BitSet every_third(std::uint32_t nodes) {
+  BitSet bits(nodes);
   for (std::uint32_t node = 0; node < nodes; node += 3) bits.set(node);
   return bits;
 }
 
-Batch full_batch() {
+MessageBatch full_batch() {
   std::array<NodeId, 256> from;
   std::iota(from.begin(), from.end(), NodeId{0});
-  const std::array<Life, 256> life = {};
+  const std::array<Incarnation, 256> life = {};
   const std::array<Tick, 256> at = {};
-  Batch batch;
+  MessageBatch batch;
   batch.start(0, 1, 1, kFanout, from, life, at);
   return batch;
 }
 
-std::uint64_t count_known(Batch& batch, const Key& key, UniformBelow any_node, const Bits& known) {
+std::uint64_t count_known(MessageBatch& batch, const RandomKey& key, UniformBelow any_node,
+                          const BitSet& known) {
   std::uint64_t count = 0;
   batch.draw(key);
   for (const std::uint32_t draw : batch.drawn()) {
@@ -46,10 +47,10 @@ std::uint64_t count_known(Batch& batch, const Key& key, UniformBelow any_node, c
 
 Sample run_limit(const Work& work) {
   const std::uint64_t messages = std::uint64_t{15} * work.nodes * work.seeds;
-  const Key key(1, "limit");
+  const RandomKey key(1, "limit");
   const UniformBelow any_node(work.nodes);
-  const Bits known = every_third(work.nodes);
-  Batch batch = full_batch();
+  const BitSet known = every_third(work.nodes);
+  MessageBatch batch = full_batch();
   std::uint64_t done = 0;
   std::uint64_t hits = 0;
   const double begin = cpu_seconds();

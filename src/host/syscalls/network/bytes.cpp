@@ -37,11 +37,13 @@ struct Transfer {
   }
 };
 
-bool is_of_many(const Call& call) { return call.number() == SYS_sendmmsg || call.number() == SYS_recvmmsg; }
-bool has_header(const Call& call) { return call.number() == SYS_sendmsg || call.number() == SYS_recvmsg; }
-bool has_name(const Call& call) { return call.number() == SYS_sendto || call.number() == SYS_recvfrom; }
+bool is_of_many(const Syscall& call) {
+  return call.number() == SYS_sendmmsg || call.number() == SYS_recvmmsg;
+}
+bool has_header(const Syscall& call) { return call.number() == SYS_sendmsg || call.number() == SYS_recvmsg; }
+bool has_name(const Syscall& call) { return call.number() == SYS_sendto || call.number() == SYS_recvfrom; }
 
-Transfer transfer_of(const Call& call, std::uint64_t index, bool sends) {
+Transfer transfer_of(const Syscall& call, std::uint64_t index, bool sends) {
   if (has_name(call)) return {{{call.argument(1), call.argument(2)}}, call.argument(4), call.argument(5)};
   if (!has_header(call) && !is_of_many(call)) return {buffers_of(call)};
   const std::uint64_t at = call.argument(1) + index * sizeof(mmsghdr);
@@ -65,7 +67,7 @@ bool for_each_piece(const Transfer& transfer, std::uint64_t from, std::uint64_t 
 }
 
 /// Sends what fits of a message, from its byte `from` on.
-std::int64_t send_part(Call& call, File& file, const Transfer& transfer, std::uint64_t from) {
+std::int64_t send_part(Syscall& call, File& file, const Transfer& transfer, std::uint64_t from) {
   net::Socket& socket = *file.socket;
   if ((flags_of_transfer(call) & MSG_OOB) != 0) call.machine.network->lacks("urgent data of TCP");
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
@@ -73,7 +75,7 @@ std::int64_t send_part(Call& call, File& file, const Transfer& transfer, std::ui
   if (is_datagram && transfer.name != 0)
     if (const int error = read_address(call, socket, transfer.name, transfer.name_size, to.emplace()))
       return error;
-  std::string bytes(std::min<std::uint64_t>(transfer.size() - from, socket.room() + (is_datagram ? 1 : 0)),
+  std::string bytes(std::min<std::uint64_t>(transfer.size() - from, socket.space() + (is_datagram ? 1 : 0)),
                     '\0');
   const auto copy = [&](std::uint64_t address, std::uint64_t done, std::uint64_t count) {
     return call.process.read(address, bytes.data() + done, count);
@@ -84,7 +86,7 @@ std::int64_t send_part(Call& call, File& file, const Transfer& transfer, std::ui
 }
 
 /// Receives into a message, from its byte `from` on.
-std::int64_t receive_part(Call& call, File& file, const Transfer& transfer, std::uint64_t from) {
+std::int64_t receive_part(Syscall& call, File& file, const Transfer& transfer, std::uint64_t from) {
   net::Socket& socket = *file.socket;
   const int flags = flags_of_transfer(call);
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
@@ -120,7 +122,7 @@ std::int64_t receive_part(Call& call, File& file, const Transfer& transfer, std:
 }
 
 /// sendmmsg and recvmmsg. The thread counts the messages that have moved.
-std::optional<Answer> move_many(Call& call, File& file, bool sends) {
+std::optional<SyscallResult> move_many(Syscall& call, File& file, bool sends) {
   std::uint64_t& count = call.thread.moved;
   const bool waits_for_all =
       !sends && (flags_of_transfer(call) & MSG_WAITFORONE) == 0 && call.argument(4) == 0;
@@ -128,26 +130,26 @@ std::optional<Answer> move_many(Call& call, File& file, bool sends) {
     const Transfer transfer = transfer_of(call, count, sends);
     const std::int64_t result = (sends ? send_part : receive_part)(call, file, transfer, 0);
     if (result == -EAGAIN && (count == 0 || waits_for_all)) return {};
-    if (result < 0) return Answer::give(count == 0 ? result : static_cast<std::int64_t>(count));
+    if (result < 0) return SyscallResult::give(count == 0 ? result : static_cast<std::int64_t>(count));
     call.process.put(transfer.header + offsetof(mmsghdr, msg_len), static_cast<unsigned>(result));
     ++count;
     if (sends && static_cast<std::uint64_t>(result) < transfer.size()) break;
   }
-  return Answer::give(static_cast<std::int64_t>(count));
+  return SyscallResult::give(static_cast<std::int64_t>(count));
 }
 
 /// Adds the result of one step to what the call has moved. The call ends if that is `enough`, or if the step
 /// failed or found the end.
-std::optional<Answer> add_step(Call& call, std::int64_t result, std::uint64_t enough) {
+std::optional<SyscallResult> add_step(Syscall& call, std::int64_t result, std::uint64_t enough) {
   std::uint64_t& moved = call.thread.moved;
   if (result == -EAGAIN) return {};
-  if (result < 0 && moved == 0) return Answer::give(result);
+  if (result < 0 && moved == 0) return SyscallResult::give(result);
   moved += static_cast<std::uint64_t>(std::max<std::int64_t>(result, 0));
   return result > 0 && moved < enough ? std::nullopt
-                                      : std::optional(Answer::give(static_cast<std::int64_t>(moved)));
+                                      : std::optional(SyscallResult::give(static_cast<std::int64_t>(moved)));
 }
 
-void break_pipe(Call& call) {
+void break_pipe(Syscall& call) {
   if ((flags_of_transfer(call) & MSG_NOSIGNAL) != 0 || call.process.is_go || !call.machine.holds_signals)
     return;
   tgkill(call.process.id(), call.thread.id, SIGPIPE);
@@ -155,28 +157,28 @@ void break_pipe(Call& call) {
 }
 
 /// Goes on while the socket takes bytes: on the same machine, it has room again at once.
-std::optional<Answer> send_all(Call& call, std::uint64_t size, auto step) {
+std::optional<SyscallResult> send_all(Syscall& call, std::uint64_t size, auto step) {
   for (;;) {
     const std::int64_t result = step(call.thread.moved);
     if (result == -EPIPE && call.thread.moved == 0) break_pipe(call);
-    std::optional<Answer> answer = add_step(call, result, size);
+    std::optional<SyscallResult> answer = add_step(call, result, size);
     if (answer || result == -EAGAIN) return answer;
   }
 }
 
-std::optional<Answer> send_bytes(Call& call, File& file) {
+std::optional<SyscallResult> send_bytes(Syscall& call, File& file) {
   if (is_of_many(call)) return move_many(call, file, true);
   const Transfer transfer = transfer_of(call, 0, true);
   return send_all(call, transfer.size(),
                   [&](std::uint64_t from) { return send_part(call, file, transfer, from); });
 }
 
-std::optional<Answer> receive_bytes(Call& call, File& file) {
+std::optional<SyscallResult> receive_bytes(Syscall& call, File& file) {
   if (is_of_many(call)) return move_many(call, file, false);
   const Transfer transfer = transfer_of(call, 0, false);
   const bool is_stream = file.socket->protocol() == net::Protocol::tcp;
   const bool wants_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
-  if (is_stream && transfer.size() == 0) return Answer::give(0);
+  if (is_stream && transfer.size() == 0) return SyscallResult::give(0);
   const bool peeks_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK | MSG_DONTWAIT)) ==
                                           (MSG_WAITALL | MSG_PEEK);
   if (peeks_all && !is_non_blocking(call, file) && file.socket->unread() < transfer.size() &&
@@ -184,31 +186,31 @@ std::optional<Answer> receive_bytes(Call& call, File& file) {
     return {};
   for (;;) {
     const std::int64_t result = receive_part(call, file, transfer, call.thread.moved);
-    std::optional<Answer> answer = add_step(call, result, wants_all ? transfer.size() : 0);
+    std::optional<SyscallResult> answer = add_step(call, result, wants_all ? transfer.size() : 0);
     if (answer || result == -EAGAIN) return answer;
   }
 }
 
-Answer on_send_bytes(Call& call, File& file) {
-  if ((flags_of_transfer(call) & MSG_FASTOPEN) != 0) return Answer::give(-EOPNOTSUPP);
+SyscallResult on_send_bytes(Syscall& call, File& file) {
+  if ((flags_of_transfer(call) & MSG_FASTOPEN) != 0) return SyscallResult::give(-EOPNOTSUPP);
   return wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<send_bytes>,
                         (flags_of_transfer(call) & MSG_DONTWAIT) == 0);
 }
 
-Answer on_receive_bytes(Call& call, File& file) {
+SyscallResult on_receive_bytes(Syscall& call, File& file) {
   return wait_on_socket(call, file, SO_RCVTIMEO, attempt_on_socket<receive_bytes>,
                         (flags_of_transfer(call) & (MSG_DONTWAIT | MSG_ERRQUEUE)) == 0);
 }
 
 /// We cannot move the position of the process's file. So the process gets another descriptor in its place.
-void move_position(Call& call, const std::string& path, off_t position) {
+void move_position(Syscall& call, const std::string& path, off_t position) {
   const int flags = static_cast<int>(file_info(call.process.id(), call.integer(1), "flags:", 8));
   Descriptor anew(open(path.c_str(), flags | O_CLOEXEC));
   lseek(anew.number(), position, SEEK_SET);
   call.add_file(std::make_shared<File>(File{File::Kind::plain, std::move(anew)}), flags, call.integer(1));
 }
 
-std::optional<Answer> send_file(Call& call, File& file) {
+std::optional<SyscallResult> send_file(Syscall& call, File& file) {
   const std::string path = path_of_file(call.process.id(), call.integer(1));
   const Descriptor source(open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   const bool has_offset = call.argument(2) != 0;
@@ -216,7 +218,7 @@ std::optional<Answer> send_file(Call& call, File& file) {
     const off_t offset =
         has_offset ? call.get<off_t>(2) : file_info(call.process.id(), call.integer(1), "pos:", 10);
     std::string bytes(
-        std::min<std::uint64_t>(call.argument(3) - from, std::max<std::size_t>(file.socket->room(), 1)),
+        std::min<std::uint64_t>(call.argument(3) - from, std::max<std::size_t>(file.socket->space(), 1)),
         '\0');
     const ssize_t count = pread(source.number(), bytes.data(), bytes.size(), offset);
     if (count <= 0) return count == 0 ? 0 : -EINVAL;
@@ -227,27 +229,28 @@ std::optional<Answer> send_file(Call& call, File& file) {
   });
 }
 
-Answer on_sendfile(Call& call, File& file) {
+SyscallResult on_sendfile(Syscall& call, File& file) {
   return wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<send_file>);
 }
 
 /// We cannot fill the pipes of a process. Programs fall back on read and write after EINVAL, since Linux
 /// gives that for some files, too. Go does so only for its first call, which may read from a Unix socket.
-Answer on_splice(Call& call) {
+SyscallResult on_splice(Syscall& call) {
   const auto is_socket = [&](int descriptor) {
     const std::shared_ptr<File> file = call.process.files.known(descriptor);
     return file && (file->socket || file->kind == File::Kind::socket);
   };
-  return is_socket(call.integer(0)) || is_socket(call.integer(2)) ? Answer::give(-EINVAL) : Answer::go_on();
+  return is_socket(call.integer(0)) || is_socket(call.integer(2)) ? SyscallResult::give(-EINVAL)
+                                                                  : SyscallResult::go_on();
 }
 
 }  // namespace
 
-int flags_of_transfer(const Call& call) {
+int flags_of_transfer(const Syscall& call) {
   return has_header(call) ? call.integer(2) : has_name(call) || is_of_many(call) ? call.integer(3) : 0;
 }
 
-Family network_byte_calls() {
+SyscallFamily network_byte_calls() {
   return {{HEARSAY_CALL(read), for_socket<on_receive_bytes>},
           {HEARSAY_CALL(readv), for_socket<on_receive_bytes>},
           {HEARSAY_CALL(recvfrom), for_socket<on_receive_bytes>},

@@ -20,7 +20,7 @@ sockaddr sockaddr_of(const Interface::Ip& ip) {
   return address;
 }
 
-Answer list_interfaces(Call& call) {
+SyscallResult list_interfaces(Syscall& call) {
   auto list = call.get<ifconf>(2);
   std::size_t size = 0;
   for (const Interface& each : interfaces_of(*call.machine.network)) {
@@ -34,7 +34,7 @@ Answer list_interfaces(Call& call) {
   }
   list.ifc_len = static_cast<int>(size);
   call.put(2, list);
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 /// Returns false for a request that it does not know.
@@ -86,10 +86,10 @@ std::array<Interface, 2> interfaces_of(const net::Stack& stack) {
         static_cast<std::uint8_t>(stack.directory().prefix())}}};
 }
 
-Answer ask_about_interfaces(Call& call) {
+SyscallResult ask_about_interfaces(Syscall& call) {
   constexpr int kFirstOfDevices = 0x890B;  // the earlier ones are about the socket itself
   const int request = call.integer(1);
-  if (request < kFirstOfDevices) return Answer::go_on();
+  if (request < kFirstOfDevices) return SyscallResult::go_on();
   if (request == SIOCGIFCONF) return list_interfaces(call);
   auto entry = call.get<ifreq>(2);
   const std::array all = interfaces_of(*call.machine.network);
@@ -100,13 +100,13 @@ Answer ask_about_interfaces(Call& call) {
   if (!describe_interface(found == all.end() ? all.front() : *found, request, entry)) {
     constexpr std::array kChanges = {SIOCADDRT,      SIOCDELRT,  SIOCSIFFLAGS, SIOCSIFADDR,
                                      SIOCSIFNETMASK, SIOCSIFMTU, SIOCSIFHWADDR};
-    if (std::ranges::count(kChanges, request) == 0) return Answer::give(-EOPNOTSUPP);
+    if (std::ranges::count(kChanges, request) == 0) return SyscallResult::give(-EOPNOTSUPP);
     call.machine.network->lacks("changes of interfaces, addresses or routes");
-    return Answer::give(-EPERM);
+    return SyscallResult::give(-EPERM);
   }
-  if (found == all.end()) return Answer::give(-ENODEV);
+  if (found == all.end()) return SyscallResult::give(-ENODEV);
   call.put(2, entry);
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 std::optional<std::string> text_of_interfaces(const net::Stack& stack, const std::string& path) {

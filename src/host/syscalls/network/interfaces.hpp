@@ -45,7 +45,7 @@ struct Interface {
 std::array<Interface, 2> interfaces_of(const net::Stack& stack);
 
 /// Handles an ioctl of the family SIOC. None reaches the real kernel.
-Answer ask_about_interfaces(Call& call);
+SyscallResult ask_about_interfaces(Syscall& call);
 
 /// The text of a file in /proc/net or /sys/class/net that describes them; nothing: it is none.
 std::optional<std::string> text_of_interfaces(const net::Stack& stack, const std::string& path);

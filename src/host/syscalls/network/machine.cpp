@@ -22,22 +22,22 @@
 namespace hearsay::host {
 namespace {
 
-const std::string& name_of_machine(const Call& call) {
+const std::string& name_of_machine(const Syscall& call) {
   return call.machine.network->directory().name(call.machine.network->machine());
 }
 
-Answer on_uname(Call& call) {
+SyscallResult on_uname(Syscall& call) {
   utsname about = {};
   uname(&about);
   std::memset(about.nodename, 0, sizeof about.nodename);
   name_of_machine(call).copy(about.nodename, sizeof about.nodename - 1);
   call.put(0, about);
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Answer on_getrusage(Call& call) {
+SyscallResult on_getrusage(Syscall& call) {
   call.put(1, rusage{});
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 /// The resolver of musl knows no nsswitch.conf, and asks DNS only for names that it does not find here. It
@@ -52,9 +52,9 @@ std::string text_of_hosts(const net::Stack& stack, int flags) {
 }
 
 /// Programs read /etc/hosts again only if its time or its size has changed.
-Answer on_stat(Call& call) {
+SyscallResult on_stat(Syscall& call) {
   const int path = call.number() == SYS_stat ? 0 : 1;
-  if (call.process.text_at(call.argument(path)) != "/etc/hosts") return Answer::go_on();
+  if (call.process.text_at(call.argument(path)) != "/etc/hosts") return SyscallResult::go_on();
   const net::Stack& stack = *call.machine.network;
   const time_t changed = kDateOfBoot / kNanosInSecond + stack.name_server->hosts_of(stack).version;
   const std::size_t size = text_of_hosts(stack, 0).size();
@@ -75,15 +75,15 @@ Answer on_stat(Call& call) {
     about.st_mtime = about.st_ctime = changed;
     call.put(path + 1, about);
   }
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 /// /proc/self/stat of a process that has used no time, and always the same memory.
-std::string stat_of(const Call& call) {
+std::string stat_of(const Syscall& call) {
   constexpr std::uint64_t kBytes = 16 << 20;
   std::string text =
-      fmt::format("{0} (server) S 1 {0} {0} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 {1} {2}", call.process.shown_id,
-                  kBytes, kBytes / static_cast<std::uint64_t>(getpagesize()));
+      fmt::format("{0} (server) S 1 {0} {0} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 {1} {2}",
+                  call.process.format_id, kBytes, kBytes / static_cast<std::uint64_t>(getpagesize()));
   for (int field = 25; field <= 52; ++field) text += " 0";
   return text + '\n';
 }
@@ -93,7 +93,7 @@ std::string stat_of(const Call& call) {
 /// Without "search", resolvers would try each name in the domain of the host, too. They ask only DNS, so
 /// that the name server learns which names a program needs. If glibc read /etc/hosts afterwards, it would
 /// report a timeout as a missing name.
-std::optional<std::string> text_of_machine(const Call& call, const std::string& path, int flags) {
+std::optional<std::string> text_of_machine(const Syscall& call, const std::string& path, int flags) {
   if (path == "/etc/hosts") return text_of_hosts(*call.machine.network, flags);
   if (path == "/etc/resolv.conf")
     return fmt::format("nameserver {}\noptions ndots:0\n{}", net::NameServer::address().ip_text(),
@@ -102,14 +102,15 @@ std::optional<std::string> text_of_machine(const Call& call, const std::string& 
   if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
   if (path == "/proc/self/stat" ||
-      (path.starts_with("/proc/") && path == fmt::format("/proc/{}/stat", call.process.shown_id)))
+      (path.starts_with("/proc/") && path == fmt::format("/proc/{}/stat", call.process.format_id)))
     return stat_of(call);
   if (path != "/proc/stat") return text_of_interfaces(*call.machine.network, path);
   return fmt::format("cpu  {0}\ncpu0 {0}\nbtime {1}\n", "0 0 0 0 0 0 0 0 0 0",
                      call.machine.date_of_boot / kNanosInSecond);
 }
 
-std::optional<Answer> mind_opening(const Call& call, const std::string& path, const Opening& opening) {
+std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
+                                          const OpenRequest& opening) {
   if ((opening.flags & O_ACCMODE) == O_RDONLY || (opening.folder != AT_FDCWD && !path.starts_with('/')))
     return {};
   net::Stack& stack = *call.machine.network;
@@ -121,11 +122,11 @@ std::optional<Answer> mind_opening(const Call& call, const std::string& path, co
   const std::string whole = (from / path).lexically_normal();
   if (whole == "/dev/net/tun") {
     stack.lacks("TUN and TAP devices");
-    return Answer::give(-EPERM);
+    return SyscallResult::give(-EPERM);
   }
   if (whole.starts_with("/proc/sys") || whole.starts_with("/sys/")) {
     stack.lacks(fmt::format("settings of the kernel that can be changed ({})", printable(whole)));
-    return Answer::give(-EROFS);
+    return SyscallResult::give(-EROFS);
   }
   const bool is_cache =
       whole.find("/__pycache__/") != std::string::npos || whole.find("/.cache/") != std::string::npos;
@@ -135,8 +136,8 @@ std::optional<Answer> mind_opening(const Call& call, const std::string& path, co
   return {};
 }
 
-Family network_machine_calls() {
-  const auto refuse = [](Call&) { return Answer::give(-EPERM); };
+SyscallFamily network_machine_calls() {
+  const auto refuse = [](Syscall&) { return SyscallResult::give(-EPERM); };
   const auto looks = [](int number, std::string_view name) {
     return TrappedCall{
         .number = number, .name = name, .handle = on_stat, .files = TrappedCall::OnFiles::looks};

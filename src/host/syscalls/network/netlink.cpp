@@ -112,14 +112,14 @@ std::string answer_netlink(net::Stack& stack, const nlmsghdr& request, const std
   return reply.end(EPERM);
 }
 
-Answer send_netlink(Call& call, const File& file) {
-  constexpr std::uint64_t kMost = 1 << 16;
+SyscallResult send_netlink(Syscall& call, const File& file) {
+  constexpr std::uint64_t kMax = 1 << 16;
   std::string bytes;
   for (const Buffer& buffer : buffers_of(call)) {
-    if (buffer.size > kMost - bytes.size()) return Answer::give(-EMSGSIZE);
+    if (buffer.size > kMax - bytes.size()) return SyscallResult::give(-EMSGSIZE);
     bytes.resize(bytes.size() + buffer.size);
     if (!call.process.read(buffer.address, bytes.data() + bytes.size() - buffer.size, buffer.size))
-      return Answer::give(-EFAULT);
+      return SyscallResult::give(-EFAULT);
   }
   nlmsghdr request = {};
   for (std::size_t at = 0; at + sizeof request <= bytes.size(); at += NLMSG_ALIGN(request.nlmsg_len)) {
@@ -130,19 +130,19 @@ Answer send_netlink(Call& call, const File& file) {
                        bytes.substr(at + sizeof request, request.nlmsg_len - sizeof request));
     send(file.kernel.number(), reply.data(), reply.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
-  return Answer::give(std::ssize(bytes));
+  return SyscallResult::give(std::ssize(bytes));
 }
 
-void put_netlink_name(const Call& call, std::uint32_t port, std::uint64_t at, std::uint64_t size_at) {
+void put_netlink_name(const Syscall& call, std::uint32_t port, std::uint64_t at, std::uint64_t size_at) {
   if (at == 0) return;
   const sockaddr_nl name = {AF_NETLINK, 0, port, 0};
   call.process.write(at, &name, std::min<std::size_t>(sizeof name, call.process.at<socklen_t>(size_at)));
   call.process.put(size_at, socklen_t{sizeof name});
 }
 
-std::optional<Answer> receive_netlink(Call& call) {
+std::optional<SyscallResult> receive_netlink(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file) return Answer::give(-EBADF);
+  if (!file) return SyscallResult::give(-EBADF);
   std::array<char, 4'096> bytes = {};
   const ssize_t size = recv(file->ours.number(), bytes.data(), bytes.size(),
                             MSG_DONTWAIT | (flags_of_transfer(call) & MSG_PEEK));
@@ -161,28 +161,28 @@ std::optional<Answer> receive_netlink(Call& call) {
     call.process.put(call.argument(1) + offsetof(msghdr, msg_controllen), std::size_t{0});
     call.process.put(call.argument(1) + offsetof(msghdr, msg_flags), left.empty() ? 0 : int{MSG_TRUNC});
   }
-  return Answer::give((flags_of_transfer(call) & MSG_TRUNC) != 0 ? size : size - std::ssize(left));
+  return SyscallResult::give((flags_of_transfer(call) & MSG_TRUNC) != 0 ? size : size - std::ssize(left));
 }
 
 }  // namespace
 
-Answer open_netlink(Call& call) {
+SyscallResult open_netlink(Syscall& call) {
   if (call.integer(2) != NETLINK_ROUTE) {
     if (call.integer(2) != NETLINK_AUDIT)
       call.machine.network->lacks("netlink for anything but routes");  // sudo asks that
-    return Answer::give(-EPROTONOSUPPORT);
+    return SyscallResult::give(-EPROTONOSUPPORT);
   }
   std::array<int, 2> pair = {};
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | (call.integer(1) & SOCK_NONBLOCK), 0,
                  pair.data()) != 0)
-    return Answer::give(-errno);
-  return Answer::give(call.add_file(
+    return SyscallResult::give(-errno);
+  return SyscallResult::give(call.add_file(
       std::make_shared<File>(
           File{.kind = File::Kind::socket, .ours = Descriptor(pair[0]), .kernel = Descriptor(pair[1])}),
       call.integer(1)));
 }
 
-Answer handle_netlink(Call& call, File& file) {
+SyscallResult handle_netlink(Syscall& call, File& file) {
   switch (call.number()) {
     case SYS_write:
     case SYS_writev:
@@ -194,12 +194,12 @@ Answer handle_netlink(Call& call, File& file) {
       return wait_to_read(call, file, receive_netlink, (flags_of_transfer(call) & MSG_DONTWAIT) == 0);
     case SYS_getsockname:
       put_netlink_name(call, kNetlinkPort, call.argument(1), call.argument(2));
-      return Answer::give(0);
+      return SyscallResult::give(0);
     case SYS_bind:
     case SYS_connect:
-      return Answer::give(0);
+      return SyscallResult::give(0);
     case SYS_setsockopt:
-      return call.integer(1) == SOL_SOCKET ? Answer::go_on() : Answer::give(0);
+      return call.integer(1) == SOL_SOCKET ? SyscallResult::go_on() : SyscallResult::give(0);
     default:
       return handle_without_network(call);
   }

@@ -8,9 +8,9 @@
 namespace hearsay::host {
 
 /// Ends a call of socket for the family AF_NETLINK.
-Answer open_netlink(Call& call);
+SyscallResult open_netlink(Syscall& call);
 
 /// Handles any call on such a socket.
-Answer handle_netlink(Call& call, File& file);
+SyscallResult handle_netlink(Syscall& call, File& file);
 
 }  // namespace hearsay::host

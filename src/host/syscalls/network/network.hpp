@@ -19,67 +19,68 @@
 namespace hearsay::host {
 
 /// The virtual socket that a descriptor refers to; null if it is anything else.
-std::shared_ptr<File> virtual_socket(const Call& call, int descriptor);
+std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor);
 
 /// Makes the kernel take a virtual socket for idle, before it polls the socket itself.
 void look_idle(const File& socket);
 
 /// Handles a call whose first argument is no virtual socket. It may be one of netlink, or have an abstract
 /// name.
-Answer handle_other_file(Call& call);
+SyscallResult handle_other_file(Syscall& call);
 
 /// Changes a real abstract name to the one that a program of this machine wrote. Returns whether it was such
 /// a name.
-bool show_abstract_name(const Call& call, sockaddr_storage& address, socklen_t& size);
+bool show_abstract_name(const Syscall& call, sockaddr_storage& address, socklen_t& size);
 
 /// An `attempt` for a call that receives on a real socket. It hides the real name of the sender.
-std::optional<Answer> receive_from_abstract_name(Call& call);
+std::optional<SyscallResult> receive_from_abstract_name(Syscall& call);
 
 /// A handler for calls whose first argument is a virtual socket.
-template <Answer (*kHandle)(Call&, File&)>
-Answer for_socket(Call& call) {
+template <SyscallResult (*kHandle)(Syscall&, File&)>
+SyscallResult for_socket(Syscall& call) {
   const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
   call.thread.moved = 0;
   return file ? kHandle(call, *file) : handle_other_file(call);
 }
 
 /// The same for `Wait::attempt`. Another thread may have closed the socket.
-template <std::optional<Answer> (*kAttempt)(Call&, File&)>
-std::optional<Answer> attempt_on_socket(Call& call) {
+template <std::optional<SyscallResult> (*kAttempt)(Syscall&, File&)>
+std::optional<SyscallResult> attempt_on_socket(Syscall& call) {
   const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
-  return file ? kAttempt(call, *file) : Answer::give(-EBADF);
+  return file ? kAttempt(call, *file) : SyscallResult::give(-EBADF);
 }
 
 /// Lets `attempt` end the call, and waits as long as the socket allows: `timeout` is SO_RCVTIMEO or
 /// SO_SNDTIMEO. A call that has `moved` something returns that when it has to end.
-Answer wait_on_socket(Call& call, const File& file, int timeout, std::optional<Answer> (*attempt)(Call&),
-                      bool may_wait = true);
+SyscallResult wait_on_socket(Syscall& call, const File& file, int timeout,
+                             std::optional<SyscallResult> (*attempt)(Syscall&), bool may_wait = true);
 
 /// The errno of a call that waits on a socket when a signal comes.
-int error_at_signal(const Call& call);
+int error_at_signal(const Syscall& call);
 
 /// For a connect of a real socket. `attempt` returns nothing while the queue of the listener is full.
-Answer wait_to_connect(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&));
+SyscallResult wait_to_connect(Syscall& call, const File& file,
+                              std::optional<SyscallResult> (*attempt)(Syscall&));
 
 /// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set.
 Nanos timeout_of(const File& file, int option);
 
 /// The control messages that the options of a socket ask for.
-std::string control_messages(const Call& call, const File& file, const net::Socket::Received& datagram);
+std::string control_messages(const Syscall& call, const File& file, const net::Socket::Received& datagram);
 
 /// Reads a sockaddr. Returns 0 or a negative errno.
-int read_address(const Call& call, const net::Socket& socket, std::uint64_t at, std::uint64_t size,
+int read_address(const Syscall& call, const net::Socket& socket, std::uint64_t at, std::uint64_t size,
                  net::Address& address);
 
 /// Writes a sockaddr, and its size to the socklen_t at `size_at`. Does nothing if `at` is null.
-void write_address(const Call& call, const net::Socket& socket, const net::Address& meant, std::uint64_t at,
-                   std::uint64_t size_at);
+void write_address(const Syscall& call, const net::Socket& socket, const net::Address& meant,
+                   std::uint64_t at, std::uint64_t size_at);
 
 /// Whether an epoll file has an event of a virtual socket.
 bool has_virtual_events(const File& epoll);
 
 /// Ends a call of epoll_wait with its events, if a virtual socket has one.
-std::optional<Answer> give_virtual_events(Call& call, File& epoll);
+std::optional<SyscallResult> give_virtual_events(Syscall& call, File& epoll);
 
 /// Call these before each trapped call, and the second also when packets have come.
 void take_passed_files(Machine& machine);
@@ -87,10 +88,11 @@ void signal_owners(Machine& machine);
 
 /// Refuses to open a file through which a program could change the real machine, and notes others that it
 /// writes.
-std::optional<Answer> mind_opening(const Call& call, const std::string& path, const Opening& opening);
+std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
+                                          const OpenRequest& opening);
 
 /// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
 /// The program opens it with `flags`.
-std::optional<std::string> text_of_machine(const Call& call, const std::string& path, int flags);
+std::optional<std::string> text_of_machine(const Syscall& call, const std::string& path, int flags);
 
 }  // namespace hearsay::host

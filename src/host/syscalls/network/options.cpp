@@ -23,8 +23,8 @@ namespace {
 using Option = std::pair<int, int>;  // its level and its name
 
 constexpr int kUsualBuffer = 212'992;
-constexpr socklen_t kMostOption = 256;  // bytes
-constexpr std::size_t kMostOptions = 100;
+constexpr socklen_t kMaxOption = 256;  // bytes
+constexpr std::size_t kMaxOptions = 100;
 
 template <class T>
 T option_of(const File& file, Option option, T usual = {}) {
@@ -37,9 +37,9 @@ T option_of(const File& file, Option option, T usual = {}) {
 
 /// Linux doubles what a program asks for.
 int buffer_of(const File& file, int name) {
-  const int least = name == SO_SNDBUF ? 2'304 : 1'152;
+  const int min = name == SO_SNDBUF ? 2'304 : 1'152;
   const int asked = option_of(file, {SOL_SOCKET, name}, kUsualBuffer / 2);
-  return 2 * (asked < 0 ? kUsualBuffer : std::clamp(asked, least, kUsualBuffer));
+  return 2 * (asked < 0 ? kUsualBuffer : std::clamp(asked, min, kUsualBuffer));
 }
 
 /// The interface that has this index, or else this address. 0 if both are 0, and -1 if there is none.
@@ -143,7 +143,7 @@ int interface_to_join(const net::Stack& stack, Option option, std::string value)
 }
 
 /// Options that read back, but lack their effect.
-void note_lacking(const Call& call, const File& file, Option option) {
+void note_lacking(const Syscall& call, const File& file, Option option) {
   const std::map<Option, const char*> lacking = {
       {{SOL_SOCKET, SO_RCVLOWAT}, "SO_RCVLOWAT"},
       {{SOL_SOCKET, SO_TIMESTAMPING}, "SO_TIMESTAMPING"},
@@ -160,27 +160,27 @@ void note_lacking(const Call& call, const File& file, Option option) {
     call.machine.network->lacks(found->second);
 }
 
-Answer set_option(Call& call, File& file) {
+SyscallResult set_option(Syscall& call, File& file) {
   const Option option = {call.integer(1), call.integer(2)};
-  if (is_unknown(file, option)) return Answer::give(-ENOPROTOOPT);
-  if (file.options.size() >= kMostOptions) return Answer::give(-ENOMEM);
-  std::string value(std::min(static_cast<socklen_t>(call.argument(4)), kMostOption), '\0');
-  if (!call.process.read(call.argument(3), value.data(), value.size())) return Answer::give(-EFAULT);
+  if (is_unknown(file, option)) return SyscallResult::give(-ENOPROTOOPT);
+  if (file.options.size() >= kMaxOptions) return SyscallResult::give(-ENOMEM);
+  std::string value(std::min(static_cast<socklen_t>(call.argument(4)), kMaxOption), '\0');
+  if (!call.process.read(call.argument(3), value.data(), value.size())) return SyscallResult::give(-EFAULT);
   const net::Stack& stack = *call.machine.network;
   if (const std::optional<net::Address> group = group_in(option, value)) {
     const bool joins = option.second == IP_ADD_MEMBERSHIP || option.second == IPV6_JOIN_GROUP ||
                        option.second == MCAST_JOIN_GROUP;
     const int interface = interface_to_join(stack, option, value);
-    if (interface < 0) return Answer::give(joins ? -ENODEV : -EADDRNOTAVAIL);
-    return Answer::give(file.socket->set_member({*group, interface == kLoopback}, joins));
+    if (interface < 0) return SyscallResult::give(joins ? -ENODEV : -EADDRNOTAVAIL);
+    return SyscallResult::give(file.socket->set_member({*group, interface == kLoopback}, joins));
   }
   if (option == Option{SOL_IP, IP_MULTICAST_IF} && interface_to_send(stack, value) < 0)
-    return Answer::give(-EADDRNOTAVAIL);
+    return SyscallResult::give(-EADDRNOTAVAIL);
 
   file.options[option] = std::move(value);
   note_lacking(call, file, option);
   file.socket->set(effects_of(stack, file));
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 /// The options that tell the state of the socket, or that are not 0 at first.
@@ -246,30 +246,30 @@ std::string value_of_option(File& file, Option option) {
   return option == Option{SOL_TCP, TCP_INFO} ? bytes_of_value(info_of(*file.socket)) : bytes_of_value(0);
 }
 
-Answer get_option(Call& call, File& file) {
+SyscallResult get_option(Syscall& call, File& file) {
   const Option option = {call.integer(1), call.integer(2)};
-  if (is_unknown(file, option)) return Answer::give(-ENOPROTOOPT);
+  if (is_unknown(file, option)) return SyscallResult::give(-ENOPROTOOPT);
   const std::string value = value_of_option(file, option).substr(0, call.get<socklen_t>(4));
-  if (!call.process.write(call.argument(3), value.data(), value.size())) return Answer::give(-EFAULT);
+  if (!call.process.write(call.argument(3), value.data(), value.size())) return SyscallResult::give(-EFAULT);
   call.put(4, static_cast<socklen_t>(value.size()));
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Answer count_bytes(Call& call, File& file) {
+SyscallResult count_bytes(Syscall& call, File& file) {
   const bool is_input = call.integer(1) == FIONREAD;
-  if (file.socket->is_listening()) return Answer::give(-EINVAL);
+  if (file.socket->is_listening()) return SyscallResult::give(-EINVAL);
   call.put(2, static_cast<int>(is_input ? file.socket->unread() : file.socket->unacknowledged()));
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
-Answer on_ioctl(Call& call) {
+SyscallResult on_ioctl(Syscall& call) {
   return call.integer(1) == FIONREAD || call.integer(1) == SIOCOUTQ ? for_socket<count_bytes>(call)
                                                                     : ask_about_interfaces(call);
 }
 
 }  // namespace
 
-std::string control_messages(const Call& call, const File& file, const net::Socket::Received& datagram) {
+std::string control_messages(const Syscall& call, const File& file, const net::Socket::Received& datagram) {
   const net::Address& to = datagram.to;
   std::string all;
   const auto add = [&](Option asked, int type, const auto& value) {
@@ -303,7 +303,7 @@ Nanos timeout_of(const File& file, int option) {
   return timeout <= 0 ? kForever : timeout;
 }
 
-Family network_option_calls() {
+SyscallFamily network_option_calls() {
   return {{HEARSAY_CALL(setsockopt), for_socket<set_option>},
           {HEARSAY_CALL(getsockopt), for_socket<get_option>},
           {HEARSAY_CALL(ioctl), on_ioctl, {1, {FIONREAD, SIOCOUTQ}, false, SIOCADDRT & ~0xFFU}}};

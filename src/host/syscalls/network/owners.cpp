@@ -18,14 +18,14 @@
 namespace hearsay::host {
 namespace {
 
-Answer on_fcntl(Call& call) {
+SyscallResult on_fcntl(Syscall& call) {
   if (call.integer(1) != F_SETOWN) return handle_without_network(call);
   const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
-  if (!file) return Answer::go_on();
+  if (!file) return SyscallResult::go_on();
   if (std::exchange(file->owner, real_id(call.machine, call.integer(2))) == 0)
     call.machine.owned.push_back(file);
   file->signalled = file->socket->edges().in;
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ void signal_owners(Machine& machine) {
   });
 }
 
-Family network_owner_calls() {
+SyscallFamily network_owner_calls() {
   return {{HEARSAY_CALL(fcntl), on_fcntl, {1, {F_DUPFD, F_DUPFD_CLOEXEC, F_SETOWN}}}};
 }
 

@@ -17,23 +17,24 @@
 namespace hearsay::host {
 namespace {
 
-Answer give_socket(Call& call, std::shared_ptr<net::Socket> made, int flags, File::Options options = {}) {
-  if (!made) return Answer::give(-ENFILE);
+SyscallResult give_socket(Syscall& call, std::shared_ptr<net::Socket> made, int flags,
+                          File::Options options = {}) {
+  if (!made) return SyscallResult::give(-ENFILE);
   made->report_to(call.machine.has_news);
   Descriptor ours(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | (flags & SOCK_NONBLOCK), 0));
   const auto file = std::make_shared<File>(File{.kind = File::Kind::network,
                                                 .ours = std::move(ours),
                                                 .socket = std::move(made),
                                                 .options = std::move(options)});
-  return Answer::give(call.add_file(file, flags));
+  return SyscallResult::give(call.add_file(file, flags));
 }
 
 /// Other families and raw sockets could reach the real network.
-Answer on_new_socket(Call& call) {
+SyscallResult on_new_socket(Syscall& call) {
   const int family = call.integer(0);
   const auto lacks = [&](std::string what, int error) {
     call.machine.network->lacks(std::move(what));
-    return Answer::give(-error);
+    return SyscallResult::give(-error);
   };
   if (family == AF_UNIX) return handle_without_network(call);
   if (family == AF_NETLINK) return open_netlink(call);
@@ -45,7 +46,7 @@ Answer on_new_socket(Call& call) {
     return type == SOCK_RAW ? lacks("raw sockets", EPERM) : lacks("SCTP or DCCP", ESOCKTNOSUPPORT);
   const bool is_tcp = type == SOCK_STREAM;
   if (call.integer(2) != 0 && call.integer(2) != (is_tcp ? IPPROTO_TCP : IPPROTO_UDP))
-    return call.integer(2) == IPPROTO_MPTCP ? Answer::give(-EPROTONOSUPPORT)
+    return call.integer(2) == IPPROTO_MPTCP ? SyscallResult::give(-EPROTONOSUPPORT)
                                             : lacks("protocols other than UDP and TCP", EPROTONOSUPPORT);
   return give_socket(call,
                      call.machine.network->open(is_tcp ? net::Protocol::tcp : net::Protocol::udp,
@@ -53,41 +54,43 @@ Answer on_new_socket(Call& call) {
                      call.integer(1));
 }
 
-Answer bind_socket(Call& call, File& file) {
+SyscallResult bind_socket(Syscall& call, File& file) {
   net::Address address;
   const int error = read_address(call, *file.socket, call.argument(1), call.argument(2), address);
-  return Answer::give(error != 0 ? error : file.socket->bind(address));
+  return SyscallResult::give(error != 0 ? error : file.socket->bind(address));
 }
 
-Answer listen_on_socket(Call& call, File& file) { return Answer::give(file.socket->listen(call.integer(1))); }
+SyscallResult listen_on_socket(Syscall& call, File& file) {
+  return SyscallResult::give(file.socket->listen(call.integer(1)));
+}
 
-std::optional<Answer> end_connect(Call&, File& file) {
+std::optional<SyscallResult> end_connect(Syscall&, File& file) {
   if (file.socket->is_connecting()) return {};
-  return Answer::give(file.socket->connect({}));
+  return SyscallResult::give(file.socket->connect({}));
 }
 
-Answer connect_socket(Call& call, File& file) {
+SyscallResult connect_socket(Syscall& call, File& file) {
   if (call.get<sa_family_t>(1) == AF_UNSPEC) {
     file.socket->disconnect();
-    return Answer::give(0);
+    return SyscallResult::give(0);
   }
   net::Address address;
   int result = read_address(call, *file.socket, call.argument(1), call.argument(2), address);
   if (result == 0) result = file.socket->connect(address);
   if ((result != -EINPROGRESS && result != -EALREADY) || is_non_blocking(call, file))
-    return Answer::give(result);
-  Answer answer = wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<end_connect>);
-  answer.waits.on_timeout = [](Call&) { return Answer::give(-EINPROGRESS); };
+    return SyscallResult::give(result);
+  SyscallResult answer = wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<end_connect>);
+  answer.waits.on_timeout = [](Syscall&) { return SyscallResult::give(-EINPROGRESS); };
   return answer;
 }
 
 /// As in Linux, the connection stays in the queue if the process has no free descriptor.
-std::optional<Answer> take_connection(Call& call, File& listener) {
+std::optional<SyscallResult> take_connection(Syscall& call, File& listener) {
   if (!listener.socket->is_listening())
-    return Answer::give(listener.socket->protocol() == net::Protocol::tcp ? -EINVAL : -EOPNOTSUPP);
+    return SyscallResult::give(listener.socket->protocol() == net::Protocol::tcp ? -EINVAL : -EOPNOTSUPP);
   if (!listener.socket->has_waiting()) return {};
   const auto socket = call.machine.network->open(net::Protocol::tcp, listener.socket->is_v6());
-  const Answer answer =
+  const SyscallResult answer =
       give_socket(call, socket, call.number() == SYS_accept4 ? call.integer(3) : 0, listener.options);
   if (answer.result < 0) return answer;
   listener.socket->accept_into(*socket);
@@ -95,30 +98,30 @@ std::optional<Answer> take_connection(Call& call, File& listener) {
   return answer;
 }
 
-Answer accept_on_socket(Call& call, File& file) {
+SyscallResult accept_on_socket(Syscall& call, File& file) {
   return wait_on_socket(call, file, SO_RCVTIMEO, attempt_on_socket<take_connection>);
 }
 
-Answer name_socket(Call& call, File& file) {
+SyscallResult name_socket(Syscall& call, File& file) {
   const std::optional<net::Address> address =
       call.number() == SYS_getsockname ? file.socket->local() : file.socket->peer();
   if (address) write_address(call, *file.socket, *address, call.argument(1), call.argument(2));
-  return Answer::give(address ? 0 : -ENOTCONN);
+  return SyscallResult::give(address ? 0 : -ENOTCONN);
 }
 
-Answer shut_socket(Call& call, File& file) {
+SyscallResult shut_socket(Syscall& call, File& file) {
   const int how = call.integer(1);
-  if (how != SHUT_RD && how != SHUT_WR && how != SHUT_RDWR) return Answer::give(-EINVAL);
-  return Answer::give(file.socket->shutdown(how != SHUT_WR, how != SHUT_RD));
+  if (how != SHUT_RD && how != SHUT_WR && how != SHUT_RDWR) return SyscallResult::give(-EINVAL);
+  return SyscallResult::give(file.socket->shutdown(how != SHUT_WR, how != SHUT_RD));
 }
 
-Answer end_early(const Call& call, int error) {
-  return Answer::give(call.thread.moved > 0 ? static_cast<std::int64_t>(call.thread.moved) : -error);
+SyscallResult end_early(const Syscall& call, int error) {
+  return SyscallResult::give(call.thread.moved > 0 ? static_cast<std::int64_t>(call.thread.moved) : -error);
 }
 
 }  // namespace
 
-std::shared_ptr<File> virtual_socket(const Call& call, int descriptor) {
+std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor) {
   std::shared_ptr<File> file = call.process.files.known(descriptor);
   return file && file->socket ? file : nullptr;
 }
@@ -130,25 +133,25 @@ void look_idle(const File& socket) {
 }
 
 /// The kernel turns ERESTARTSYS into EINTR, or makes the call again, as the handler of the signal wants it.
-int error_at_signal(const Call& call) {
+int error_at_signal(const Syscall& call) {
   constexpr int kRestart = 512;
   return call.thread.wait.until == kForever ? kRestart : EINTR;
 }
 
-Answer wait_on_socket(Call& call, const File& file, int timeout, std::optional<Answer> (*attempt)(Call&),
-                      bool may_wait) {
-  if (const std::optional<Answer> answer = attempt(call)) return *answer;
+SyscallResult wait_on_socket(Syscall& call, const File& file, int timeout,
+                             std::optional<SyscallResult> (*attempt)(Syscall&), bool may_wait) {
+  if (const std::optional<SyscallResult> answer = attempt(call)) return *answer;
   may_wait = may_wait && !is_non_blocking(call, file);
   if (!may_wait && call.thread.moved > 0) return end_early(call, EAGAIN);
   return call.wait_for({.attempt = attempt,
-                        .on_timeout = [](Call& late) { return end_early(late, EAGAIN); },
-                        .on_signal = [](Call& woken) -> std::optional<Answer> {
+                        .on_timeout = [](Syscall& late) { return end_early(late, EAGAIN); },
+                        .on_signal = [](Syscall& woken) -> std::optional<SyscallResult> {
                           return end_early(woken, error_at_signal(woken));
                         }},
                        may_wait ? timeout_of(file, timeout) : 0);
 }
 
-int read_address(const Call& call, const net::Socket& socket, std::uint64_t at, std::uint64_t size,
+int read_address(const Syscall& call, const net::Socket& socket, std::uint64_t at, std::uint64_t size,
                  net::Address& address) {
   sockaddr_in6 six = {};
   sockaddr_in four = {};
@@ -166,8 +169,8 @@ int read_address(const Call& call, const net::Socket& socket, std::uint64_t at, 
   return 0;
 }
 
-void write_address(const Call& call, const net::Socket& socket, const net::Address& meant, std::uint64_t at,
-                   std::uint64_t size_at) {
+void write_address(const Syscall& call, const net::Socket& socket, const net::Address& meant,
+                   std::uint64_t at, std::uint64_t size_at) {
   if (at == 0) return;
   const net::Address address = call.machine.network->shown(meant);
   sockaddr_in6 six = {AF_INET6, htons(address.port), 0, {}, 0};
@@ -175,12 +178,12 @@ void write_address(const Call& call, const net::Socket& socket, const net::Addre
   std::memcpy(&six.sin6_addr, address.ip.data(), sizeof six.sin6_addr);
   std::memcpy(&four.sin_addr, &address.ip[12], sizeof four.sin_addr);
   const socklen_t size = socket.is_v6() ? sizeof six : sizeof four;
-  const auto room = call.process.at<socklen_t>(size_at);
-  call.process.write(at, socket.is_v6() ? static_cast<const void*>(&six) : &four, std::min(size, room));
-  if (room != size) call.process.put(size_at, size);
+  const auto space = call.process.at<socklen_t>(size_at);
+  call.process.write(at, socket.is_v6() ? static_cast<const void*>(&six) : &four, std::min(size, space));
+  if (space != size) call.process.put(size_at, size);
 }
 
-Family network_socket_calls() {
+SyscallFamily network_socket_calls() {
   return {{HEARSAY_CALL(socket), on_new_socket},
           {HEARSAY_CALL(bind), for_socket<bind_socket>},
           {HEARSAY_CALL(listen), for_socket<listen_on_socket>},

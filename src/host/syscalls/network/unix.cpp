@@ -35,7 +35,7 @@ constexpr std::size_t kBeforeName = offsetof(sockaddr_un, sun_path);
 
 /// All abstract names of the real machine share one space. So each of a virtual machine has another, real
 /// one.
-std::string real_name(const Call& call, const std::string& name) {
+std::string real_name(const Syscall& call, const std::string& name) {
   static const std::uint32_t of_process = std::random_device()();
   const auto of_machine = reinterpret_cast<std::uintptr_t>(call.machine.network);
   return '\0' +
@@ -43,7 +43,7 @@ std::string real_name(const Call& call, const std::string& name) {
 }
 
 /// The abstract name in a sockaddr, with its first zero. Nothing if there is none.
-std::optional<std::string> abstract_name(const Call& call, std::uint64_t at, std::uint64_t given) {
+std::optional<std::string> abstract_name(const Syscall& call, std::uint64_t at, std::uint64_t given) {
   sockaddr_un address = {};
   const std::size_t size = static_cast<socklen_t>(given);
   if (at == 0 || size < kBeforeName || size > sizeof address || !call.process.read(at, &address, size) ||
@@ -52,14 +52,14 @@ std::optional<std::string> abstract_name(const Call& call, std::uint64_t at, std
   return std::string(address.sun_path, size - kBeforeName);
 }
 
-long send_in_place(const Call& call, const File& file, sockaddr_un& address, socklen_t size) {
-  constexpr std::uint64_t kMost = 1 << 20;
+long send_in_place(const Syscall& call, const File& file, sockaddr_un& address, socklen_t size) {
+  constexpr std::uint64_t kMax = 1 << 20;
   const auto header = call.number() == SYS_sendmsg ? call.get<msghdr>(1) : msghdr{};
   if (header.msg_controllen > 0) call.machine.network->lacks("control messages to an abstract name");
   std::string bytes;
   for (const Buffer& buffer : buffers_of(call)) {
     const std::size_t before = bytes.size();
-    bytes.resize(before + std::min(buffer.size, kMost - before));
+    bytes.resize(before + std::min(buffer.size, kMax - before));
     call.process.read(buffer.address, bytes.data() + before, bytes.size() - before);
   }
   return sendto(file.ours.number(), bytes.data(), bytes.size(), MSG_NOSIGNAL,
@@ -67,7 +67,7 @@ long send_in_place(const Call& call, const File& file, sockaddr_un& address, soc
 }
 
 /// We bind, connect or send in place of the process, and never wait. An empty name asks for any one.
-Answer use_abstract_name(Call& call, const File& file, std::string name) {
+SyscallResult use_abstract_name(Syscall& call, const File& file, std::string name) {
   net::Stack& stack = *call.machine.network;
   sockaddr_un address = {AF_UNIX, {}};
   if (name.empty()) name = '\0' + fmt::format("{:05x}", call.process.draw()[0] >> 12);
@@ -80,7 +80,7 @@ Answer use_abstract_name(Call& call, const File& file, std::string name) {
     return answer_of(bind(file.ours.number(), reinterpret_cast<sockaddr*>(&address), size));
   const int flags = fcntl(file.ours.number(), F_GETFL);
   fcntl(file.ours.number(), F_SETFL, flags | O_NONBLOCK);
-  const Answer answer = answer_of(
+  const SyscallResult answer = answer_of(
       call.number() == SYS_connect ? connect(file.ours.number(), reinterpret_cast<sockaddr*>(&address), size)
                                    : send_in_place(call, file, address, size));
   fcntl(file.ours.number(), F_SETFL, flags);
@@ -88,31 +88,31 @@ Answer use_abstract_name(Call& call, const File& file, std::string name) {
   return answer;
 }
 
-std::optional<Answer> connect_to_abstract_name(Call& call) {
+std::optional<SyscallResult> connect_to_abstract_name(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   const std::optional<std::string> name = abstract_name(call, call.argument(1), call.argument(2));
-  if (!file || !name) return Answer::give(file ? -EFAULT : -EBADF);  // another thread has changed them
-  const Answer answer = use_abstract_name(call, *file, *name);
+  if (!file || !name) return SyscallResult::give(file ? -EFAULT : -EBADF);  // another thread has changed them
+  const SyscallResult answer = use_abstract_name(call, *file, *name);
   return answer.result == -EAGAIN ? std::nullopt : std::optional(answer);
 }
 
 /// A socket shows its own name, and that of its peer, as the program wrote it.
-Answer name_unix_socket(Call& call, const File& file) {
+SyscallResult name_unix_socket(Syscall& call, const File& file) {
   sockaddr_storage address = {};
   socklen_t size = sizeof address;
   if ((call.number() == SYS_getsockname ? getsockname : getpeername)(
           file.ours.number(), reinterpret_cast<sockaddr*>(&address), &size) != 0 ||
       !show_abstract_name(call, address, size))
-    return Answer::go_on();
+    return SyscallResult::go_on();
   call.process.write(call.argument(1), &address, std::min(size, call.get<socklen_t>(2)));
   call.put(2, size);
-  return Answer::give(0);
+  return SyscallResult::give(0);
 }
 
 /// The kernel passes our stand-in for a virtual socket. That must stay open until its receiver has it.
-void note_passed_files(Call& call, const msghdr& header) {
-  constexpr std::size_t kMost = 4'096;
-  std::string control(std::min(header.msg_controllen, kMost), '\0');
+void note_passed_files(Syscall& call, const msghdr& header) {
+  constexpr std::size_t kMax = 4'096;
+  std::string control(std::min(header.msg_controllen, kMax), '\0');
   if (control.empty() ||
       !call.process.read(reinterpret_cast<std::uint64_t>(header.msg_control), control.data(), control.size()))
     return;
@@ -133,7 +133,7 @@ void note_passed_files(Call& call, const msghdr& header) {
 
 }  // namespace
 
-bool show_abstract_name(const Call& call, sockaddr_storage& address, socklen_t& size) {
+bool show_abstract_name(const Syscall& call, sockaddr_storage& address, socklen_t& size) {
   if (call.machine.network == nullptr || address.ss_family != AF_UNIX || size <= kBeforeName) return false;
   char* const name = reinterpret_cast<char*>(&address) + kBeforeName;
   const auto& names = call.machine.network->abstract_names;
@@ -144,8 +144,8 @@ bool show_abstract_name(const Call& call, sockaddr_storage& address, socklen_t& 
 }
 
 /// Only the kernel can give descriptors or credentials to the process. It then sees the real name.
-std::optional<Answer> receive_from_abstract_name(Call& call) {
-  constexpr std::uint64_t kMost = 1 << 20;
+std::optional<SyscallResult> receive_from_abstract_name(Syscall& call) {
+  constexpr std::uint64_t kMax = 1 << 20;
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (!file || call.machine.network == nullptr || call.machine.network->abstract_names.empty())
     return go_on_if_readable(call);
@@ -164,13 +164,13 @@ std::optional<Answer> receive_from_abstract_name(Call& call) {
     return go_on_if_readable(call);
   }
   const std::vector<Buffer> buffers = buffers_of(call);
-  std::uint64_t room = 0;
-  for (const Buffer& buffer : buffers) room += std::min(buffer.size, kMost - room);
-  std::string bytes(room, '\0');
+  std::uint64_t space = 0;
+  for (const Buffer& buffer : buffers) space += std::min(buffer.size, kMax - space);
+  std::string bytes(space, '\0');
   part = {bytes.data(), bytes.size()};
   const socklen_t size = ours.msg_namelen;
   ours = {nullptr, 0, &part, 1, nullptr, 0, 0};
-  const Answer answer =
+  const SyscallResult answer =
       answer_of(recvmsg(file->ours.number(), &ours, flags_of_transfer(call) | MSG_DONTWAIT));
   std::string_view rest =
       std::string_view(bytes).substr(0, static_cast<std::size_t>(std::max<std::int64_t>(answer.result, 0)));
@@ -190,7 +190,7 @@ std::optional<Answer> receive_from_abstract_name(Call& call) {
   return answer;
 }
 
-Answer handle_other_file(Call& call) {
+SyscallResult handle_other_file(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file || file->kind != File::Kind::socket) return handle_without_network(call);
   if (file->kernel) return handle_netlink(call, *file);

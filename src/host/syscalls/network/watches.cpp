@@ -53,17 +53,17 @@ void note_reported(File::Watch& watch) {
 
 /// An epoll file in another one is watched twice: here for its virtual sockets, and by the kernel. So deep
 /// nesting, which could be a circle, is left to the kernel alone.
-Answer on_epoll_ctl(Call& call) {
+SyscallResult on_epoll_ctl(Syscall& call) {
   const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0));
   const std::shared_ptr<File> file = call.process.files.known(call.integer(2));
-  if (!epoll || !epoll->is_epoll) return Answer::go_on();
+  if (!epoll || !epoll->is_epoll) return SyscallResult::go_on();
   epoll->has_kernel_watches |= !file || !file->socket;
-  if (!file || (!file->socket && !file->is_epoll)) return Answer::go_on();
+  if (!file || (!file->socket && !file->is_epoll)) return SyscallResult::go_on();
   const auto is_inner_epoll = [](const auto& each) {
     const std::shared_ptr<File> inner = each.second.file.lock();
     return inner && inner->is_epoll;
   };
-  if (file == epoll || std::ranges::any_of(file->watches, is_inner_epoll)) return Answer::go_on();
+  if (file == epoll || std::ranges::any_of(file->watches, is_inner_epoll)) return SyscallResult::go_on();
   const auto known = epoll->watches.find(call.integer(2));
   const bool is_known = known != epoll->watches.end() && known->second.file.lock() == file;
   const int error = call.integer(1) == EPOLL_CTL_ADD ? (is_known ? -EEXIST : 0) : (is_known ? 0 : -ENOENT);
@@ -76,7 +76,7 @@ Answer on_epoll_ctl(Call& call) {
     epoll->ready->insert(call.integer(2));
     if (file->socket) file->socket->add_watcher(epoll->ready, call.integer(2));
   }
-  return file->socket ? Answer::give(error) : Answer::go_on();
+  return file->socket ? SyscallResult::give(error) : SyscallResult::go_on();
 }
 
 }  // namespace
@@ -89,13 +89,13 @@ bool has_virtual_events(const File& epoll) {
 }
 
 /// Goes on after the socket that it reported last, so none has to wait for ever.
-std::optional<Answer> give_virtual_events(Call& call, File& epoll) {
-  constexpr std::size_t kMostEvents = 1'024;
+std::optional<SyscallResult> give_virtual_events(Syscall& call, File& epoll) {
+  constexpr std::size_t kMaxEvents = 1'024;
   if (!epoll.ready) return {};
-  const std::size_t most = std::min(static_cast<std::size_t>(call.integer(2)), kMostEvents);
+  const std::size_t max = std::min(static_cast<std::size_t>(call.integer(2)), kMaxEvents);
   std::vector<epoll_event> events;
   auto entry = epoll.ready->upper_bound(epoll.last_reported);
-  for (std::size_t left = epoll.ready->size(); left > 0 && events.size() < most; --left) {
+  for (std::size_t left = epoll.ready->size(); left > 0 && events.size() < max; --left) {
     if (entry == epoll.ready->end()) entry = epoll.ready->begin();
     const int descriptor = *entry;
     const std::uint32_t happened = take_events(epoll, entry);
@@ -103,22 +103,22 @@ std::optional<Answer> give_virtual_events(Call& call, File& epoll) {
     File::Watch& watch = epoll.watches.at(descriptor);
     events.push_back({happened, {.u64 = watch.data}});
     note_reported(watch);
-    if (events.size() == most) epoll.last_reported = descriptor;
+    if (events.size() == max) epoll.last_reported = descriptor;
   }
   if (events.empty()) return {};
-  if (const std::size_t own = events.size(); own < most && epoll.has_kernel_watches) {
-    constexpr std::size_t kMostOfKernel = 16;
-    events.resize(std::min(most, own + kMostOfKernel));
+  if (const std::size_t own = events.size(); own < max && epoll.has_kernel_watches) {
+    constexpr std::size_t kMaxOfKernel = 16;
+    events.resize(std::min(max, own + kMaxOfKernel));
     const int more = epoll_wait(epoll.ours.number(), &events[own], static_cast<int>(events.size() - own), 0);
     events.resize(own + static_cast<std::size_t>(std::max(more, 0)));
   }
   const std::string_view bytes(reinterpret_cast<const char*>(events.data()),
                                events.size() * sizeof(epoll_event));
-  return Answer::give(
+  return SyscallResult::give(
       call.process.write_before(call.machine.now, call.argument(1), bytes) ? std::ssize(events) : -EFAULT);
 }
 
-Family network_watch_calls() {
+SyscallFamily network_watch_calls() {
   TrappedCall wait = {HEARSAY_CALL(epoll_pwait), handle_without_network};
   wait.is_skipped_if = {{0, kEpollOfGo}, {2, kEventsOfGo}, {3, 0}};
   return {{HEARSAY_CALL(epoll_ctl), on_epoll_ctl}, wait};

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "base/ids.hpp"
+
+namespace hearsay {
+
+/// Keeps things that several users share. Each thing has a number, and is kept as long as it has users.
+template <typename Thing>
+class SharedPool {
+ public:
+  /// Keeps a thing for one user, and returns its number.
+  ContentId keep(Thing&& thing) {
+    if (free_.empty()) {
+      free_.push_back(static_cast<ContentId>(places_.size()));
+      places_.emplace_back();
+    }
+    const ContentId number = free_.back();
+    free_.pop_back();
+    places_[number].thing = std::move(thing);
+    places_[number].users = 1;
+    return number;
+  }
+
+  void use(ContentId number) { ++places_[number].users; }
+
+  /// Returns whether this was the last user. The thing stays valid until the next call of `keep`.
+  bool drop(ContentId number) {
+    if (--places_[number].users != 0) return false;
+    free_.push_back(number);
+    return true;
+  }
+
+  const Thing& operator[](ContentId number) const { return places_[number].thing; }
+
+ private:
+  struct Place {
+    Thing thing = {};
+    std::uint32_t users = 0;
+  };
+
+  std::vector<Place> places_;
+  std::vector<ContentId> free_;
+};
+
+}  // namespace hearsay

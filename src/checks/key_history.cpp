@@ -1,0 +1,165 @@
+#include "checks/key_history.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/formatting.hpp"
+#include "base/text.hpp"
+
+namespace hearsay::checks {
+
+using history::Entries;
+
+namespace {
+
+/// Returns "nodes 1 and 2 serve 7".
+std::string who_serves(const std::vector<NodeId>& nodes, std::vector<VersionIndex> values) {
+  for (VersionIndex& each : values) ++each;
+  return fmt::format("{} serve{} {}", nodes_in_words(nodes), nodes.size() == 1 ? "s" : "",
+                     values.empty() ? "nothing" : fmt::format("{}", fmt::join(values, " and ")));
+}
+
+}  // namespace
+
+std::string KeyHistory::deed(VersionIndex write) const {
+  const history::ObservedVersions::Write& own = observed_.write(write);
+  return fmt::format("node {} {} at {}{}", own.node,
+                     own.deletes ? "deleted it" : fmt::format("wrote {}", write + 1), format_time(own.asked),
+                     observed_.is_acknowledged(write) ? "" : ", unacknowledged");
+}
+
+/// As a further sentence; empty if no fault hit the node since then.
+std::string KeyHistory::what_hit(NodeId node, Tick since, std::set<FaultId>& blamed) const {
+  const history::Outages& outages = history_.outages();
+  if (const auto* absence = outages.absence(node, since, true))
+    return ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), blamed));
+  const std::string losses = outages.losses(node, history::Outages::Direction::to, since, blamed);
+  return losses.empty() ? "" : ". " + losses;
+}
+
+metrics::Finding KeyHistory::diverged(
+    const std::map<std::vector<VersionIndex>, std::vector<NodeId>>& by_values) const {
+  std::vector<std::string> parts;
+  std::set<VersionIndex> carried = {key_.writes.back()};
+  if (key_.writes.size() > 1) carried.insert(*std::prev(key_.writes.end(), 2));
+  const std::vector<NodeId>* fewest = &by_values.begin()->second;
+  for (const auto& [values, nodes] : by_values) {
+    carried.insert(values.begin(), values.end());
+    parts.push_back(who_serves(nodes, values));
+    if (nodes.size() < fewest->size()) fewest = &nodes;
+  }
+  std::vector<std::string> deeds;
+  deeds.reserve(carried.size());
+  for (const VersionIndex write : carried) deeds.push_back(deed(write));
+  const Tick last = observed_.write(key_.writes.back()).asked;
+  std::set<FaultId> blamed;
+  return {.text = fmt::format("nodes differ in key {} at the end: {}. Of its writes, {}{}", name_,
+                              fmt::join(parts, "; "), fmt::join(deeds, "; "),
+                              what_hit(fewest->front(), last, blamed)),
+          .kind = {"diverges", "all nodes should get every write, and choose the same one of two"},
+          .version = Version{key_.writes.back()} + 1,
+          .node = fewest->front(),
+          .at = last,
+          .blamed = blamed};
+}
+
+metrics::Finding KeyHistory::unlike_owner(
+    const std::map<std::vector<VersionIndex>, std::vector<NodeId>>& by_values) const {
+  const VersionIndex last = key_.writes.back();
+  const history::ObservedVersions::Write& write = observed_.write(last);
+  const std::vector<VersionIndex>& right = Entries::served(key_, write.node);
+  const auto& [wrong, nodes] =
+      *std::ranges::find_if(by_values, [&](const auto& each) { return each.first != right; });
+  std::set<FaultId> blamed;
+  return {.text = fmt::format("key {} differs from its owner at the end: {}, but {}. As its last write, {}{}",
+                              name_, who_serves({write.node}, right), who_serves(nodes, wrong), deed(last),
+                              what_hit(nodes.front(), write.asked, blamed)),
+          .kind = {"diverges", "each node should get every write and delete of an owner"},
+          .version = Version{last} + 1,
+          .node = nodes.front(),
+          .at = write.asked,
+          .blamed = blamed,
+          .mark = right.empty()   ? "a deleted key stays"
+                  : wrong.empty() ? "a key is missing"
+                                  : "an old value stays"};
+}
+
+/// The node that has served the value for longest brought it back, as far as reads show.
+std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write, std::set<FaultId>& blamed) const {
+  const Tick written = observed_.write(write).asked;
+  const auto serves_since = [&](NodeId node) {
+    const std::vector<Entries::Span>& spans = key_.spans[node];
+    Tick since = kNever;
+    for (auto span = spans.rbegin(); span != spans.rend() && std::ranges::binary_search(span->values, value);
+         ++span)
+      since = history_.entries().reads(node)[span->first].at;
+    return since;
+  };
+  const NodeId writer = observed_.write(write).node;
+  if (serves_since(writer) <= written) return fmt::format("No read of node {} showed that change", writer);
+  std::vector<NodeId> keepers;
+  const std::vector<NodeId> nodes = history_.witnesses();
+  for (const NodeId node : nodes)
+    if (serves_since(node) <= written) keepers.push_back(node);
+  const NodeId first = keepers.empty() ? std::ranges::min(nodes, {}, serves_since) : keepers.front();
+  const std::string again =
+      serves_since(writer) == kNever || first == writer
+          ? ""
+          : fmt::format(", and node {} served it again at {}", writer, format_time(serves_since(writer)));
+  const std::string kept =
+      keepers.empty()
+          ? fmt::format("Node {} served {} again at {}", first, value + 1, format_time(serves_since(first)))
+          : fmt::format("{} kept {}", capitalized(nodes_in_words(keepers)), value + 1);
+  return kept + again + what_hit(first, written, blamed);
+}
+
+metrics::Finding KeyHistory::came_back(VersionIndex value, VersionIndex write) const {
+  const history::ObservedVersions::Write& later = observed_.write(write);
+  std::set<FaultId> blamed;
+  return {.text = fmt::format(
+              "{} comes back: at the end, key {} is {} on all nodes. {}. Node {} served that at "
+              "{}, and {} at {}. {}",
+              later.deletes ? "a deleted key" : "an old value", name_, value + 1, capitalized(deed(value)),
+              later.node, format_time(history_.entries().shown_before(value, write)),
+              later.deletes ? "deleted the key" : fmt::format("wrote {}", write + 1),
+              format_time(later.asked), who_kept(value, write, blamed)),
+          .kind = later.deletes
+                      ? metrics::FindingKind{"key-comes-back",
+                                             "a node should remember a delete until all nodes have it"}
+                      : metrics::FindingKind{"value-comes-back",
+                                             "a write should win over each value that its node has served"},
+          .version = Version{write} + 1,
+          .node = later.node,
+          .at = later.asked,
+          .blamed = blamed};
+}
+
+metrics::Finding KeyHistory::ignored(const std::vector<VersionIndex>& values, VersionIndex write) const {
+  const history::ObservedVersions::Write& own = observed_.write(write);
+  return {.text = fmt::format("an owner undoes its own {}: {} for key {} at the end, though {}",
+                              own.deletes ? "delete" : "write", who_serves({own.node}, values), name_,
+                              deed(write)),
+          .kind = {own.deletes ? "key-comes-back" : "value-comes-back",
+                   "an owner should serve the last write that it has acknowledged"},
+          .version = Version{write} + 1,
+          .node = own.node,
+          .at = own.asked};
+}
+
+metrics::Finding KeyHistory::lost(VersionIndex write) const {
+  const history::ObservedVersions::Write& own = observed_.write(write);
+  std::set<FaultId> blamed;
+  return {.text = fmt::format(
+              "a write is lost: at the end, no node serves key {}, though {}, and no delete followed{}",
+              name_, deed(write), what_hit(own.node, own.asked, blamed)),
+          .kind = {"write-lost", "a key should stay until a client deletes it"},
+          .version = Version{write} + 1,
+          .node = own.node,
+          .at = own.asked,
+          .blamed = blamed};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,69 @@
+#include "checks/wait_extension.hpp"
+
+#include <algorithm>
+
+namespace hearsay::checks {
+namespace {
+
+constexpr Duration kMinWait = 75 * kSecond;  // a node may sync once a minute
+constexpr Duration kFullWait = 300 * kSecond;
+constexpr Duration kCheapWait = 3'600 * kSecond;  // at most
+constexpr Duration kMaxWait = 3 * kCheapWait;
+constexpr std::uint64_t kCheapWork = 8'000;
+
+}  // namespace
+
+/// A hint never changes, so each longer wait is a new hint that leads on from the one before.
+Duration longest_wait_in(metrics::HintSource& memory) {
+  Duration longest = 0;
+  for (;;) {
+    const Duration next = memory.recall({metrics::SearchHint::Category::slowness, "", longest}).value_or(0);
+    if (next <= longest) return longest;
+    longest = next;
+  }
+}
+
+WaitExtension::WaitExtension(Duration busy, const State& first, std::uint64_t budget, Duration needed)
+    : busy_(busy),
+      first_(first.quiet),
+      min_(std::min(3 * needed, kMaxWait)),
+      budget_(budget + 2 * first.work),
+      last_(first),
+      overtime_{first_, first_} {
+  const auto times = static_cast<std::uint64_t>((busy_ + min_) / std::max(busy_ + first_, kSecond));
+  if (min_ > first_) budget_ = std::max(budget_, 2 * (times + 1) * first.work);
+}
+
+/// The quiet time that `work` steps pay for, at the pace so far.
+Duration WaitExtension::paid_by(std::uint64_t work) const {
+  const auto busy = static_cast<double>(busy_);
+  const double share =
+      static_cast<double>(work) / static_cast<double>(std::max<std::uint64_t>(last_.work, 1));
+  const double quiet = share * (busy + static_cast<double>(last_.quiet)) - busy;
+  return static_cast<Duration>(std::min<double>(quiet, kMaxWait));
+}
+
+std::optional<Duration> WaitExtension::next() const {
+  if (last_.mistakes == 0) return {};
+  const Duration now = last_.quiet;
+  // A node that backs off may wait some times as long as the faults lasted.
+  const Duration full = std::max({kFullWait, 3 * busy_, 3 * first_});
+  const Duration wanted =
+      std::max({full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, paid_by(kCheapWork))});
+  Duration quiet = std::max(min_, std::min(wanted, paid_by(budget_ * 9 / 10)));
+  if (now == first_) quiet = std::max({quiet, kMinWait, 2 * now});
+  const bool completes = now < min_ || (now < full && quiet >= full);
+  const Duration unit = (quiet > 120 * kSecond ? 60 : 15) * kSecond;
+  quiet = (quiet + unit - 1) / unit * unit;
+  return quiet >= 2 * now || completes ? std::optional(quiet) : std::nullopt;
+}
+
+void WaitExtension::note(const State& state) {
+  overtime_.is_progressing = state.mistakes < last_.mistakes;
+  overtime_.has_progress |= overtime_.is_progressing;
+  overtime_.quiet = state.quiet;
+  if (state.mistakes > 0) overtime_.too_short = state.quiet;
+  last_ = state;
+}
+
+}  // namespace hearsay::checks

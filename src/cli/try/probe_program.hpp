@@ -1,0 +1,52 @@
+#pragma once
+
+// The options with which `try` and `init` describe a user's program.
+
+#include <CLI/CLI.hpp>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/ids.hpp"
+#include "discovery/drafting/first_look.hpp"
+#include "search/suite/test.hpp"
+
+namespace hearsay::cli {
+
+struct ProgramOptions {
+  std::string workload;  ///< empty: the probe finds it
+  std::optional<NodeId> nodes;
+  bool crash = false;
+  std::string from;  ///< the old release, as the user named it
+  std::vector<std::string> set;
+
+  /// Adds --workload, --nodes, --from and --set, and returns them.
+  std::vector<CLI::Option*> add_to(CLI::App& command);
+
+  /// These as text: " --workload g-set --nodes 3".
+  std::string options() const;
+};
+
+struct ProbeResult {
+  search::ProgramUnderTest program;
+  std::vector<std::string> other_workloads;  ///< that it solves, too
+  std::vector<std::string> files = {};       ///< The descriptions of both releases were read from these.
+};
+
+/// The error for a server that has no description.
+struct UnknownServer : CannotRun {
+  UnknownServer(const std::string& command, drafting::ListeningPorts its_ports);
+  drafting::ListeningPorts ports;
+};
+
+/// Starts the program on a virtual machine, and returns what that showed. Throws UnknownServer if it opens
+/// ports.
+drafting::ListeningPorts refuse_server(const std::string& command);
+
+/// Finds the description of the program, or else starts it, and finds its workload. Call it before there are
+/// threads. Returns nothing if interrupted. Throws CannotRun if the program cannot be tested.
+std::optional<ProbeResult> probe_program(const std::string& command, const ProgramOptions& options);
+
+}  // namespace hearsay::cli

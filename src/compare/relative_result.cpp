@@ -1,0 +1,165 @@
+#include "compare/relative_result.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <string>
+
+#include "regression/decide.hpp"
+#include "regression/old_samples.hpp"
+#include "verdict/doubt.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+/// The subject of the first change for the worse; empty: there is none.
+std::string worse_in(const std::vector<regression::Change>& changes) {
+  const auto worse = std::ranges::find_if(changes, &regression::Change::is_worse);
+  return worse == changes.end() ? "" : worse->name;
+}
+
+/// A row is not praised for its latency while it seems to lose more.
+bool may_be_worse(const regression::Change& change) {
+  const bool falls = (change.kind == regression::Kind::rate || change.kind == regression::Kind::bound) &&
+                     change.statistics.interval && change.statistics.interval->high < 0;
+  return change.is_worse() || change.is_undecided() || falls;
+}
+
+/// Returns those metrics of one row that can be compared with the other row.
+regression::Samples comparable_samples(const report::VariantResult& one, const report::VariantResult& other) {
+  regression::Samples before = regression::samples_of(one.result.scenario, one.result.outcome);
+  if (one.has_signatures != other.has_signatures) {
+    before.signatures.reset();
+    before.findings.reset();
+  }
+  if (one.method != other.method) {
+    const report::VariantResult& older = one.method < other.method ? one : other;
+    const scenario::Scenario& scenario = older.result.scenario;
+    const bool loses = metrics::summarize(older.result.outcome).lost > 0;
+    const regression::Keys rules = regression::rules_of(scenario);
+    regression::keep_comparable(
+        before, {older.method, !scenario.programs.command.empty(),
+                 regression::has_effect(rules, scenario::Effect::stops), loses,
+                 older.result.outcome.lag && regression::has_effect(rules, scenario::Effect::pauses)});
+  }
+  return before;
+}
+
+std::vector<regression::Change> changes_between(const report::VariantResult& one,
+                                                const report::VariantResult& other, double error) {
+  const regression::Samples before = comparable_samples(one, other);
+  const report::Result& now = other.result;
+  return regression::compare(before, {now.scenario, now.outcome, now.judgement},
+                             {error / static_cast<double>(regression::parts_of_error(before, now.outcome)),
+                              regression::rules_of(one.result.scenario)});
+}
+
+/// The subject of the first change for the better: it would be worse in the other direction. Fewer
+/// expectations are not an improvement, and a crash that does not come again may only be rare.
+std::string better_in(const report::VariantResult& one, const report::VariantResult& other, double error) {
+  std::vector<regression::Change> changes = changes_between(other, one, error);
+  std::erase_if(changes, [](const auto& change) {
+    return change.statistics.loss != regression::Strength::significant;
+  });
+  return worse_in(changes);
+}
+
+/// The chance of a false alarm for one row at one look.
+double error_of_row(const report::ComparisonResult& comparison, double error = regression::kFalseAlarm) {
+  return error /
+         static_cast<double>((comparison.rows.size() - 1) *
+                             (comparison.rows.front().result.outcome.programs ? 1 : comparison.looks));
+}
+
+report::RelativeResult relative_result_of(const report::VariantResult& row,
+                                          const report::VariantResult& reference, double error) {
+  report::RelativeResult relative = {changes_between(reference, row, error)};
+  const std::string worse = worse_in(relative.changes);
+  const bool is_no_worse = std::ranges::none_of(relative.changes, may_be_worse);
+  const std::string better = is_no_worse ? better_in(reference, row, error) : "";
+  if (!worse.empty()) relative.is = report::RelativeResult::Status::worse;
+  if (!better.empty()) relative.is = report::RelativeResult::Status::better;
+  relative.in = worse + better;
+  return relative;
+}
+
+bool is_interrupted(const report::VariantResult& row) { return row.result.outcome.interrupted; }
+
+}  // namespace
+
+void set_against(report::ComparisonResult& comparison, std::size_t reference, double error) {
+  std::vector<report::VariantResult>& rows = comparison.rows;
+  rows[reference].reference = true;
+  for (report::VariantResult& row : rows)
+    if (!row.reference && !is_interrupted(rows[reference]) && !is_interrupted(row))
+      row.relative = relative_result_of(row, rows[reference], error_of_row(comparison, error));
+}
+
+void compare_at_equal_loss(report::ComparisonResult& comparison, std::size_t reference) {
+  const report::VariantResult& first = comparison.rows[reference];
+  const auto is_loss = [&](const Setting& each) {
+    return report::is_loss_key(each.key, first.result.scenario);
+  };
+  if (std::ranges::none_of(first.settings, is_loss)) return;
+  std::map<std::vector<Setting>, const report::VariantResult*> peers;
+  for (const report::VariantResult& row : comparison.rows)
+    if (row.result.scenario.file == first.result.scenario.file && !is_interrupted(row))
+      peers.emplace(row.settings, &row);
+  for (report::VariantResult& row : comparison.rows) {
+    std::vector<Setting> wanted = first.settings;
+    for (std::size_t i = 0; i < wanted.size(); ++i)
+      if (is_loss(wanted[i])) wanted[i] = row.settings.at(i);
+    if (const auto peer = peers.find(wanted);
+        peer != peers.end() && peer->second != &row && !is_interrupted(row))
+      row.at_equal_loss = relative_result_of(row, *peer->second, error_of_row(comparison));
+  }
+}
+
+// A winner beats each row before it, and no row after it beats the winner. So one pass finds the only
+// candidate.
+void mark_winner(report::ComparisonResult& comparison) {
+  std::vector<report::VariantResult>& rows = comparison.rows;
+  if (rows.size() < 2 || std::ranges::any_of(rows, is_interrupted)) return;
+  const auto beats = [&](const report::VariantResult& one, const report::VariantResult& other) {
+    return &one == &other || relative_result_of(one, other, error_of_row(comparison)).is ==
+                                 report::RelativeResult::Status::better;
+  };
+  report::VariantResult* best = &rows.front();
+  for (report::VariantResult& row : rows)
+    if (beats(row, *best)) best = &row;
+  best->winner =
+      std::ranges::all_of(rows, [&](const report::VariantResult& row) { return beats(*best, row); });
+}
+
+OpenComparisons find_undecided(const report::ComparisonResult& comparison) {
+  const auto reference = std::ranges::find_if(comparison.rows, &report::VariantResult::reference);
+  OpenComparisons open;
+  for (const report::VariantResult& row : comparison.rows) {
+    if (!row.relative || row.relative->is == report::RelativeResult::Status::worse) continue;
+    const metrics::Outcome& outcome = row.result.outcome;
+    const std::uint32_t before = reference->result.outcome.runs;
+    const double error = error_of_row(comparison) / static_cast<double>(regression::parts_of_error(
+                                                        comparable_samples(*reference, row), outcome));
+    if (outcome.runs < regression::min_runs(error))
+      open.runs = std::max(open.runs, regression::min_runs(error));
+    for (const regression::Change& change : row.relative->changes) {
+      if (change.reason == regression::Reason::inexact)
+        open.obstacle = verdict::why_unsure(row.result.scenario, outcome);
+      open.runs = std::max(open.runs, change.statistics.runs_to_decide);
+    }
+    open.visible_share =
+        std::max(open.visible_share, regression::visible_share(outcome, before, before, outcome.runs, error));
+  }
+  return open;
+}
+
+bool needs_more_runs(const report::ComparisonResult& comparison, const report::VariantResult& row,
+                     const report::VariantResult& reference) {
+  if (!row.relative || row.relative->is == report::RelativeResult::Status::worse) return false;
+  if (std::ranges::any_of(row.relative->changes, &regression::Change::wants_more_runs)) return true;
+  return !comparison.has_gate && row.relative->is == report::RelativeResult::Status::alike &&
+         std::ranges::any_of(changes_between(row, reference, error_of_row(comparison)),
+                             &regression::Change::wants_more_runs);
+}
+
+}  // namespace hearsay::compare

@@ -1,0 +1,60 @@
+#include "discovery/fault_free_run.hpp"
+
+#include <string_view>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "checks/kinds.hpp"
+#include "runner/interrupt.hpp"
+#include "runner/load.hpp"
+#include "verdict/failure.hpp"
+
+namespace hearsay::discovery {
+
+namespace {
+
+/// A storm would stall the command before its first result. The run has seen the services by then, so it may
+/// end.
+metrics::Outcome outcome_of_one_run(runner::Runner& runner, scenario::Scenario scenario) {
+  constexpr std::uint64_t kPacketsOfNode = 10'000;
+  scenario.programs.traffic_limit = {kPacketsOfNode * scenario.cluster.nodes, 10 * kSecond};
+  metrics::Outcome outcome = runner::run_once(runner, scenario);
+  if (const metrics::Finding* const storm = checks::storm_in(outcome))
+    runner.listener().notice("a traffic storm in a preparatory run without faults: " + storm->text);
+  if (outcome.interrupted) throw runner::Interrupted();
+  return outcome;
+}
+
+}  // namespace
+
+/// Values that no request uses are no mistake once a setting has changed [nodes].
+Services services_after(runner::Runner& runner, const scenario::Table& tree, const scenario::Scenario& read,
+                        const std::string& length) {
+  const std::vector<std::string> settings = {
+      "clients.quiet=1s", "run.length=" + length,
+      "nodes.hangs_after=" + format_duration(read.programs.hangs_after)};
+  return outcome_of_one_run(runner, runner::load_text(without_faults(tree), read.file, settings))
+      .programs.value()
+      .traffic.services;
+}
+
+StartupTrouble trouble_of(runner::Runner& runner, const std::string& description,
+                          std::vector<std::string> settings) try {
+  settings.insert(settings.begin(), {"publish.deadline=10s", "clients.quiet=2m"});
+  const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome_of_one_run(runner, scenario));
+  if (bugs.empty()) return {};
+  StartupTrouble trouble = {printable(bugs.front().text()), bugs.front().finding.kind};
+  for (const verdict::Failure& each : bugs) trouble.requests.insert(each.finding.request);
+  return trouble;
+} catch (const CannotRun& error) {
+  std::string_view why = error.what();
+  why = why.substr(0, why.find('\n'));
+  // A clause that ends with a colon leads to the next lines.
+  return {printable(why.ends_with(':') ? why.substr(0, why.rfind(';')) : why),
+          {},
+          dynamic_cast<const WritesFail*>(&error) != nullptr};
+}
+
+}  // namespace hearsay::discovery

@@ -1,0 +1,360 @@
+#include "harness/program_run.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "base/formatting.hpp"
+#include "checks/excusing.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/judge.hpp"
+#include "faults/heal.hpp"
+#include "faults/kinds.hpp"
+#include "faults/played.hpp"
+#include "faults/restarts.hpp"
+#include "gossip/engine/finish.hpp"
+#include "harness/checker.hpp"
+#include "harness/learnings.hpp"
+#include "harness/stuck_reads.hpp"
+#include "harness/time_modes.hpp"
+#include "metrics/loss.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) {
+  Cluster::Options options = {.is_abandoned = [&observer] { return observer.interrupted(); },
+                              .may_hang = time_modes().is_virtual(scenario.programs)};
+  for (const scenario::Fault& fault : scenario.faults) {
+    const faults::Takedown way = faults::takedown_in(fault).value_or(faults::Takedown{});
+    options.traps_all_writes |= way.is_busy;
+    options.traps_files |= way.moves || fault.effect == scenario::Effect::misleads;  // /etc/hosts changes
+    options.may_lose_power |=
+        way.how == faults::Takedown::Mode::power_off && !way.wipe && fault.has(faults::kRestart);
+  }
+  if (is_virtual) options.randomness = RandomKey(scenario.seed, "programs");
+  transport_of(scenario).equip(scenario, options);
+  return options;
+}
+
+}  // namespace
+
+using history::Phase;
+using history::PhaseChange;
+
+ProgramRun::ProgramRun(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
+    : scenario_(scenario),
+      observer_(observer),
+      events_(observer.events()),
+      network_(scenario, {}),
+      commit_counter_(engine::make_commit_counter(scenario)),
+      cluster_(scenario.programs, scenario.cluster.nodes,
+               options_of(scenario, observer, transcript != nullptr)),
+      inspector_(scenario, [this] { return cluster_.programs(); }),
+      history_(scenario, cluster_.is_virtual()),
+      checks_(scenario, history_, found_),
+      generator_(scenario, history_),
+      last_writes_(scenario, history_),
+      timeline_(scenario, history_),
+      usage_(scenario, cluster_, history_),
+      control_(scenario, cluster_, history_, network_.faults(), transport_),
+      transport_(transport_of(scenario).make({scenario, cluster_, history_, generator_, network_,
+                                              commit_counter_, events_, inspector_, control_, transcript,
+                                              [this] { return is_right(); }})),
+      cuts_(scenario, network_.faults()) {
+  if (scenario.programs.keeps_run_log || scenario.programs.checks.has("check"))
+    history_.tell(lines_.emplace(scenario));
+  history_.tell(usage_);
+  history_.tell(generator_);
+  history_.tell(last_writes_);
+  history_.tell(timeline_);
+  history_.tell(*this);
+  history_.tell(*transport_);
+  history_.tell(client());
+}
+
+void ProgramRun::begin() {
+  cluster_.begin();
+  inspector_.begin(cluster_.began());
+  observer_.ready({});
+  history_.add(PhaseChange{0, Phase::load});
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const bool is_over = history_.lifecycles().of(node).has_finished;
+        is_over || !cluster_.has_joined(node))
+      events_.add({.at = 0,
+                   .kind = metrics::Event::Kind::down,
+                   .to = node,
+                   .type = is_over ? "has finished" : "has not joined yet"});
+  cues_.replace(scenario_.faults);
+  add_windows();
+  if (scenario::has_members(scenario_)) next_cuts_ = 0;
+  note_windows();
+}
+
+// ---- Time passes.
+
+/// The order is that of the engine: faults act, messages arrive, nodes work, and clients write.
+void ProgramRun::step(Tick until) {
+  faults::FaultLayer& faults = network_.faults();
+  const bool has_begun = history_.has_begun();
+  if (has_begun)
+    until = std::min({until, faults.next_action(), control_.next(), next_cuts_, next_window_,
+                      inspector_.next(), cues_.next()});
+  until = std::min({until, transport_->next(), generator_.next(), last_writes_.next(), client().next()});
+  cluster_.wait(std::min(cluster_.began() + until, control_.orchestrator().next()));
+  transport_->advance();
+  open_cued();
+  if (next_window_ <= now()) note_windows();
+  for (; has_begun && faults.next_action() <= now(); last_acted_ = now())
+    faults.act(faults.next_action(), control_, true);
+  if (next_cuts_ <= now()) note_cuts();
+  transport_->deliver();
+  inspector_.stop_if_due(now());
+  found_.work += cluster_.run(*this);
+  control_.take_down_due();
+  client().prepare();
+  control_.start_due();
+  while (const std::optional<history::Operation> operation = generator_.take(now()))
+    client().invoke(*operation);
+  while (const std::optional<history::Operation> write = last_writes_.take(now())) client().invoke(*write);
+  found_.work += client().work();
+  open_cued();
+  transport_->collect();
+  if (has_begun) faults.observe_nodes(now(), control_);
+  history_.add(history::InstantEnd{now()});
+  if (generator_.is_done()) note_done();
+  look();
+}
+
+/// The limit of a fault holds for all its openings together.
+void ProgramRun::open_cued() {
+  for (const auto& [step, number] : cues_.take(now(), client())) {
+    scenario::Fault rule = faults::rule_of(step, scenario_);
+    if (rule.limit && number > 0) {
+      const metrics::FaultHits so_far = network_.faults().hits(now()).at(step.fault - 1U);
+      *rule.limit -= std::min(*rule.limit, so_far.hit);
+      if (rule.limit == 0U) continue;
+    }
+    network_.faults().open(rule, number);
+    cuts_.add(rule, scenario_);
+    if (scenario::has_members(scenario_)) next_cuts_ = now();
+    history_.add(history::FaultOpened{now(), step.fault});
+    note_windows();
+    events_.add_windows(rule.window, step.fault, std::max(deadline_, cued_until()),
+                        faults::narration_of(rule, scenario_));
+    inspector_.add(step);
+  }
+}
+
+void ProgramRun::begin_stretch() {
+  is_in_stretch_ = true;
+  checks_.forget_stretches();
+  look();
+}
+
+/// Looking costs time, so it happens only while a stretch can end the run or an excuse.
+void ProgramRun::look() {
+  const bool may_end_excuse = history_.excuses().may_end();
+  if (history_.phase().phase >= Phase::end || (!is_in_stretch_ && !may_end_excuse)) return;
+  checks_.look(now());
+  if (misses_a_node()) last_absence_ = now();
+  if (const Tick since = checks_.right_since(); may_end_excuse && since != kNever)
+    history_.add(history::ClusterRecovered{now(), std::max(since, last_absence_)});
+}
+
+void ProgramRun::note_done() {
+  if (history_.phase().phase == Phase::load) history_.add(PhaseChange{now(), Phase::done});
+}
+
+void ProgramRun::note_cuts() {
+  for (NodeId one = 0; one < cluster_.nodes(); ++one)
+    for (NodeId other = 0; other < one; ++other) {
+      const bool is_cut = cuts_.separate(one, other, now());
+      if (is_cut ? cut_.emplace(one, other).second : cut_.erase({one, other}) > 0)
+        history_.add(history::LinkChange{now(), one, other, is_cut});
+    }
+  next_cuts_ = network_.faults().next_window(now());
+}
+
+/// Only the checks of servers need to know when faults act.
+void ProgramRun::note_windows() {
+  if (!scenario_.programs.server) return;
+  next_window_ = network_.faults().next_window(now());
+  history::OpenFaults open = {now(), network_.faults().lasting_at(now())};
+  if (std::exchange(open_, open.faults) == open.faults) return;
+  for (const FaultId fault : open_)
+    if (faults::is_steady(scenario_.faults.at(fault - 1U), scenario_)) open.steady.insert(fault);
+  history_.add(open);
+}
+
+void ProgramRun::count_exposed_traffic() {
+  const std::optional<Sent> before = std::exchange(sent_before_round_, {});
+  if (!before) return;
+  found_.measure(metrics::kExposedMessages)
+      .add(static_cast<std::int64_t>(commit_counter_.messages().sent - transport_->spared_packets() -
+                                     before->messages));
+  found_.measure(metrics::kExposedRequests)
+      .add(static_cast<std::int64_t>(transport_->requests() - before->requests));
+  const metrics::Loss fragments = transport_->fragments();
+  found_.measure(metrics::kFragments)
+      .add(static_cast<std::int64_t>(fragments.sent.value() - before->fragments.sent.value()));
+  found_.measure(metrics::kLostFragments)
+      .add(static_cast<std::int64_t>(fragments.dropped - before->fragments.dropped));
+}
+
+void ProgramRun::heal() {
+  found_.healed = std::min(found_.healed, now());
+  count_exposed_traffic();
+  generator_.stop();
+  note_done();
+  control_.end();
+  replace_faults({});
+}
+
+void ProgramRun::replace_faults(const std::vector<scenario::Fault>& faults) {
+  last_acted_ = std::max(last_acted_, std::min(cued_until(), now()));
+  cues_.replace(faults);
+  cuts_.replace(faults, scenario_);
+  network_.faults().replace(faults, now(), control_);
+  if (scenario::has_members(scenario_)) note_cuts();
+  note_windows();
+  history_.add(history::InstantEnd{now()});
+}
+
+/// Until the end of the round.
+void ProgramRun::add_windows() {
+  Tick end = deadline_;
+  for (const scenario::Fault& fault : ahead_)
+    if (fault.effect == scenario::Effect::settles) end = std::min(end, fault.window.at);
+  events_.add_windows(network_.faults(), now(), end);
+  for (const scenario::Fault& fault : ahead_)
+    if (inspector_.is_on() && fault.window.at <= end && !scenario::is_cued(fault)) {
+      const auto place =
+          std::ranges::find(scenario_.faults, fault.name, &scenario::Fault::name) - scenario_.faults.begin();
+      inspector_.add(metrics::RunLog::Step{static_cast<FaultId>(place + 1), fault.window.at});
+    }
+}
+
+void ProgramRun::end_round() {
+  count_exposed_traffic();
+  round_ended_ = now();
+  std::erase_if(ahead_, [this](const scenario::Fault& fault) { return fault.window.at <= now(); });
+  generator_.pause();
+  note_wait_of_round();
+  replace_faults({});
+}
+
+void ProgramRun::give_up_round() {
+  checks_.keep_open_failures();
+  note_silent_nodes();
+}
+
+Duration ProgramRun::begin_round() {
+  sent_before_round_ = {commit_counter_.messages().sent - transport_->spared_packets(),
+                        transport_->requests(), transport_->fragments()};
+  const Duration pause = now() - round_ended_;
+  for (scenario::Fault& fault : ahead_) fault.window.at += pause;
+  deadline_ += pause;
+  generator_.resume(pause);
+  control_.begin_round();
+  history_.add(history::Round{now(), false});
+  replace_faults(ahead_);
+  add_windows();
+  return pause;
+}
+
+bool ProgramRun::misses_a_node() const {
+  return history_.is_any_starting() || has_departures() || control_.orchestrator().has_restarts() ||
+         transport_->client().misses_a_node();
+}
+
+/// A version that was just written need not have spread.
+bool ProgramRun::is_right() const {
+  constexpr Duration kToSpread = 10 * kSecond;
+  return !misses_a_node() &&
+         std::ranges::all_of(checks_.open().failures, [this](const checks::JudgedFinding& each) {
+           const Version version = each.finding.version;
+           return version > 0 &&
+                  history_.observed_versions().write(static_cast<VersionIndex>(version - 1)).asked >
+                      now() - kToSpread;
+         });
+}
+
+// ---- The end.
+
+void ProgramRun::ask_checker(bool& interrupted) try {
+  if (const auto objection = harness::ask_checker(scenario_.programs, lines_.value(),
+                                                  [this] { return observer_.interrupted(); }))
+    history_.add(*objection);
+} catch (const host::Abandoned&) {
+  interrupted = true;
+}
+
+metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick fault_free_since) {
+  const Tick end = history_.has_begun() ? now() : 0;
+  count_exposed_traffic();
+  has_waited_ = history_.phase().phase >= Phase::read;
+  cluster_.flush_logs(*this);
+  history_.add(PhaseChange{
+      .at = end, .phase = Phase::end, .fault_free_since = std::max(fault_free_since, last_acted_)});
+  if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
+  found_.has_fallen = has_fallen();
+  if (is_whole) checks_.conclude();
+  found_.unjudged_steps =
+      static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
+        return each.effect != scenario::Effect::settles &&
+               (has_fallen() ? each.window.at > fell_at_ : control_.is_settling());
+      }));
+  metrics::Outcome outcome =
+      outcome_of(scenario_, timeline_.spread(found_.findings),
+                 {network_, commit_counter_, observer_, events_}, end, interrupted, found_);
+  outcome.world =
+      std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
+  found_.precision = outcome.programs.value().precision;
+  transport_->complete(outcome);
+  return outcome;
+}
+
+void ProgramRun::note_silent_nodes() {
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const std::optional<SilenceDetector> mute = transport_->muteness(node);
+        mute && cluster_.runs(node) && history_.duties(node).is_member)
+      suspects_.try_emplace(node, checks::SilentNode{node, history_.lifecycles().of(node).started,
+                                                     std::max<Tick>(mute->since, 0), mute->ignores_input});
+}
+
+/// Does nothing unless the node is a suspect, and is still silent. Taking its stacks ends its program.
+void ProgramRun::take_stacks(NodeId node) {
+  constexpr std::size_t kMaxInReport = 3;
+  auto suspect = suspects_.extract(node);
+  if (!suspect || !cluster_.runs(node) || scenario_.programs.stop) return;
+  const std::optional<SilenceDetector> mute = transport_->muteness(node);
+  if (!mute) return;
+  suspect.mapped().stacks = cluster_.dump_stacks(node);
+  const bool is_stuck = mute->has_timed_out || !checks::blocked_in(suspect.mapped()).empty();
+  if (inspector_.is_on() && is_stuck && stacks_in_report_++ < kMaxInReport)
+    inspector_.add_stacks(node, suspect.mapped().stacks.lines);
+  silent_.push_back(std::move(suspect.mapped()));
+  cluster_.kill(node, false);
+}
+
+void ProgramRun::finish(const std::string& why_broken_off, const checks::RunWithout& run_without) {
+  cluster_.flush_logs(*this);
+  checks_.finish(why_broken_off);
+  checks::apply_excuses(scenario_, observer_, history_.excuses().all(), run_without, found_);
+  if (!checks::mistakes_in(found_).empty()) {
+    const StuckReads stuck = scenario_.programs.server ? stuck_reads_in(cluster_) : StuckReads();
+    if (why_broken_off.empty() || has_waited_) note_silent_nodes();
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
+    checks::name_deadlocks(scenario_, silent_, found_);
+    name_stuck_reads(stuck, found_.findings);
+  }
+  checks_.count();
+  transport_->conclude(found_);
+  found_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);
+  if (!checks::mistakes_in(found_).empty()) cluster_.check_space();
+  if (why_broken_off.empty()) transport_->stop_programs(found_);
+  cluster_.collect_coverage();
+  cluster_.check_logs();
+}
+
+}  // namespace hearsay::harness

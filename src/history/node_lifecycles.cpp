@@ -1,0 +1,148 @@
+#include "history/node_lifecycles.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "base/formatting.hpp"
+
+namespace hearsay::history {
+
+NodeLifecycles::NodeLifecycles(const scenario::Scenario& scenario, const ObservedVersions& observed,
+                               const Outages& outages, BelievesAlive believes_alive)
+    : observed_(observed),
+      outages_(outages),
+      believes_alive_(std::move(believes_alive)),
+      period_of_members_(scenario::period_of_members(scenario)),
+      is_durable_(scenario.programs.durable),
+      expires_(scenario.programs.expires),
+      are_owners_(scenario.programs.owned),
+      lives_(scenario.cluster.nodes),
+      ends_(lives_.size(), NodeChange{0, 0, NodeChange::Type::starts}),
+      is_removed_(lives_.size()),
+      runs_(lives_.size()),
+      knows_(lives_.size() * lives_.size()) {}
+
+void NodeLifecycles::observe(const HistoryEvent& record) {
+  if (const auto* step = std::get_if<InstantEnd>(&record); step != nullptr && has_begun_) now_ = step->at;
+  if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
+  if (const auto* change = std::get_if<PhaseChange>(&record)) has_begun_ = change->phase >= Phase::load;
+  if (const auto* sample = std::get_if<Sample>(&record); sample != nullptr && has_changes_) take(*sample);
+  if (const auto* belief = std::get_if<Belief>(&record); belief != nullptr && has_begun_) take(*belief);
+}
+
+/// A node may have changed its mind at any time since the previous poll. If the other one has a new identity,
+/// the node has never known that incarnation.
+void NodeLifecycles::take(const Belief& belief) {
+  Knowledge& known = knows_[index_of(belief.node, belief.about)];
+  if (!belief.is_alive) {
+    known.unaware_until =
+        belief.is_outdated ? kEver : std::min(known.unaware_until, belief.at - period_of_members_);
+  } else if (runs_[belief.about]) {
+    known.since = std::min(known.since, belief.at);
+    trace(belief.node, belief.about);
+  }
+}
+
+bool NodeLifecycles::has_missed_restart(NodeId node, NodeId about, Tick at) const {
+  const auto was_ready = [at](const Lifecycle& incarnation) {
+    return incarnation.entered == kNever || incarnation.entered <= at;
+  };
+  return at < knows_[index_of(node, about)].unaware_until && at >= lives_[about].started &&
+         was_ready(lives_[node]) && was_ready(lives_[about]);
+}
+
+void NodeLifecycles::take(const Sample& sample) {
+  const Lifecycle& reader = lives_[sample.node];
+  for (const VersionIndex index : sample.versions)
+    if (const ObservedVersions::Write& write = observed_.write(index);
+        write.node != sample.node && write.asked >= std::max(reader.started, lives_[write.node].started))
+      trace(sample.node, write.node);
+}
+
+void NodeLifecycles::take(const NodeChange& change) {
+  Lifecycle& incarnation = lives_[change.node];
+  if (change.what == NodeChange::Type::starts) return start(change.node, change.at);
+  incarnation.has_been_ready |= change.what == NodeChange::Type::ready;
+  if (change.goes_down()) incarnation.has_finished = change.is_supervised_exit() && !change.is_restarted;
+  if (change.is_supervised_exit() && !has_begun_) {
+    runs_[change.node] = false;
+    return;
+  }
+  incarnation.has_gone_down |= change.goes_down() && !incarnation.has_finished;
+  incarnation.has_lost_its_place |=
+      change.moves || change.what == NodeChange::Type::wiped || change.what == NodeChange::Type::leaves;
+  if (change.removes) lives_[*change.removes].has_lost_its_place = true;
+  if (change.what == NodeChange::Type::leaves) incarnation.is_leaving = true;
+  if (change.what == NodeChange::Type::joins || change.what == NodeChange::Type::joined)
+    incarnation.is_joining = change.what == NodeChange::Type::joins;
+  if (change.what == NodeChange::Type::joined && incarnation.entered != kNever)
+    incarnation.entered = change.at;
+  if (change.what == NodeChange::Type::ready && incarnation.entered == incarnation.started)
+    incarnation.entered = change.at;
+  if (change.removes) is_removed_[*change.removes] = true;
+  if (change.removes && runs_[*change.removes] && !lives_[*change.removes].may_stay_outside) {
+    Lifecycle& removed = lives_[*change.removes];
+    removed.entered = change.at;
+    removed.novelty = fmt::format("was removed at {} while it ran", format_time(change.at));
+    removed.may_stay_outside = has_changes_ = true;
+  }
+  const bool is_back = change.what == NodeChange::Type::ready && ends_[change.node].is_killed();
+  if (!is_durable_ && !are_owners_ && (is_back || change.goes_down())) {
+    owed_from_ = change.at;
+    has_changes_ = true;
+  }
+  if (!change.goes_down()) return;
+  ends_[change.node] = change;
+  runs_[change.node] = incarnation.is_leaving = incarnation.is_joining = false;
+  incarnation.is_given_up = change.is_killed() && change.stop_mode != NodeChange::StopMode::kill;
+  has_changes_ |= incarnation.is_given_up;
+  incarnation.has_given_in =
+      incarnation.needs_join && incarnation.entered != kNever && !incarnation.has_trace && change.exit &&
+      change.exit->by == ProcessExit::Cause::status && !change.exit->is_panic &&
+      !change.is_supervised_exit() && !outages_.faults_that_took(change.node, incarnation.started).empty();
+}
+
+void NodeLifecycles::start(NodeId node, Tick now) {
+  Lifecycle& incarnation = lives_[node];
+  const NodeChange& end = ends_[node];
+  const bool is_late = !std::exchange(incarnation.has_joined, true);
+  runs_[node] = true;
+  incarnation.has_finished = false;
+  if (!has_begun_) return;
+  const bool is_wiped = end.what == NodeChange::Type::wiped;
+  const bool is_emptied = is_wiped && (end.stop_mode != NodeChange::StopMode::kill || end.moves);
+  const bool was_removed = is_removed_[node];
+  is_removed_[node] = false;
+  incarnation.needs_join =
+      is_late || is_wiped || was_removed || std::exchange(incarnation.has_given_in, false);
+  incarnation.started = now;
+  incarnation.is_given_up = incarnation.has_trace = false;
+  const bool keeps_its_place =
+      !is_late && !is_emptied && !end.moves && !was_removed && !incarnation.may_stay_outside;
+  for (NodeId other = 0; other < lives_.size(); ++other) {
+    knows_[index_of(other, node)] = {.unaware_until =
+                                         keeps_its_place && believes_alive_(other, node) ? kNever : kEver};
+    knows_[index_of(node, other)] = {};
+  }
+  if (is_emptied) incarnation.emptied = end.at;
+
+  const std::string novelty =
+      is_late       ? "joined"
+      : end.moves   ? std::string("came back at a new address") + (is_emptied ? " with an empty disk" : "")
+      : is_emptied  ? "came back with an empty disk"
+      : was_removed ? "was removed, and came back"
+      : is_durable_ ? ""
+                    : "came back";
+  if (novelty.empty() && (incarnation.entered == kNever || !incarnation.needs_join)) return;
+  if (!novelty.empty() && (!incarnation.may_stay_outside || end.moves || is_emptied))
+    incarnation.novelty = fmt::format("{} at {}", novelty, format_time(now));
+  incarnation.entered = now;
+  incarnation.lacks_past |= is_late || is_emptied || was_removed || !is_durable_;
+  incarnation.may_stay_outside |= end.moves || is_emptied;
+  has_changes_ = true;
+}
+
+}  // namespace hearsay::history

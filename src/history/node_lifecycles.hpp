@@ -1,0 +1,105 @@
+#pragma once
+
+// How each node came to be where it is: late, emptied, moved or removed. That decides which versions it must
+// have. A plain `kill` changes nothing of that, even if it wipes the folder.
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "history/history_event.hpp"
+#include "history/observed_versions.hpp"
+#include "history/outages.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::history {
+
+class NodeLifecycles {
+ public:
+  struct Lifecycle {
+    bool has_joined = false;  ///< it has started at least once
+    bool is_leaving = false;
+    bool is_joining = false;      ///< its command to join has not succeeded yet
+    bool needs_join = false;      ///< it last started late, with an empty folder, or after it was removed
+    bool is_given_up = false;     ///< a stop or a loss of power keeps it down
+    bool has_been_ready = false;  ///< in this incarnation, or in an earlier one
+    bool has_finished = false;    ///< it has done its job: it exited with 0, and no policy starts it again
+    bool has_gone_down = false;   ///< That has happened since the cluster formed.
+    bool has_lost_its_place = false;  ///< It has been emptied, moved, removed or asked to leave.
+    Tick started = 0;
+    Tick emptied = -1;  ///< when it last lost its folder, by other means than a plain kill
+
+    // Of a newcomer: a node that the others must take in anew.
+    Tick entered = kNever;          ///< when it was ready, and its join was done; kNever: it is no newcomer
+    std::string novelty = {};       ///< "joined at 5s"
+    bool lacks_past = false;        ///< it need not have what was written before
+    bool may_stay_outside = false;  ///< it has been moved, emptied, or removed while it ran
+    bool has_trace = false;         ///< a belief or a version has passed between it and another node
+    bool has_given_in = false;      ///< it exited without a trace, while faults took its packets
+  };
+
+  using BelievesAlive = std::function<bool(NodeId node, NodeId about)>;
+
+  /// `observed_versions` and `outages` must outlive this object, and hear each record before it.
+  NodeLifecycles(const scenario::Scenario& scenario, const ObservedVersions& observed, const Outages& outages,
+                 BelievesAlive believes_alive);
+
+  void observe(const HistoryEvent& record);
+
+  const Lifecycle& of(NodeId node) const { return lives_[node]; }
+
+  /// How the node last went down.
+  const NodeChange& last_end(NodeId node) const { return ends_[node]; }
+
+  /// False as long as all nodes must have all versions.
+  bool has_changes() const { return has_changes_; }
+
+  /// Whether a version belongs to the node that acknowledged it.
+  bool are_owners() const { return are_owners_; }
+  bool runs(NodeId node) const { return runs_[node]; }
+
+  /// No node needs a version that was written before this. That is 0, unless the data expires, or is neither
+  /// durable nor owned.
+  Tick owed_from() const { return expires_ ? std::max(owed_from_, now_ - *expires_) : owed_from_; }
+
+  /// Since when a node has believed another one alive, in the present lives of both; kNever: it has not.
+  Tick knows_since(NodeId node, NodeId about) const { return knows_[index_of(node, about)].since; }
+
+  /// Whether both nodes were ready at this time, and `node` had believed the other one alive all through its
+  /// last restart.
+  bool has_missed_restart(NodeId node, NodeId about, Tick at) const;
+
+ private:
+  /// What one node knows of the present life of another one.
+  struct Knowledge {
+    Tick since = kNever;
+    Tick unaware_until = kEver;  // Until then, it went on believing the earlier incarnation alive.
+  };
+
+  std::size_t index_of(NodeId node, NodeId about) const { return std::size_t{node} * lives_.size() + about; }
+  void take(const Belief& belief);
+  void take(const NodeChange& change);
+  void start(NodeId node, Tick now);
+  void take(const Sample& sample);
+  void trace(NodeId one, NodeId other) { lives_[one].has_trace = lives_[other].has_trace = true; }
+
+  const ObservedVersions& observed_;
+  const Outages& outages_;
+  BelievesAlive believes_alive_;
+  Duration period_of_members_;
+  bool is_durable_;
+  bool has_begun_ = false;
+  std::optional<Duration> expires_;
+  bool are_owners_;
+  bool has_changes_ = expires_.has_value() || are_owners_;
+  Tick now_ = 0;
+  Tick owed_from_ = 0;
+  std::vector<Lifecycle> lives_;
+  std::vector<NodeChange> ends_;  // by node: how it last went down
+  std::vector<bool> is_removed_;  // since it last started
+  std::vector<bool> runs_;
+  std::vector<Knowledge> knows_;
+};
+
+}  // namespace hearsay::history

@@ -1,0 +1,74 @@
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/message_batch.hpp"
+
+namespace hearsay::metrics {
+
+/// Records the messages that did not reach a node that lacked their version. Each record has the fault that
+/// dropped the message, and the receiver's life: a miss does not explain why a later incarnation lacks the
+/// version. There may be more misses than nodes. So each needs only 4 bytes in a node's first few lives, and
+/// no memory is reserved ahead.
+class MissedMessages {
+ public:
+  void add(NodeId to, Incarnation incarnation, FaultId by) {
+    if (incarnation < kFewLives)
+      alike(incarnation, by).add(to);
+    else
+      others_.push_back({to, incarnation, by});
+  }
+
+  void clear() { *this = MissedMessages(); }
+
+  /// Calls `each(to, life, by)` for every message, in no order.
+  template <typename Each>
+  void for_each(Each each) const {
+    for (const Alike& alike : alike_)
+      for (std::size_t i = 0; i < alike.nodes.size; ++i) each(alike.nodes[i], alike.incarnation, alike.by);
+    for (const Miss& miss : others_) each(miss.to, miss.incarnation, miss.by);
+  }
+
+ private:
+  static constexpr Incarnation kFewLives = 8;
+
+  struct Miss {
+    NodeId to;
+    Incarnation incarnation;
+    FaultId by;
+  };
+
+  /// A list in pieces. A vector that doubles its size would take most of the memory of a large run.
+  struct List {
+    static constexpr std::size_t kPiece = 256;
+
+    std::vector<std::vector<NodeId>> pieces;
+    std::size_t size = 0;
+
+    NodeId operator[](std::size_t i) const { return pieces[i / kPiece][i % kPiece]; }
+    void add(NodeId node) {
+      if (size++ % kPiece == 0) pieces.emplace_back().reserve(kPiece);
+      pieces.back().push_back(node);
+    }
+  };
+
+  /// The misses with the same incarnation and the same fate.
+  struct Alike {
+    Incarnation incarnation;
+    FaultId by;
+    List nodes = {};
+  };
+
+  List& alike(Incarnation life, FaultId by) {
+    for (Alike& those : alike_)
+      if (those.incarnation == life && those.by == by) return those.nodes;
+    return alike_.emplace_back(Alike{life, by}).nodes;
+  }
+
+  std::vector<Alike> alike_;  // few
+  std::vector<Miss> others_;
+};
+
+}  // namespace hearsay::metrics

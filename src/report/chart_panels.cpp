@@ -1,0 +1,141 @@
+#include "report/chart_panels.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "report/bounds.hpp"
+#include "report/choice.hpp"
+#include "report/comparison_cells.hpp"
+#include "verdict/rates.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using PanelUnit = Chart::Panel::Unit;
+using PlottedValue = std::optional<Chart::Value>;
+
+constexpr std::size_t kMaxPanels = 6;
+
+template <typename ValueOf>
+PlottedMetric plot_rows(const ComparisonResult& comparison, Chart::Panel panel, ValueOf value_of) {
+  PlottedMetric metric = {std::move(panel)};
+  for (const VariantResult& row : comparison.rows) metric.values.push_back(value_of(row));
+  return metric;
+}
+
+PlottedMetric plot_rate(const ComparisonResult& comparison) {
+  const bool has_writes = comparison.rows.front().result.outcome.programs.has_value();
+  return plot_rows(
+      comparison, {has_writes ? "writes that commit" : "versions that commit", PanelUnit::share},
+      [](const VariantResult& row) {
+        const verdict::CommitRate rate(row.result.outcome);
+        return rate.value() ? PlottedValue(Chart::Value{*rate.value(), rate.interval()}) : std::nullopt;
+      });
+}
+
+PlottedMetric plot_latency(const ComparisonResult& comparison, std::string_view field, double share) {
+  return plot_rows(
+      comparison, {fmt::format("commit latency, {}", field), PanelUnit::time},
+      [share](const VariantResult& row) {
+        const metrics::Summary summary = metrics::summarize(row.result.outcome);
+        const std::optional<Duration> latency = metrics::latency(summary, share);
+        return summary.latencies.empty()
+                   ? std::nullopt
+                   : PlottedValue(Chart::Value{latency ? static_cast<double>(*latency) : INFINITY});
+      });
+}
+
+PlottedMetric plot_bounded(const ComparisonResult& comparison, const BoundedMetric& bounded) {
+  const scenario::Condition& condition = bounded.condition;
+  if (bounded.name == "commit_rate" && bounded.is_plain()) {
+    PlottedMetric metric = plot_rate(comparison);
+    metric.panel.bounds = bounded.bounds;
+    return metric;
+  }
+  const bool is_latency = condition.metric == scenario::MetricId::commit_latency;
+  PlottedMetric metric = {{(is_latency ? "commit latency, " : "") + bounded.heading(),
+                           condition.is_time()    ? PanelUnit::time
+                           : condition.is_share() ? PanelUnit::share
+                                                  : PanelUnit::count,
+                           bounded.bounds}};
+  for (const std::optional<double> value : bounded.values)
+    metric.values.push_back(value ? PlottedValue(Chart::Value{*value}) : std::nullopt);
+  return metric;
+}
+
+/// Plots the mean of a count in a run, or the longest time.
+PlottedMetric plot_metric(const ComparisonResult& comparison, const checks::MetricSpec& metric) {
+  const bool is_time = metric.unit == checks::MetricSpec::Unit::time;
+  const std::string title = fmt::format("{}{}", metric.in_test_row.empty() ? metric.label : metric.plain,
+                                        is_time ? ", at most" : " per run");
+  return plot_rows(
+      comparison, {title, is_time ? PanelUnit::time : PanelUnit::count}, [&](const VariantResult& row) {
+        const std::optional<metrics::MetricStats> stats = stats_of(metric, row);
+        if (!stats || stats->count == 0) return PlottedValue();
+        if (stats->max == kNever) return PlottedValue(Chart::Value{INFINITY});
+        return PlottedValue(Chart::Value{is_time
+                                             ? static_cast<double>(stats->max)
+                                             : static_cast<double>(stats->sum) / row.result.outcome.runs});
+      });
+}
+
+PlottedMetric plot_cost(const ComparisonResult& comparison) {
+  std::string_view unit;
+  PlottedMetric metric = plot_rows(comparison, {"", PanelUnit::count}, [&](const VariantResult& row) {
+    const std::optional<RowCost> cost = cost_of(row);
+    if (cost && unit.empty()) unit = cost->unit;
+    return cost && cost->unit == unit ? PlottedValue(Chart::Value{cost->amount}) : std::nullopt;
+  });
+  metric.panel.title = fmt::format("cost: {}", unit);
+  return metric;
+}
+
+bool makes_a_row_worse(const ComparisonResult& comparison, std::string_view metric) {
+  return std::ranges::any_of(comparison.rows, [&](const VariantResult& row) {
+    return row.relative && std::ranges::any_of(row.relative->changes, [&](const regression::Change& change) {
+             return change.name == metric && change.is_worse();
+           });
+  });
+}
+
+}  // namespace
+
+std::vector<PlottedMetric> metrics_to_plot(const ComparisonResult& comparison) {
+  std::vector<PlottedMetric> all;
+  if (comparison.rows.empty()) return all;
+  const auto add = [&](PlottedMetric metric) {
+    if (std::ranges::any_of(metric.values, [](const PlottedValue& each) { return each.has_value(); }))
+      all.push_back(std::move(metric));
+  };
+  const std::vector<BoundedMetric> bounded = bounded_metrics(comparison);
+  const auto is_bounded = [&](std::string_view name) {
+    return std::ranges::any_of(
+        bounded, [&](const BoundedMetric& each) { return each.name == name && each.during.empty(); });
+  };
+  if (!is_bounded("commit_rate") && has_versions(comparison)) add(plot_rate(comparison));
+  for (const BoundedMetric& metric : bounded) add(plot_bounded(comparison, metric));
+
+  std::vector<const checks::MetricSpec*> metrics = metrics_in(comparison);
+  std::erase_if(metrics, [&](const checks::MetricSpec* each) {
+    return each->name == kCostOfServers || is_bounded(each->name);
+  });
+  std::ranges::stable_sort(metrics, {}, [&](const checks::MetricSpec* each) {
+    return std::pair(each->rank > 0 && !makes_a_row_worse(comparison, each->name), each->rank);
+  });
+  const bool has_latency = std::ranges::any_of(bounded, [](const BoundedMetric& each) {
+    return each.condition.metric == scenario::MetricId::commit_latency;
+  });
+  const std::size_t required = all.size();
+  if (!has_latency && has_versions(comparison)) {
+    add(plot_latency(comparison, "p50", 0.5));
+    add(plot_latency(comparison, "p99", 0.99));
+  }
+  for (const checks::MetricSpec* spec : metrics) add(plot_metric(comparison, *spec));
+  all.resize(std::min(all.size(), std::max(required, kMaxPanels - 1)));
+  add(plot_cost(comparison));
+  return all;
+}
+
+}  // namespace hearsay::report

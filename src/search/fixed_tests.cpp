@@ -1,0 +1,362 @@
+#include "search/fixed_tests.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <exception>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/formatting.hpp"
+#include "base/units.hpp"
+#include "checks/beliefs.hpp"
+#include "checks/bounds.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/signature.hpp"
+#include "search/coverage.hpp"
+#include "search/list.hpp"
+#include "search/longer_fault.hpp"
+#include "search/releases.hpp"
+#include "search/suite/profile.hpp"
+#include "search/test_text.hpp"
+
+namespace hearsay::search {
+namespace {
+
+using TestEnd = record::TestRecord::End;
+
+/// Returns why a test of actions has judged none of their bounds. The text is empty if it has judged one.
+std::string why_no_bound(const Test& test, const TestResult& result) {
+  const auto is_late_overlap = [](const metrics::Finding& each) {
+    return each.kind.name == checks::kLateOverlap;
+  };
+  if (std::ranges::any_of(result.found().findings, is_late_overlap)) return "";
+  const std::map<std::string, std::string>& bounds = result.found().bounds;
+  std::string why;
+  for (const testgen::TestStep& step : test.test.steps) {
+    if (!test.times_actions || step.effect != scenario::Effect::asks) continue;
+    if (const auto own = bounds.find(checks::bound_of_action(scenario::action_of(step))); own != bounds.end())
+      why = own->second;
+    if (why.empty()) break;
+  }
+  return why;
+}
+
+/// That of the first version that a run has lost, though that is no failure.
+std::string signature_of_loss(const TestResult& result) {
+  return checks::signature_of(
+      *std::ranges::find_if(result.found().findings, [](const metrics::Finding& each) {
+        const checks::MetricSpec* const metric = checks::metric_named(each.metric);
+        return metric != nullptr && metric->is_loss;
+      }));
+}
+
+}  // namespace
+
+std::optional<std::vector<Test>> FixedTests::begin() {
+  const runner::Stopwatch stopwatch;
+  constexpr std::uint64_t kWorkOfNode = 100'000;
+  ProgramUnderTest seen = program_;  // The first run may add rows for the names that nodes use.
+  seen.most_named.reset();
+  seen.seeds.clear();
+  std::vector<Test> tests = fixed_tests(seen, tester_.plan.seed);
+  const std::uint64_t budget =
+      std::max(kWorkOfNode * tests.front().test.nodes, program_.file.clients.budget.value_or(0));
+  tests.front().test.budget = budget;
+  plan(tests);
+  if (tester_.plan.only.empty()) want_entries_of(program_, recorder_);
+
+  const std::optional<metrics::Outcome> fault_free = run_fault_free(tests.front());
+  if (!fault_free) return {};
+  const Duration fault_free_time = stopwatch.passed();
+  const std::uint64_t fault_free_size = tests.front().size();
+
+  seen.most_named = tester_.traffic.most_named;
+  seen.seeds = tester_.traffic.seeds;
+  tests = fixed_tests(seen, tester_.plan.seed);
+  plan(tests);
+  if (const auto death = std::ranges::find(tests, kDeadNode, &Test::name); death != tests.end())
+    death_ = *death;
+  slow_membership_.plan(tests);
+  keep_chosen(tests);
+  if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_quiet(2 * kUsualDeadline);
+  for (Test& test : tests) {
+    test.test.budget =
+        program_.server() ? tester_.budget_by_time(test) : budget + 10 * tester_.fault_free_work;
+    if (!trial_.has_virtual_time) {
+      test.test.deadline = deadline_for(*fault_free);
+      if (test.test.has(scenario::Effect::settles)) test.why_not = "its rounds take too long in real time";
+    } else if (!program_.server()) {
+      test.test.quiet = tester_.confirmer.quiet();
+      if (test.test.latency == testgen::kFastLinks) test.test.is_timed = false;  // timing takes a second run
+    }
+  }
+  for (const Test& test : tests)
+    if (!test.why_not.empty()) end(test.name, {TestEnd::untested, "does not apply: " + test.why_not});
+  if (!trial_.has_virtual_time && tester_.plan.rounds != 0U)
+    end(std::string(kSearch), {TestEnd::untested, "does not apply: the program has no virtual time"});
+  std::erase_if(tests, [](const Test& test) { return !test.why_not.empty(); });
+
+  tell_time(fault_free_time, fault_free_size, tests);
+  return tests;
+}
+
+/// A poll shows a change half a period late, on average.
+void FixedTests::note_detection(const TestResult& result) {
+  death_.reset();
+  if (const std::optional<Duration> time = result.longest(checks::kDetection))
+    tester_.detection = std::max(*time - scenario::period_of_members(program_.file) / 2, *time / 2);
+}
+
+/// Half of that time after the death, the node has been silent for a while, but is not yet believed dead.
+void FixedTests::aim(std::span<Test> tests) {
+  for (Test& test : tests) {
+    if (!test.races_detection || tester_.has_stopped_here()) continue;
+    if (death_) {
+      death_->test.budget = tester_.budget_by_time(*death_);
+      if (!tester_.plan.has(death_->name)) recorder_.leave_uncounted(death_->name);
+      if (const std::optional<Confirmation> run = tester_.confirmer.test(*death_, Purpose::fixed_test))
+        note_detection(run->before_wait);
+    }
+    if (tester_.detection)
+      test.test.steps.back().set_at(test.test.steps.front().at() +
+                                    (*tester_.detection / 2 / kMillisecond + 1) * kMillisecond);
+  }
+}
+
+void FixedTests::plan(const std::vector<Test>& tests) {
+  std::vector<std::string> names;
+  names.reserve(tests.size() + 1);
+  for (const Test& test : tests) names.push_back(test.name);
+  if (tester_.plan.rounds != 0U || !tester_.plan.only.empty()) names.emplace_back(kSearch);
+  recorder_.plan(names);
+  for (const std::string& name : names)
+    if (!tester_.plan.has(name)) recorder_.leave_out(name);
+}
+
+/// Takes out the first row, which has run, and those that the plan leaves out.
+void FixedTests::keep_chosen(std::vector<Test>& tests) const {
+  for (const std::string& name : tester_.plan.only)
+    if (name != kSearch) test_among(tests, name);
+  tests.erase(tests.begin());
+  std::erase_if(tests, [this](const Test& test) { return !tester_.plan.has(test.name); });
+}
+
+/// A test that the user has chosen must come to a verdict.
+void FixedTests::end(const std::string& name, record::TestRecord test) {
+  if (!tester_.plan.only.empty() && test.end == TestEnd::untested) test.end = TestEnd::undecided;
+  recorder_.end_test(name, std::move(test));
+}
+
+/// Returns nothing if the other rows are not worth a run.
+std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
+  runner::ProgressLine line(tester_.listener);
+  line.say("trying " + entry.name);
+  const RunRequest request = tester_.confirmer.request_for(Purpose::calm_test);
+  metrics::Outcome outcome =
+      runner::run_once(tester_.runner, harness::prepare(scenario_of(entry, program_), request));
+  if (outcome.interrupted) return {};
+  trial_.has_virtual_time = !outcome.lag;
+  if (tester_.plan.shard && !trial_.has_virtual_time)
+    throw CannotRun("the program has no virtual time on this machine, and a search needs it");
+  const std::optional<Confirmation> confirmed =
+      tester_.confirmer.confirm(entry, request, TestResult(entry, program_, std::move(outcome)));
+  if (!confirmed) return {};
+  const TestResult& fault_free = confirmed->before_wait;
+  outcome = fault_free.outcome;
+  tester_.fault_free_work = fault_free.found().work;
+  tester_.fault_free_phrases = fault_free.found().phrases;
+  tester_.traffic = fault_free.found().traffic;
+  want_features_of(program_, fault_free.found().builds, trial_.has_virtual_time && tester_.plan.has(kSearch),
+                   recorder_);
+  recorder_.set_conditions(
+      tester_.plan.conditions +
+      (fault_free.found().builds.contains(SanitizerBuild::with_detector) ? ", with a detector" : ""));
+  tester_.work_of_second =
+      tester_.fault_free_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
+  if (fault_free.found().cut_short && !fault_free.fails()) {
+    give_up(entry, outcome);
+    return {};
+  }
+  if (!tester_.plan.has(entry.name) && fault_free.bugs.empty()) {
+    recorder_.leave_uncounted(entry.name);
+    return outcome;
+  }
+  const record::TestRecord test = judge(*confirmed);
+  if (const std::string waste = waste_in(entry, outcome);
+      !waste.empty() && !program_.server() && trial_.first_new() == nullptr)
+    tester_.warn("many-messages", *confirmed, waste);
+  is_slow_ = recorder_.facts().bugs.contains({record::CoverageItem::Category::warning, checks::kSlow.name});
+  end(entry.name, test);
+  if (tester_.has_stopped_here()) return {};
+  return outcome;
+}
+
+/// Nodes that work without end even without faults would use up the budget of every run.
+void FixedTests::give_up(const Test& fault_free, const metrics::Outcome& outcome) {
+  recorder_.end_test(
+      fault_free.name,
+      {TestEnd::undecided,
+       fmt::format("not tested: the nodes cause a traffic storm, and sent {} messages in {} without faults; "
+                   "does a node answer each answer?",
+                   outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond))});
+}
+
+/// In virtual time the first row of a Maelstrom program had two runs. A run takes less than its size says
+/// if the start is dear.
+void FixedTests::tell_time(Duration fault_free, std::uint64_t fault_free_size,
+                           const std::vector<Test>& tests) {
+  constexpr double kLong = 40;
+  constexpr double kOfSearch = 6;
+  double runs = 0;
+  for (const Test& test : tests)
+    runs += program_.server() ? static_cast<double>(test.size()) / static_cast<double>(fault_free_size) : 1;
+  if (trial_.has_virtual_time && !program_.server()) runs += kOfSearch;
+  const double one = static_cast<double>(fault_free) / kSecond;
+  if (one * runs > kLong)
+    tester_.listener.takes_long(
+        fmt::format("this program is slow: a run without faults took {}, so the next {} may take up to {} "
+                    "on one processor",
+                    runner::in_words(one), format_count(tests.size(), "test"), runner::in_words(one * runs)));
+}
+
+void FixedTests::take(const Test& test, const RunRequest& request, runner::Runs run) {
+  if (!run.thrown) {
+    std::optional<Confirmation> confirmed =
+        tester_.confirmer.confirm(test, request, TestResult(test, program_, std::move(run.outcome).value()));
+    end(test.name, confirmed
+                       ? judge(*std::move(confirmed))
+                       : record::TestRecord{TestEnd::undecided, "not tested: its cluster could not run"});
+  } else if (test.has_late_nodes() && runner::outcome_unless_refused(run) == nullptr) {
+    end(test.name,
+        {TestEnd::untested, "does not apply: the other nodes form no cluster without the late one"});
+  } else if (recorder_.has_new_failure()) {
+    end(test.name, {TestEnd::untested, "not tested: its cluster could not run"});
+  } else {
+    judge_refused(test, run.thrown);
+  }
+}
+
+/// A program with a fixed list of peers is correct, though no stranger can join it.
+bool FixedTests::passes_if_listed(const Test& test) {
+  if (!test.has_late_nodes() || !scenario::knows_only_listed_peers(program_.file.programs)) return false;
+  Test listed = test;
+  std::ranges::find(listed.test.steps, scenario::Effect::joins, &testgen::TestStep::effect)
+      ->set("peers", "all");
+  const std::optional<Confirmation> run = tester_.confirmer.test(listed, Purpose::fixed_test);
+  if (!run || run->result.outcome.duration == 0) return true;  // it does not even start without all of them
+  return !run->result.fails();
+}
+
+/// Two releases that run alone, but form no cluster together, fail. Every other refusal ends the trial.
+void FixedTests::judge_refused(const Test& test, const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const CannotRun& error) {
+    if (test.name != kOldAndNew) throw;
+    const std::string alone = how_each_does_alone(tester_.runner, program_, test);
+    if (alone != kEachPasses) throw;
+    const std::string_view why = error.what();
+    tester_.note_failure(
+        {.test = test,
+         .bug = {record::CoverageItem::Category::failure, "no-cluster"},
+         .can_shrink = false,
+         .has_run = false},
+        {.kind = "no-cluster", .text = fmt::format("{}; {}", why.substr(0, why.find('\n')), alone)}, true);
+    recorder_.end_test(test.name, {TestEnd::flawed});
+  }
+}
+
+record::TestRecord FixedTests::judge(Confirmation run) {
+  work_ += run.before_wait.found().work;
+  if (run.test.name == kDeadNode) note_detection(run.before_wait);
+  if (trial_.has_virtual_time && !run.result.fails() && needs_longer_fault(run, tester_))
+    if (std::optional<Confirmation> longer = run_with_longer_fault(run, tester_)) run = *std::move(longer);
+  if (!run.result.fails()) slow_membership_.look_at(run);
+  if (tester_.runner.interrupted()) return {};  // more time might have mended it
+  const Test& entry = run.test;
+  const TestResult& last = run.result;
+  tester_.note_rare_lines(entry, last);
+  note_coverage(entry, last, program_, recorder_);
+  record::TestRecord test = {TestEnd::flawed};
+  if (!last.fails()) {
+    test = judge_held(run);
+  } else if (run.end == Confirmation::End::still_mending) {
+    test = {entry.only_warns ? TestEnd::untested : TestEnd::undecided,
+            fmt::format("not tested: after {} without faults, nodes were still catching up",
+                        format_duration(run.waited.value().quiet))};
+  } else if (entry.only_warns && !last.is_grave()) {
+    tester_.warn(
+        last.bugs.front().signature(), run,
+        fmt::format("with {} nodes in all, {}", entry.test.nodes, what_failed(last.bugs.front(), last)),
+        true);
+  } else if (!last.is_grave() && passes_if_listed(entry)) {
+    tester_.warn(last.bugs.front().signature(), run,
+                 "the nodes take in only peers that they were started with: " + last.bugs.front().text(),
+                 true);
+    return test;
+  } else {
+    tester_.note_bugs(run);
+  }
+  tester_.warn(run);
+  if (test.end == TestEnd::undecided) test.stands_for = faults_to_survive(entry);
+  return test;
+}
+
+/// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
+record::TestRecord FixedTests::judge_held(const Confirmation& run) {
+  const Test& test = run.test;
+  const TestResult& result = run.result;
+  const bool is_late = run.waited.has_value();
+  const std::vector<metrics::FaultHits>& faults = result.outcome.faults;
+  const bool has_hit =
+      std::ranges::any_of(faults, [](const metrics::FaultHits& fault) { return fault.hit > 0; });
+  tester_.note_bugs(run);
+  if (!result.is_judged() || result.found().busy) {
+    const bool decides =
+        !test.only_warns && (result.lacks_verdict() || (test.name != kMixed && !test.may_not_apply));
+    return {decides ? TestEnd::undecided : TestEnd::untested,
+            "not tested: " + why_untested(result.judgement) + refusals_in(result)};
+  }
+  if (result.found().has_fallen)
+    return {TestEnd::untested, "not tested: a known crash left no cluster to check"};
+  if (!result.bugs.empty()) {
+    note_survival(run.result, tester_.recorder.facts());
+    return {TestEnd::flawed};
+  }
+  if (const std::string why = why_no_bound(test, result); !why.empty())
+    return {TestEnd::untested, "not tested: " + why};
+  if (!test.test.steps.empty() && !has_hit && !result.loses_versions()) {
+    const bool lacks_traffic = !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
+    return {TestEnd::untested,
+            result.outcome.messages.sent == 0 ? "does not apply: nodes sent each other no messages"
+            : lacks_traffic
+                ? fmt::format("does not apply: nodes sent each other {} in {}", test.if_idle,
+                              format_duration(test.test.steps[0].length().value_or(result.outcome.duration)))
+                : "no node noticed the fault: it hit no message"};
+  }
+
+  if (is_late || result.loses_versions() || has_wrong_keys(result.found()))
+    note_survival(run.result, tester_.recorder.facts());
+  if (has_wrong_keys(result.found()) && !result.loses_versions()) return {TestEnd::flawed};
+  const std::string text = (is_late ? how_it_held_late(run) : what_held(test, result)) + test.remark;
+  if (result.loses_versions()) {
+    tester_.warn(signature_of_loss(result), run, text, true, of_versions(test, result.outcome));
+    return {TestEnd::flawed};
+  }
+  const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(test, result);
+  return {is_idle ? TestEnd::untested : TestEnd::passed, text, in_brief(test, result, run.waited)};
+}
+
+std::string FixedTests::how_it_held_late(const Confirmation& run) const {
+  if (program_.has_members() || program_.has_agree() || program_.is_map() || run.result.loses_versions())
+    return what_held(run.test, run.result) + "; the cluster recovered only " + how_late(run.waited.value());
+  return "all writes reached all nodes, but only " + how_late(run.waited.value()) + refusals_in(run.result);
+}
+
+}  // namespace hearsay::search

@@ -1,0 +1,364 @@
+#include "verdict/per_run_bounds.hpp"
+#include "verdict/beta.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <set>
+#include <span>
+
+#include "base/formatting.hpp"
+#include "base/rounded.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/invariants.hpp"
+#include "checks/kinds.hpp"
+#include "checks/same_failure.hpp"
+#include "checks/signature.hpp"
+#include "verdict/doubt.hpp"
+#include "verdict/during.hpp"
+#include "verdict/run_values.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+using metrics::Outcome;
+using metrics::RunValue;
+using scenario::Expectation;
+using scenario::Scenario;
+
+constexpr double kNotSeen = std::numeric_limits<double>::quiet_NaN();
+
+/// The observed metric in the unit of the JSON.
+std::optional<double> shown(const Condition& condition, double observed) {
+  if (!condition.is_time()) return observed;
+  return std::isinf(observed) ? std::nullopt : std::optional(observed / kMillisecond);
+}
+
+std::string_view why_infinite(const Condition& condition, const Outcome& outcome) {
+  if (condition.metric == MetricId::recovery)
+    return "nodes still lacked versions when the run ended (to wait longer, raise publish.deadline)";
+  if (condition.metric == MetricId::staleness) return "nodes served old values to the end";
+  return outcome.programs ? "a write did not reach all nodes before its deadline" : "a version was lost";
+}
+
+std::string in_words(const Condition& condition, double observed, const Outcome& outcome) {
+  if (std::isinf(observed) && condition.spec != nullptr) return "infinite";
+  if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition, outcome));
+  if (condition.is_time())
+    return rounded_beside(static_cast<Duration>(condition.bound), static_cast<Duration>(observed));
+  if (condition.is_share()) return rounded_share(observed);
+  return fmt::format("{:.15g}", observed);
+}
+
+/// Whether the rest of an interrupted run could still make a failing fact hold.
+bool may_turn(const Condition& condition, double observed) {
+  const Monotonicity schedule = monotonicity_of(condition);
+  if (schedule == Monotonicity::free) return true;
+  const bool too_low = observed < condition.bound || condition.comparison == CompareOp::above;
+  return too_low == (schedule == Monotonicity::rising);
+}
+
+std::string why_no_metric(const checks::MetricSpec& metric, const Outcome& outcome) {
+  if (!outcome.programs) return "only programs in [nodes] have this metric";
+  const std::optional<metrics::MetricStats> stats = outcome.programs->stats_of(metric.name);
+  if (const auto why = outcome.programs->unjudged.find(metric.name); why != outcome.programs->unjudged.end())
+    return why->second;
+  if (stats)
+    return fmt::format("{}{}", outcome.runs > 1 ? "in some runs, " : "",
+                       stats->censored > 0 ? metric.censored : metric.none);
+  if (metric.zero == checks::MetricSpec::Zero::wished && !metric.none.empty() &&
+      !outcome.programs->cut_short && !outcome.interrupted)
+    return std::string(metric.none);
+  const bool has_none = metric.timeline == checks::MetricSpec::TimelineKind::version &&
+                        !outcome.interrupted && (outcome.versions.empty() || outcome.runs > 1);
+  return outcome.programs->cut_short || has_none ? why_no_version(outcome)
+                                                 : "the run does not show this metric";
+}
+
+std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
+  if (condition.spec != nullptr && (outcome.programs || condition.metric == MetricId::of_check))
+    return why_no_metric(*condition.spec, outcome);
+  if (condition.metric == MetricId::messages) return "no node learned anything";
+  if (condition.metric == MetricId::converged || condition.metric == MetricId::staleness)
+    return "no node wrote anything";
+  if (condition.metric != MetricId::recovery) return "no version was committed or lost yet";
+  if (outcome.runs == 1) return "the run ended before the faults had healed";
+  return fmt::format("{} of {} runs ended before the faults had healed", outcome.recovery->unhealed,
+                     outcome.runs);
+}
+
+/// The verdict on one run. If there is doubt, the true metric lies between `fact.least` and `fact.greatest`.
+Verdict judge(const Condition& condition, const RunValue& value) {
+  if (std::isnan(value.min) || std::isnan(value.max)) return Verdict::inconclusive;
+  const bool min = condition.holds(value.min);
+  const bool max = condition.holds(value.max);
+  const bool between = value.min < condition.bound && condition.bound < value.max;
+  if (min != max || (between && condition.comparison == CompareOp::equal)) return Verdict::inconclusive;
+  return min ? Verdict::pass : Verdict::fail;
+}
+
+/// The worst of the runs that the user asked for.
+struct Worst {
+  Verdict verdict = Verdict::pass;
+  std::size_t run = 0;
+  RunValue value = {kNotSeen, kNotSeen};
+};
+
+bool is_worse(const Condition& condition, double value, double than) {
+  switch (condition.comparison) {
+    case CompareOp::at_least:
+    case CompareOp::above:
+      return value < than;
+    case CompareOp::at_most:
+    case CompareOp::below:
+      return value > than;
+    case CompareOp::equal:
+      break;
+  }
+  return std::abs(value - condition.bound) > std::abs(than - condition.bound);
+}
+
+Worst worst_of(const Condition& condition, std::span<const RunValue> runs) {
+  Worst worst;
+  for (std::size_t run = 0; run < runs.size(); ++run) {
+    const Verdict verdict = judge(condition, runs[run]);
+    const bool as_bad = verdict == worst.verdict;
+    const bool is_less = as_bad && !is_worse(condition, runs[run].seen, worst.value.seen);
+    if (run == 0 || (verdict <= worst.verdict && !is_less)) worst = {verdict, run, runs[run]};
+  }
+  return worst;
+}
+
+bool is_optional(const Scenario& scenario, std::size_t expectation) {
+  return scenario.expectations[expectation].source == Expectation::Source::optional;
+}
+
+/// False for rows of the first stores, which have only the metrics of the merged runs.
+bool knows_each_run(const Outcome& outcome) { return outcome.runs == 1 || !outcome.run_values.empty(); }
+
+/// What each run shows of one expectation.
+std::vector<RunValue> by_run(const Scenario& scenario, std::size_t expectation, const Outcome& outcome) {
+  const std::vector<RunValue> values =
+      outcome.run_values.empty() ? run_values_of(scenario, outcome) : outcome.run_values;
+  std::vector<RunValue> runs;
+  for (std::size_t i = expectation; i < values.size(); i += scenario.expectations.size())
+    runs.push_back(values[i]);
+  return runs;
+}
+
+/// Whether the worst value is a time whose measurement was interrupted, so that the true one is longer.
+bool is_censored(const Condition& condition, const Worst& worst, const Outcome& outcome) {
+  if (condition.spec == nullptr || !outcome.programs || worst.run >= outcome.programs->stats.size())
+    return false;
+  const metrics::StatsByMetric& stats_by_metric = outcome.programs->stats[worst.run];
+  const auto stats = stats_by_metric.find(condition.spec->name);
+  return stats != stats_by_metric.end() && stats->second.censored > 0 &&
+         static_cast<double>(stats->second.max_censored) == worst.value.seen;
+}
+
+std::string seen(const Condition& condition, const Worst& worst, const Outcome& outcome) {
+  const auto [min, greatest, value] = worst.value;
+  if (condition.metric == MetricId::signature)
+    return value == 0 ? "the bug does not occur" : "the bug occurs";
+  const bool is_range = worst.verdict == Verdict::inconclusive && min < greatest;
+  if (!is_range)
+    return (is_censored(condition, worst, outcome) ? "it is more than " : "it is ") +
+           in_words(condition, value, outcome);
+  return fmt::format("it is between {} and {}", in_words(condition, min, outcome),
+                     in_words(condition, greatest, outcome));
+}
+
+/// Some runs are added only to decide rates. They do not make other expectations stricter. But an expectation
+/// fails if the added runs show that it fails in more than one run of 20.
+void look_at_added_runs(const Condition& condition, std::span<const RunValue> added,
+                        ExpectationResult& judged) {
+  constexpr double kSeldom = 1.0 / 20;
+  constexpr double kError = 0.001;
+  const auto fails = static_cast<std::uint64_t>(std::ranges::count_if(
+      added, [&](const RunValue& value) { return judge(condition, value) == Verdict::fail; }));
+  if (fails == 0) return;
+  judged.why +=
+      fmt::format("; of the {} runs that were added to decide rates, {} fail this", added.size(), fails);
+  if (binomial_at_least(fails, added.size(), kSeldom) <= kError) judged.verdict = Verdict::fail;
+}
+
+/// A bound on `lost` may hold although the result has more lost versions. This says why they do not count.
+std::string other_lost_versions(const Condition& condition, const Outcome& outcome,
+                                const std::string& during) {
+  const std::uint64_t lost = metrics::summarize(outcome).lost;
+  if (condition.holds(static_cast<double>(lost))) return "";
+  const std::string total =
+      fmt::format("; {} {} lost in all, but ", format_count(lost, "version"), lost == 1 ? "was" : "were");
+  if (!during.empty())
+    return total + fmt::format("only those that a run published during {} count", quote(during));
+  if (outcome.added == 0) return total + "the bound is for each run alone";
+  return total +
+         fmt::format("only the first run must meet this bound. To apply it to each run, give --repeat {}",
+                     outcome.runs);
+}
+
+/// The metric of a run, or of one phase of it. Nothing if the condition wants few messages and no node
+/// learned anything.
+std::optional<double> observed(const Scenario& scenario, const Expectation& expectation,
+                               const Outcome& outcome) {
+  const Condition& condition = expectation.condition;
+  if (condition.metric == MetricId::messages && condition.is_upper_bound() && scenario.publish.versions > 0 &&
+      !anything_learned(outcome))
+    return {};
+  if (expectation.during.empty()) return observed_value(condition, outcome, metrics::summarize(outcome));
+  const PhaseOutcome part = part_during(expectation.during, scenario, outcome);
+  if (part.outcome.versions.empty() && !counts_messages(condition)) return {};
+  return observed_value(condition, part.outcome, part.summary);
+}
+
+/// "node 3 lacks", or "nodes 3, 7 and 12 more lack".
+std::string who_lacks(const std::vector<NodeId>& nodes) {
+  constexpr std::size_t kMax = 5;
+  if (nodes.size() == 1) return fmt::format("node {} lacks", nodes[0]);
+  const std::span<const NodeId> named = std::span(nodes).first(std::min(nodes.size(), kMax));
+  const std::size_t more = nodes.size() - named.size();
+  return fmt::format("nodes {}{} lack", fmt::join(named, ", "),
+                     more == 0 ? "" : fmt::format(" and {} more", more));
+}
+
+/// Says in which keys nodes differ at the end of a run. Names only the first few keys.
+std::string apart(const Outcome& outcome, std::size_t run, double keys) {
+  constexpr int kMaxKeys = 3;
+  if (keys == 0) return "all live nodes serve the same values";
+  std::string text = fmt::format("live nodes differ in {} key{}", keys, keys == 1 ? "" : "s");
+  if (outcome.programs) return text;  // a finding says more
+  int shown = 0;
+  for (const metrics::DivergentKey& apart : outcome.served->apart)
+    if (apart.run == run && ++shown <= kMaxKeys)
+      text += fmt::format("; {} the newest value of {} (version {}),{} since {}", who_lacks(apart.behind),
+                          quote(apart.key), apart.newest, apart.behind.size() > 1 ? " the first" : "",
+                          format_duration(apart.since));
+  return text;
+}
+
+/// The first thing that programs did wrong, for a condition on programs. Of crashes, lines and the like, it
+/// also tells a few with other signatures.
+std::string first_finding(const Condition& condition, const Outcome& outcome, std::size_t run) {
+  if (condition.metric == MetricId::signature && outcome.programs)
+    if (const metrics::Finding* const own =
+            checks::finding_with(condition.field, outcome.programs->findings, run))
+      return ": " + own->text;
+  if (condition.spec == nullptr || !outcome.programs) return "";  // early stores did not keep them
+  const std::size_t max = condition.spec->may_mend ? 1 : 4;
+  std::set<std::string> signatures;
+  std::string text;
+  for (const metrics::Finding& finding : outcome.programs->findings)
+    if (finding.run == run && finding.metric == condition.spec->name && signatures.size() < max &&
+        signatures.insert(checks::signature_of(finding)).second)
+      text += (text.empty() ? ": " : ". Besides, ") + finding.text;
+  if (const std::string worst = outcome.programs->worst_case_of(condition.spec->name, run);
+      text.empty() && !worst.empty())
+    return ": " + worst;
+  return text;
+}
+
+/// Returns "" if a count of 0 shows that a check has held.
+std::string why_zero_says_nothing(const checks::MetricSpec& metric, const metrics::ProgramResult& found) {
+  if (const auto why = found.inapplicable.find(metric.name); why != found.inapplicable.end())
+    return "does not apply: " + why->second;
+  return checks::has_waivers(metric.name, found)
+             ? "not checked: an invariant is violated, but the faults waive it"
+             : "";
+}
+
+}  // namespace
+
+std::vector<RunValue> run_values_of(const Scenario& scenario, const Outcome& run) {
+  std::vector<RunValue> values(scenario.expectations.size(), {kNotSeen, kNotSeen});
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    if (scenario.expectations[i].condition.is_rate()) continue;
+    const auto value = [&](const Outcome& outcome) {
+      return observed(scenario, scenario.expectations[i], outcome).value_or(kNotSeen);
+    };
+    const double seen = value(run);
+    values[i] = {seen, seen};
+    if (!in_doubt(run)) continue;
+    const auto [min, greatest] = std::minmax({value(at_best(run)), value(at_worst(run))});
+    values[i] = {min, greatest, seen};
+  }
+  return values;
+}
+
+std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenario, std::size_t expectation,
+                                                         const Outcome& outcome, Verdict min) {
+  const Condition& condition = scenario.expectations.at(expectation).condition;
+  if (condition.is_rate() || !knows_each_run(outcome)) return {};
+  std::vector<std::uint64_t> held;
+  for (const RunValue& value : by_run(scenario, expectation, outcome))
+    held.push_back(
+        judge(condition, value) >= min || (is_optional(scenario, expectation) && std::isnan(value.seen)) ? 1
+                                                                                                         : 0);
+  return held;
+}
+
+std::string why_no_version(const Outcome& outcome) {
+  if (outcome.programs && outcome.programs->cut_short) return checks::why_cut_short(*outcome.programs);
+  if (outcome.programs && std::ranges::any_of(outcome.programs->findings, [](const metrics::Finding& each) {
+        return each.kind.name == checks::kUnseen.name;
+      }))
+    return "\"read\" cannot show the writes of a node that restarted or lost its subscription";
+  if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
+  return outcome.versions.empty() ? "no node acknowledged a write"
+                                  : "in some runs, no node acknowledged a write";
+}
+
+std::string nothing_during(const std::string& phase) {
+  return fmt::format("no version was published during {}", quote(phase));
+}
+
+void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, const Outcome& outcome,
+                         ExpectationResult& judged) {
+  const Condition& condition = scenario.expectations[expectation].condition;
+  const std::vector<RunValue> runs = by_run(scenario, expectation, outcome);
+  // What a check has found counts in every run.
+  const bool is_on_findings =
+      outcome.programs && (condition.metric == MetricId::signature ||
+                           (condition.spec != nullptr && condition.spec->counts_findings()));
+  const std::size_t asked = runs.size() - (is_on_findings ? 0 : outcome.added);
+  const Worst worst = worst_of(condition, std::span(runs).first(asked));
+  const double value = worst.value.seen;
+  if (std::isnan(value)) {
+    judged.obstacle =
+        judged.during.empty() ? why_unobserved(condition, outcome) : nothing_during(judged.during);
+    judged.why = (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + judged.obstacle;
+    if (is_optional(scenario, expectation)) judged.verdict = Verdict::pass;
+    judged.is_waived = judged.verdict == Verdict::pass;
+    return;
+  }
+  judged.verdict = worst.verdict;
+  if (condition.spec != nullptr && outcome.programs && value == 0 && worst.verdict == Verdict::pass)
+    if (std::string why = why_zero_says_nothing(*condition.spec, *outcome.programs); !why.empty()) {
+      judged.why = std::move(why);
+      judged.is_waived = true;
+      return;
+    }
+  judged.observed = shown(condition, value);
+  judged.is_infinite = !judged.observed;
+  judged.why = condition.metric == MetricId::converged ? apart(outcome, worst.run, value)
+                                                       : seen(condition, worst, outcome);
+  if (worst.verdict == Verdict::fail) judged.why += first_finding(condition, outcome, worst.run);
+  std::vector<std::string> which;
+  if (outcome.runs > 1 && knows_each_run(outcome))
+    which.push_back(fmt::format("seed {}", outcome.seed + worst.run));
+  if (asked > 1) which.push_back(fmt::format("the worst of {} runs", asked));
+  if (!which.empty()) judged.why += fmt::format(" ({})", fmt::join(which, ", "));
+  if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(scenario, outcome);
+  look_at_added_runs(condition, std::span(runs).subspan(asked), judged);
+  if (condition.metric == MetricId::lost && judged.verdict == Verdict::pass)
+    judged.why += other_lost_versions(condition, outcome, judged.during);
+  if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
+  judged.verdict = Verdict::inconclusive;
+  judged.why += " so far";
+}
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,23 @@
+#pragma once
+
+// Judges expectations that are not on rates. Each run is judged, and the worst one counts.
+
+#include <cstddef>
+#include <string>
+
+#include "metrics/outcome.hpp"
+#include "scenario/scenario.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::verdict {
+
+/// Why a run of `outcome` has no version to judge.
+std::string why_no_version(const metrics::Outcome& outcome);
+
+std::string nothing_during(const std::string& phase);
+
+/// Judges an expectation that is not on a rate, and fills in `judged`.
+void judge_per_run_bound(const scenario::Scenario& scenario, std::size_t expectation,
+                         const metrics::Outcome& outcome, ExpectationResult& judged);
+
+}  // namespace hearsay::verdict
