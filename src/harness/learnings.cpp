@@ -47,7 +47,7 @@ class Replay {
     // Without timed reads, only the last one tells how far a late version had come.
     for (; is_timed_ && due_ < commit_counter_.count_opened() && commit_counter_.deadline(due_) < next - 1;
          ++due_)
-      if (!commit_counter_.settled(due_)) commit_counter_.settle(due_, commit_counter_.deadline(due_));
+      if (!commit_counter_.is_settled(due_)) commit_counter_.settle(due_, commit_counter_.deadline(due_));
     if (healed_ < next) heal();
     now_ = next;
   }

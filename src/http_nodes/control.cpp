@@ -32,7 +32,7 @@ void ClusterControl::update_viewers() {
     if (const auto index = engine_.commit_counter().find(version)) spreading.push_back(*index);
   for (const VersionIndex index : spreading) {
     const metrics::VersionRecord& record = engine_.commit_counter().record(index);
-    if (feed_->has_news(record, engine_.commit_counter().settled(index), now_()) && !viewers_.empty())
+    if (feed_->has_news(record, engine_.commit_counter().is_settled(index), now_()) && !viewers_.empty())
       viewers_.tell("version", feed_->version(record));
   }
   if (viewers_.empty() || now_() < next_status_) return;

@@ -6,16 +6,9 @@
 
 #include "base/bytes.hpp"
 #include "base/check.hpp"
-#include "base/wide.hpp"
 
 namespace hearsay::metrics {
 namespace {
-
-HEARSAY_WIDE std::uint32_t count_undropped(const FaultId* dropped_by, std::size_t count) {
-  std::uint32_t going_on = 0;
-  for (std::size_t i = 0; i < count; ++i) going_on += static_cast<std::uint32_t>(dropped_by[i] == kNoFault);
-  return going_on;
-}
 
 void leave_open(VersionRecord& record) {
   record.end = VersionEnd::open;
@@ -31,7 +24,7 @@ CommitCounter::CommitCounter(NodeId nodes, RequiredNodes required, Duration dead
       deadline_(deadline),
       up_(nodes),
       down_(nodes),
-      lives_(nodes),
+      incarnations_(nodes),
       released_at_wipe_(nodes),
       state_(nodes) {}
 
@@ -39,12 +32,13 @@ VersionIndex CommitCounter::open(Version version, Tick published, std::shared_pt
   const VersionIndex index = count_opened();
   Entry& entry = entries_.emplace_back();
   indices_.emplace(version, index);
+  messages_.add_version(version);
   entry.record.version = version;
   entry.record.published = published;
   entry.held = BitSet(nodes_);
   entry.lacking = required_nodes();
   unsettled_.push_back(index);
-  entry.place = unreleased_.size();
+  entry.position = unreleased_.size();
   unreleased_.push_back(index);
   if (write != nullptr) set_write(index, std::move(write));
   return index;
@@ -75,7 +69,8 @@ bool CommitCounter::record_learning(VersionIndex index, NodeId node, Tick at, No
     if (!lacked) entry.overtaken.clear(node);
     for (const VersionIndex each : older) overtake(each, node, at);
   }
-  learned_.add(static_cast<std::uint64_t>(entry.record.version), std::uint64_t{lives_[node]} << 32 | node);
+  learned_.add(static_cast<std::uint64_t>(entry.record.version),
+               std::uint64_t{incarnations_[node]} << 32 | node);
   ++entry.holders;
   entry.lacking -= lacked ? 1 : 0;
   ++entry.record.learnings;
@@ -89,7 +84,7 @@ bool CommitCounter::record_learning(VersionIndex index, NodeId node, Tick at, No
                        .kind = Event::Kind::learn,
                        .version = entry.record.version,
                        .from = from,
-                       .incarnation = lives_[node],
+                       .incarnation = incarnations_[node],
                        .to = node,
                        .left = left});
   return commit(entry, at);
@@ -149,7 +144,7 @@ void CommitCounter::record_up(NodeId node, Tick at) {
 
 void CommitCounter::record_wipe(NodeId node) {
   downtimes_.wiped(node);
-  lives_.put(node, lives_[node] + 1);
+  incarnations_.put(node, incarnations_[node] + 1);
   released_at_wipe_.put(node, count_released());
   for (const VersionIndex index : unreleased_) record_forgetting(index, node);
 }
@@ -225,99 +220,46 @@ std::vector<VersionIndex> CommitCounter::commit_overtaken(Tick at) {
 }
 
 void CommitCounter::record_sent(const MessageBatch& batch, std::span<const VersionIndex> carried) {
-  const std::size_t messages = batch.size();
-  const std::size_t dropped = messages - count_undropped(batch.dropped_by().data(), messages);
-  if (dropped != 0)
-    for (const VersionIndex index : carried)
-      if (entries_[index].collects_misses()) record_misses(entries_[index], batch);
-  messages_.sent += messages;
-  messages_.bytes += messages * batch.bytes();
-  messages_.dropped += dropped;
-  messages_.delayed += batch.delayed();
-  messages_.in_flight += messages - dropped;
-  if (batch.copy() != 0) messages_.duplicated += messages;
+  const bool has_drops = messages_.record_sent(batch, carried) != 0;
   for (const VersionIndex index : carried) {
-    entries_[index].record.sent += messages;
-    entries_[index].in_flight += messages - dropped;
+    Entry& entry = entries_[index];
+    entry.record.sent += batch.size();
+    if (has_drops && entry.collects_misses()) record_misses(entry, batch);
   }
-  if (events_ != nullptr) emit_sent(batch, carried);
-}
-
-void CommitCounter::emit_sent(const MessageBatch& batch, std::span<const VersionIndex> carried) const {
-  Event event = event_of(Event::Kind::send, batch.at().front(), carried);
-  event.round = batch.round();
-  event.copy = batch.copy();
-  for (std::size_t i = 0; i < batch.size(); ++i) {
-    event.from = batch.from()[i];
-    event.incarnation = batch.incarnation()[i];
-    event.index = batch.index(i);
-    event.to = batch.to()[i];
-    event.fault = batch.dropped_by()[i];
-    event.duration = event.fault == kNoFault ? batch.delay()[i] : 0;
-    event.marks = batch.marks(i);
-    events_->happened(event);
-  }
-}
-
-/// An event of a message that tells these versions.
-Event CommitCounter::event_of(Event::Kind kind, Tick at, std::span<const VersionIndex> carried) const {
-  Event event = {.at = at, .kind = kind};
-  if (carried.empty()) return event;
-  event.version = version(carried.front());
-  for (const VersionIndex index : carried.subspan(1)) event.more.push_back(version(index));
-  return event;
 }
 
 /// Notes which messages were dropped on their way to nodes that lack the version.
 void CommitCounter::record_misses(Entry& entry, const MessageBatch& batch) {
   for_each_nonzero(batch.dropped_by(), [&](std::size_t i) {
     const NodeId to = batch.to()[i];
-    if (entry.lacked_by(to)) entry.misses.add(to, lives_[to], batch.dropped_by()[i]);
+    if (entry.lacked_by(to)) entry.misses.add(to, incarnations_[to], batch.dropped_by()[i]);
   });
 }
 
-void CommitCounter::end_flight(std::span<const VersionIndex> carried, std::uint64_t messages) {
-  HEARSAY_CHECK(messages_.in_flight >= messages, "a message that was not in flight came to its end");
-  messages_.in_flight -= messages;
-  for (const VersionIndex index : carried) entries_[index].in_flight -= messages;
-}
-
-void CommitCounter::record_delivered(std::span<const VersionIndex> carried, std::uint64_t messages) {
-  end_flight(carried, messages);
-  messages_.delivered += messages;
-}
-
 void CommitCounter::record_rejected(std::span<const VersionIndex> carried, NodeId to) {
-  record_delivered(carried);
-  ++messages_.rejected;
+  messages_.record_rejected(carried);
   record_refused(carried, to);
 }
 
 void CommitCounter::record_failed(std::span<const VersionIndex> carried, NodeId to) {
-  end_flight(carried, 1);
-  ++messages_.failed;
+  messages_.record_failed(carried);
   record_refused(carried, to);
 }
 
 void CommitCounter::record_refused(std::span<const VersionIndex> carried, NodeId to) {
   for (const VersionIndex index : carried)
     if (Entry& entry = entries_[index]; entry.collects_misses() && entry.lacked_by(to))
-      entry.misses.add(to, lives_[to], kRefused);
+      entry.misses.add(to, incarnations_[to], kRefused);
 }
 
-void CommitCounter::record_arrival(const Arrival& message, std::span<const VersionIndex> carried) {
+void CommitCounter::record_arrival(const MessageArrival& message, std::span<const VersionIndex> carried) {
   if (message.fails)
     record_failed(carried, message.to);
   else if (message.is_corrupted)
     record_rejected(carried, message.to);
   else
     record_delivered(carried);
-  if (events_ == nullptr) return;
-  Event event = event_of(message.fails ? Event::Kind::fail : Event::Kind::deliver, message.at, carried);
-  event.from = message.from;
-  event.to = message.to;
-  if (message.is_corrupted && !message.fails) event.marks = kCorrupted;
-  events_->happened(event);
+  messages_.emit_arrival(message, carried);
 }
 
 void CommitCounter::settle(VersionIndex index, Tick at) {
@@ -345,7 +287,7 @@ void CommitCounter::note_absent_nodes(Entry& entry) const {
     if (is_up(node) || is_named) {
       const std::vector<FaultId> causes = downtimes_.causes(
           node, record.published, record.never_entered() ? record.published : record.last_learned,
-          messages_.dropped > 0);
+          messages_.counts().dropped > 0);
       if (causes.empty()) continue;
       if (is_named) {
         record.down_nodes.push_back(node);
@@ -372,7 +314,7 @@ void CommitCounter::count_shortfalls(const Entry& entry) {
       restarted_.add(node, 1);
 }
 
-void CommitCounter::foreign(VersionIndex index) {
+void CommitCounter::mark_external(VersionIndex index) {
   entries_[index].record.foreign = true;
   ++settled_;
 }
@@ -387,8 +329,8 @@ void CommitCounter::release(VersionIndex index, bool nodes_may_go_down) {
   else
     count_shortfalls(entry);
   entry.held = BitSet();
-  entries_[unreleased_.back()].place = entry.place;
-  unreleased_[entry.place] = unreleased_.back();
+  entries_[unreleased_.back()].position = entry.position;
+  unreleased_[entry.position] = unreleased_.back();
   unreleased_.pop_back();
 }
 
@@ -396,7 +338,7 @@ void CommitCounter::release(VersionIndex index, bool nodes_may_go_down) {
 void CommitCounter::attribute_loss(Entry& entry) const {
   std::map<FaultId, std::uint64_t> by;
   entry.misses.for_each([&](NodeId to, Incarnation incarnation, FaultId dropped_by) {
-    if (must_hold(to) && entry.lacked_by(to) && incarnation == lives_[to]) ++by[dropped_by];
+    if (must_hold(to) && entry.lacked_by(to) && incarnation == incarnations_[to]) ++by[dropped_by];
   });
   for (const auto& [fate, messages] : by) {
     if (fate == kRefused)
@@ -421,7 +363,7 @@ double CommitCounter::coverage(const Entry& entry) const {
 void CommitCounter::close(Tick at, bool interrupted, Outcome& outcome) {
   if (!state_.empty()) outcome.served = state_.served(at, holds_function());
   for (VersionIndex index = 0; index < count_opened(); ++index)
-    if (!settled(index)) settle(index, at);
+    if (!is_settled(index)) settle(index, at);
   for (Entry& entry : entries_) {
     entry.record.coverage = coverage(entry);
     if (!entry.held.empty() || !entry.last_held.empty()) count_shortfalls(entry);
@@ -434,10 +376,8 @@ void CommitCounter::close(Tick at, bool interrupted, Outcome& outcome) {
     outcome.told_externally += entry.is_told_externally && !entry.record.foreign ? 1 : 0;
     (entry.record.foreign ? outcome.foreign : outcome.versions).push_back(std::move(entry.record));
   }
-  HEARSAY_CHECK(
-      messages_.sent == messages_.delivered + messages_.dropped + messages_.failed + messages_.in_flight,
-      "the account of messages does not balance");
-  outcome.messages = messages_;
+  messages_.check_balance();
+  outcome.messages = messages_.counts();
   outcome.restarted = restarted_;
   outcome.learned_digest = learned_;
   outcome.recovery = recovery_.result();

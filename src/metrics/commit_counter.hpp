@@ -1,7 +1,7 @@
 #pragma once
 
-// The commit counter and the account of messages: who holds which version, what is committed, and where each
-// message went. The commit counter relies on its caller to report every change.
+// The commit counter: which node holds which version, and when each version is committed. The caller reports
+// every change. The counter passes messages on to its account, and notes why a lost version did not arrive.
 
 #include <algorithm>
 #include <cstdint>
@@ -19,6 +19,7 @@
 #include "metrics/downtimes.hpp"
 #include "metrics/event.hpp"
 #include "metrics/key_value_state.hpp"
+#include "metrics/message_account.hpp"
 #include "metrics/missed_messages.hpp"
 #include "metrics/outcome.hpp"
 #include "metrics/recovery.hpp"
@@ -36,14 +37,19 @@ class CommitCounter {
   /// All nodes are up and hold nothing. A commit counts until `deadline` after the publish.
   CommitCounter(NodeId nodes, RequiredNodes required, Duration deadline);
 
-  /// Also tells `events` everything that happens to messages, and what nodes learn; null: tells nobody.
-  void set_event_sink(EventSink* events) { events_ = events; }
+  /// `events` gets all that happens to messages and versions. It may be null.
+  void set_event_sink(EventSink* events) {
+    events_ = events;
+    messages_.set_event_sink(events);
+  }
+
+  // ---- Versions and nodes
 
   /// A version enters. Returns its index, which counts from 0. A version that carries entries is committed
   /// when each required node holds it, or holds versions that overwrote all its keys.
   VersionIndex open(Version version, Tick published, std::shared_ptr<const Write> write = {});
 
-  /// Says later what an open version carries. No node may have learned any version yet.
+  /// Sets what an open version carries. No node may have learned any version yet.
   void set_write(VersionIndex index, std::shared_ptr<const Write> write);
 
   /// The index of a version that was opened.
@@ -68,14 +74,14 @@ class CommitCounter {
   /// that lacked one may have gone down, or may have learned versions that overwrote it.
   std::vector<VersionIndex> commit_due(Tick at);
 
-  /// The same for an instant in which nodes have only learned. It costs no time for the other versions.
+  /// Does the same for an instant in which nodes have only learned. That costs no time for the other
+  /// versions.
   std::vector<VersionIndex> commit_overtaken(Tick at);
 
-  /// Measures recovery from faults that begin at `begin`. `healed` will say when they have healed. Call this
-  /// before a version is opened.
+  /// Measures recovery from faults that begin at `begin`. Call this before a version is opened.
   void measure_recovery(Tick begin) { recovery_.ask(begin); }
 
-  /// Recovery does not wait for this version. Call it just before `healed`.
+  /// Recovery does not wait for this version. Call it just before `record_healing`.
   void exclude_from_recovery(VersionIndex index) { recovery_.excuse(index); }
 
   /// Whether recovery is to be measured, and has not come yet.
@@ -85,46 +91,39 @@ class CommitCounter {
   /// `before`: how many versions were published by then, if not all that are open now.
   void record_healing(Tick at, std::optional<VersionIndex> before = {});
 
-  /// Messages left their senders, each with its fate. They tell these versions.
+  // ---- Messages: see MessageAccount
+
   void record_sent(const MessageBatch& batch, std::span<const VersionIndex> carried);
-
-  /// A message in flight tells other versions than those that it was sent with.
   void record_altered(std::span<const VersionIndex> sent, std::span<const VersionIndex> received) {
-    for (const VersionIndex index : sent) --entries_[index].in_flight;
-    for (const VersionIndex index : received) ++entries_[index].in_flight;
+    messages_.record_altered(sent, received);
   }
-
-  /// The receiver of a message took it in, or rejected it because it was corrupted, or the message failed.
-  /// `told`: the versions that the message tells.
-  void record_delivered(std::span<const VersionIndex> carried, std::uint64_t messages = 1);
+  void record_delivered(std::span<const VersionIndex> carried, std::uint64_t messages = 1) {
+    messages_.record_delivered(carried, messages);
+  }
   void record_rejected(std::span<const VersionIndex> carried, NodeId to);
   void record_failed(std::span<const VersionIndex> carried, NodeId to);
 
-  /// `arrived` calls `delivered`, `rejected` or `failed`, whichever fits the message, and reports the event.
-  struct Arrival {
-    Tick at;
-    NodeId from;
-    NodeId to;
-    bool fails;
-    bool is_corrupted;
-  };
-  void record_arrival(const Arrival& message, std::span<const VersionIndex> carried);
+  /// Records the message as delivered, rejected or failed, and emits its event.
+  void record_arrival(const MessageArrival& message, std::span<const VersionIndex> carried);
 
-  /// An outside client made a request. It counts apart from the messages of the run.
-  void foreign() { ++messages_.foreign; }
+  // ---- External clients
 
-  /// An outside client published the version: nobody waits for it. Call this before it settles.
-  void foreign(VersionIndex index);
+  void record_external_request() { messages_.record_external_request(); }
+
+  /// An external client has published the version, so nobody waits for it. Call this before it settles.
+  void mark_external(VersionIndex index);
 
   /// Nobody has written this foreign version, so it commits no older one by overwriting its keys.
   void mark_unpublished(VersionIndex index) { entries_[index].unpublished = true; }
 
-  /// A node learned a version from an outside client.
+  /// A node learned a version from an external client.
   void mark_told_externally(VersionIndex index) {
     Entry& entry = entries_[index];
     entry.is_told_externally = true;
     entry.record.sure = std::min(entry.record.sure, entry.holders);
   }
+
+  // ---- The end of a version
 
   /// Makes the record of a version final, except for its coverage. Call this once, when the version is
   /// committed, or too late to be in time.
@@ -138,6 +137,8 @@ class CommitCounter {
   /// not committed ends as open if its deadline is after `at`. Then moves the account, the versions and the
   /// digest to `outcome`.
   void close(Tick at, bool interrupted, Outcome& outcome);
+
+  // ---- Queries
 
   /// Whether a node holds a version that is not released.
   bool holds(VersionIndex index, NodeId node) const {
@@ -153,7 +154,7 @@ class CommitCounter {
   /// Returns the first gap from `from` on, in the order of versions and then of nodes.
   std::optional<Gap> find_gap(Gap from) const;
 
-  /// Who holds a version that is not released.
+  /// The nodes that hold a version that is not released.
   const BitSet& holders_of(VersionIndex index) const { return entries_[index].held; }
 
   /// What versions carry, and which values nodes serve.
@@ -164,7 +165,7 @@ class CommitCounter {
   }
 
   /// How often the node was wiped.
-  Incarnation incarnation(NodeId node) const { return lives_[node]; }
+  Incarnation incarnation(NodeId node) const { return incarnations_[node]; }
 
   /// The versions that had not settled at the last `commit_due`, in order of opening. Some may have settled
   /// since.
@@ -177,17 +178,15 @@ class CommitCounter {
   const VersionRecord& record(VersionIndex index) const { return entries_[index].record; }
 
   bool is_committed(VersionIndex index) const { return entries_[index].record.committed != kNever; }
-  bool settled(VersionIndex index) const { return entries_[index].settled; }
-  bool settled() const { return settled_ == entries_.size(); }  ///< all versions, except foreign ones
-  Tick last_settled() const { return last_settled_; }           ///< when the last one settled; 0: none did
+  bool is_settled(VersionIndex index) const { return entries_[index].settled; }
+  bool are_all_settled() const { return settled_ == entries_.size(); }  ///< all versions, except foreign ones
+  Tick last_settled() const { return last_settled_; }  ///< when the last one settled; 0: none did
   Tick deadline(VersionIndex index) const { return entries_[index].record.published + deadline_; }
   Version version(VersionIndex index) const { return entries_[index].record.version; }
   NodeId holders(VersionIndex index) const { return entries_[index].holders; }
-  std::uint64_t in_flight(VersionIndex index) const {
-    return entries_[index].in_flight;
-  }  ///< messages that tell it
+  std::uint64_t in_flight(VersionIndex index) const { return messages_.in_flight(index); }
   VersionIndex count_opened() const { return static_cast<VersionIndex>(entries_.size()); }
-  const MessageCounts& messages() const { return messages_; }  ///< so far
+  const MessageCounts& messages() const { return messages_.counts(); }
   std::uint64_t commits() const { return commits_; }
 
  private:
@@ -200,10 +199,9 @@ class CommitCounter {
     BitSet last_held = {};  // `held` at the release, if nodes may change afterwards
     VersionIndex released_before = 0;  // how many versions were released before it
     NodeId holders = 0;
-    NodeId lacking = 0;      // how many required nodes lack it
-    Tick complete = kNever;  // when `lacking` was first 0
-    std::uint64_t in_flight = 0;
-    std::size_t place = 0;  // in `unreleased_`
+    NodeId lacking = 0;        // how many required nodes lack it
+    Tick complete = kNever;    // when `lacking` was first 0
+    std::size_t position = 0;  // in `unreleased_`
     MissedMessages misses = {};
     bool settled = false;
     bool is_told_externally = false;
@@ -226,34 +224,31 @@ class CommitCounter {
   std::uint64_t count_lacked(NodeId node) const;
   NodeId lacking_nodes(const Entry& entry) const;
   double coverage(const Entry& entry) const;
-  void end_flight(std::span<const VersionIndex> carried, std::uint64_t messages);
   void record_misses(Entry& entry, const MessageBatch& batch);
   void record_refused(std::span<const VersionIndex> carried, NodeId to);
   void attribute_loss(Entry& entry) const;
   void note_absent_nodes(Entry& entry) const;
   void count_shortfalls(const Entry& entry);
   bool still_holds(const Entry& entry, NodeId node) const;
-  Event event_of(Event::Kind kind, Tick at, std::span<const VersionIndex> carried) const;
-  void emit_sent(const MessageBatch& batch, std::span<const VersionIndex> carried) const;
 
   NodeId nodes_;
   RequiredNodes required_;
   Duration deadline_;
   NodeId up_;
   BitSet down_;
-  std::vector<Entry> entries_;                         // by slot
+  std::vector<Entry> entries_;                         // by index
   std::unordered_map<Version, VersionIndex> indices_;  // looked up only, never iterated
   std::vector<VersionIndex> unsettled_;                // also versions that settled since commit_due
   std::vector<VersionIndex> unreleased_;               // versions that are not released, in any order
   std::vector<VersionIndex> overtaken_;  // versions that an overtaking has completed in this instant
-  SparseNodeMap<Incarnation> lives_;
+  SparseNodeMap<Incarnation> incarnations_;
   SparseNodeMap<VersionIndex>
       released_at_wipe_;  // how many versions were released when the node was last wiped
   Downtimes downtimes_{nodes_};
   Shortfalls restarted_;
   Tick last_settled_ = 0;
   std::size_t settled_ = 0;  // how many are settled or foreign
-  MessageCounts messages_;
+  MessageAccount messages_;
   std::uint64_t commits_ = 0;
   RecoveryMeter recovery_;
   KeyValueState state_;

@@ -11,7 +11,7 @@ namespace hearsay::metrics {
 void CommitLatencies::update(const CommitCounter& commit_counter, Tick now) {
   while (next_ < commit_counter.count_opened()) open_.push_back(next_++);
   const auto ended = std::partition(open_.begin(), open_.end(), [&](VersionIndex index) {
-    return !commit_counter.is_committed(index) && !commit_counter.settled(index) &&
+    return !commit_counter.is_committed(index) && !commit_counter.is_settled(index) &&
            now <= commit_counter.deadline(index);
   });
   const auto before = std::ssize(ascending_);

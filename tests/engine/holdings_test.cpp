@@ -24,7 +24,7 @@ RC_GTEST_PROP(Holdings, AgreeWithTheLedger, ()) {
     const NodeId node = *rc::gen::element<NodeId>(0U, 1U);
     const VersionIndex slot = *rc::gen::resize(rc::kNominalSize, rc::gen::inRange<VersionIndex>(0, kSlots));
     const int what = *rc::gen::weightedElement<int>({{10, 0}, {10, 1}, {2, 2}, {1, 3}});
-    if (what == 0 && !ledger.settled(slot) && !ledger.holds(slot, node)) {
+    if (what == 0 && !ledger.is_settled(slot) && !ledger.holds(slot, node)) {
       ledger.record_learning(slot, node, 0);
       holdings.learned(slot, node);
     } else if (what == 1) {
@@ -34,7 +34,7 @@ RC_GTEST_PROP(Holdings, AgreeWithTheLedger, ()) {
       if (wipe) ledger.record_wipe(node);
       holdings.went_down(node, wipe);
       for (std::uint32_t& note : notes[node]) note = 0;
-    } else if (what == 3 && !ledger.settled(slot)) {
+    } else if (what == 3 && !ledger.is_settled(slot)) {
       ledger.settle(slot, 0);
       ledger.release(slot, true);
       holdings.released(slot);

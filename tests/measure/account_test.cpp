@@ -131,8 +131,8 @@ TEST(Account, AMessageThatIsRejectedWasDelivered) {
 
 TEST(Account, ForeignRequestsAreNoMessages) {
   CommitCounter ledger = account_of(2);
-  ledger.foreign();
-  ledger.foreign();
+  ledger.record_external_request();
+  ledger.record_external_request();
   const MessageCounts messages = outcome_of(ledger).messages;
   EXPECT_EQ(messages.foreign, 2U);
   EXPECT_EQ(messages.sent, 0U);

@@ -185,15 +185,15 @@ TEST(Ledger, WhatSettledAsLostStaysLost) {
 
 TEST(Ledger, IsSettledWhenAllThatWasOpenedIs) {
   CommitCounter ledger(1, RequiredNodes::every_node, kDeadline);
-  EXPECT_TRUE(ledger.settled());
+  EXPECT_TRUE(ledger.are_all_settled());
   ledger.open(1, 0);
   ledger.open(2, 0);
   ledger.settle(1, 0);
-  EXPECT_FALSE(ledger.settled());
-  EXPECT_FALSE(ledger.settled(0));
-  EXPECT_TRUE(ledger.settled(1));
+  EXPECT_FALSE(ledger.are_all_settled());
+  EXPECT_FALSE(ledger.is_settled(0));
+  EXPECT_TRUE(ledger.is_settled(1));
   ledger.settle(0, 0);
-  EXPECT_TRUE(ledger.settled());
+  EXPECT_TRUE(ledger.are_all_settled());
   EXPECT_THROW(ledger.settle(0, 0), Bug);
 }
 

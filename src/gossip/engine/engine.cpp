@@ -97,7 +97,7 @@ void Engine::apply_faults(Tick due) {
   faults_applied_at_ = std::max(faults_applied_at_, due);
   network_.faults().holds().pass(now_);
   network_.release([this](MessageBatch& held) { enqueue_released(held); });
-  network_.faults().act(due, *this, !commit_counter_.settled() || may_recover());
+  network_.faults().act(due, *this, !commit_counter_.are_all_settled() || may_recover());
   finish_node_changes(due);
 }
 
@@ -187,7 +187,7 @@ Tick Engine::last_commit_time(VersionIndex version) {
 void Engine::pass_deadline(VersionIndex version) {
   maybe_over_.push_back(version);
   const Tick last = last_commit_time(version);
-  if (now_ > last || commit_counter_.settled(version)) return;
+  if (now_ > last || commit_counter_.is_settled(version)) return;
   end_ = std::max(end_, last);
   queue_.push({.at = last + 1, .content = version, .kind = Event::Kind::deadline});
 }
@@ -211,7 +211,8 @@ void Engine::end_versions() {
   if (!commit_counter_.state().empty())
     for (const VersionIndex version : commit_counter_.commit_overtaken(now_)) maybe_over_.push_back(version);
   for (const VersionIndex version : maybe_over_) {
-    if (!PayloadTable::is_version(version) || commit_counter_.settled(version) || !is_over(version)) continue;
+    if (!PayloadTable::is_version(version) || commit_counter_.is_settled(version) || !is_over(version))
+      continue;
     commit_counter_.settle(version, now_);
     if (const metrics::VersionRecord& record = commit_counter_.record(version);
         record.end == metrics::VersionEnd::lost)

@@ -60,8 +60,8 @@ class Engine final : private faults::NodeControl {
   /// whether the nodes have caught up.
   bool is_done() const {
     if (measured_) return !gap_;
-    return published_ == scenario_.publish.versions && commit_counter_.settled() && healed_at_ == kNever &&
-           !may_recover() && !may_converge();
+    return published_ == scenario_.publish.versions && commit_counter_.are_all_settled() &&
+           healed_at_ == kNever && !may_recover() && !may_converge();
   }
 
   /// Call this when the run is done. Returns true if it goes on, so that nodes can catch up: see repair.cpp.
@@ -146,7 +146,7 @@ class Engine final : private faults::NodeControl {
   void receive_external(Tick now, NodeId node, const protocol::Payload& said);
 
   /// An outside client made a request.
-  void count_external_request() { commit_counter_.foreign(); }
+  void count_external_request() { commit_counter_.record_external_request(); }
 
   /// Lets a user act on nodes: calls `act` at `now`.
   void control(Tick now, const std::function<void(faults::NodeControl&)>& act);

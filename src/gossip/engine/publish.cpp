@@ -78,7 +78,7 @@ std::optional<VersionIndex> Engine::open_foreign(Version version, Tick now,
   if (!has_space()) return std::nullopt;
   now_ = now;
   const VersionIndex index = open(version, now, std::move(write));
-  commit_counter_.foreign(index);
+  commit_counter_.mark_external(index);
   return index;
 }
 
@@ -135,7 +135,7 @@ std::optional<Version> Engine::write_outside(Tick now, NodeId node, Entry entry)
   Version version = (Version{node} + 1) * kFirstOfNode + 1;
   while (commit_counter_.find(version)) ++version;
   control(now, [&](faults::NodeControl&) {
-    commit_counter_.foreign(write(version, node, {std::move(entry)}, now));
+    commit_counter_.mark_external(write(version, node, {std::move(entry)}, now));
   });
   return version;
 }

@@ -101,8 +101,8 @@ class Columns final : private faults::NodeControl {
 
  private:
   bool done() const {
-    return commit_counter_.count_opened() == scenario_.publish.versions && commit_counter_.settled() &&
-           heal_ == kNever;
+    return commit_counter_.count_opened() == scenario_.publish.versions &&
+           commit_counter_.are_all_settled() && heal_ == kNever;
   }
 
   /// The least time from when a node learns a version until its first message about it can arrive.
@@ -147,7 +147,7 @@ class Columns final : private faults::NodeControl {
 
   void act(Tick now) {
     now_ = now;
-    network_.faults().act(now, *this, !commit_counter_.settled());
+    network_.faults().act(now, *this, !commit_counter_.are_all_settled());
     commit_counter_.commit_due(now);
     if (heal_ <= now) {
       commit_counter_.record_healing(now);
@@ -390,7 +390,7 @@ class Columns final : private faults::NodeControl {
   }
 
   void settle_if_over(VersionIndex version, Tick at) {
-    if (commit_counter_.settled(version) || commit_counter_.in_flight(version) != 0) return;
+    if (commit_counter_.is_settled(version) || commit_counter_.in_flight(version) != 0) return;
     if (std::ranges::find(due_tries_, version, &Try::version) != due_tries_.end()) return;
     if (rounds_.pending(version, [this](NodeId node, Tick learned) { return has_rounds(node, learned); }))
       return;
