@@ -9,6 +9,7 @@
 #include "compare/check_sides.hpp"
 #include "compare/checked_runs.hpp"
 #include "regression/amounts.hpp"
+#include "regression/decide.hpp"
 
 namespace hearsay::compare {
 namespace {
@@ -185,7 +186,7 @@ class SuiteCheck {
         growth > 0 && begun_.at(i).lacks_first_runs() && may_pay_for(i, growth))
       return Suspicion::may_pay_for_much_traffic;
     if (has_change(i, loses(regression::Strength::likely))) return Suspicion::clearly_worse;
-    const bool is_undecided = report::most_informative(check_of(i).changes) != nullptr;
+    const bool is_undecided = regression::verdict_of(check_of(i).changes) != verdict::Verdict::pass;
     if (!begun_.at(i).lacks_first_runs()) return is_undecided ? Suspicion::undecided : Suspicion::hint;
     const auto has_alarm = [](const Change& each) {
       return !each.is_any_traffic() && each.status >= regression::Status::undecided;

@@ -97,13 +97,13 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
         fmt::format("the machine can add up to {} to these live latencies, so a smaller change may pass; "
                     "--world sim is exact",
                     format_duration(now.clock->slack)));
-  if (work.scenario.programs.server && work.before->program != terms.program &&
-      report::most_informative(check.changes) != nullptr)
+  const Verdict of_changes = regression::verdict_of(check.changes);
+  if (work.scenario.programs.server && work.before->program != terms.program && of_changes != Verdict::pass)
     check.notes.emplace_back(
         "the upgrade of Hearsay may be the cause, since a release may correct the network of servers. To "
         "find out, check the code from before the change; if that fails too, renew the baseline with "
         "--update");
-  if (std::ranges::any_of(check.changes, &regression::Change::is_worse)) {
+  if (of_changes == Verdict::fail) {
     if (checks::storm_in(now) != nullptr) check.reasons.clear();
     check.verdict = Verdict::fail;
     return check;
@@ -115,9 +115,7 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
     add_doubts(work, regression::min_runs(error), max, check);
   if (std::string why = coarse_reads(work.scenario, now); !why.empty() && check.reasons.empty())
     check.reasons.push_back(std::move(why));
-  check.verdict = check.reasons.empty() && report::most_informative(check.changes) == nullptr
-                      ? Verdict::pass
-                      : Verdict::inconclusive;
+  check.verdict = check.reasons.empty() ? of_changes : Verdict::inconclusive;
   check.visible_share =
       regression::visible_share(now, before.runs(), work.against ? max : before.runs(), max, error);
   return check;

@@ -12,19 +12,6 @@
 namespace hearsay::compare {
 namespace {
 
-/// The subject of the first change for the worse; empty: there is none.
-std::string worse_in(const std::vector<regression::Change>& changes) {
-  const auto worse = std::ranges::find_if(changes, &regression::Change::is_worse);
-  return worse == changes.end() ? "" : worse->name;
-}
-
-/// A row is not praised for its latency while it seems to lose more.
-bool may_be_worse(const regression::Change& change) {
-  const bool falls = (change.kind == regression::Kind::rate || change.kind == regression::Kind::bound) &&
-                     change.statistics.interval && change.statistics.interval->high < 0;
-  return change.is_worse() || change.is_undecided() || falls;
-}
-
 /// Returns those metrics of one row that can be compared with the other row.
 regression::Samples comparable_samples(const report::VariantResult& one, const report::VariantResult& other) {
   regression::Samples before = regression::samples_of(one.result.scenario, one.result.outcome);
@@ -54,16 +41,6 @@ std::vector<regression::Change> changes_between(const report::VariantResult& one
                               regression::rules_of(one.result.scenario)});
 }
 
-/// The subject of the first change for the better: it would be worse in the other direction. Fewer
-/// expectations are not an improvement, and a crash that does not come again may only be rare.
-std::string better_in(const report::VariantResult& one, const report::VariantResult& other, double error) {
-  std::vector<regression::Change> changes = changes_between(other, one, error);
-  std::erase_if(changes, [](const auto& change) {
-    return change.statistics.loss != regression::Strength::significant;
-  });
-  return worse_in(changes);
-}
-
 /// The chance of a false alarm for one row at one look.
 double error_of_row(const report::ComparisonResult& comparison, double error = regression::kFalseAlarm) {
   return error /
@@ -74,9 +51,10 @@ double error_of_row(const report::ComparisonResult& comparison, double error = r
 report::RelativeResult relative_result_of(const report::VariantResult& row,
                                           const report::VariantResult& reference, double error) {
   report::RelativeResult relative = {changes_between(reference, row, error)};
-  const std::string worse = worse_in(relative.changes);
-  const bool is_no_worse = std::ranges::none_of(relative.changes, may_be_worse);
-  const std::string better = is_no_worse ? better_in(reference, row, error) : "";
+  const std::string worse = regression::first_worse_in(relative.changes);
+  const bool is_no_worse = std::ranges::none_of(relative.changes, regression::may_be_worse);
+  const std::string better =
+      is_no_worse ? regression::first_better_in(changes_between(row, reference, error)) : "";
   if (!worse.empty()) relative.is = report::RelativeResult::Status::worse;
   if (!better.empty()) relative.is = report::RelativeResult::Status::better;
   relative.in = worse + better;

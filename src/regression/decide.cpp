@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <tuple>
 
 #include "base/check.hpp"
 #include "checks/finding_kinds.hpp"
@@ -287,6 +288,39 @@ void add_paid_traffic(const std::vector<Change>& changes, const std::string& sce
     if (PaidGrowth& known = paid.try_emplace(change.name, growth).first->second; known.factor < growth.factor)
       known = growth;
   }
+}
+
+verdict::Verdict verdict_of(const std::vector<Change>& changes) {
+  if (std::ranges::any_of(changes, &Change::is_worse)) return verdict::Verdict::fail;
+  return std::ranges::any_of(changes, &Change::is_undecided) ? verdict::Verdict::inconclusive
+                                                             : verdict::Verdict::pass;
+}
+
+const Change* most_informative(const std::vector<Change>& changes) {
+  // A run that crashes, or breaks an expectation, says more than a slow one.
+  const auto weight = [](const Change& each) {
+    return std::tuple(each.status, each.reason == Reason::new_bug,
+                      each.kind == Kind::rate || each.kind == Kind::bound || each.kind == Kind::signature,
+                      each.statistics.is_outsized);
+  };
+  const auto best = std::ranges::max_element(changes, {}, weight);
+  return best != changes.end() && best->status >= Status::undecided ? &*best : nullptr;
+}
+
+bool may_be_worse(const Change& change) {
+  const bool falls = (change.kind == Kind::rate || change.kind == Kind::bound) &&
+                     change.statistics.interval && change.statistics.interval->high < 0;
+  return change.is_worse() || change.is_undecided() || falls;
+}
+
+std::string first_worse_in(const std::vector<Change>& changes) {
+  const auto worse = std::ranges::find_if(changes, &Change::is_worse);
+  return worse == changes.end() ? "" : worse->name;
+}
+
+std::string first_better_in(std::vector<Change> reversed) {
+  std::erase_if(reversed, [](const Change& each) { return each.statistics.loss != Strength::significant; });
+  return first_worse_in(reversed);
 }
 
 std::size_t parts_of_error(const Samples& before, const metrics::Outcome& now) {

@@ -51,6 +51,23 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Com
 /// Applies only the statistics, to exact samples of servers. The study of their error rates uses this.
 std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error);
 
+/// Fails if a change is worse, and is inconclusive if one is undecided.
+verdict::Verdict verdict_of(const std::vector<Change>& changes);
+
+/// Returns the change whose worst run says most. It is null if nothing is worse or undecided.
+const Change* most_informative(const std::vector<Change>& changes);
+
+/// Whether a change forbids to call its side better: that side may lose more, however fast it is.
+bool may_be_worse(const Change& change);
+
+/// Returns the name of the first metric that is worse, or "".
+std::string first_worse_in(const std::vector<Change>& changes);
+
+/// Returns the name of the first metric that is better, or "". `reversed` leads from the new side to the old
+/// one. Only statistics count: fewer expectations are no gain, and a crash that does not recur may only be
+/// rare.
+std::string first_better_in(std::vector<Change> reversed);
+
 /// Returns how many parts of the command's error this comparison takes.
 std::size_t parts_of_error(const Samples& before, const metrics::Outcome& now);
 

@@ -8,6 +8,7 @@
 
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
+#include "regression/decide.hpp"
 #include "regression/samples.hpp"
 
 namespace hearsay::report {
@@ -83,7 +84,7 @@ void add_changes(const std::vector<regression::Change>& changes, std::string_vie
     notes.push_back({.level = Level::warning, .text = std::move(text), .is_in_table = true});
   for (std::string& text : sentences_on(regression::Status::not_compared, changes))
     notes.push_back({.level = Level::not_checked, .text = std::move(text), .gravity = kBeforeOtherNotes});
-  const regression::Change* const worst = most_informative(changes);
+  const regression::Change* const worst = regression::most_informative(changes);
   if (worst == nullptr) return;
   std::vector<std::string> texts = {change_text(*worst)};
   for (const regression::Change& change : changes)

@@ -222,18 +222,6 @@ std::string worst_runs(const Change& change) {
                      fmt::join(change.seeds, ", "));
 }
 
-const Change* most_informative(const std::vector<Change>& changes) {
-  // A run that crashes, or breaks an expectation, says more than a slow one.
-  const auto weight = [](const Change& each) {
-    return std::tuple(
-        each.status, each.reason == Reason::new_bug,
-        each.kind == MetricKind::rate || each.kind == MetricKind::bound || each.kind == MetricKind::signature,
-        each.statistics.is_outsized);
-  };
-  const auto max = std::ranges::max_element(changes, {}, weight);
-  return max != changes.end() && max->status >= Status::undecided ? &*max : nullptr;
-}
-
 bool is_restated(const Change& change, const std::vector<Change>& all) {
   const checks::MetricSpec* const metric = change.spec;
   if (metric == nullptr || change.kind == MetricKind::signature ||

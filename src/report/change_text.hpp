@@ -44,9 +44,6 @@ std::string explanation_of(const regression::Change& change);
 /// Returns "The worst runs have the seeds 7, 12, 30".
 std::string worst_runs(const regression::Change& change);
 
-/// Returns the change whose worst run says most. It is null if nothing is worse or undecided.
-const regression::Change* most_informative(const std::vector<regression::Change>& changes);
-
 /// Whether another change says the same, and more exactly. A signature does so for the count of its check,
 /// and each of them for the expectation that this count is 0.
 bool is_restated(const regression::Change& change, const std::vector<regression::Change>& all);

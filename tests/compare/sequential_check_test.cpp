@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "compare/check.hpp"
+#include "regression/decide.hpp"
 #include "regression/unpaired_test.hpp"
 #include "runner/load.hpp"
 #include "tests/support/scripted_runner.hpp"
@@ -79,7 +80,7 @@ TEST_F(SequentialCheck, AnOutlierOfTheBaselineHidesNoChangeInSomeRuns) {
       },
       50);
   ASSERT_EQ(check.verdict, Verdict::fail);
-  EXPECT_THAT(report::change_text(*report::most_informative(check.changes)),
+  EXPECT_THAT(report::change_text(*regression::most_informative(check.changes)),
               ::testing::ContainsRegex("p90 of the runs: 1.4.s before, 2s now"));
 }
 
@@ -128,7 +129,8 @@ TEST_F(SequentialCheck, MoreTrafficSkipsNoScenario_AndOnlyOneGetsFurtherRuns) {
   const std::vector<CheckJobResult> both = check(runner, {work, work}, {});
   EXPECT_EQ(both[0].check.value().verdict, Verdict::fail);
   EXPECT_EQ(both[1].check.value().result.outcome.runs, 6U);
-  EXPECT_EQ(report::most_informative(both[1].check.value().changes)->reason, regression::Reason::cut_short);
+  EXPECT_EQ(regression::most_informative(both[1].check.value().changes)->reason,
+            regression::Reason::cut_short);
 
   // Even slow runs all take place, since any scenario may show the gain that pays for the traffic.
   sent = 500;

@@ -9,6 +9,7 @@
 #include "checks/judge.hpp"
 #include "checks/kinds.hpp"
 #include "cli/input/variants.hpp"
+#include "regression/decide.hpp"
 #include "regression/unpaired_test.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/written.hpp"
@@ -44,7 +45,7 @@ std::string remark_on_accepting(const report::CheckResults& all) {
   for (const report::CheckResult& check : all.all) {
     if (checks::storm_in(check.result.outcome) != nullptr)
       return "An update ends no storm, so it may take hours.";
-    if (const regression::Change* const worst = report::most_informative(check.changes);
+    if (const regression::Change* const worst = regression::most_informative(check.changes);
         worst != nullptr && worst->kind != regression::Kind::signature &&
         std::ranges::any_of(check.changes, is_fix))
       return "What is worse may be the price of the fix.";
@@ -120,7 +121,7 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
     needs_baseline |= check.advised_runs > 0 && check.needs_larger_baseline;
     has_improved |=
         std::ranges::count(check.changes, regression::Status::better, &regression::Change::status) > 0;
-    looks_worse |= report::most_informative(check.changes) != nullptr;
+    looks_worse |= regression::verdict_of(check.changes) != verdict::Verdict::pass;
     for (const metrics::Finding& failure :
          checks::judge(check.result.scenario, check.result.outcome).failures())
       if (failure.run >= regression::kFirstRuns && !options.repeat)
