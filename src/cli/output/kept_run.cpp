@@ -29,7 +29,6 @@
 #include "harness/images/image.hpp"
 #include "metrics/run_log.hpp"
 #include "report/layout.hpp"
-#include "report/markdown.hpp"
 #include "report/run_log_files.hpp"
 #include "report/table.hpp"
 #include "runner/counting.hpp"
@@ -38,7 +37,6 @@
 #include "runner/local.hpp"
 #include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
-#include "triage/bug_report.hpp"
 #include "verdict/failure.hpp"
 #include "verdict/verdict.hpp"
 
@@ -74,95 +72,24 @@ struct KeptRun {
   metrics::SearchEffort effort;
 };
 
-/// The failure or the warning with this signature, or else the gravest bug. Nothing if the run has none.
-std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scenario,
-                                                  const metrics::Outcome& run, const std::string& signature) {
-  if (std::optional<verdict::Failure> same = verdict::failure_with(signature, scenario, run)) return same;
-  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, run);
-  return bugs.empty() ? std::nullopt : std::optional(bugs.front());
-}
-
-/// Returns the last section of a report. It has an entry for the signature, unless that is empty, and one for
-/// each other new bug of its run.
-std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run) {
-  std::vector<std::string> entries;
-  const auto add = [&entries](const std::string& each) {
-    std::string entry = fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
-                                    scenario::toml_string(scenario::without_secrets(each, noted_secrets())));
-    if (std::ranges::count(entries, entry) == 0) entries.push_back(std::move(entry));
-  };
-  if (!signature.empty()) add(signature);
-  for (const verdict::Failure& other : of_run)
-    if (other.is_new()) add(other.signature());
-  if (entries.empty()) return "";
-  return fmt::format(
-      "\n## Accept this failure for now\n\nAdd {} to the description. `try` then reports the failure as "
-      "known, and goes on.\n{}",
-      entries.size() == 1 ? "this entry" : "these entries",
-      report::markdown_block(fmt::format("{}", fmt::join(entries, "\n"))));
-}
-
-constexpr const char* kNotReproduced =
-    "The saved scenario did not show this failure when it ran again, so the logs and the page are those of "
-    "another run. `run --check-determinism` tests whether the program repeats.";
-
-/// Whether the replay of a failure lacks it.
-bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcome& run,
-                       const record::Reproducer& reproducer, const ShrinkReport& shrinking) {
-  return shrinking.has_failed && !verdict::failure_with(reproducer.signature, scenario, run);
-}
-
-/// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
-std::string report_of_run(const report::Result& judged, const metrics::Outcome& run,
-                          const record::Reproducer& reproducer, const ShrinkReport& shrinking,
-                          metrics::SearchEffort& effort) {
-  const scenario::Scenario& scenario = judged.scenario;
-  if (is_not_reproduced(scenario, run, reproducer, shrinking))
-    return fmt::format("# A failure that did not reproduce\n{}\n{}\n{}",
-                       report::markdown_block(masked_for(report::Audience::people, reproducer.text)),
-                       kNotReproduced, how_to_accept(reproducer.signature, {}));
-  const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, reproducer.signature);
-  if (!bug) return "";
-  runner::LocalRunner local;
-  runner::CountingRunner counting(local, effort);
-  const triage::FailureDetails examined = {
-      reproducer.thresholds, reproducer.timeline,
-      run.lag
-          ? std::nullopt
-          : triage::nearest_passing(counting, scenario, run, *bug, shrinking.thresholds, shrinking.work_left),
-      shrinking.races};
-  const report::Result result = {.scenario = scenario,
-                                 .outcome = run,
-                                 .judgement = {},
-                                 .command = judged.command,
-                                 .program = programs_in_words(scenario, bug->finding.node)};
-  return triage::report_on(result, *bug, examined, own_release()) +
-         how_to_accept(bug->warns() ? "" : bug->signature(), verdict::bugs_of(scenario, run));
-}
-
 /// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
-std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, RecordedRun recorded,
-                                    const ShrinkReport& shrinking) {
+std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage::RecordedRun recorded,
+                                    const triage::ShrinkReport& shrinking) {
   const std::string& folder = reproducer.folder;
   const std::string toml = scenario_with_timeline(reproducer);
   const std::string file = folder + '/' + kScenarioFile;
   const scenario::Scenario scenario = runner::load_text(toml, file, {});
-  runner::RunWatcher watch;
   metrics::SearchEffort effort;
-  if (!recorded.outcome) {
-    const auto wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); };
-    runner::LocalRunner local;
-    const runner::Runs run =
-        runner::CountingRunner(local, effort).run({.scenario = scenario, .wrap = wrap}, watch);
-    if (run.thrown) std::rethrow_exception(run.thrown);
-  }
+  runner::LocalRunner local;
+  runner::CountingRunner counting(local, effort);
+  if (!recorded.outcome) recorded = triage::record_run(counting, scenario);
   if (!recorded.outcome || recorded.outcome->interrupted) return {};
   const metrics::Outcome& outcome = *recorded.outcome;
   effort +=
       keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
                recorded, reproducer, shrinking);
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(),
-                 is_not_reproduced(scenario, outcome, reproducer, shrinking), effort};
+                 triage::is_not_reproduced(scenario, outcome, reproducer, shrinking), effort};
 }
 
 /// The record of a search says by itself whether that has come to its end.
@@ -211,13 +138,22 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 }
 
 metrics::SearchEffort keep_run(const std::string& folder, const std::string& toml,
-                               const report::Result& result, const RecordedRun& recorded,
-                               const record::Reproducer& reproducer, const ShrinkReport& shrinking) {
+                               const report::Result& result, const triage::RecordedRun& recorded,
+                               const record::Reproducer& reproducer, const triage::ShrinkReport& shrinking) {
   const metrics::RunLog& run_log = *recorded.outcome.value().programs.value().run_log;
   std::map<std::string, std::string> files = files_of_scenario(toml, reproducer.signature);
   metrics::SearchEffort effort;
   // The report comes first, since its runs need much memory, and so do the other files.
-  if (std::string report = report_of_run(result, *recorded.outcome, reproducer, shrinking, effort);
+  runner::LocalRunner local;
+  runner::CountingRunner counting(local, effort);
+  const triage::ReportContext context = {
+      .release = own_release(),
+      .describe_programs = [&](NodeId node) { return programs_in_words(result.scenario, node); },
+      .mask_text = [](const std::string& text) { return masked_for(report::Audience::people, text); },
+      .mask_signature =
+          [](const std::string& text) { return scenario::without_secrets(text, noted_secrets()); }};
+  if (std::string report =
+          triage::report_of_run(counting, result, *recorded.outcome, reproducer, shrinking, context);
       !report.empty())
     files["report.md"] = std::move(report);
   images::pin_used_images();
@@ -267,8 +203,8 @@ void TrialOutputs::keep_scenario(record::Reproducer& failure,
   complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
 }
 
-metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, RecordedRun recorded,
-                                                const ShrinkReport& shrinking) const {
+metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded,
+                                                const triage::ShrinkReport& shrinking) const {
   const std::string& path = failure.folder;
   if (path.empty()) return {};
   std::optional<KeptRun> kept;
@@ -281,7 +217,7 @@ metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, Rec
 
   if (!kept) return {};
   if (kept->is_not_reproduced) {
-    say('\n' + report::wrapped(kNotReproduced, 0, columns_of(1)) + '\n');
+    say('\n' + report::wrapped(triage::kNotReproduced, 0, columns_of(1)) + '\n');
   } else if (!kept->failures.empty()) {
     const metrics::Finding& finding = kept->failures.front().finding;
     if (failure.kind.empty()) failure.kind = finding.kind.name;

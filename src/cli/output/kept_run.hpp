@@ -15,7 +15,7 @@
 #include "cli/output/recorded.hpp"
 #include "report/report.hpp"
 #include "report/search_result.hpp"
-#include "testgen/minimize.hpp"
+#include "triage/failure_report.hpp"
 
 namespace hearsay::cli {
 
@@ -23,15 +23,6 @@ inline constexpr const char* kScenarioFile = "scenario.toml";
 /// The scenario that found a failure has this further ending, which keeps it out of suites.
 inline constexpr const char* kEndingOfOriginal = ".orig";
 inline constexpr const char* kUsualFolder = "hearsay-failure";
-
-/// What shrinking has shown of a failure.
-struct ShrinkReport {
-  std::string original = {};  ///< The scenario before shrinking. It is empty if there was none.
-  std::vector<testgen::Threshold> thresholds = {};
-  std::uint64_t work_left = 200'000;  ///< The report may use so many steps to find a similar run that passes.
-  std::set<std::string> races = {};   ///< The places of the races with this signature in the original run.
-  bool has_failed = false;  ///< Shrinking has no result, so no second run has shown the failure yet.
-};
 
 /// Returns the signature that a saved scenario is about. It is empty for any other scenario.
 std::string saved_signature_of(const std::filesystem::path& scenario);
@@ -52,8 +43,9 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 /// the warning that is `told`, or else about the gravest failure. Returns the effort of the runs that the
 /// report has needed. Throws CannotRun.
 metrics::SearchEffort keep_run(const std::string& folder, const std::string& toml,
-                               const report::Result& result, const RecordedRun& recorded,
-                               const record::Reproducer& reproducer = {}, const ShrinkReport& shrinking = {});
+                               const report::Result& result, const triage::RecordedRun& recorded,
+                               const record::Reproducer& reproducer = {},
+                               const triage::ShrinkReport& shrinking = {});
 
 /// What `try` and `test` write besides their text.
 class TrialOutputs : public Outputs {
@@ -73,8 +65,8 @@ class TrialOutputs : public Outputs {
   /// unless `recorded` has it. Shows the log of a crash. Does nothing if the failure has no
   /// folder.
   /// Returns the effort of its runs.
-  metrics::SearchEffort keep_run_of(record::Reproducer& failure, RecordedRun recorded = {},
-                                    const ShrinkReport& shrinking = {}) const;
+  metrics::SearchEffort keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded = {},
+                                    const triage::ShrinkReport& shrinking = {}) const;
 
   /// Saves the scenario of each warning, in the place of those of an earlier search, and gives each the
   /// command that shows it. If the folder cannot be written, the warnings keep their commands.

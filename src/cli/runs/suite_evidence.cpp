@@ -52,8 +52,8 @@ SuiteEvidence::SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, c
 runner::Run SuiteEvidence::recording(runner::Run run, const scenario::Scenario& scenario) {
   recorded_ = {};
   if (runs_programs(scenario) && (options_.wants_page() || !options_.keep.empty()))
-    return recording_worst(std::move(run), recorded_);
-  return options_.wants_page() ? cli::recording(std::move(run), scenario.seed, recorded_) : run;
+    return triage::recording_worst(std::move(run), recorded_);
+  return options_.wants_page() ? triage::recording(std::move(run), scenario.seed, recorded_) : run;
 }
 
 std::string SuiteEvidence::unique_name(const scenario::Scenario& scenario) {
@@ -73,7 +73,7 @@ std::string SuiteEvidence::folder_of_pages() const {
 }
 
 void SuiteEvidence::add(std::size_t index, const report::Result& result) {
-  const RecordedRun recorded = std::exchange(recorded_, {});
+  const triage::RecordedRun recorded = std::exchange(recorded_, {});
   if (!recorded.outcome) return;
   const std::string name = unique_name(result.scenario);
   if (options_.wants_page()) {

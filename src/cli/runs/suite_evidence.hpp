@@ -38,7 +38,7 @@ class SuiteEvidence {
   const RunOptions& options_;
   bool is_suite_;
   bool has_programs_;
-  RecordedRun recorded_;
+  triage::RecordedRun recorded_;
   std::set<std::string> names_;
   std::map<std::string, std::string> pages_;  // by the names of their files
   std::multimap<std::size_t, std::string> linked_pages_;

@@ -200,7 +200,7 @@ std::string TryPrinter::command_to_keep(const record::Reproducer& failure) const
 runner::Run TryPrinter::playing(const runner::Run& world) {
   if (!options_.keeps_failure) return world;
   return [this, world](const scenario::Scenario& scenario, engine::Observer& observer) {
-    return recording(world, scenario.seed, played_)(scenario, observer);
+    return triage::recording(world, scenario.seed, played_)(scenario, observer);
   };
 }
 
@@ -209,10 +209,10 @@ void TryPrinter::examined(const search::Counterexample& failure, record::Reprodu
   heartbeat_.advance_aside({});
   save_part();
   outputs_.say(report::text_of_failure(reproducer, outputs_.style()));
-  RecordedRun played = std::exchange(played_, {});
+  triage::RecordedRun played = std::exchange(played_, {});
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
-        reproducer, failure.smallest ? std::move(played) : RecordedRun(),
+        reproducer, failure.smallest ? std::move(played) : triage::RecordedRun(),
         {failure.original,
          failure.smallest ? failure.smallest->thresholds : std::vector<testgen::Threshold>(),
          failure.work_left, failure.finding.places, !failure.smallest});

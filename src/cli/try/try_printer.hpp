@@ -66,7 +66,7 @@ class TryPrinter final : public search::TryListener {
   double share_done_ = 0;
   Heartbeat& heartbeat_ = heartbeat();
   metrics::SearchEffort effort_of_reports_;
-  RecordedRun played_;
+  triage::RecordedRun played_;
 };
 
 /// Says what the program is, and which of its expectations are left out.

@@ -1,0 +1,78 @@
+#include "triage/failure_report.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "report/markdown.hpp"
+#include "scenario/written.hpp"
+#include "triage/bug_report.hpp"
+#include "verdict/failure.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+/// The failure or the warning with this signature, or else the gravest bug. Nothing if the run has none.
+std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scenario,
+                                                  const metrics::Outcome& run, const std::string& signature) {
+  if (std::optional<verdict::Failure> same = verdict::failure_with(signature, scenario, run)) return same;
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, run);
+  return bugs.empty() ? std::nullopt : std::optional(bugs.front());
+}
+
+/// Returns the last section of a report. It has an entry for the signature, unless that is empty, and one for
+/// each other new bug of its run.
+std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run,
+                          const ReportContext& context) {
+  std::vector<std::string> entries;
+  const auto add = [&](const std::string& each) {
+    std::string entry = fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
+                                    scenario::toml_string(context.mask_signature(each)));
+    if (std::ranges::count(entries, entry) == 0) entries.push_back(std::move(entry));
+  };
+  if (!signature.empty()) add(signature);
+  for (const verdict::Failure& other : of_run)
+    if (other.is_new()) add(other.signature());
+  if (entries.empty()) return "";
+  return fmt::format(
+      "\n## Accept this failure for now\n\nAdd {} to the description. `try` then reports the failure as "
+      "known, and goes on.\n{}",
+      entries.size() == 1 ? "this entry" : "these entries",
+      report::markdown_block(fmt::format("{}", fmt::join(entries, "\n"))));
+}
+
+}  // namespace
+
+bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcome& run,
+                       const record::Reproducer& reproducer, const ShrinkReport& shrinking) {
+  return shrinking.has_failed && !verdict::failure_with(reproducer.signature, scenario, run);
+}
+
+std::string report_of_run(runner::Runner& runner, const report::Result& judged, const metrics::Outcome& run,
+                          const record::Reproducer& reproducer, const ShrinkReport& shrinking,
+                          const ReportContext& context) {
+  const scenario::Scenario& scenario = judged.scenario;
+  if (is_not_reproduced(scenario, run, reproducer, shrinking))
+    return fmt::format("# A failure that did not reproduce\n{}\n{}\n{}",
+                       report::markdown_block(context.mask_text(reproducer.text)), kNotReproduced,
+                       how_to_accept(reproducer.signature, {}, context));
+  const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, reproducer.signature);
+  if (!bug) return "";
+  const FailureDetails examined = {
+      reproducer.thresholds, reproducer.timeline,
+      run.lag ? std::nullopt
+              : nearest_passing(runner, scenario, run, *bug, shrinking.thresholds, shrinking.work_left),
+      shrinking.races};
+  const report::Result result = {.scenario = scenario,
+                                 .outcome = run,
+                                 .judgement = {},
+                                 .command = judged.command,
+                                 .program = context.describe_programs(bug->finding.node)};
+  return report_on(result, *bug, examined, context.release) +
+         how_to_accept(bug->warns() ? "" : bug->signature(), verdict::bugs_of(scenario, run), context);
+}
+
+}  // namespace hearsay::triage
