@@ -141,7 +141,7 @@ TEST(MergedNotes, NameTheirRows_AndTheWorstComesFirst) {
 }
 
 TEST(TableOfAComparison, CountsPerRun_AndLeavesOutTheMessagesOfServers) {
-  Row row = {.settings = {{"nodes.values.mode", "resend=6000,fanout=3,suspicion=20000,probes=4"}},
+  VariantResult row = {.settings = {{"nodes.values.mode", "resend=6000,fanout=3,suspicion=20000,probes=4"}},
              .result = lossy()};
   row.result.scenario.programs.server.emplace();
   row.result.outcome.runs = 2;

@@ -14,7 +14,7 @@
 #include "tests/search/searching.hpp"
 #include "triage/regression.hpp"
 
-namespace hearsay::compare {
+namespace hearsay::search {
 namespace {
 
 class TrueConclusions : public Searching {
@@ -22,7 +22,7 @@ class TrueConclusions : public Searching {
   using Outcome = metrics::Outcome;
   using Scenario = scenario::Scenario;
 
-  TrueConclusions() { plan_ = {.program = search::program_of(server_and("")), .rounds = 0}; }
+  TrueConclusions() { plan_ = {.program = program_of(server_and("")), .rounds = 0}; }
 
   /// `more` continues [nodes].
   static Scenario server_and(const std::string& more) {
@@ -39,7 +39,7 @@ class TrueConclusions : public Searching {
 };
 
 TEST_F(TrueConclusions, ASignatureWithoutAFrameNamesOnlyASymptom) {
-  plan_.program = search::program_of(server_and("members = { log = 'up (.+)', gone = 'down (.+)' }"));
+  plan_.program = program_of(server_and("members = { log = 'up (.+)', gone = 'down (.+)' }"));
   plan_.only = {"late join"};
   for (const bool has_frame : {false, true}) {
     const Searched searched = tried([has_frame](const Scenario& scenario) {
@@ -61,7 +61,7 @@ TEST_F(TrueConclusions, AKnownLossIsNotOneThatTheProgramAllows) {
   EXPECT_EQ(known.summary.verdict, verdict::Verdict::pass);
   EXPECT_EQ(known.failures.at(0).bug.of, record::CoverageItem::Category::known_failure);
 
-  plan_.program = search::program_of(server_and("[[expect]]\nthat = 'missing == 0'\nseverity = 'warn'"));
+  plan_.program = program_of(server_and("[[expect]]\nthat = 'missing == 0'\nseverity = 'warn'"));
   EXPECT_TRUE(tried(loses_under_faults).failures.empty());
 }
 
@@ -77,7 +77,7 @@ TEST_F(TrueConclusions, TheTestsBehindAFailureAreListedAsNotRun) {
 }
 
 TEST_F(TrueConclusions, MergedShardsWarnOnlyOfAnAssertionThatHeldInNone) {
-  plan_.only = {"calm", std::string(search::kSearch)};
+  plan_.only = {"calm", std::string(kSearch)};
   plan_.rounds = 2;
   std::vector<record::SearchRecord> parts;
   for (const std::uint32_t shard : {1U, 2U}) {
@@ -85,7 +85,7 @@ TEST_F(TrueConclusions, MergedShardsWarnOnlyOfAnAssertionThatHeldInNone) {
     const auto script = [shard](const Scenario& scenario) {
       Outcome outcome = outcome_with(scenario);
       outcome.programs.value().sometimes = {{"compacts", false},
-                                            {"splits", shard == 2 && scenario.name == search::kSearch}};
+                                            {"splits", shard == 2 && scenario.name == kSearch}};
       return outcome;
     };
     parts.push_back(tried(script, {{.shards = 2}}).record);
@@ -106,10 +106,10 @@ TEST_F(TrueConclusions, TheWaitOfAControlRunIsNoRecovery_ButTheSavedScenarioHasI
     found.waits.of_controls = 4 * kMinute;
     return outcome;
   });
-  search::Confirmer confirmer(runner, plan_.program, runner::nobody(), true);
-  const search::Confirmation run =
-      confirmer.test(search::test_named("empty folder", plan_.program, 1), Purpose::fixed_test).value();
-  EXPECT_EQ(run.end, search::Confirmation::End::passes);
+  Confirmer confirmer(runner, plan_.program, runner::nobody(), true);
+  const Confirmation run =
+      confirmer.test(test_named("empty folder", plan_.program, 1), Purpose::fixed_test).value();
+  EXPECT_EQ(run.end, Confirmation::End::passes);
   EXPECT_FALSE(run.waited);
   EXPECT_EQ(run.test.quiet(), 4 * kMinute);
 }
@@ -132,4 +132,4 @@ TEST_F(TrueConclusions, ATestThatKeepsAWarningFailsUntilTheWarningIsGone) {
 }
 
 }  // namespace
-}  // namespace hearsay::compare
+}  // namespace hearsay::search
