@@ -1,6 +1,8 @@
-#include <vector>
+// The fault "delay": it holds each message back for a constant or a random time.
 
 #include <fmt/format.h>
+
+#include <vector>
 
 #include "base/bytes.hpp"
 #include "base/units.hpp"

@@ -1,3 +1,5 @@
+// The fault "drop": it drops each message with some probability.
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -15,39 +17,39 @@ class Drop final : public RandomFault {
  public:
   explicit Drop(const Context& context) : RandomFault(context), response_key_(context.key.with("response")) {
     const auto& what = context.rule.get<std::string>("what");
-    requests_ = what != "response";
-    responses_ = what != "request";
+    drops_requests_ = what != "response";
+    drops_responses_ = what != "request";
   }
 
   std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects&) override {
     std::uint64_t hits = 0;
-    if (requests_) {
+    if (drops_requests_) {
       hits += draw(batch, key(), eligible);
       if (hits != 0) drop_messages(batch, hits_, id);
     }
-    return responses_ ? hits + drop_responses(batch, eligible) : hits;
+    return drops_responses_ ? hits + drop_responses(batch, eligible) : hits;
   }
 
   std::optional<double> chance() const override {
     const std::optional<double> one = RandomFault::chance();
-    if (!one || !requests_ || !responses_) return one;
+    if (!one || !drops_requests_ || !drops_responses_) return one;
     return 1 - (1 - *one) * (1 - *one);
   }
 
  private:
   std::uint64_t drop_responses(MessageBatch& batch, MessageMask eligible) {
-    answered_.assign(eligible.begin(), eligible.end());
+    answerable_.assign(eligible.begin(), eligible.end());
     for (std::size_t i = 0; i < batch.size(); ++i)
-      if (batch.dropped_by()[i] != kNoFault) answered_[i] = 0;
-    const std::uint64_t hits = draw(batch, response_key_, answered_);
+      if (batch.dropped_by()[i] != kNoFault) answerable_[i] = 0;
+    const std::uint64_t hits = draw(batch, response_key_, answerable_);
     if (hits != 0) mark(batch, hits_, kUnanswered);
     return hits;
   }
 
   RandomKey response_key_;
-  bool requests_;
-  bool responses_;
-  std::vector<std::uint8_t> answered_;
+  bool drops_requests_;
+  bool drops_responses_;
+  std::vector<std::uint8_t> answerable_;
 };
 
 std::vector<FaultGenerator> generators_of_drop() {

@@ -18,7 +18,7 @@
 
 namespace hearsay::faults {
 
-/// Picks messages of a batch: a 1 for each picked message, a 0 for each other one.
+/// Selects messages of a batch: it has a 1 for each selected message, and a 0 for each other one.
 using MessageMask = std::span<const std::uint8_t>;
 
 /// A version that has not settled.
@@ -27,19 +27,19 @@ struct OpenVersion {
   Version version;
 };
 
-/// Keeps the copies that faults make of messages, until the later faults judge these copies. Also keeps the
-/// messages that faults hold, and the versions that have not settled, because some faults need them.
+/// Keeps the copies that faults make of messages, until the later faults have seen these copies. Also keeps
+/// the messages that faults hold, and the versions that have not settled, because some faults need them.
 class Effects {
  public:
-  /// Sets the first rule that will judge the copies made from now on.
+  /// Sets the first rule that will see the copies made from now on.
   void set_next_rule(std::size_t rule) { next_rule_ = rule; }
 
-  /// Makes copy `k` (1..) of the picked messages of `of`. At least one must be picked. `fault` is the key of
-  /// the fault that wants the copy. The copy's number follows from this key, the number of `of` and k, so
+  /// Makes copy `k` (1..) of the selected messages of `of`. At least one must be selected. `fault` is the key
+  /// of the fault that wants the copy. The copy's number follows from this key, the number of `of` and k, so
   /// other faults do not change it. The caller may still change the copy.
   MessageBatch& copy(const MessageBatch& of, MessageMask mask, const RandomKey& fault, std::uint32_t k);
 
-  /// A batch of copies, and the first fault that is to judge it.
+  /// A batch of copies, and the first fault that is to see it.
   struct CopiedBatch {
     std::unique_ptr<MessageBatch> batch;
     std::size_t next_rule = 0;
@@ -48,7 +48,7 @@ class Effects {
   HeldMessages& holds() { return holds_; }
   const HeldMessages& holds() const { return holds_; }
 
-  /// A version entered under the next slot, or settled.
+  /// A version entered under the next index, or settled.
   void on_version_opened(VersionIndex version_index, Version version) {
     open_.push_back({version_index, version});
   }
@@ -59,7 +59,7 @@ class Effects {
     holds_version_ = std::move(holds);
   }
 
-  /// Returns the unsettled versions that the node holds and that entered before `slot`, oldest first. The
+  /// Returns the unsettled versions that the node holds and that entered before `index`, oldest first. The
   /// initiator holds all versions. Valid until the next call.
   std::span<const OpenVersion> opened_before(VersionIndex version_index, NodeId node) const;
 

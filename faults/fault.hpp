@@ -42,9 +42,9 @@ class MessageFault {
  public:
   virtual ~MessageFault() = default;
 
-  /// Judges the eligible messages. A message is eligible if it is not dropped yet, matches the selectors, and
-  /// is sent in the window. To drop a message, set its fate to `mine`. A fault may also add to a message's
-  /// delay, mark the message, or copy it with `effects`. Returns how many messages were hit.
+  /// Acts on the eligible messages. A message is eligible if it is not dropped yet, matches the selectors,
+  /// and is sent in the window. To drop a message, set its `dropped_by` to `id`. A fault may also add to a
+  /// message's delay, mark the message, or copy it with `effects`. Returns how many messages were hit.
   virtual std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects& effects) = 0;
 
   /// Whether the fault is configured to do nothing.
@@ -63,7 +63,7 @@ class MessageFault {
   /// and those of one instant in the order of their identities. Each batch must come from one node.
   virtual bool remembers() const { return false; }
 
-  /// Called instead of `judge` once the fault's limit is used up. Must not hit any message.
+  /// Called instead of `apply` once the fault's limit is used up. Must not hit any message.
   virtual void pass_through(MessageBatch& /*batch*/, MessageMask /*eligible*/, Effects& /*effects*/) {}
 
   /// Whether the fault has its own conditions for eligible messages, beyond window and selectors. If so,

@@ -82,7 +82,7 @@ FaultLayer::FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t
   update_order();
 }
 
-/// A fault that waits for its cue gets only its evidence.
+/// A fault that waits for its cue gets only its entry in `hits_`.
 void FaultLayer::add(const scenario::Fault& rule, Tick since, std::uint64_t opening) {
   Context context = context_of(rule, seed_, nodes_, since);
   context.longest_delay = longest_delay_;
@@ -99,15 +99,15 @@ void FaultLayer::add(const scenario::Fault& rule, Tick since, std::uint64_t open
   if (scenario::is_cued(rule)) return;
   if (opens_[index] == kNever) opens_[index] = rule.window.at;
   if (kind.on_messages != nullptr) {
-    MessageRule made(kind.on_messages(context), context, index);
-    hits.off = made.fault().is_off();
-    hits.shared |= !hits.off && made.is_shared();
-    if (!hits.off) message_rules_.push_back(std::move(made));
+    MessageRule created(kind.on_messages(context), context, index);
+    hits.off = created.fault().is_off();
+    hits.shared |= !hits.off && created.is_shared();
+    if (!hits.off) message_rules_.push_back(std::move(created));
   } else {
-    NodeRule made{kind.on_nodes(context), index};
-    hits.off = made.fault->is_off();
-    hits.shared |= !hits.off && made.fault->is_shared();
-    if (!hits.off) node_rules_.push_back(std::move(made));
+    NodeRule created{kind.on_nodes(context), index};
+    hits.off = created.fault->is_off();
+    hits.shared |= !hits.off && created.fault->is_shared();
+    if (!hits.off) node_rules_.push_back(std::move(created));
   }
 }
 
@@ -128,7 +128,7 @@ bool FaultLayer::is_in_force(const scenario::Fault& rule) const {
   return std::ranges::any_of(in_force_, [&](const scenario::Fault& other) { return same_rule(rule, other); });
 }
 
-/// Even removed faults keep their fates, so that evidence and trace can tell faults apart.
+/// Even removed faults keep their ids, so that results and traces can tell faults apart.
 void FaultLayer::refuse_too_many_faults(const std::vector<scenario::Fault>& faults) const {
   std::size_t names = hits_.size();
   for (const scenario::Fault& rule : faults) {
@@ -141,7 +141,7 @@ void FaultLayer::refuse_too_many_faults(const std::vector<scenario::Fault>& faul
   }
 }
 
-/// The places in the evidence of all faults that are open at `at`.
+/// Returns the indices of all faults that are open at `at`.
 std::vector<std::size_t> FaultLayer::open_at(Tick at) const {
   std::vector<std::size_t> open;
   for (const scenario::Fault& fault : in_force_)
@@ -163,19 +163,19 @@ std::vector<std::size_t> FaultLayer::replace(const std::vector<scenario::Fault>&
                                              NodeControl& control) {
   refuse_too_many_faults(faults);
   std::vector<std::size_t> closed = open_at(since);
-  std::vector<MessageRule> gone_messages = std::exchange(message_rules_, {});
-  std::vector<NodeRule> gone_nodes = std::exchange(node_rules_, {});
+  std::vector<MessageRule> old_message_rules = std::exchange(message_rules_, {});
+  std::vector<NodeRule> old_node_rules = std::exchange(node_rules_, {});
   for (const scenario::Fault& rule : faults) {
     if (!is_in_force(rule)) {
       add(rule, since);
       continue;
     }
     const std::size_t index = index_of(rule.name);
-    move_rule(index, gone_messages, message_rules_);
-    move_rule(index, gone_nodes, node_rules_);
+    move_rule(index, old_message_rules, message_rules_);
+    move_rule(index, old_node_rules, node_rules_);
   }
-  for (const MessageRule& rule : gone_messages) add_counts(rule, hits_[rule.index()]);
-  for (const NodeRule& rule : gone_nodes) rule.fault->heal(kNever, control);
+  for (const MessageRule& rule : old_message_rules) add_counts(rule, hits_[rule.index()]);
+  for (const NodeRule& rule : old_node_rules) rule.fault->heal(kNever, control);
   in_force_ = faults;
   std::erase_if(in_force_, scenario::is_cued);
   update_order();
@@ -193,11 +193,11 @@ void FaultLayer::update_order() {
   open_until_ = 0;
 }
 
-bool FaultLayer::apply(MessageBatch& batch, std::size_t first_place) {
+bool FaultLayer::apply(MessageBatch& batch, std::size_t first_position) {
   find_open(batch.at().front());
   bool delayed = false;
   for (const auto [rule, opening] : open_) {
-    if (rule->position() < first_place) continue;
+    if (rule->position() < first_position) continue;
     const std::uint64_t hits = rule->apply(batch, opening, effects_);
     if (hits == 0) continue;
     delayed |= rule->fault().delays();
@@ -269,9 +269,9 @@ bool FaultLayer::may_remember() const {
 
 MessageBatch* FaultLayer::next_copies() {
   if (effects_.empty()) return nullptr;
-  const Effects::CopiedBatch& made = effects_.take();
-  apply(*made.batch, made.next_rule);
-  return made.batch.get();
+  const Effects::CopiedBatch& created = effects_.take();
+  apply(*created.batch, created.next_rule);
+  return created.batch.get();
 }
 
 Tick FaultLayer::next_action() const {

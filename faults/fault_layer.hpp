@@ -1,6 +1,7 @@
 #pragma once
 
-// All faults of a scenario, in file order, with the evidence of each.
+// The fault layer: all faults of a scenario, in file order, and how often each has hit. The engine passes
+// each batch of messages to `apply`, and calls `act` when a fault on nodes is due.
 
 #include <cstdint>
 #include <functional>
@@ -26,12 +27,12 @@ class FaultLayer {
   FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes,
              bool nodes_differ = false, Duration longest_delay = 0);
 
-  /// Judges an addressed batch by every fault in turn; each sees the messages that no earlier fault dropped.
+  /// Applies every fault in turn to an addressed batch; each sees the messages that no earlier fault dropped.
   /// No window may open or close between the first and the last message. Returns whether a fault that delays
   /// hit any message.
   bool apply(MessageBatch& batch) { return apply(batch, 0); }
 
-  /// Whether a fault cuts the link from one node to another. The evidence does not count this. A fault that
+  /// Whether a fault cuts the link from one node to another. That counts as no hit. A fault that
   /// aims at a protocol or a port leaves the link open.
   bool cuts(NodeId from, NodeId to, Tick at) { return cuts(from, to, at, false); }
 
@@ -42,8 +43,8 @@ class FaultLayer {
   /// Both are kNever if there was none. Faults with a limit do not count.
   std::pair<Tick, Tick> last_cut(NodeId one, NodeId other, Tick at);
 
-  /// Returns the next batch of copies that faults made, or null if none is left. The later faults have
-  /// already judged the copies. Valid until the next call.
+  /// Returns the next batch of copies that faults created, or null if none is left. The later faults have
+  /// already seen the copies. Valid until the next call.
   MessageBatch* next_copies();
 
   /// `holds` says whether a node holds a version. Some faults must know this.
@@ -68,7 +69,7 @@ class FaultLayer {
   /// The first instant after `at` at which the window of a fault on messages opens or closes.
   Tick open_until(Tick at);
 
-  /// The index in the evidence of the last fault that hit a message.
+  /// The index of the last fault that hit a message.
   std::size_t last_to_hit() const { return last_to_hit_; }
 
   /// The fault that calls NodeControl now, in `act`; else kNoFault.
@@ -113,9 +114,9 @@ class FaultLayer {
   void count_pending_hits();
 
   /// Replaces all faults by `faults`. Unchanged faults go on. The effects of removed or changed faults on
-  /// nodes are undone. A new fault does nothing to nodes before `since`. The evidence of removed faults
-  /// remains. Returns the evidence index of each fault that was open at `since` and no longer is. If the run
-  /// would have more faults than a Fate can number, changes nothing and throws InputError, which names the
+  /// nodes are undone. A new fault does nothing to nodes before `since`. The hits of removed faults
+  /// remain. Returns the index of each fault that was open at `since` and no longer is. If the run
+  /// would have more faults than a FaultId can number, changes nothing and throws InputError, which names the
   /// first fault that does not fit.
   std::vector<std::size_t> replace(const std::vector<scenario::Fault>& faults, Tick since,
                                    NodeControl& control);
@@ -124,14 +125,14 @@ class FaultLayer {
   /// openings go on.
   void open(const scenario::Fault& rule, std::uint64_t opening);
 
-  /// The evidence of all faults, in file order. The run ended at `end`.
+  /// Returns the hits of all faults, in file order. The run ended at `end`.
   std::vector<metrics::FaultHits> hits(Tick end) const;
 
  private:
   bool cuts(NodeId from, NodeId to, Tick at, bool with_error);
   struct NodeRule {
     std::unique_ptr<NodeFault> fault;
-    std::size_t index;            // its place in the evidence
+    std::size_t index;            // its index in `hits_`
     std::uint64_t uncounted = 0;  // how many nodes it acted on while all versions were settled
   };
 
@@ -146,7 +147,7 @@ class FaultLayer {
   bool is_in_force(const scenario::Fault& rule) const;
   std::vector<std::size_t> open_at(Tick at) const;
   void update_order();
-  bool apply(MessageBatch& batch, std::size_t first_place);
+  bool apply(MessageBatch& batch, std::size_t first_position);
   void find_open(Tick at);
 
   std::uint64_t seed_;
@@ -158,7 +159,7 @@ class FaultLayer {
   std::vector<metrics::FaultHits> hits_;  // by rule index; message rules in force keep their own counts
   std::vector<Tick> opens_;               // when each fault first opens
   // Between these two instants, no window opens or closes, and only the rules in `open_` are open. So no
-  // other rule judges messages, however many there are.
+  // other rule sees messages, however many there are.
   Tick open_from_ = kNever;
   Tick open_until_ = 0;
   std::vector<OpenRule> open_;

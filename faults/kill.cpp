@@ -1,3 +1,5 @@
+// The fault "kill": it takes nodes down, and may restart them. takedown.cpp does that for all such faults.
+
 #include <fmt/format.h>
 
 #include <vector>

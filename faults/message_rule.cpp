@@ -27,7 +27,7 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
 bool MessageRule::is_shared() const { return fault_->is_shared() || remembers(); }
 
 std::uint64_t MessageRule::apply(MessageBatch& batch, std::uint64_t opening, Effects& effects) {
-  // The messages of a model have no ports. A fault hits them all, unless it names a protocol.
+  // The messages of built-in nodes have no ports. A fault hits them all, unless it names a protocol.
   const Traffic& traffic = batch.traffic();
   const bool is_of_servers = traffic.from_port != 0 || traffic.to_port != 0;
   if ((is_of_servers || aim_.is_narrow()) && !aim_.takes(batch)) return 0;
@@ -69,7 +69,7 @@ std::uint64_t MessageRule::hit(MessageBatch& batch, std::uint64_t eligible, Effe
   return 0;
 }
 
-// The fault may want to hit more messages than its limit allows. So it judges them one by one, in order.
+// The fault may want to hit more messages than its limit allows. So it gets them one by one, in order.
 std::uint64_t MessageRule::hit_one_by_one(MessageBatch& batch, Effects& effects) {
   std::uint64_t hits = 0;
   for (std::size_t i = 0; i < batch.size(); ++i) {

@@ -18,7 +18,7 @@ namespace hearsay::faults {
 /// A fault on messages, with its window, its selectors, and its counts of eligible and hit messages.
 class MessageRule {
  public:
-  /// `index` is the rule's index in the evidence.
+  /// `index` is the rule's index among all faults.
   MessageRule(std::unique_ptr<MessageFault> fault, const Context& context, std::size_t index);
 
   /// Judges those messages of a batch that go on and match the selectors. All must be sent in `opening` of
@@ -32,7 +32,7 @@ class MessageRule {
 
   std::size_t index() const { return index_; }
 
-  /// Sets the rule's position in the order in which rules judge.
+  /// Sets the rule's position in the order in which rules apply.
   void set_position(std::size_t place) { place_ = place; }
   std::size_t position() const { return place_; }
   const Window& window() const { return window_; }

@@ -46,14 +46,14 @@ class ChanceFault : public RandomFault {
   std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects& effects) final;
 
  protected:
-  /// Applies the fault to the messages that are picked in `hits`. At least one is picked.
+  /// Applies the fault to the messages that `hits` selects. There is at least one.
   virtual void hit(MessageBatch& batch, MessageMask hits, FaultId id, Effects& effects) = 0;
 };
 
-/// Drops the messages that are picked in `hits`: sets their fate to `mine`.
+/// Drops the messages that `hits` selects: sets their `dropped_by` to `id`.
 void drop_messages(MessageBatch& batch, MessageMask hits, FaultId id);
 
-/// Adds `marks` to the messages that are picked in `hits`.
+/// Adds `marks` to the messages that `hits` selects.
 void mark(MessageBatch& batch, MessageMask hits, MessageMarks marks);
 
 }  // namespace hearsay::faults

@@ -1,6 +1,6 @@
 #pragma once
 
-// Messages that leave their senders, stored in columns. Nodes send them, faults judge them, and a world
+// Messages that leave their senders, stored in columns. Nodes send them, faults act on them, and a world
 // carries them. One call handles a whole batch, so each message costs little.
 
 #include <cstdint>
@@ -13,11 +13,11 @@
 
 namespace hearsay {
 
-/// The fate of a message: it goes on, or a fault dropped it.
+/// Names a fault: 1 + its index in the scenario.
 using FaultId = std::uint8_t;
-inline constexpr FaultId kNoFault = 0;  ///< other values: 1 + index of the fault that dropped it
+inline constexpr FaultId kNoFault = 0;
 
-/// What else faults did to a message, beside its fate and its delay. One bit for each mark.
+/// What else faults did to a message, besides a drop or a delay. One bit for each mark.
 using MessageMarks = std::uint8_t;
 inline constexpr MessageMarks kCorrupted = 1;   ///< its receiver rejects it
 inline constexpr MessageMarks kUnanswered = 2;  ///< its response is dropped
@@ -27,11 +27,11 @@ inline constexpr MessageMarks kHeldBack = 8;    ///< it waits until others have 
 /// What a message of a server is. Faults can aim at it.
 struct Traffic {
   enum class Unit : std::uint8_t {
-    message,      ///< of a model, or of a program that speaks Maelstrom
+    message,      ///< of built-in nodes, or of a program that speaks Maelstrom
     datagram,     ///< of UDP
     packet,       ///< of TCP, unless its connection speaks HTTP/1
     http_packet,  ///< of a connection that speaks HTTP/1
-    request,      ///< a whole request of HTTP/1; its packets are judged, too
+    request,      ///< a whole request of HTTP/1; faults see its packets, too
     fragment,     ///< one IP packet of a large datagram
   };
 
@@ -76,7 +76,7 @@ class MessageBatch {
   /// Gives these messages the number of a copy; 0: they are originals.
   void set_copy(std::uint32_t number) { copy_ = number; }
 
-  /// Makes these messages tell another version.
+  /// Makes these messages carry another version.
   void set_content(ContentId what, Version version) {
     content_ = what;
     version_ = version;

@@ -50,7 +50,7 @@ struct CheckJob {
 };
 
 /// Gives each scenario its baseline, if there is one. Throws InputError if the two cannot be compared. Notes
-/// all other differences in `told`. If an earlier release measured the baseline, leaves out what had another
+/// all other differences in `notes`. If an earlier release measured the baseline, leaves out what had another
 /// meaning, and gives the scenario the defaults of that release.
 void attach_baseline(const baseline::Baseline& baseline, const CheckTerms& terms, std::vector<CheckJob>& all);
 

@@ -45,7 +45,7 @@ class Excuses {
   /// An excuse ends when the cluster has been right, and no fault has hit it, for so long.
   static constexpr Duration kToEnd = 30 * kSecond;
 
-  /// `lives` and `outages` must outlive this object, and hear each record before it.
+  /// `lifecycles` and `outages` must outlive this object, and hear each record before it.
   Excuses(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages);
 
   void observe(const HistoryEvent& record);

@@ -221,7 +221,7 @@ struct NodeChange {
     ready,
     crashed,
     hung,
-    killed,  ///< a fault took it down, in some `way`; or it exited under a restart policy
+    killed,  ///< a fault took it down, in some `stop_mode`; or it exited under a restart policy
     wiped,   ///< the same, and its folder is empty
     paused,
     resumed,

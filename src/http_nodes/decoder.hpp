@@ -1,6 +1,6 @@
 #pragma once
 
-// A body names versions by their numbers, and the engine by their slots. The decoder translates what a node
+// A body names versions by their numbers, and the engine by their indices. The decoder translates what a node
 // has received, from peers and from external clients alike.
 
 #include <map>
@@ -20,12 +20,12 @@ class BodyDecoder {
   /// `engine` must outlive the decoder.
   explicit BodyDecoder(engine::Engine& engine) : engine_(engine) {}
 
-  /// A version that nobody has published enters the run as a foreign one. So does a version that a peer tells
-  /// with other entries than it was published with; an external client may name a version by its number
+  /// A version that nobody has published enters the run as an external one. So does a version that a peer
+  /// sends with other entries than it was published with; an external client may name a version by its number
   /// alone.
   ///
-  /// Returns nothing if the body tells too many versions, or if the run has no room for them. An external
-  /// client may tell wire::kMaxNewVersions. A peer may tell all versions of the run besides.
+  /// Returns nothing if the body carries too many versions, or if the run has no space for them. An external
+  /// client may send wire::kMaxNewVersions. A peer may send all versions of the run besides.
   std::optional<protocol::Payload> decode(const wire::Body& body, Sender sender, Tick now);
 
  private:
@@ -34,9 +34,10 @@ class BodyDecoder {
   void update_index();
 
   engine::Engine& engine_;
-  std::map<Version, Versions::Range> index_;  // rows of consecutive versions and slots, by their last version
+  std::map<Version, Versions::Range>
+      index_;  // rows of consecutive versions and indices, by their last version
   VersionIndex indexed_ = 0;
-  std::multimap<Version, VersionIndex> altered_;  // foreign versions that have the number of another one
+  std::multimap<Version, VersionIndex> altered_;  // external versions that have the number of another one
 };
 
 }  // namespace hearsay::http_nodes

@@ -33,7 +33,7 @@ class GossipClient {
   /// Queues a request. It is due at `message.at`.
   void send(GossipRequest request);
 
-  /// Starts queued requests while there is room.
+  /// Starts queued requests while there is space.
   void start_transfers();
 
   /// Returns what came of the next request that has ended, if any has.
@@ -46,7 +46,7 @@ class GossipClient {
   const engine::Event& deliver(NodeId node);
 
   /// The node has deferred the request that it awaits. Until `resume`, no request to that node is due, and
-  /// its transfer leaves room for another one.
+  /// its transfer leaves space for another one.
   void suspend(NodeId node);
 
   /// The requests to a suspended node are due again, from `at` on.

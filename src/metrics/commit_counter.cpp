@@ -334,7 +334,7 @@ void CommitCounter::release(VersionIndex index, bool nodes_may_go_down) {
   unreleased_.pop_back();
 }
 
-/// Which faults dropped the messages that would have told the version to the nodes that lack it.
+/// Which faults dropped the messages that would have carried the version to the nodes that lack it.
 void CommitCounter::attribute_loss(Entry& entry) const {
   std::map<FaultId, std::uint64_t> by;
   entry.misses.for_each([&](NodeId to, Incarnation incarnation, FaultId dropped_by) {

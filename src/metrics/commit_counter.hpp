@@ -70,8 +70,8 @@ class CommitCounter {
   /// A node that is down begins or ceases to start. The cluster has not recovered meanwhile.
   void set_starting(bool is_starting) { is_starting ? recovery_.lack(1) : recovery_.hold(1); }
 
-  /// Call this when all changes of an instant are told. Returns the versions that this commits: the last node
-  /// that lacked one may have gone down, or may have learned versions that overwrote it.
+  /// Call this when all changes of an instant are recorded. Returns the versions that this commits: the last
+  /// node that lacked one may have gone down, or may have learned versions that overwrote it.
   std::vector<VersionIndex> commit_due(Tick at);
 
   /// Does the same for an instant in which nodes have only learned. That costs no time for the other
@@ -87,8 +87,8 @@ class CommitCounter {
   /// Whether recovery is to be measured, and has not come yet.
   bool awaits_recovery() const { return recovery_.awaited(); }
 
-  /// The faults healed at `at`. Call this at most once, when all changes of nodes in that instant are told.
-  /// `before`: how many versions were published by then, if not all that are open now.
+  /// The faults healed at `at`. Call this at most once, when all changes of nodes in that instant are
+  /// recorded. `before`: how many versions were published by then, if not all that are open now.
   void record_healing(Tick at, std::optional<VersionIndex> before = {});
 
   // ---- Messages: see MessageAccount
@@ -113,7 +113,7 @@ class CommitCounter {
   /// An external client has published the version, so nobody waits for it. Call this before it settles.
   void mark_external(VersionIndex index);
 
-  /// Nobody has written this foreign version, so it commits no older one by overwriting its keys.
+  /// Nobody has written this external version, so it commits no older one by overwriting its keys.
   void mark_unpublished(VersionIndex index) { entries_[index].unpublished = true; }
 
   /// A node learned a version from an external client.
@@ -179,7 +179,9 @@ class CommitCounter {
 
   bool is_committed(VersionIndex index) const { return entries_[index].record.committed != kNever; }
   bool is_settled(VersionIndex index) const { return entries_[index].settled; }
-  bool are_all_settled() const { return settled_ == entries_.size(); }  ///< all versions, except foreign ones
+  bool are_all_settled() const {
+    return settled_ == entries_.size();
+  }                                                    ///< all versions, except external ones
   Tick last_settled() const { return last_settled_; }  ///< when the last one settled; 0: none did
   Tick deadline(VersionIndex index) const { return entries_[index].record.published + deadline_; }
   Version version(VersionIndex index) const { return entries_[index].record.version; }

@@ -22,7 +22,7 @@ struct LatencyQuantile {
 inline constexpr std::array<LatencyQuantile, 5> kLatencyQuantiles = {
     {{"min", 0}, {"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"max", 1}}};
 
-/// The exact commit latencies of a cluster that still runs, including the versions of outside clients. A
+/// The exact commit latencies of a cluster that still runs, including the versions of external clients. A
 /// version counts once it is committed or lost.
 class CommitLatencies {
  public:
@@ -40,7 +40,7 @@ class CommitLatencies {
 
  private:
   std::vector<Duration> ascending_;  // lost: kNever
-  std::vector<VersionIndex> open_;   // the slots below `next_` that do not count yet
+  std::vector<VersionIndex> open_;   // the indices below `next_` that do not count yet
   VersionIndex next_ = 0;
   Duration sum_ = 0;
 };

@@ -44,11 +44,11 @@ struct VersionRecord {
   std::uint32_t required = 0;  ///< how many nodes had to hold it when it settled
   std::uint32_t holding = 0;   ///< how many of these nodes held it then
   std::uint64_t learnings = 0;
-  std::uint64_t sent = 0;      ///< messages that tell it
+  std::uint64_t sent = 0;      ///< messages that carry it
   Tick last_learned = kNever;  ///< the last time a node learned it; kNever: it never entered the cluster
   std::vector<DroppedMessages> dropped = {};  ///< if lost: dropped messages to nodes that lack it, by fault
   std::uint64_t refused = 0;                  ///< if lost: failed or rejected messages to nodes that lack it
-  bool foreign = false;                       ///< a foreign client published it: nobody judges it
+  bool foreign = false;                       ///< an external client published it: nobody judges it
   std::uint32_t down = 0;       ///< if lost: how many of the nodes that lack it were down at its end
   std::uint32_t overtaken = 0;  ///< nodes that lacked it at its commit, but held newer values of all its keys
   std::shared_ptr<const Write> write = {};  ///< what it carries; null: nothing
@@ -56,7 +56,7 @@ struct VersionRecord {
   /// The share of the required nodes that hold it when the run ends. Records of older releases lack it.
   std::optional<double> coverage = {};
 
-  // These fields are for worlds in which times are not exact, or foreign clients may tell versions:
+  // These fields are for worlds in which times are not exact, or external clients may tell versions:
   Tick earliest = kNever;  ///< the earliest time at which it may have committed; kNever: not in time
   Tick latest = 0;         ///< the latest such time; 0: no later than it did; kNever: maybe not at all
   bool unsure = false;     ///< even if it is lost, it may have committed
@@ -68,7 +68,7 @@ struct VersionRecord {
   std::uint32_t returned = 0;  ///< If lost: the nodes that lack it since they were down, and are back.
   std::vector<std::uint32_t> kills = {};  ///< The indices of the faults that took `down_nodes` down.
 
-  /// Whether a late machine or a foreign client may have changed which nodes the version reached.
+  /// Whether a late machine or an external client may have changed which nodes the version reached.
   bool in_doubt() const { return unsure || latest == kNever; }
 
   bool never_entered() const { return learnings == 0; }
@@ -87,7 +87,7 @@ struct MessageCounts {
   std::uint64_t duplicated = 0;
   std::uint64_t delayed = 0;   ///< held back by a fault
   std::uint64_t rejected = 0;  ///< delivered, but the receiver found it invalid
-  std::uint64_t foreign = 0;   ///< requests of foreign clients; `sent` does not count them
+  std::uint64_t foreign = 0;   ///< requests of external clients; `sent` does not count them
   std::uint64_t bytes = 0;     ///< the bodies of all messages that were sent, without headers
 
   MessageCounts& operator+=(const MessageCounts& other);
@@ -103,7 +103,7 @@ struct HitUnits {
   HitUnits& operator+=(const HitUnits& other);
 };
 
-/// The proof that a fault hit.
+/// How often a fault hit.
 struct FaultHits {
   std::string name;
   std::string kind;
@@ -191,7 +191,7 @@ struct ServedValues {
 };
 
 /// The metric of an expectation in one run. Its least and its greatest possible value differ if a late
-/// machine or a foreign client may have changed it. NaN: the run does not show the metric.
+/// machine or an external client may have changed it. NaN: the run does not show the metric.
 struct RunValue {
   double min = 0;
   double max = 0;
@@ -234,8 +234,8 @@ struct Outcome {
   SamplingUnit unit = SamplingUnit::version;
   bool sequential = false;  ///< runs were added until they were enough: statistics must allow for that
   std::vector<VersionRecord> versions;  ///< by run, then in order of publishing
-  std::vector<VersionRecord> foreign;   ///< versions that foreign clients published
-  std::uint64_t told_externally = 0;    ///< how many of `versions` a node learned from foreign clients
+  std::vector<VersionRecord> foreign;   ///< versions that external clients published
+  std::uint64_t told_externally = 0;    ///< how many of `versions` a node learned from external clients
   NearWindows near_windows = {};
   MessageCounts messages;
   std::vector<PhaseMessages> phases;           ///< only phases that expectations name
@@ -291,7 +291,7 @@ std::optional<Duration> latency(const Summary& summary, double share);
 /// came.
 bool falls_on_late_write(const Summary& summary, double share);
 
-/// Appends the next run of the same scenario under another seed: sums counts, messages and evidence, joins
+/// Appends the next run of the same scenario under another seed: sums counts, messages and hits, joins
 /// the versions, takes the worst lag, and folds the digests in order.
 void merge(Outcome& into, Outcome&& next);
 

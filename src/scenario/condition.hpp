@@ -69,7 +69,7 @@ struct Condition {
 
 /// Reads the text of an expectation. `where` is the place of its first character. Throws an InputError that
 /// has the place of the wrong character, and says what is allowed there. Rates do not take ==. `faults`
-/// are the names allowed in fault.NAME, and `figures` those of the checks.
+/// are the names allowed in fault.NAME, and `metrics` those of the checks.
 Condition parse_condition(std::string_view text, const Location& where,
                           const std::vector<std::string>& faults,
                           std::span<const MetricSpec* const> metrics = {});

@@ -192,9 +192,9 @@ struct Fault : Parameters {
 
   bool is_optional = false;  ///< it may hit nothing
 
-  bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
-
   bool is_on_messages = false;
+
+  bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
 
   bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip"; }
 
@@ -293,7 +293,7 @@ struct Scenario {
 /// Sets the seed, and draws the times of faults that vary with it.
 void set_seed(Scenario& scenario, std::uint64_t seed);
 
-/// The commands of [nodes], of its groups and of upgrades. A scenario of a model has none.
+/// The commands of [nodes], of its groups and of upgrades. A scenario of built-in nodes has none.
 std::vector<std::string*> commands_in(Scenario& scenario);
 
 // ---- What a description of programs allows. Other modules ask these, and not which kind of program it is.
@@ -301,8 +301,11 @@ std::vector<std::string*> commands_in(Scenario& scenario);
 /// For headings: "world sim", "world live", "Maelstrom programs" or "servers".
 std::string what_runs(const Scenario& scenario);
 
-/// Whether nodes tell whom they believe alive, and how often they are asked. 0: they tell each change.
+/// Whether nodes report whom they believe alive.
 bool has_members(const Scenario& scenario);
+
+/// Returns how often nodes are asked for that. It is 0 if they report each change.
+Duration period_of_members(const Scenario& scenario);
 
 /// Whether the nodes are servers, and some fault has `every`.
 bool repeats_faults_on_servers(const Scenario& scenario);
@@ -312,7 +315,7 @@ inline bool has_last_writes(const Scenario& scenario) {
   return scenario.publish.versions > 0 || scenario.clients.last_writes;
 }
 
-/// Returns the actions that some step tells, of each group that has them.
+/// Returns the actions that some step requests, of each group that has them.
 std::vector<const RequestSpecs::value_type*> requested_actions(const Scenario& scenario);
 
 /// Returns the usual quiet time of servers, or a longer one if the bound of an invariant or of one of those
@@ -321,7 +324,6 @@ Duration quiet_for_bounds(const Scenario& scenario, Duration usual);
 
 /// Whether clients overwrite the keys of a server.
 inline bool is_map(const Scenario& scenario) { return scenario.programs.workload == kWorkloadOfMaps; }
-Duration period_of_members(const Scenario& scenario);
 
 /// Whether one program holds all nodes, so that none can fail alone.
 bool has_one_process(const Scenario& scenario);

@@ -21,7 +21,7 @@ class FailureTimeline final : public metrics::EventSink {
   void happened(const metrics::Event& event) override;
   void reached(Tick) override {}
 
-  /// What happened to the node and the version of `flaw`, in the order of time, in about kMaxLines lines of
+  /// What happened to the node and the version of `kind`, in the order of time, in about kMaxLines lines of
   /// at most kWidth columns. Messages that repeat share a sentence. What matters least is left out, but never
   /// a dropped message that would have brought the version to the node.
   std::vector<std::string> lines(const scenario::Scenario& scenario, const metrics::Finding& kind) const;

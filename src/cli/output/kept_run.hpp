@@ -40,8 +40,8 @@ std::string steps_for_folder(const record::Reproducer& kept, const report::TextS
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
 
 /// Fills the folder. The recorded run must have a run log. If it fails, its report is about the failure or
-/// the warning that is `told`, or else about the gravest failure. Returns the effort of the runs that the
-/// report has needed. Throws CannotRun.
+/// the warning of the `reproducer`, or else about the gravest failure. Returns the effort of the runs that
+/// the report has needed. Throws CannotRun.
 metrics::SearchEffort keep_run(const std::string& folder, const std::string& toml,
                                const report::Result& result, const triage::RecordedRun& recorded,
                                const record::Reproducer& reproducer = {},

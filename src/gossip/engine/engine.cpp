@@ -40,7 +40,7 @@ Engine::Engine(const scenario::Scenario& scenario, const WorldTraits& world, Obs
   network_.faults().set_holds_function(
       [this](VersionIndex version, NodeId node) { return commit_counter_.holds(version, node); });
   for (NodeId node = 0; node < scenario.cluster.nodes; ++node) start(node);
-  for (const Event& timer : std::exchange(due_timers_, {})) queue_.push(timer);  // they ring at time 0
+  for (const Event& timer : std::exchange(due_timers_, {})) queue_.push(timer);  // they fire at time 0
   queue_.push({.at = scenario.publish.interval, .kind = Event::Kind::publish});
   schedule_faults();
 }
@@ -69,7 +69,7 @@ void Engine::finish_instant() {
     schedule_faults();
   }
   if (open_until_ != kNever) return;
-  // If several nodes told the same version, the sender with the lowest id counts.
+  // If several nodes sent the same version, the sender with the lowest id counts.
   if (learnings_.size() > 1) std::ranges::sort(learnings_);
   for (const Learning& learning : learnings_) learn(learning);
   learnings_.clear();
@@ -123,7 +123,7 @@ void Engine::schedule_faults() {
   queue_.push({.at = next, .kind = Event::Kind::faults});
 }
 
-/// Schedules a timer. With sockets, overdue timers ring one round at a time. If all rang at once, a slow
+/// Schedules a timer. With sockets, overdue timers fire one round at a time. If all fired at once, a slow
 /// machine would fall further behind in each step, and would never serve its sockets.
 void Engine::schedule_timer(const Event& timer) {
   if (timer.at > now_) return queue_.push(timer);

@@ -120,7 +120,7 @@ class Engine final : private faults::NodeControl {
   /// Whether a timer may do something else if its node has heard a message before.
   bool timers_depend_on_messages() const { return protocol_->uses_answers; }
 
-  /// A peer has told this foreign version, so nobody has written it.
+  /// A peer has sent this external version, so nobody has written it.
   void mark_unpublished(VersionIndex version) { commit_counter_.mark_unpublished(version); }
 
   const NodeStates& nodes() const { return nodes_; }
@@ -134,18 +134,18 @@ class Engine final : private faults::NodeControl {
   // For clients and users outside of the cluster:
 
   /// A version that the scenario has not published enters the run, even if another one has its number.
-  /// Returns nothing if the run has no room for it.
+  /// Returns nothing if the run has no space for it.
   std::optional<VersionIndex> open_foreign(Version version, Tick now,
                                            std::shared_ptr<const Write> write = {});
 
-  /// An outside client writes an entry at a node that is up. Returns the version that carries the entry, or
-  /// nothing if the run has no room for it.
+  /// An external client writes an entry at a node that is up. Returns the version that carries the entry, or
+  /// nothing if the run has no space for it.
   std::optional<Version> write_outside(Tick now, NodeId node, Entry entry);
 
-  /// A node now handles a message of an outside client. Afterwards, `reply` has the answer.
+  /// A node now handles a message of an external client. Afterwards, `reply` has the answer.
   void receive_external(Tick now, NodeId node, const protocol::Payload& said);
 
-  /// An outside client made a request.
+  /// An external client made a request.
   void count_external_request() { commit_counter_.record_external_request(); }
 
   /// Lets a user act on nodes: calls `act` at `now`.
@@ -154,7 +154,7 @@ class Engine final : private faults::NodeControl {
   /// A user replaces the faults: see faults::FaultLayer::replace.
   void replace_faults(Tick now, const std::vector<scenario::Fault>& faults, Tick since);
 
-  /// The initiator publishes one more version now. Returns nothing if the run has no room for it.
+  /// The initiator publishes one more version now. Returns nothing if the run has no space for it.
   std::optional<Version> publish_now(Tick now);
 
   /// What each fault has hit so far.

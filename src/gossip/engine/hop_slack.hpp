@@ -53,7 +53,7 @@ class HopSlack {
 
   NodeId nodes_;
   Duration per_hop_;
-  std::vector<Hops> versions_;  // by slot
+  std::vector<Hops> versions_;  // by version index
 };
 
 }  // namespace hearsay::engine

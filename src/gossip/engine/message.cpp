@@ -72,7 +72,7 @@ Version Engine::version_of(const Cause& cause) const {
 
 // ---- 2. The network decides: faults drop, delay, copy or hold messages, and each link has its latency.
 
-/// `question` is the message that the batch answers, or null. A copy of an answer is not an answer.
+/// `request` is the message that the batch answers, or null. A copy of an answer is not an answer.
 void Engine::apply_network(const Event* request) {
   const auto sent = [&](MessageBatch& batch) {
     record_sent(batch);
@@ -167,7 +167,7 @@ void Engine::end_attempt(const Event& message, bool fails) {
   if (fails || message.is_corrupted || !heard) fail_attempt(message.content);
 }
 
-/// Call this when an answer has arrived or failed. The versions that its question told may be over now.
+/// Call this when an answer has arrived or failed. The versions that its request carried may be over now.
 void Engine::on_answer_ended(ContentId answer) {
   const ContentId request = payloads_.request(answer);
   const std::span<const VersionIndex> carried = payloads_.carried(request);
@@ -237,7 +237,7 @@ void Engine::acknowledge(const Event& request, ContentId what) {
 
 void Engine::learn(const Learning& learning) {
   const auto [version, node, from, left] = learning;
-  if (commit_counter_.holds(version, node)) return;  // two messages of this instant told it
+  if (commit_counter_.holds(version, node)) return;  // two messages of this instant carried it
   const bool commits = commit_counter_.record_learning(version, node, now_, from, left);
   held_versions_.learned(version, node);
   if (slack_ && now_ <= commit_counter_.completed_at(version)) slack_->learned(version, node, from);

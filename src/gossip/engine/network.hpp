@@ -20,7 +20,7 @@ struct WorldTraits {
   std::optional<DurationModel> latency = {};
   /// The least latency of any message, whatever the scenario says.
   Duration min_latency = 0;
-  /// Messages go over real connections, and outside clients may send and ask for any version at any time.
+  /// Messages go over real connections, and external clients may send and ask for any version at any time.
   bool has_sockets = false;
   /// The most that the machine can add to the time of a message. It is 0 if that is nothing, or has no limit.
   Duration slack = 0;
@@ -33,21 +33,21 @@ class Network {
   /// world.
   Network(const scenario::Scenario& scenario, const WorldTraits& world);
 
-  /// Sets the fate of each addressed message, and the delay of each message that is not dropped.
+  /// Decides which addressed messages are dropped, and sets the delay of each message that is not dropped.
   void judge(MessageBatch& batch);
 
-  /// Lets faults judge a single message that travels inside of others, like a request in its packets. It gets
-  /// no latency, and counts only if it is dropped.
+  /// Applies the faults to a single message that travels inside of others, like a request in its packets. It
+  /// gets no latency, and counts only if it is dropped.
   void judge_apart(MessageBatch& batch);
 
   /// Adds the latency of its link to each message. No fault sees them.
   void add_latency(MessageBatch& batch);
 
   /// Returns the next batch of copies that faults made in the last `judge`, or null if none is left. The
-  /// copies are already judged. Valid until the next call.
+  /// later faults have already seen the copies. Valid until the next call.
   MessageBatch* next_copies();
 
-  /// Sends an addressed batch: faults judge it, copy it, and hold some of its messages. Calls `sent` with the
+  /// Sends an addressed batch: faults drop, delay, copy or hold its messages. Calls `sent` with the
   /// batch, and then with each batch of copies. Then calls `release`.
   template <typename Sent, typename Released>
   void send(MessageBatch& batch, Sent sent, Released released) {

@@ -26,7 +26,7 @@ void Engine::replace_faults(Tick now, const std::vector<scenario::Fault>& faults
 }
 
 /// The node loses its timers, its notes and the messages that wait at it; with `wipe`, also its versions. Its
-/// timers stay in the queue, but `ring` ignores them because `downs_` has changed.
+/// timers stay in the queue, but `fire_timer` ignores them because `downs_` has changed.
 bool Engine::kill(NodeId node, bool wipe) {
   if (!is_up(node)) return false;
   nodes_.take_down(node);
@@ -78,7 +78,7 @@ void Engine::pause(NodeId node) {
 }
 
 /// In one instant, the node answers all its waiting messages by what it knew before, learns from them, and
-/// rings the timers that expired during the pause. With sockets, the world has those messages. So the instant
+/// fires the timers that expired during the pause. With sockets, the world has those messages. So the instant
 /// stays open until the next event for faults, before which the world delivers them.
 void Engine::resume(NodeId node) {
   nodes_.resume(node);

@@ -23,10 +23,10 @@ class PayloadTable {
   static bool is_version(ContentId what) { return what < kMaxVersions; }
   static bool is_text(ContentId what) { return what >= kTexts; }
 
-  /// The answer to a message that told this version, and nothing else.
+  /// The answer to a message that carried this version, and nothing else.
   static ContentId answer(VersionIndex version, bool held) { return (held ? kHeld : kLacked) + version; }
 
-  /// Keeps a text for one user, and returns its number. The text of an answer also keeps its question.
+  /// Keeps a text for one user, and returns its number. The text of an answer also keeps its request.
   ContentId keep(protocol::Payload text, ContentId request = kNothing) {
     const bool is_empty = text.carries.empty() && text.holds.empty() && text.wants.empty();
     if (request == kNothing && is_empty && text.transport == protocol::Transport::any) return kNothing;
@@ -58,7 +58,7 @@ class PayloadTable {
   /// Whether a text or an answer that has users is about the version.
   bool mention(VersionIndex version) const { return version < mentions_.size() && mentions_[version] != 0; }
 
-  /// The versions that a message tells. Valid as long as `what` lives and its text has users.
+  /// The versions that a message carries. Valid as long as `what` lives and its text has users.
   std::span<const VersionIndex> carried(const ContentId& what) const {
     if (is_version(what)) return {&what, 1};
     if (what < kTexts) return {};
@@ -96,7 +96,7 @@ class PayloadTable {
 
   struct Text {
     protocol::Payload text = {};
-    std::vector<VersionIndex> carried = {};  // the versions in text.tells
+    std::vector<VersionIndex> carried = {};  // the versions in text.carries
     ContentId request = kNothing;
   };
 

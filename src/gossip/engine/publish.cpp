@@ -1,4 +1,4 @@
-// How versions enter a run: the initiator publishes them, nodes write them, and outside clients bring them.
+// How versions enter a run: the initiator publishes them, nodes write them, and external clients bring them.
 
 #include <fmt/format.h>
 

@@ -8,7 +8,7 @@
 namespace hearsay::engine {
 namespace {
 
-/// Returns the version of a payload that tells one version and says nothing else.
+/// Returns the version of a payload that carries one version and says nothing else.
 std::optional<VersionIndex> only_version(const protocol::Payload& payload) {
   const std::span<const Versions::Range> carried = payload.carries.ranges();
   const bool tells_one = carried.size() == 1 && carried[0].end == carried[0].begin + 1;
@@ -29,7 +29,7 @@ void Engine::receive_request(Tick now, Event request, std::optional<protocol::Pa
     end_attempt(request, false);  // The initiator retries the version that it has sent.
   request.is_publish_attempt = false;
   const ContentId sent = request.content;
-  payloads_.use(sent);  // The sender remembers its question until the response comes.
+  payloads_.use(sent);  // The sender remembers its request until the response comes.
   if (body) {
     payloads_.copy_envelope(sent, *body);
     const std::optional<VersionIndex> only = only_version(*body);
@@ -71,7 +71,7 @@ void Engine::replace_content(Event& message, ContentId received) {
   payloads_.drop(sent);
 }
 
-/// The node handles and answers the message of an outside client at once.
+/// The node handles and answers the message of an external client at once.
 void Engine::receive_external(Tick now, NodeId node, const protocol::Payload& payload) {
   payload.carries.for_each([&](VersionIndex version) {
     if (!commit_counter_.holds(version, node)) commit_counter_.mark_told_externally(version);

@@ -33,7 +33,7 @@ class TimerCounts {
     --versions_[version].all;
   }
 
-  /// The node went down: its timers will not ring.
+  /// The node went down: its timers will not fire.
   void drop(VersionIndex version, NodeId node) {
     if (versions_[version].by_node.empty()) return;
     versions_[version].all -= versions_[version].by_node[node];

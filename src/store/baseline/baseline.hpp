@@ -28,7 +28,7 @@
 // A file has schema 9 only if it has programs or live runs. Schema 8 has the same keys, but an earlier method
 // measured those. Otherwise a file has schema 8 only if a block has `rates`; schema 7 lacks them and `clock`.
 //
-// Only programs have the keys from `figures` to `signatures`, and may have 0 versions. Schema 6 lacks
+// Only programs have the keys from `samples` to `signatures`, and may have 0 versions. Schema 6 lacks
 // `findings`, `slowest` and many metrics, and schema 5 also `signatures`. So may a block in a newer file.
 // Schemas 3 and 4 measured programs by an earlier method, and schema 4 called that key `members`.
 //

@@ -12,7 +12,7 @@
 namespace hearsay::baseline {
 namespace {
 
-/// Returns `row`, which was read from `key` in `lines`, if it matches its total.
+/// Returns `per_run`, which was read from `key` in `lines`, if it matches its total.
 regression::Samples::PerRun totalled(std::optional<regression::Samples::PerRun> per_run, const Object& lines,
                                      const Object& totals, const std::string& key) {
   if (!per_run)

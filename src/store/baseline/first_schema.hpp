@@ -16,7 +16,7 @@
 
 namespace hearsay::baseline {
 
-/// Fills `figures` from `sample`, the object `first`. `figures` knows its versions. The schema has no nodes
+/// Fills `samples` from `sample`, the object `first`. `samples` knows its versions. The schema has no nodes
 /// reached, no latencies, and no expectations. `numbers_left` counts down the numbers that the file may hold.
 /// Throws InputError if a line is malformed, or does not match its total.
 void read_first_schema(const Object& sample, std::uint64_t runs, std::uint64_t& numbers_left,
