@@ -20,7 +20,9 @@ using testing::letters_of;
 using testing::scenario_file;
 using testing::scenario_names;
 
-scenario::Scenario scenario_of(const std::string& name) { return load({scenario_file(name)}, {}).front(); }
+scenario::Scenario scenario_of(const std::string& name) {
+  return load({scenario_file(name)}, std::vector<std::string>()).front();
+}
 
 /// The scenarios that are not simulated by default.
 std::vector<std::string> real_scenarios() {

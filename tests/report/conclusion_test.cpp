@@ -142,11 +142,11 @@ TEST(MergedNotes, NameTheirRows_AndTheWorstComesFirst) {
 
 TEST(TableOfAComparison, CountsPerRun_AndLeavesOutTheMessagesOfServers) {
   VariantResult row = {.settings = {{"nodes.values.mode", "resend=6000,fanout=3,suspicion=20000,probes=4"}},
-             .result = lossy()};
+                       .result = lossy()};
   row.result.scenario.programs.server.emplace();
   row.result.outcome.runs = 2;
-  row.result.outcome.programs.emplace().figures = {{{"false_deaths", {1, 3, 3, 3}}},
-                                                   {{"false_deaths", {1, 4, 4, 4}}}};
+  row.result.outcome.programs.emplace().stats = {{{"false_deaths", {1, 3, 3, 3}}},
+                                                 {{"false_deaths", {1, 4, 4, 4}}}};
   const ComparisonResult comparison = {{row}};
   for (const std::string& text : {on_terminal(comparison, {.width = 40}), as_markdown(comparison)})
     EXPECT_THAT(text, ::testing::AllOf(HasSubstr(row.settings[0].value), HasSubstr(" 3.5"),
