@@ -145,9 +145,9 @@ class ColumnList {
     add({"reached no node", Align::right, any_never_entered(comparison_) ? 0 : 9},
         [&](const VariantResult& row) { return per_run(summary(row).never_entered, row); });
     add({"theory", Align::right, 6}, [](const VariantResult& row) { return share_cell(row.theory); });
-    add_latency("p50", 0.5, has_bounds ? 1 : 0);
+    add_latency("p50", 0.5, 2);
     add_latency("p90", 0.9, 8);
-    add_latency("p99", 0.99, 1);
+    add_latency("p99", 0.99, 3);
     add(
         {"nodes reached", Align::right, 8},
         [&](const VariantResult& row) {
@@ -219,8 +219,12 @@ std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, con
   for (std::size_t key = 0; key < keys; ++key)
     list.add({short_key(comparison.rows.front().settings[key].key), Align::right},
              [key](const VariantResult& row) { return printable(row.settings[key].value); });
+  const bool varies_loss =
+      keys > 0 && std::ranges::any_of(comparison.rows.front().settings, [&](const Setting& each) {
+        return is_loss_key(each.key, comparison.rows.front().result.scenario);
+      });
   for (const LossName& unit : loss.units)
-    list.add({std::string(unit.header), Align::right},
+    list.add({std::string(unit.header), Align::right, varies_loss ? 0 : 1},
              [&](const VariantResult& row) { return loss_cell(losses_without_cuts(row.result), unit); });
   if (has_versions(comparison)) list.add_versions(!choice.rows.empty());
   for (const checks::MetricSpec* spec : metrics_in(comparison))

@@ -67,7 +67,7 @@ Table table_with_plot(const ComparisonResult& comparison, std::vector<Comparison
   for (std::size_t part = 1;; ++part) {
     const std::size_t steps = kPlotSteps / part;
     columns[index] = {
-        {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, metrics_in(comparison).empty() ? 3 : 7}};
+        {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, metrics_in(comparison).empty() ? 4 : 7}};
     for (const VariantResult& row : comparison.rows) columns[index].cells.push_back(plot(row, steps));
     Table table = table_of(columns);
     if (part == 3 || table.columns_within(style.width).contains(index)) return table;

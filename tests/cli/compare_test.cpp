@@ -116,7 +116,7 @@ TEST_F(Compare, AFaultCalledLossIsVariedWhereThereIsOne) {
 TEST_F(Compare, TheTableHasARowASetting) {
   const Ended ended = compare({"--loss", "0,70%"});
   EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("loss "), HasSubstr("reached no node"), HasSubstr("p50"),
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("loss "), HasSubstr("reached no"), HasSubstr("p50"),
                                HasSubstr("worse"), HasSubstr("99.99%")));
   EXPECT_THAT(ended.err, IsEmpty());
 }

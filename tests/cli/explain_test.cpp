@@ -106,7 +106,7 @@ TEST_F(Explain, APassOfOneSeedSaysSoAndCompareCountsTheOthers) {
   EXPECT_THAT(hearsay({"run", file}).out, HasSubstr("other seeds may fail"));
   EXPECT_THAT(hearsay({"run", file, "--repeat", "20"}).out, Not(HasSubstr("other seeds may fail")));
   EXPECT_THAT(hearsay({"compare", file, "--loss", "0,100%", "--repeat", "20"}).out,
-              ContainsRegex("passing runs.* 20/20.* 0/20 "));
+              ContainsRegex("passing.* runs.* 20/20.* 0/20 "));
 }
 
 // This scenario writes only what differs from the defaults.

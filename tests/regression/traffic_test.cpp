@@ -78,9 +78,11 @@ TEST_F(MeanTraffic, AGainElsewherePaysForNoMoreThanItsOwnGrowth) {
 TEST_F(MeanTraffic, OnlyASignificantGainPays) {
   const Change traffic = {.name = "messages.sent", .kind = Kind::messages, .before = 100, .now = 500};
   PaidTraffic paid;
-  add_paid_traffic({{.name = "commit_rate"}, traffic}, "loss", paid);
+  Change gain = {.name = "commit_rate", .pays_for = 3};
+  add_paid_traffic({gain, traffic}, "loss", paid);
   EXPECT_THAT(paid, ::testing::IsEmpty());
-  add_paid_traffic({{.name = "commit_rate", .pays_for = 3}, traffic}, "loss", paid);
+  gain.status = Status::better;
+  add_paid_traffic({gain, traffic}, "loss", paid);
   EXPECT_EQ(paid.at("messages.sent").factor, 3);
 }
 
