@@ -142,14 +142,14 @@ std::string FaultWording::in(std::string text) {
            : rule_.protocol == "ip" && has_programs_ ? "packets"
                                                      : "messages";
   });
-  if (rule_.protocol == "ip") notes_.emplace("protocol");
+  if (rule_.protocol == "ip") told_keys_.emplace("protocol");
   for (const Parameter& parameter : kind_.known.declaration.parameters)
     fill(parameter.name, [&] { return take(parameter.name); });
   const std::string repeats =
       rule_.limit && !is_lasting(rule_) ? ", for at most " + format_count(*rule_.limit, "hit") : "";
-  if (!repeats.empty()) notes_.emplace("limit");
+  if (!repeats.empty()) told_keys_.emplace("limit");
   for (const auto& [key, form] : kPhrases)
-    if (rule_.written.find(key) != nullptr && !notes_.contains(key))
+    if (rule_.written.find(key) != nullptr && !told_keys_.contains(key))
       text += fmt::format(fmt::runtime(form), take(key));
   if (says("direction", "one-way")) text += ", only in this direction";
   if (is_lasting(rule_) && rule_.window.length != kNever)
@@ -161,7 +161,7 @@ std::string FaultWording::in(std::string text) {
 
   std::vector<std::string> others;
   for (const scenario::Member& each : rule_.written.members)
-    if (!notes_.contains(each.key))
+    if (!told_keys_.contains(each.key))
       others.push_back(is_of_type(each.key, ParameterType::rate)
                            ? each.key + " = " + take(each.key)
                            : std::string(trimmed(scenario::toml_lines({{each}}))));
@@ -174,7 +174,7 @@ bool FaultWording::is_of_type(std::string_view key, ParameterType type) const {
 }
 
 bool FaultWording::says(std::string_view key, std::string_view word) {
-  notes_.emplace(key);
+  told_keys_.emplace(key);
   return rule_.has(key) && rule_.is(key, word);
 }
 
@@ -221,7 +221,7 @@ std::string FaultWording::words_for(const Selector& selector, std::string_view f
 }
 
 std::string FaultWording::take(std::string_view key) {
-  notes_.emplace(key);
+  told_keys_.emplace(key);
   if ((key == "from" || key == "to") && !rule_.has(key))
     return words_for(key == "to" ? rule_.to : rule_.from, key);
   if (key == "opened_by") return words_for(rule_.opened_by, "opener");
@@ -241,7 +241,7 @@ std::string FaultWording::take(std::string_view key) {
 
 /// "0% (changing to 60% within 10s)".
 std::string FaultWording::ramp() {
-  notes_.emplace("ramp");
+  told_keys_.emplace("ramp");
   const scenario::Ramp& ramp = rule_.ramp.value();
   const bool is_share = is_of_type(ramp.parameter, ParameterType::share);
   const auto amount = [is_share](double value) {

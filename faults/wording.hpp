@@ -44,8 +44,8 @@ class FaultWording {
   bool has_programs_;
   bool has_initiator_;
   bool is_one_run_;
-  std::set<std::string, std::less<>> notes_ = {"name",  "kind",  "at",       "for",
-                                               "until", "every", "optional", "when"};
+  std::set<std::string, std::less<>> told_keys_ = {"name",  "kind",  "at",       "for",
+                                                   "until", "every", "optional", "when"};
 };
 
 /// Whether a partition cuts links between nodes, but each node can still reach each other one through others.

@@ -28,9 +28,8 @@ void apply_bounds(const std::vector<JudgedFinding*>& judged_findings, const scen
     all.add(judged_finding->finding);
     if (judged_finding->entry.empty()) unknown.add(judged_finding->finding);
   }
-  const FindingStatus of_all = relative_result_of(all.value(), *judged_findings.front()->spec, scenario);
-  const FindingStatus of_unknown =
-      relative_result_of(unknown.value(), *judged_findings.front()->spec, scenario);
+  const FindingStatus of_all = status_of_count(all.value(), *judged_findings.front()->spec, scenario);
+  const FindingStatus of_unknown = status_of_count(unknown.value(), *judged_findings.front()->spec, scenario);
   for (JudgedFinding* judged_finding : judged_findings)
     judged_finding->status = judged_finding->entry.empty()    ? of_unknown
                              : of_all == FindingStatus::fails ? FindingStatus::known
@@ -77,8 +76,8 @@ Tick find_consequences(const std::vector<JudgedFinding*>& judged_findings,
 
 }  // namespace
 
-FindingStatus relative_result_of(std::uint64_t count, const MetricSpec& metric,
-                                 const scenario::Scenario& scenario) {
+FindingStatus status_of_count(std::uint64_t count, const MetricSpec& metric,
+                              const scenario::Scenario& scenario) {
   if (scenario::expectation_on(metric.name, scenario) == nullptr)
     return metric.zero == MetricSpec::Zero::always ? FindingStatus::fails : FindingStatus::warns;
   FindingStatus status = FindingStatus::allowed;

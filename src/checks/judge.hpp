@@ -54,8 +54,8 @@ JudgedFindings judge(const scenario::Scenario& scenario, std::span<const metrics
                      std::span<const history::Excuse> excuses = {});
 
 /// What so many findings of a metric are, by the expectations of the scenario.
-FindingStatus relative_result_of(std::uint64_t count, const scenario::MetricSpec& metric,
-                                 const scenario::Scenario& scenario);
+FindingStatus status_of_count(std::uint64_t count, const scenario::MetricSpec& metric,
+                              const scenario::Scenario& scenario);
 
 /// Judges all findings of an outcome; none if it is that of a model.
 JudgedFindings judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome);

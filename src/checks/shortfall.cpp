@@ -23,7 +23,7 @@ bool is_clearly_lower(const history::ArrivedShare& now, const history::ArrivedSh
 
 bool demands_delivery(const scenario::Scenario& scenario) {
   const auto fails = [&scenario](std::string_view metric) {
-    return relative_result_of(1, *metric_named(metric), scenario) == FindingStatus::fails;
+    return status_of_count(1, *metric_named(metric), scenario) == FindingStatus::fails;
   };
   // A scenario without versions has no expectation on them, so it demands nothing.
   return scenario.publish.versions > 0 && fails(kMissing) && fails(kDiverged) && !scenario.programs.expires;

@@ -414,7 +414,7 @@ class Unseen final : public engine::Observer {
   explicit Unseen(engine::Observer& of_run) : outer_(&of_run) {}
   void progress(const engine::Progress& progress) override {
     engine::Progress of_control = progress;
-    of_control.context = engine::Progress::Stage::control_run;
+    of_control.stage = engine::Progress::Stage::control_run;
     outer_->progress(of_control);
   }
   bool interrupted() override { return outer_->interrupted(); }

@@ -12,7 +12,7 @@
 namespace hearsay::harness {
 namespace {
 
-engine::Progress::Stage context_for_generator(history::Phase phase) {
+engine::Progress::Stage stage_of(history::Phase phase) {
   using history::Phase;
   using Stage = engine::Progress::Stage;
   if (phase < Phase::load) return Stage::start;
@@ -39,7 +39,7 @@ void Stepper::watch() {
   next_progress_ = real + std::chrono::milliseconds(100);
   engine::Progress progress =
       engine::progress_of(world_.commit_counter(), world_.history().has_begun() ? now() : 0, expected_end_);
-  progress.context = context_for_generator(world_.history().phase().phase);
+  progress.stage = stage_of(world_.history().phase().phase);
   observer_.progress(progress);
 }
 

@@ -94,10 +94,10 @@ void Cluster::run_until_done() {
     apply_due_events();
     serve_deferred_requests();
     client_.start_transfers();
-    const bool has_space = read_responses();  // A node that is down refuses at once.
+    const bool has_responses = read_responses();  // A node that is down refuses at once.
     if (wall_time() >= next_report_) report_progress();
     if (interrupted_ || engine_.is_done() || event_time() >= last_instant() + kSlack) break;
-    if (has_space)
+    if (has_responses)
       loop_.turn(0);
     else
       sleep();

@@ -1,6 +1,6 @@
 #pragma once
 
-// Helpers for all HTTP servers in src/models/live: listening, and access to the parts of a request.
+// Helpers for all HTTP servers in src/http_nodes: listening, and access to the parts of a request.
 
 #include <cstddef>
 #include <cstdint>

@@ -64,7 +64,7 @@ class Alarms {
         return each.condition.is_rate() && verdict::goal_of(each.condition).within == within.first &&
                !held(samples_, each);
       };
-      if (ComparedMetric* const metric = find(Kind::bound, program_within(within.first)))
+      if (ComparedMetric* const metric = find(Kind::bound, name_of_rate_within(within.first)))
         metric->holds = std::ranges::none_of(now_.scenario.expectations, breaks);
     }
   }
@@ -164,7 +164,7 @@ class Alarms {
   bool only_warns(const checks::MetricSpec& spec) const {
     constexpr std::uint64_t kAnyCount = 1'000'000'000;
     return spec.counts_findings()
-               ? checks::relative_result_of(kAnyCount, spec, now_.scenario) != checks::FindingStatus::fails
+               ? checks::status_of_count(kAnyCount, spec, now_.scenario) != checks::FindingStatus::fails
                : spec.is_optional;
   }
 

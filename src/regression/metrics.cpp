@@ -121,7 +121,7 @@ class MetricList {
 
   void add_bounds() {
     for (const Duration time : keys_of_both(before_.within, now_.within))
-      add_fraction(program_within(time), Kind::bound, {row_in(before_.within, time), before_.versions},
+      add_fraction(name_of_rate_within(time), Kind::bound, {row_in(before_.within, time), before_.versions},
                    {row_in(now_.within, time), now_.versions});
     for (const auto& [text, row] : before_.held_bounds)
       add_fraction(text, Kind::bound, {&row}, {row_of_expectation(now_.held_bounds, text)});
@@ -362,7 +362,7 @@ ComparedMetric fraction_metric(std::string subject, Kind kind, Counts before, Co
   return metric;
 }
 
-std::string program_within(Duration time) {
+std::string name_of_rate_within(Duration time) {
   return fmt::format("commit_rate(within = \"{}\")", format_duration(time));
 }
 

@@ -25,12 +25,12 @@ std::string state_of_built_in_nodes(const engine::Progress& progress) {
 
 std::string state_of(const engine::Progress& progress) {
   using Stage = engine::Progress::Stage;
-  if (progress.context == Stage::none) return state_of_built_in_nodes(progress);
-  if (progress.context == Stage::start) return "starting the nodes";
+  if (progress.stage == Stage::none) return state_of_built_in_nodes(progress);
+  if (progress.stage == Stage::start) return "starting the nodes";
   constexpr std::array kStages = {"running", "waiting for recovery", "last checks", "control run"};
   return fmt::format(
       "{} at {:.0f} s, {}, {}",
-      kStages.at(static_cast<std::size_t>(progress.context) - static_cast<std::size_t>(Stage::load)),
+      kStages.at(static_cast<std::size_t>(progress.stage) - static_cast<std::size_t>(Stage::load)),
       seconds(progress.now), format_count(progress.published, "write"),
       format_count(progress.sent, "message"));
 }
@@ -118,7 +118,7 @@ Progress::Progress(WorkPlan& plan, std::size_t part, std::uint64_t runs, std::st
 void Progress::progress(const engine::Progress& progress) {
   constexpr double kMaxOfRun = 0.99;
   if (part_.done >= 1) return;
-  if (part_.expected == 1 && progress.end > 0 && progress.context != engine::Progress::Stage::control_run) {
+  if (part_.expected == 1 && progress.end > 0 && progress.stage != engine::Progress::Stage::control_run) {
     part_.done = std::clamp(seconds(progress.now) / seconds(progress.end), part_.done, kMaxOfRun);
     part_.spent = before_.spent + stopwatch_.passed();
   }

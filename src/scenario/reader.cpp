@@ -102,7 +102,7 @@ class ScenarioReader {
     ClusterNames members = members_;
     members.roles = roles_of(scenario_.programs);
     scenario_.faults =
-        read_faults(top_.tables(keys_.fault), FaultContext{known_, members, course()}, problems_);
+        read_faults(top_.tables(keys_.fault), FaultContext{known_, members, schedule()}, problems_);
     for (Fault& fault : scenario_.faults)
       if (fault.effect == Effect::asks && fault.has("do"))
         if (const auto action = server.actions.find(fault.get<std::string>("do"));
@@ -238,9 +238,9 @@ class ScenarioReader {
     return names;
   }
 
-  /// The course of the run; unknown if the file has the publishing wrong.
-  RunSchedule course() const {
-    return extent_known_ || known_.endless ? monotonicity_of(scenario_) : RunSchedule{};
+  /// The schedule of the run; unknown if the file has the publishing wrong.
+  RunSchedule schedule() const {
+    return extent_known_ || known_.endless ? schedule_of(scenario_) : RunSchedule{};
   }
 
   const Registry& known_;
@@ -349,7 +349,7 @@ Scenario read_text(std::string_view text, const std::string& file, const Registr
 std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Registry& known) {
   std::vector<InputProblem> problems;
   const ClusterNames members{scenario.cluster.nodes, scenario.cluster.groups};
-  const RunSchedule schedule = monotonicity_of(scenario);
+  const RunSchedule schedule = schedule_of(scenario);
   std::vector<Fault> faults = read_faults(rules, FaultContext{known, members, schedule}, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   Scenario with_them;

@@ -84,7 +84,7 @@ ValueType<Value> as_value(ValueType<T> type) {
 }
 
 /// The default, or 3 if there is none or a smaller one.
-std::int64_t reproducer_of(const Parameter& parameter) {
+std::int64_t example_of(const Parameter& parameter) {
   std::int64_t fallback = 0;
   const std::string_view text = parameter.fallback;
   std::from_chars(text.data(), text.data() + text.size(), fallback);
@@ -93,7 +93,7 @@ std::int64_t reproducer_of(const Parameter& parameter) {
 
 ValueType<std::int64_t> count(const Parameter& parameter, const ClusterNames& members) {
   const auto [min, max] = parameter.limits();
-  const std::int64_t example = reproducer_of(parameter);
+  const std::int64_t example = example_of(parameter);
   return max == kAllNodes ? count_of_nodes(min, members, example) : whole_number(min, max, example);
 }
 

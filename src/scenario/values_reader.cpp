@@ -36,7 +36,7 @@ class PlaceholderCheck {
   void look_at(std::string_view text, std::string_view key, const Location& where, bool is_command) try {
     for (const std::string_view word : words_in_braces(text, is_command)) {
       const auto refuse = [&](const std::string& why) {
-        if (notes_.emplace(where, word).second)  // groups inherit texts
+        if (refused_.emplace(where, word).second)  // groups inherit texts
           problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
       };
       if (word == kTarget && std::ranges::count(names_, word) == 0) {
@@ -82,7 +82,7 @@ class PlaceholderCheck {
   bool has_identities_;
   std::vector<std::string_view> names_;
   std::set<std::string, std::less<>> used_;
-  std::set<std::pair<Location, std::string>> notes_;
+  std::set<std::pair<Location, std::string>> refused_;
 };
 
 /// Why a value or a knob cannot have this name; empty: it can.

@@ -122,7 +122,7 @@ ValueType<DurationBounds> times(Duration min, std::string_view example) {
           }};
 }
 
-RunSchedule monotonicity_of(const Scenario& scenario) {
+RunSchedule schedule_of(const Scenario& scenario) {
   const Tick last = last_deadline(scenario);
   RunSchedule schedule{.opens = scenario.run.warmup};
   if (last == kNever) return schedule;

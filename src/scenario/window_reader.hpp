@@ -26,7 +26,7 @@ struct RunSchedule {
 };
 
 /// The course of a run of `scenario`.
-RunSchedule monotonicity_of(const Scenario& scenario);
+RunSchedule schedule_of(const Scenario& scenario);
 
 /// Reads the window in `fields`. `lasting`: the kind of the fault takes `for` and `until`.
 /// Its times may be ranges.

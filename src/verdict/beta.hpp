@@ -1,6 +1,6 @@
 #pragma once
 
-// The beta and the binomial distribution, for the intervals and tests in src/results/verdict. For up to 10^9
+// The beta and the binomial distribution, for the intervals and tests in src/verdict. For up to 10^9
 // trials the relative error is at most 10^-6.
 
 #include <cstdint>

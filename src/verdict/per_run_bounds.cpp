@@ -57,10 +57,10 @@ std::string in_words(const Condition& condition, double observed, const Outcome&
 
 /// Whether the rest of an interrupted run could still make a failing fact hold.
 bool may_turn(const Condition& condition, double observed) {
-  const Monotonicity schedule = monotonicity_of(condition);
-  if (schedule == Monotonicity::free) return true;
+  const Monotonicity monotonicity = monotonicity_of(condition);
+  if (monotonicity == Monotonicity::free) return true;
   const bool too_low = observed < condition.bound || condition.comparison == CompareOp::above;
-  return too_low == (schedule == Monotonicity::rising);
+  return too_low == (monotonicity == Monotonicity::rising);
 }
 
 std::string why_no_metric(const checks::MetricSpec& metric, const Outcome& outcome) {

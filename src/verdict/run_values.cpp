@@ -89,7 +89,7 @@ Monotonicity monotonicity_of(const Condition& condition) {
     case MetricId::fault:
       return Monotonicity::rising;
     case MetricId::messages:
-      return message_field(condition.field).schedule;
+      return message_field(condition.field).monotonicity;
     case MetricId::commit_latency:
       return condition.field == "min" ? Monotonicity::falling : Monotonicity::rising;
     case MetricId::coverage:

@@ -20,7 +20,7 @@ enum class Monotonicity { rising, falling, free };
 struct MessageField {
   std::string_view name;
 
-  Monotonicity schedule;
+  Monotonicity monotonicity;
   bool by_phase;  ///< also known for each phase of a run
   double (*value)(const metrics::MessageCounts& messages, const metrics::Summary& summary);
 };

@@ -53,7 +53,7 @@ TEST(PlanOfWork, GivesAProgramNoLimitOfTimeAndNoCommits) {
                        .end = 60 * kSecond,
                        .published = 10,
                        .sent = 99,
-                       .context = engine::Progress::Stage::recovery});
+                       .stage = engine::Progress::Stage::recovery});
     return lines.last != "running";
   });
   EXPECT_EQ(lines.last, "waiting for recovery at 254 s, 10 writes, 99 messages");

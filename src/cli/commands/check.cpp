@@ -56,7 +56,7 @@ const std::set<std::string> kNoKeys = {
 
 /// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from
 /// the baseline.
-void print_namesakes_apart(std::vector<Scenario>& scenarios, const std::string& baseline) {
+void rename_namesakes(std::vector<Scenario>& scenarios, const std::string& baseline) {
   namespace fs = std::filesystem;
   std::map<std::string, int> uses;
   for (const Scenario& each : scenarios) ++uses[each.name];
@@ -72,7 +72,7 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
   std::vector<InputProblem> problems;
   std::map<std::string, std::string> files;
   std::vector<Scenario> scenarios = load(paths, overrides);
-  if (options.is_recursive) print_namesakes_apart(scenarios, options.baseline);
+  if (options.is_recursive) rename_namesakes(scenarios, options.baseline);
   for (Scenario& scenario : scenarios) {
     const bool simulated = runner::world_named(scenario.world).deterministic;
     regression::Keys keys =

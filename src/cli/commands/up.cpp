@@ -50,7 +50,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
   explicit Printer(bool every_node) : every_node_(every_node) {}
 
   /// `fault` returns the name of a fault, given its number in an event.
-  void print_faults(std::function<std::string(FaultId)> fault) { fault_ = std::move(fault); }
+  void name_faults_by(std::function<std::string(FaultId)> fault) { fault_ = std::move(fault); }
 
   /// On a terminal, this line stays below all others.
   void keep_in_view(std::string line) {
@@ -343,7 +343,7 @@ void up(const UpOptions& options) {
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
   page::Recorder recorder(printer, scenario.cluster.nodes);
   http_nodes::Cluster cluster(scenario, recorder, http_nodes::ClockMode::wall);
-  printer.print_faults([&cluster](FaultId dropped_by) { return cluster.fault(dropped_by); });
+  printer.name_faults_by([&cluster](FaultId dropped_by) { return cluster.fault(dropped_by); });
   open_to_control(cluster, options, token, recorder, printer);
   const metrics::Outcome outcome = cluster.run();
   printer.keep_in_view("");

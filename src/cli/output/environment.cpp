@@ -30,7 +30,7 @@ std::string digest_of_environment() {
   return fmt::format("{:016x}\n", digest);
 }
 
-void print_of_other_environment(const std::filesystem::path& scenario) {
+void warn_of_other_environment(const std::filesystem::path& scenario) {
   std::string kept;
   if (scenario.filename() != "scenario.toml" ||
       !std::getline(std::ifstream(scenario.parent_path() / kEnvironmentFile), kept))

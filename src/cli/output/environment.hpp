@@ -13,6 +13,6 @@ inline constexpr const char* kEnvironmentFile = "environment.digest";
 std::string digest_of_environment();
 
 /// Says so if the scenario lies in a folder that was kept under other variables.
-void print_of_other_environment(const std::filesystem::path& scenario);
+void warn_of_other_environment(const std::filesystem::path& scenario);
 
 }  // namespace hearsay::cli

@@ -1,4 +1,4 @@
-// What faults do to nodes. Only src/models/columns and src/programs have code of their own for this.
+// What faults do to nodes. Only src/sim/batch and src/harness have code of their own for this.
 
 #include <algorithm>
 #include <utility>

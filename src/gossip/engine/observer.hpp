@@ -25,7 +25,7 @@ struct Progress {
   Duration lag = 0;            ///< the longest time by which the machine was late so far
   Duration waited = 0;         ///< how long the clock has waited for the machine
   bool is_overloaded = false;  ///< the clock has stood still for most of the last seconds
-  Stage context = Stage::none;
+  Stage stage = Stage::none;
 };
 
 /// Watches a run, and may end it. All calls come on the thread of the run, except `recall`.

@@ -30,7 +30,7 @@ class EventQueue {
     const auto slot = static_cast<std::size_t>(at >> kBits * wheel) % kSlots;
     wheels_[wheel].full[slot / 64] |= std::uint64_t{1} << slot % 64;
     wheels_[wheel].words |= std::uint64_t{1} << slot / 64;
-    Chunk*& chunk = wheels_[wheel].indices[slot];
+    Chunk*& chunk = wheels_[wheel].slots[slot];
     if (chunk == nullptr || chunk->size == chunk->events.size()) {
       if (spare_ == nullptr) spare_ = &chunks_.emplace_back();
       spare_ = std::exchange(spare_->next, std::exchange(chunk, spare_));
@@ -49,7 +49,7 @@ class EventQueue {
       if (place.wheel == 0 || (list->size == 1 && list->next == nullptr && list->events[0].at <= last)) {
         now_ = std::max(now_, list->events[0].at);
         for_each(list, [this](const Event& event) { due_.push_back(event); });
-        __builtin_prefetch(wheels_[0].indices[first().slot]);  // most often the next instant
+        __builtin_prefetch(wheels_[0].slots[first().slot]);  // most often the next instant
         return due_;
       }
       for_each(list, [this](const Event& event) { push(event); });  // into a lower wheel
@@ -82,7 +82,7 @@ class EventQueue {
     std::array<Event, 7> events = {};
   };
   struct Wheel {
-    std::array<Chunk*, kSlots> indices = {};
+    std::array<Chunk*, kSlots> slots = {};
     std::array<std::uint64_t, kSlots / 64> full = {};  // one bit for each slot that holds an event
     std::uint64_t words = 0;                           // one bit for each word of `full` that is not 0
   };
@@ -110,7 +110,7 @@ class EventQueue {
     std::uint64_t& full = wheel.full[place.slot / 64];
     full &= full - 1;
     if (full == 0) wheel.words &= wheel.words - 1;
-    return std::exchange(wheel.indices[place.slot], nullptr);
+    return std::exchange(wheel.slots[place.slot], nullptr);
   }
 
   /// Calls `use` with each event, and frees the chunks.

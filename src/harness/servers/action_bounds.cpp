@@ -43,7 +43,7 @@ void ActionBounds::give_up(const std::string& why) {
 }
 
 /// Looking costs time, so this looks twice a second, and only between steps.
-void ActionBounds::watch_the_fault_free() {
+void ActionBounds::observe_fault_free_time() {
   if (!history_.watches_fault_free() || history_.is_waiting() || looked_ > now() - kSecond / 2) return;
   looked_ = now();
   if (!is_right_()) wrong_at_ = now();
@@ -107,7 +107,7 @@ Tick ActionBounds::next() const {
 }
 
 void ActionBounds::work() {
-  watch_the_fault_free();
+  observe_fault_free_time();
   for (auto each = timed_.begin(); each != timed_.end();) {
     auto& [number, timed] = *each++;
     if (now() > timed.deadline()) {

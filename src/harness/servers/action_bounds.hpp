@@ -51,7 +51,7 @@ class ActionBounds {
   Tick now() const { return cluster_.run_time(); }
   std::string why_not_judged(const scenario::RequestSpec& spec) const;
   void give_up(const std::string& why);
-  void watch_the_fault_free();
+  void observe_fault_free_time();
   void take_answer(std::uint64_t number, const std::string& failure);
   void end(std::uint64_t number, history::BoundAction::Status is, std::string why);
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // The accelerator: it simulates `push` among very many nodes, some twenty times as fast as the engine in
-// src/engine, and with the same result. No other code needs to know that it exists.
+// src/gossip/engine, and with the same result. No other code needs to know that it exists.
 
 #include <optional>
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/cli/pair.hpp"
+#include "tests/cli/two_servers.hpp"
 
 namespace hearsay::cli {
 namespace {
