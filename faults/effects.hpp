@@ -59,8 +59,8 @@ class Effects {
     holds_version_ = std::move(holds);
   }
 
-  /// Returns the unsettled versions that the node holds and that entered before `index`, oldest first. The
-  /// initiator holds all versions. Valid until the next call.
+  /// Returns the unsettled versions that the node holds and that entered before `version_index`, oldest
+  /// first. The initiator holds all versions. Valid until the next call.
   std::span<const OpenVersion> opened_before(VersionIndex version_index, NodeId node) const;
 
   bool empty() const { return copies_.empty(); }

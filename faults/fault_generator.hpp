@@ -159,7 +159,7 @@ struct FaultGenerator {
     aftermath,    ///< only after a destruction, on the same node
     companion,    ///< only together with a destruction or a move, on the same node
     at_rest,      ///< only as the last step, when the cluster has had time to settle
-    prelude,      ///< only just before a restart, on the same node; `Stage::length` outlasts that
+    prelude,      ///< only just before a restart, on the same node; `GeneratorContext::length` outlasts that
   };
 
   std::string_view name;  ///< that the fault gets; no two generators of any kinds share one

@@ -106,7 +106,7 @@ class FaultLayer {
   /// a hit if some version is `unsettled`.
   void act(Tick now, NodeControl& control, bool unsettled);
 
-  /// Call this when nodes may have changed by themselves. See NodeFault::look.
+  /// Call this when nodes may have changed by themselves. See NodeFault::observe_nodes.
   void observe_nodes(Tick now, const NodeControl& control);
 
   /// Call this when a version enters. Each node that a fault still affects now counts as a hit, if it did not

@@ -20,7 +20,7 @@ constexpr Duration kMaxDelay = kHour;
 // The least `every` of a fault that acts on nodes or draws them anew. No world could keep up with less.
 constexpr Duration kMinEvery = kMillisecond;
 
-/// Whether a fault may be open at the instant at which another one opens.
+/// Whether `fault` may be open at the instant at which `other` opens.
 bool may_meet(const scenario::Fault& fault, const scenario::Fault& other) {
   const auto is_fixed = [](const scenario::Fault& each) {
     return each.window.every == 0 && !each.spread && !each.when;

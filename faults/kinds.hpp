@@ -20,7 +20,7 @@ const Kind& kind_of(const scenario::Fault& rule);
 /// The generator with this name, and its kind. Both are null if there is none.
 std::pair<const Kind*, const FaultGenerator*> generator_named(std::string_view name);
 
-/// Returns the nodes on both sides of each pair of a partition, in the first opening of its window. Empty for
+/// Returns the nodes on both sides of each pair of a partition, in this opening of its window. Empty for
 /// other kinds of faults.
 std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& rule, std::uint64_t seed,
                                                          NodeId nodes, std::uint64_t opening = 0);

@@ -21,7 +21,7 @@ namespace {
 
 using scenario::Selector;
 
-// Words are not worth generator the nodes of a larger cluster, or following its links.
+// Words are not worth drawing the nodes of a larger cluster, or following its links.
 constexpr NodeId kMaxNodesToName = 1'000;
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kPhrases = {

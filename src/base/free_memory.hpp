@@ -1,7 +1,7 @@
 #pragma once
 
-// What the kernel says about memory, in bytes. These functions do not allocate, so another thread may fork
-// meanwhile.
+// What the kernel says about memory, in bytes. Except for the first call of `memory_of_container`, these
+// functions do not allocate, so another thread may fork meanwhile.
 
 #include <sys/types.h>
 

@@ -69,7 +69,7 @@ class MessageBatch {
   /// Sets the name of the message that caused these messages; 0: none. Their random draws depend on it.
   void set_cause(std::uint32_t name) { cause_ = name; }
 
-  /// Fills this batch with copies of the messages of `of` that have a 1 in `picked`. `number` identifies the
+  /// Fills this batch with copies of the messages of `of` that have a 1 in `mask`. `number` identifies the
   /// copy, and must not be 0. The copies keep the delay and the marks of the originals, but are not held.
   void copy(const MessageBatch& of, std::span<const std::uint8_t> mask, std::uint32_t number);
 

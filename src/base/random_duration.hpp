@@ -43,7 +43,8 @@ class RandomDuration {
   /// Allocates the table. No other function allocates memory.
   explicit RandomDuration(const DurationModel& model);
 
-  /// The least and the greatest duration that any word gives. More than two hours is given as two hours.
+  /// The least and the greatest duration that any word gives. Unless they are uniform, more than two hours is
+  /// given as two hours.
   Duration min() const { return min_; }
   Duration max() const { return max_; }
 
@@ -51,7 +52,7 @@ class RandomDuration {
   bool constant() const { return min_ == max_; }
 
   /// Adds to onto[i] the duration of drawn[i], in microseconds. Both columns have the same length. If
-  /// constant(), `drawn` is not read. Sums must fit 32 bits, so most() must be at most one hour.
+  /// constant(), `drawn` is not read. Sums must fit 32 bits, so max() must be at most one hour.
   void add(std::span<const std::uint32_t> drawn, std::span<std::uint32_t> onto) const;
 
   /// The same, but only where marked[i] is 1. All other marks must be 0.

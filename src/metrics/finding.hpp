@@ -64,7 +64,7 @@ struct Finding {
       {};  ///< the end of the log at a crash, or a detector's report. Stores do not keep it
 
   /// The metric that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
-  /// expectation judges. A run has at most one of those for each kind of kind of finding and each request.
+  /// expectation judges. A run has at most one of those for each kind of finding and each request.
   std::string metric = {};
 
   /// The message to `node` that the text quotes. Stores do not keep it.

@@ -31,7 +31,7 @@ class KeyValueState {
   /// Whether no version carries anything.
   bool empty() const { return keys_.empty(); }
 
-  /// Whether clients may write no more. Thanks to this limit, one message can always tell everything.
+  /// Whether external clients may write no more. The writes of the scenario count, but are not limited.
   bool full() const { return bytes_ > kMaxBytes; }
   static constexpr std::size_t kMaxBytes = std::size_t{1} << 20;
 

@@ -22,7 +22,7 @@ inline constexpr std::string_view kExposedRequests = "exposed_requests";
 inline constexpr std::string_view kFragments = "fragments";
 inline constexpr std::string_view kLostFragments = "lost_fragments";
 
-/// This statistics has all messages of a run of programs, which a merged result has only as a sum.
+/// This statistic counts all messages of a run of programs, which a merged result has only as a sum.
 inline constexpr std::string_view kSentMessages = "sent_messages";
 
 enum class LossUnit : std::uint8_t { messages, packets, requests };

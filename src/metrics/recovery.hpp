@@ -64,7 +64,7 @@ class RecoveryMeter {
 
   bool asked_ = false;
   Tick begin_ = 0;
-  std::vector<bool> over_before_;  // by slot: it was over before the faults began
+  std::vector<bool> over_before_;  // by version: it was over before the faults began
   std::set<VersionIndex> excused_;
   VersionIndex before_ = 0;
   std::uint64_t lacking_ = 0;

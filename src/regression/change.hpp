@@ -113,7 +113,7 @@ struct Change {
   double now = NAN;
   Status status = Status::same;
   Reason reason = Reason::no_evidence;
-  std::string excused_by = {};  ///< The subject that has gained.
+  std::string excused_by = {};  ///< The metric that has gained.
   TestStatistics statistics = {};
   std::vector<std::uint64_t> seeds = {};  ///< Up to three runs that show it. The worst one comes first.
   Statistic statistic = Statistic::usual;

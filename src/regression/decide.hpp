@@ -23,13 +23,13 @@ struct NewRuns {
 /// A gain in one scenario has come with this growth of a metric of traffic.
 struct PaidGrowth {
   double factor;
-  std::string gain;  ///< The subject that has gained.
+  std::string gain;  ///< The metric that has gained.
   std::string scenario;
 
   friend bool operator==(const PaidGrowth&, const PaidGrowth&) = default;
 };
 
-/// The key is the subject of the traffic.
+/// The key is the name of the metric of traffic.
 using PaidTraffic = std::map<std::string, PaidGrowth>;
 
 /// Adds the growth for which the significant gains of a scenario pay. The greatest one stays.

@@ -66,7 +66,7 @@ struct Counts {
 
 ComparedMetric fraction_metric(std::string subject, Kind kind, Counts before, Counts now);
 
-/// Returns the subject of the commits within this time.
+/// Returns the name of the metric of the commits within this time.
 std::string name_of_rate_within(Duration time);
 
 /// Leaves out the runs that have not measured the metric.

@@ -11,7 +11,7 @@
 namespace hearsay::regression {
 
 /// Returns the part that has grown most, or else fallen most. If `before` has no parts, it returns the
-/// largest one. `counted` is that of a Metric.
+/// largest one. `counted` is that of a MetricSpec.
 std::optional<TrafficPart> part_that_moved(const Samples& before, const Samples& now,
                                            std::string_view counted, bool has_grown);
 

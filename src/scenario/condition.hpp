@@ -37,8 +37,8 @@ enum class CompareOp { at_least, at_most, above, below, equal };
 struct Condition {
   MetricId metric = MetricId::lost;
   std::string field;  ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
-  std::string fault;  ///< the name, for Metric::fault
-  const MetricSpec* spec = nullptr;  ///< for Metric::metric
+  std::string fault;  ///< the name, for MetricId::fault
+  const MetricSpec* spec = nullptr;  ///< for MetricId::of_check, and for a metric that a check measures
   double quantile = 0;               ///< 0.99 for p99; 0: no quantile
   std::optional<Duration> within;
   CompareOp comparison = CompareOp::at_least;

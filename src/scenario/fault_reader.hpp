@@ -19,7 +19,7 @@ struct FaultContext {
   RunSchedule schedule;
 };
 
-/// The roles of the programs, for Members.
+/// The roles of the programs, for ClusterNames.
 std::map<std::string, bool, std::less<>> roles_of(const ProgramConfig& programs);
 
 /// Names each fault that has a kind and no name after that kind: "drop", "drop 2" and so on.

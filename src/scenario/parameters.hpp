@@ -18,8 +18,8 @@ namespace hearsay::scenario {
 
 /// The value of one parameter of a fault or protocol; which alternative it holds follows from its
 /// ParameterType: share, number and factor → double, rate → double per second, duration and step → Duration,
-/// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of Sides, choice,
-/// command, name and pattern → string, domains → vector of strings.
+/// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of PartitionSides,
+/// choice, command, name and pattern → string, domains → vector of strings.
 using Value = std::variant<double, Duration, DurationModel, std::uint64_t, Selector,
                            std::vector<PartitionSides>, std::string, std::vector<std::string>>;
 

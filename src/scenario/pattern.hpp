@@ -32,7 +32,8 @@ class Pattern {
 
   bool is_in(std::string_view line) const;
 
-  /// For each match in the line: the first group that took part, or the whole match if there is no group.
+  /// For each match in the line: the first group that is not empty, or the whole match if there is no group.
+  /// A match without such a text is left out.
   std::vector<std::string_view> all_in(std::string_view line) const;
 
   /// The first of those. Empty if the pattern does not match.

@@ -18,7 +18,8 @@ struct Phase {
 };
 
 /// Returns the phases "warmup" and "settle", if the scenario has them, and one phase per fault. A fault's
-/// phase has the fault's name and window. If the fault kills nodes, the phase lasts until they restart.
+/// phase has the fault's name and window. If the fault kills nodes, the phase lasts for their longest
+/// possible downtime.
 std::vector<Phase> phases(const Scenario& scenario);
 
 }  // namespace hearsay::scenario

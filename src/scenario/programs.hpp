@@ -29,7 +29,7 @@ inline constexpr NodeId kMaxProcesses = 200;
 struct Group {
   Selector nodes = {};
   std::string command = {};
-  // Only if groups differ in more than their commands. See Programs.
+  // Only if groups differ in more than their commands. See ProgramConfig.
   std::string name = {};
   std::string folder = {};
   std::vector<std::string> environment = {};

@@ -46,7 +46,8 @@ enum class Purpose : std::uint8_t {
   stacks,
 };
 
-/// A run in haste may end early, or wait longer. It never goes another way than the same run without haste.
+/// A run with shortcuts may end early, or wait longer. It never goes another way than the same run without
+/// them.
 struct RunShortcuts {
   bool is_in_search = false;   ///< The run watches how long failures last, and notes what a search can learn.
   bool trusts_causes = false;  ///< no second run tests the faults that a finding names

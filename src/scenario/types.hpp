@@ -112,8 +112,9 @@ ValueType<Selector> selector(SelectorContext what, const ClusterNames& members);
 /// A selector without groups, roles or a random choice.
 ValueType<Selector> fixed_nodes();
 
-/// [A, B], or pairs [[A, B], [C, D]]: an array that has only arrays is a list of pairs. `what` is `latencies`
-/// or `side`. With `side`, no node is on both sides, and only the second side may be "*", all others.
+/// [A, B], or pairs [[A, B], [C, D]]. Two arrays are two sides, unless each has two elements. `what` is
+/// `latencies` or `side`. With `side`, no node is on both sides, and only the second side may be "*", all
+/// others.
 ValueType<std::vector<PartitionSides>> sides(SelectorContext what, const ClusterNames& members);
 
 /// What `parameter` may hold in the cluster of `members`, which must outlive the type.

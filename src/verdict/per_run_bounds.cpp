@@ -92,7 +92,7 @@ std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
                      outcome.runs);
 }
 
-/// The verdict on one run. If there is doubt, the true metric lies between `fact.least` and `fact.greatest`.
+/// The verdict on one run. If there is doubt, the true metric lies between `value.min` and `value.max`.
 Verdict judge(const Condition& condition, const RunValue& value) {
   if (std::isnan(value.min) || std::isnan(value.max)) return Verdict::inconclusive;
   const bool min = condition.holds(value.min);

@@ -32,7 +32,8 @@ class CommitRate {
   /// The share over all versions of all runs. Nothing if none has settled.
   std::optional<double> value() const;
 
-  /// The true rate lies within these limits with this probability, whatever becomes of open versions.
+  /// The true rate lies within these limits with this probability. Limits from betting leave out open
+  /// versions.
   Interval interval(double confidence = kConfidence) const;
 
   /// Whether the observations show that the true rate is at least `bound`, or below it. A yes is wrong with

@@ -18,9 +18,10 @@ struct Event {
   };
 
   Tick at = 0;
-  NodeId node = 0;        ///< the node at which the event happens
-  NodeId from = 0;        ///< the sender of a message
-  ContentId content = 0;  ///< the version of a timer or a deadline; or what the message says, see Payloads
+  NodeId node = 0;  ///< the node at which the event happens
+  NodeId from = 0;  ///< the sender of a message
+  ContentId content =
+      0;  ///< the version of a timer or a deadline; or what the message says, see PayloadTable
 
   /// A timer's round, or a message's random name. Random draws that the message causes depend on the name.
   std::uint32_t number = 0;

@@ -17,7 +17,7 @@ class SendQueue {
 
   void add(VersionIndex version) { push({.sends = 0, .number = ++added_, .version = version}); }
 
-  /// Takes up to `space` versions for one packet. A version leaves the queue with its send number `max`.
+  /// Takes up to `space` versions for one packet. A version leaves the queue once it was sent `max` times.
   Versions pack(std::uint64_t space, std::uint32_t max) {
     std::vector<Waiting> taken;
     for (; taken.size() < space && !heap_.empty(); heap_.pop_back()) {

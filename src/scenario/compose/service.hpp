@@ -25,8 +25,8 @@ Table container_of_service(const Yaml& service, const Project& project);
 /// test gives false.
 Node invariant_of_health(const std::vector<std::string>& test, const Location& where);
 
-/// Escapes a text without backslashes, so that it also runs in an image that has no shell. Two quotes after
-/// each brace keep it from beginning a placeholder.
+/// Escapes a text for single quotes. It adds no backslash, so the command also runs in an image that has no
+/// shell. Two quotes after each brace keep it from beginning a placeholder.
 std::string for_single_quotes(const std::string& text);
 
 }  // namespace hearsay::scenario::compose
