@@ -121,7 +121,7 @@ void Cluster::apply_due_events() {
     const auto requests = std::ranges::partition(
         due, [](const engine::Event& event) { return event.kind != EventKind::message || event.is_answer; });
     for (const engine::Event& message : requests) send_request(message);
-    apply_events(at, {due.begin(), requests.begin()});
+    apply_events(at, defer_answers(at, {due.begin(), requests.begin()}));
   }
 }
 
@@ -157,11 +157,18 @@ void Cluster::apply_node_changes() {
         deferred_.attention_changed(node, engine_.now());
     }
   }
+  if (lost_answers_.empty()) return;
+  std::vector<engine::Event> lost = std::exchange(lost_answers_, {});
+  deferred_answers_ -= lost.size();
+  engine_.apply_events(engine_.now(), lost);
 }
 
 /// Requests that are queued for a paused or slow node count as having reached it. So they fail with it.
 void Cluster::stop_node(NodeId node) {
-  deferred_.clear(node, [](evhttp_request*) {});
+  deferred_.clear(node, [this](const Waiting& waiting) {
+    if (const auto* const answer = std::get_if<engine::Event>(&waiting))
+      lost_answers_.emplace_back(*answer).cut = true;
+  });
   nodes_[node].server->stop();
   if (!engine_.nodes().handles_at_once(node)) client_.cancel_queued(node);
   client_.resume(node, engine_.now());
@@ -225,9 +232,10 @@ void Cluster::check_accounts() {
   const auto taken = static_cast<std::size_t>(std::ranges::count_if(taken_, &engine::Event::is_in_flight));
   const auto answers = static_cast<std::size_t>(std::ranges::count_if(
       nodes_, [](const Node& node) { return node.answer && node.answer->is_in_flight(); }));
-  HEARSAY_CHECK(engine_.commit_counter().messages().in_flight ==
-                    engine_.count_queued_messages() + client_.count_undelivered() + answers + taken,
-                "the messages in flight are not those that the world carries");
+  HEARSAY_CHECK(
+      engine_.commit_counter().messages().in_flight ==
+          engine_.count_queued_messages() + client_.count_undelivered() + answers + deferred_answers_ + taken,
+      "the messages in flight are not those that the world carries");
 }
 
 Tick Cluster::wall_time() const {

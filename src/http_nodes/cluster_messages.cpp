@@ -35,10 +35,29 @@ bool Cluster::defer(NodeId node, evhttp_request* request) {
   return true;
 }
 
+/// A slow node handles one message at a time, so answers wait in the same line. Returns the other events.
+std::span<engine::Event> Cluster::defer_answers(Tick at, std::span<engine::Event> events) {
+  const auto answers = std::ranges::partition(events, [this](const engine::Event& event) {
+    return !event.is_in_flight() || !engine_.nodes().is_slow(event.node) ||
+           !engine_.nodes().is_up(event.node);
+  });
+  for (engine::Event& answer : answers) {
+    answer.has_waited = true;
+    deferred_.put(answer.node, at, answer);
+  }
+  deferred_answers_ += answers.size();
+  return events.first(events.size() - answers.size());
+}
+
 void Cluster::serve_deferred_requests() {
   if (deferred_.empty()) return;
-  deferred_.serve(event_time(), [this](NodeId node, Tick due, evhttp_request* request) {
+  deferred_.serve(event_time(), [this](NodeId node, Tick due, Waiting waiting) {
     nodes_[node].held_until = due;
+    if (auto* const answer = std::get_if<engine::Event>(&waiting)) {
+      --deferred_answers_;
+      return apply_events(event_time(), {answer, 1});
+    }
+    evhttp_request* const request = std::get<evhttp_request*>(waiting);
     if (is_from_peer(node, header_of(request, kTicketHeader))) client_.resume(node, due);
     nodes_[node].server->respond(request);
   });

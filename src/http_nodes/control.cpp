@@ -62,7 +62,7 @@ control::Status ClusterControl::status() {
     if (engine_.nodes().is_paused(node)) status.paused.push_back(node);
   }
   status.published = commit_counter.count_opened();
-  status.in_time = engine_.published();
+  status.on_schedule = engine_.published();
   status.committed = commit_counter.commits();
   status.messages = commit_counter.messages();
   return status;

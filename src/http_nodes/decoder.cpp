@@ -40,7 +40,7 @@ std::optional<protocol::Payload> BodyDecoder::decode(const wire::Body& body, Sen
   if (!has_at_most(body.carries, limit)) return std::nullopt;
   std::vector<Versions::Range> carried;
   const auto add = [&](Version version, const Write* write) {
-    const std::optional<VersionIndex> index = slot_of(version, write, sender, now);
+    const std::optional<VersionIndex> index = index_of(version, write, sender, now);
     if (index) carried.push_back({*index, *index + 1});
     return index.has_value();
   };
@@ -53,8 +53,8 @@ std::optional<protocol::Payload> BodyDecoder::decode(const wire::Body& body, Sen
       .carries = union_of(carried), .holds = known_versions(body.holds), .wants = known_versions(body.wants)};
 }
 
-std::optional<VersionIndex> BodyDecoder::slot_of(Version version, const Write* write, Sender sender,
-                                                 Tick now) {
+std::optional<VersionIndex> BodyDecoder::index_of(Version version, const Write* write, Sender sender,
+                                                  Tick now) {
   const metrics::CommitCounter& commit_counter = engine_.commit_counter();
   const auto matches = [&](VersionIndex index) {
     return is_same_write(commit_counter.record(index).write.get(), write);
@@ -83,11 +83,11 @@ Versions BodyDecoder::known_versions(const std::vector<wire::Range>& ranges) {
     const Version first = std::max(range.first, covered + 1);
     covered = range.last;
     for (auto row = index_.lower_bound(first); row != index_.end(); ++row) {
-      const auto [row_last, slots] = *row;
-      const Version row_first = row_last - (slots.end - slots.begin - 1);
+      const auto [row_last, indices] = *row;
+      const Version row_first = row_last - (indices.end - indices.begin - 1);
       if (row_first > range.last) break;
-      found.push_back({slots.begin + static_cast<VersionIndex>(std::max(first, row_first) - row_first),
-                       slots.end - static_cast<VersionIndex>(row_last - std::min(range.last, row_last))});
+      found.push_back({indices.begin + static_cast<VersionIndex>(std::max(first, row_first) - row_first),
+                       indices.end - static_cast<VersionIndex>(row_last - std::min(range.last, row_last))});
     }
   }
   return union_of(found);
@@ -98,12 +98,12 @@ void BodyDecoder::update_index() {
   for (; indexed_ < commit_counter.count_opened(); ++indexed_) {
     const Version version = commit_counter.version(indexed_);
     if (commit_counter.find(version) != indexed_) continue;  // It was altered.
-    Versions::Range slots = {indexed_, indexed_ + 1};
+    Versions::Range indices = {indexed_, indexed_ + 1};
     if (const auto row = index_.find(version - 1); row != index_.end() && row->second.end == indexed_) {
-      slots.begin = row->second.begin;
+      indices.begin = row->second.begin;
       index_.erase(row);
     }
-    index_.emplace(version, slots);
+    index_.emplace(version, indices);
   }
 }
 

@@ -29,7 +29,7 @@ class BodyDecoder {
   std::optional<protocol::Payload> decode(const wire::Body& body, Sender sender, Tick now);
 
  private:
-  std::optional<VersionIndex> slot_of(Version version, const Write* write, Sender sender, Tick now);
+  std::optional<VersionIndex> index_of(Version version, const Write* write, Sender sender, Tick now);
   Versions known_versions(const std::vector<wire::Range>& ranges);
   void update_index();
 

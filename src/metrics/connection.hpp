@@ -16,6 +16,7 @@ struct Connection {
   Type what = Type::nothing;  ///< only the first side that closes counts. `loses`: a fault has cut it
   bool is_of_opener = false;  ///< the sender of the packet opened it
   std::uint16_t port = 0;     ///< that it was opened to
+  std::uint32_t number = 0;   ///< tells it from the other connections of the run
   Duration age = 0;
 
   bool is_event() const { return what != Type::nothing; }

@@ -147,8 +147,8 @@ Duration KeyValueState::time_served(NodeId node, Tick from, Tick to) const {
   Duration up = std::max<Duration>(to - from, 0);
   const auto outages = outages_.find(node);
   if (outages == outages_.end()) return up;
-  for (const auto& [begin, end] : outages->second)
-    up -= std::max<Duration>(std::min(end, to) - std::max(begin, from), 0);
+  for (auto each = outages->second.rbegin(); each != outages->second.rend() && each->second > from; ++each)
+    up -= std::max<Duration>(std::min(each->second, to) - std::max(each->first, from), 0);
   return up;
 }
 
@@ -195,9 +195,11 @@ void KeyValueState::end_service(NodeId node, Tick at, const Holds& holds,
 ServedValues KeyValueState::served(Tick at, const Holds& holds) const {
   ServedValues served = {.apart = apart(at, holds), .beaten = beaten_};
   std::vector<Duration> staleness = staleness_;
-  for (const DivergentKey& apart : served.apart)
-    for (const NodeId node : apart.behind)
-      if (value(apart.key, node, holds)) staleness.push_back(kNever);
+  for (const auto& [name, key] : keys_)
+    for (NodeId node = 0; node < nodes_; ++node) {
+      const std::string* const last = serves(node) ? seen(this->served(key, node, holds)) : nullptr;
+      if (last != nullptr && !same(last, seen(&key.writes.back()))) staleness.push_back(kNever);
+    }
   for (NodeId node = 0; node < nodes_; ++node)
     if (!serves(node)) end_service(node, at, holds, staleness);
   if (!staleness.empty())

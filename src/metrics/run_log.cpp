@@ -11,12 +11,12 @@ const char* RunLog::Message::end_in_words() const {
 }
 
 std::vector<const RunLog::Message*> RunLog::connection_events() const {
-  std::set<Tick> exchanges;  // when they began
+  std::set<std::uint32_t> exchanges;
   for (const Message& message : messages)
-    if (message.connection.ends_exchange()) exchanges.insert(message.sent - message.connection.age);
+    if (message.connection.ends_exchange()) exchanges.insert(message.connection.number);
   std::vector<const Message*> events;
   for (const Message& message : messages)
-    if (message.connection.is_event() && !exchanges.contains(message.sent - message.connection.age))
+    if (message.connection.is_event() && !exchanges.contains(message.connection.number))
       events.push_back(&message);
   return events;
 }

@@ -206,11 +206,11 @@ class Narration {
     std::vector<const Event*> order;
     std::set<std::pair<NodeId, Tick>> downs;
     std::set<std::pair<NodeId, Tick>> changes;
-    std::set<Tick> exchanges;  // when they began
+    std::set<std::uint32_t> exchanges;
     for (const Event& event : events_) {
       if (event.kind == Event::Kind::down) downs.emplace(event.to, event.at);
       if (event.kind == Event::Kind::change) changes.emplace(event.to, event.at);
-      if (event.connection.ends_exchange()) exchanges.insert(event.at - event.connection.age);
+      if (event.connection.ends_exchange()) exchanges.insert(event.connection.number);
     }
     std::map<NodeId, std::set<NodeId>> met;  // by each node since it came up
     for (const Event& event : events_) {
@@ -222,8 +222,7 @@ class Narration {
       const bool is_ready_at_once =
           event.kind == Event::Kind::up && scenario_.programs.server &&
           changes.upper_bound({event.to, event.at - kSecond}) != changes.upper_bound({event.to, event.at});
-      const bool is_exchange =
-          event.connection.is_event() && exchanges.contains(event.at - event.connection.age);
+      const bool is_exchange = event.connection.is_event() && exchanges.contains(event.connection.number);
       const bool may_have_version =
           version_ != 0 && event.to == node_ && event.at >= written_ && is_hit_by_fault(event);
       const bool is_ordinary =

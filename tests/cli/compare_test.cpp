@@ -47,9 +47,7 @@ TEST_F(Compare, StatisticsOfLossAgreeWithTheExactLawInEveryRow) {
   ASSERT_THAT(all, SizeIs(8));
   for (const Json& row : all) {
     const std::uint64_t committed = row["versions"]["committed"];
-    const std::uint64_t never_entered = row["versions"]["never_entered"];
-    const double p_value =
-        testing::two_sided_p_value(committed, 1200 - never_entered, row["theory"]["commit_rate"]);
+    const double p_value = testing::two_sided_p_value(committed, 1200, row["theory"]["commit_rate"]);
     EXPECT_GT(p_value, 1e-7) << row["settings"];
   }
 }
@@ -116,7 +114,7 @@ TEST_F(Compare, AFaultCalledLossIsVariedWhereThereIsOne) {
 TEST_F(Compare, TheTableHasARowASetting) {
   const Ended ended = compare({"--loss", "0,70%"});
   EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("loss "), HasSubstr("reached no"), HasSubstr("p50"),
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("loss "), HasSubstr("reached no"), HasSubstr("msgs/version"),
                                HasSubstr("worse"), HasSubstr("99.99%")));
   EXPECT_THAT(ended.err, IsEmpty());
 }
@@ -157,7 +155,7 @@ TEST_F(Compare, AGateHoldsRowsToNewExpectationsToo) {
       folder_.write("one.toml", std::string(kFifty) + "expect = [{ that = \"messages.sent <= 9\" }]\n");
   const Ended ended = hearsay({"compare", plain, one, "--repeat", "50", "--gate"});
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, HasSubstr("worse: messages.sent <= 9"));
+  EXPECT_THAT(ended.out, HasSubstr("worse than the reference: messages.sent <= 9"));
 }
 
 TEST_F(Compare, AGateFailsIfRowsFailAnExpectationThoughNoneIsWorse) {

@@ -97,6 +97,8 @@ void Engine::apply_faults(Tick due) {
   faults_applied_at_ = std::max(faults_applied_at_, due);
   network_.faults().holds().pass(now_);
   network_.release([this](MessageBatch& held) { enqueue_released(held); });
+  if (network_.faults().next_action() > due && healed_at_ > due)
+    return schedule_faults();  // No node changes.
   network_.faults().act(due, *this, !commit_counter_.are_all_settled() || may_recover());
   finish_node_changes(due);
 }

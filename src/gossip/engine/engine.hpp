@@ -11,6 +11,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <unordered_map>
@@ -273,7 +274,8 @@ class Engine final : private faults::NodeControl {
   SparseNodeMap<Tick> down_at_;         // when each node last went down
   Inbox<Event> inbox_;                  // messages at nodes that are paused or slow
   std::unordered_map<NodeId, std::vector<Event>> paused_timers_;
-  std::vector<NodeId> skewed_;  // nodes whose clocks changed speed in this instant
+  std::vector<NodeId> skewed_;    // nodes whose clocks changed speed in this instant
+  std::set<NodeId> late_starts_;  // start once the old timers are moved, so that their new ones stay
   TimerCounts timers_;
   PublishAttempts tries_;
 

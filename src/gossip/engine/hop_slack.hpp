@@ -11,7 +11,7 @@
 
 namespace hearsay::engine {
 
-/// Bounds the machine's part of each latency. It is at most World::slack for each hop of the version.
+/// Bounds the machine's part of each latency. It is at most WorldTraits::slack for each hop of the version.
 class HopSlack {
  public:
   HopSlack(NodeId nodes, Duration per_hop) : nodes_(nodes), per_hop_(per_hop) {}

@@ -32,8 +32,7 @@ bool Engine::kill(NodeId node, bool wipe) {
   nodes_.take_down(node);
   downs_.put(node, downs_[node] + 1);
   down_at_.put(node, now_);
-  for (VersionIndex version = 0; version < commit_counter_.count_opened(); ++version)
-    timers_.drop(version, node);
+  timers_.drop(node);
   held_versions_.went_down(node, wipe);
   commit_counter_.record_down(node, now_, network_.faults().acting_fault());
   update_serving(node);
@@ -58,7 +57,10 @@ bool Engine::restart(NodeId node) {
         .incarnation = commit_counter_.incarnation(node),
         .to = node});
   changes_.push_back({NodeChange::Type::up, node});
-  start(node);
+  if (std::ranges::count(skewed_, node) == 0)
+    start(node);
+  else
+    late_starts_.insert(node);
   return true;
 }
 
@@ -126,6 +128,8 @@ void Engine::reschedule_skewed_timers() {
     queue_.push(timer);
   }
   skewed_.clear();
+  for (const NodeId node : std::exchange(late_starts_, {}))
+    if (is_up(node)) start(node);
 }
 
 }  // namespace hearsay::engine

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "base/check.hpp"
@@ -27,6 +28,7 @@ class TimerCounts {
     HEARSAY_CHECK(++versions_[version].by_node[place(node)] != 0,
                   "a node has too many timers for one version");
     ++versions_[version].all;
+    if (!std::exchange(versions_[version].is_busy, true)) busy_.push_back(version);
   }
   void rang(VersionIndex version, NodeId node) {
     --versions_[version].by_node[place(node)];
@@ -34,10 +36,13 @@ class TimerCounts {
   }
 
   /// The node went down: its timers will not fire.
-  void drop(VersionIndex version, NodeId node) {
-    if (versions_[version].by_node.empty()) return;
-    versions_[version].all -= versions_[version].by_node[node];
-    versions_[version].by_node[node] = 0;
+  void drop(NodeId node) {
+    std::erase_if(busy_, [&](VersionIndex version) {
+      OfVersion& counts = versions_[version];
+      if (!counts.by_node.empty()) counts.all -= std::exchange(counts.by_node[node], 0);
+      counts.is_busy = counts.all != 0;
+      return !counts.is_busy;
+    });
   }
 
   bool any(VersionIndex version) const { return versions_[version].all != 0; }
@@ -46,12 +51,14 @@ class TimerCounts {
   struct OfVersion {
     std::vector<std::uint8_t> by_node = {};  // empty once the version is over
     std::uint64_t all = 0;
+    bool is_busy = false;
   };
 
   std::size_t place(NodeId node) const { return std::min(node, nodes_); }  // the last is the initiator's
 
   NodeId nodes_;
   std::vector<OfVersion> versions_;
+  std::vector<VersionIndex> busy_;  // includes all versions that have a timer
 };
 
 /// The initiator's tries to send each version to the cluster. Like a real client, it tries again if nobody

@@ -3,6 +3,8 @@
 // What several protocols have in common: in every round, a node contacts random others, to give them versions
 // (push), to get versions from them (pull), or both.
 
+#include <bit>
+
 #include "gossip/protocol/protocols.hpp"
 
 namespace hearsay::protocol {
@@ -27,6 +29,11 @@ inline const Parameter kRetransmit =
                      "a node sends a version this many times for each digit of the number of nodes");
 inline const Parameter kExchangeInterval = Parameter::duration(
     "exchange", "30s", {0}, "time between comparisons with a random node, longer above 32 nodes; 0s: never");
+
+/// The interval of exchanges is twice as long from 33 nodes on, three times from 65 on, and so on.
+inline Duration scaled_exchange(Duration interval, NodeId nodes) {
+  return interval * (1 + std::bit_width((nodes - 1) / 32));
+}
 
 struct ContactPolicy {
   std::uint64_t fanout = 1;

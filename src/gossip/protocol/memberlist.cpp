@@ -186,9 +186,7 @@ class Memberlist final : public Protocol {
   // ---- The exchange of state over TCP.
 
   /// pushPullScale: the interval is twice as long from 33 nodes on, three times from 65 on, and so on.
-  Duration exchange_interval(const Node& me) const {
-    return exchange_ * (1 + std::bit_width((me.nodes() - 1) / 32));
-  }
+  Duration exchange_interval(const Node& me) const { return scaled_exchange(exchange_, me.nodes()); }
 
   /// `exchange = "0s"` turns off every exchange, also to join and to reconnect.
   void connect(Node& me, const std::vector<NodeId>& peers) {

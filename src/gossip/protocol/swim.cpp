@@ -34,13 +34,13 @@ class Swim final : public Protocol {
   }
 
   void timer(Node& me, VersionIndex first, Round round) override {
-    if (round >= kExchange) return exchanges(me).exchange(me, round);
+    if (round >= kExchange) return exchange(me, round);
     std::map<std::uint32_t, Versions> news;  // by the number of nodes to which they go
-    const auto max = static_cast<std::uint32_t>(rounds_.fanout);
-    if (pings_) news[max] = {};
+    const auto fanout = static_cast<std::uint32_t>(rounds_.fanout);
+    if (pings_) news[fanout] = {};
     me.noted().for_each([&](VersionIndex version) {
-      const std::uint32_t nodes = std::min(me.note(version), max);
-      if (nodes > 0) news[pings_ ? max : nodes].add(version);
+      const std::uint32_t nodes = std::min(me.note(version), fanout);
+      if (nodes > 0) news[pings_ ? fanout : nodes].add(version);
       me.note(version) -= nodes;
     });
     me.note(kNoVersion) = news.empty() ? 0 : 1;
@@ -50,15 +50,22 @@ class Swim final : public Protocol {
   }
 
   Payload hear(Node& me, NodeId, const Payload& payload) override {
-    if (!pings_ || !payload.holds.empty()) return exchanges(me).compare(me, payload);
+    if (!pings_ || !payload.holds.empty() || payload.transport == Transport::tcp)
+      return exchanges(me).compare(me, payload);
     return {.carries = me.noted()};
   }
 
  private:
-  /// The interval of exchanges is twice as long from 33 nodes on, three times from 65 on, and so on.
+  /// The exchange of a node that holds nothing would look like a ping, so it names its transport.
+  void exchange(Node& me, Round round) const {
+    if (!pings_ || !me.held().empty()) return exchanges(me).exchange(me, round);
+    me.gossip({.transport = Transport::tcp}, 1);
+    exchanges(me).go_on(me, kNoVersion, round);
+  }
+
   ContactPolicy exchanges(const Node& me) const {
     if (exchange_ == 0) return {.interval = kLongest, .aligned = true};
-    return {.interval = exchange_ * (1 + std::bit_width((me.nodes() - 1) / 32)), .aligned = rounds_.aligned};
+    return {.interval = scaled_exchange(exchange_, me.nodes()), .aligned = rounds_.aligned};
   }
 
   ContactPolicy rounds_;

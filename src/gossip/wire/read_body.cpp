@@ -47,8 +47,9 @@ std::optional<Write> write_of(const json& value) {
   const json& time = member(value, "time");
   const json& count = member(value, "count");
   const json& entries = member(value, "entries");
-  const bool is_stamp = time.is_number_unsigned() && time <= kLongest && count.is_number_unsigned() &&
-                        count <= std::numeric_limits<std::uint32_t>::max();
+  const bool is_stamp = time.is_number_unsigned() &&
+                        std::cmp_less_equal(time.get<std::uint64_t>(), kLongest) &&
+                        count.is_number_unsigned() && count <= std::numeric_limits<std::uint32_t>::max();
   if (!is_version(version) || !is_stamp || !entries.is_object() || entries.empty()) return {};
   Write write = {.stamp = {time, count, version}};
   for (const auto& [key, text] : entries.items()) {

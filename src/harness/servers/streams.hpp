@@ -66,6 +66,7 @@ class Streams {
   Options options_;
   std::set<std::uint16_t> http_ports_;
   std::map<Ends, std::unique_ptr<Connection>> connections_;
+  std::uint32_t opened_ = 0;
 };
 
 }  // namespace hearsay::harness

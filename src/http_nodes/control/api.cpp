@@ -269,7 +269,7 @@ Response Api::metrics() {
 }
 
 Response Api::as_scenario() {
-  std::optional<std::string> toml = history_.to_toml(cluster_.status().in_time);
+  std::optional<std::string> toml = history_.to_toml(cluster_.status().on_schedule);
   if (toml) return {.body = *std::move(toml), .type = "application/toml"};
   return error(507, "the faults changed too often for one scenario", "/scenario",
                fmt::format("at most {} faults", scenario::kMaxFaults));

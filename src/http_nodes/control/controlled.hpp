@@ -21,7 +21,7 @@ struct Status {
   std::vector<NodeId> down;    ///< ascending
   std::vector<NodeId> paused;  ///< ascending
   std::uint64_t published = 0;
-  std::uint64_t in_time = 0;  ///< versions published on schedule, not by clients or POST /publish
+  std::uint64_t on_schedule = 0;  ///< versions published on schedule, not by clients or POST /publish
   std::uint64_t committed = 0;
   metrics::MessageCounts messages;  ///< so far
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 #include <utility>
 
@@ -26,27 +27,34 @@ void put_span(Table& table, std::string key, Duration span) {
   put(table, std::move(key), Text{format_duration(span), {}});
 }
 
-/// The duration under `key` in the rule, or `otherwise` if it has none.
-Duration span_of(const Table& rule, std::string_view key, Duration otherwise) {
-  const Text* text = rule.find_text(key);
-  return text != nullptr ? parse_duration(text->text).value_or(otherwise) : otherwise;
-}
-
 bool kills(const Table& rule) {
   const Text* kind = rule.find_text("kind");
   return kind != nullptr && kind->text == "kill";
 }
 
 /// Makes a fault last as long as `span`, and a kill at most that long: then its nodes restart.
-void end_after(Table& rule, Duration span) {
+void end_after(Table& rule, Duration span, Duration longest_downtime) {
   if (!kills(rule)) {
     rule.erase("until");
     return put_span(rule, "for", span);
   }
-  put_span(rule, "restart_after", std::min(span, span_of(rule, "restart_after", kNever)));
+  if (span < longest_downtime) put_span(rule, "restart_after", span);
+}
+
+/// Lets the ramp of `rule` begin at the value that it has after `passed`.
+void advance_ramp(Table& rule, const scenario::Ramp& ramp, Duration passed) {
+  Table& written = std::get<Table>(rule.find("ramp")->node.value);
+  const double share = std::min(static_cast<double>(passed) / static_cast<double>(ramp.over), 1.0);
+  const double value = std::lerp(ramp.from, ramp.to, share);
+  if (const Text* const to = written.find_text("to"); to != nullptr && parse_duration(to->text))
+    put_span(written, "from", std::llround(value));
+  else
+    put(written, "from", value);
+  if (passed < ramp.over) put_span(written, "over", ramp.over - passed);
 }
 
 struct Opening {
+  Tick opened;  // may lie before `begin`
   Tick begin;
   Tick end;
   bool repeats;  // it stands for all later openings, too
@@ -64,17 +72,17 @@ std::vector<Opening> openings(const scenario::Window& times, bool lasts, Tick fr
     const Tick begin = window.begin(k);
     const Tick end = times.length == kNever ? kNever : begin + times.length;
     const bool repeats = times.every > 0 && until == kNever && begin >= from;
-    all.push_back({std::max(begin, from), std::min(end, until), repeats});
+    all.push_back({begin, std::max(begin, from), std::min(end, until), repeats});
     if (repeats) break;
   }
   return all;
 }
 
-/// Makes the rule's name unique: "split", "split 2", …
+/// Makes the rule's name unique: "split", "split 2", … A name has at most 64 letters.
 void rename(Table& rule, std::set<std::string>& names) {
   const std::string name = rule.find_text("name")->text;
   std::string free = name;
-  for (int i = 2; !names.insert(free).second; ++i) free = fmt::format("{} {}", name, i);
+  for (int i = 2; !names.insert(free).second; ++i) free = fmt::format("{:.60} {}", name, i);
   put(rule, "name", Text{free, {}});
 }
 
@@ -90,7 +98,8 @@ void ControlHistory::replace_faults(const Array& rules, const std::vector<scenar
       done.until = now;
   for (std::size_t i = 0; i < rules.size(); ++i)
     if (std::string written = scenario::to_toml(*rules[i].as<Table>()); in_force.erase(written) > 0)
-      done_.push_back({*rules[i].as<Table>(), std::move(written), faults.at(i).window, now});
+      done_.push_back({*rules[i].as<Table>(), std::move(written), faults.at(i).window, now, kNever,
+                       scenario::longest_downtime(faults[i]).value_or(kNever), faults[i].ramp});
 }
 
 void ControlHistory::act_on_node(NodeId node, std::string_view verb, bool wipes, Tick now) {
@@ -117,13 +126,14 @@ std::optional<std::string> ControlHistory::to_toml(std::uint64_t versions) const
   std::set<std::string> names;
   Array rules;
   for (const Done& done : done_)
-    for (const auto& [begin, end, repeats] :
+    for (const auto& [opened, begin, end, repeats] :
          openings(done.window, !kills(done.rule), done.from, done.until)) {
       Table rule = done.rule;
       rename(rule, names);
       if (begin > 0) put_span(rule, "at", begin);
+      if (done.ramp && begin > opened) advance_ramp(rule, *done.ramp, begin - opened);
       if (!repeats) rule.erase("every");
-      if (end != kNever) end_after(rule, end - begin);
+      if (end != kNever) end_after(rule, end - begin, done.longest_downtime);
       rules.push_back({{}, std::move(rule)});
     }
   if (rules.size() > scenario::kMaxFaults) return {};

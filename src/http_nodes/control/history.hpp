@@ -37,6 +37,8 @@ class ControlHistory {
     scenario::Window window;
     Tick from;
     Tick until = kNever;
+    Duration longest_downtime = kNever;
+    std::optional<scenario::Ramp> ramp = {};
   };
 
   void end(const std::string& written, Tick now);
