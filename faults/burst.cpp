@@ -33,7 +33,7 @@ struct Model {
 /// drops is geometric, with mean `length`.
 Model of_runs(double loss, double length) {
   if (loss >= 1) return {1, 0, 1, 0};
-  const double r = 1 / length;
+  const double r = 1 / std::max(length, loss / (1 - loss));  // A ramp to 100% needs longer bursts on its way.
   return {std::min(1.0, r * loss / (1 - loss)), r, 1, 0};
 }
 
@@ -141,7 +141,8 @@ Misfits check_burst(const scenario::Fault& rule) {
   if (!runs) return {};
   const double loss =
       rule.ramps("probability") ? std::max(rule.ramp->from, rule.ramp->to) : rule.get<double>("probability");
-  if (rule.get<double>("burst_length") >= min_length(loss)) return {};
+  constexpr double kRounding = 1e-5;  // The error names the bound with six digits.
+  if (rule.get<double>("burst_length") >= min_length(loss) * (1 - kRounding)) return {};
   return {{"burst_length",
            fmt::format("must be at least {:.6g} to drop {:g}% of messages", min_length(loss), loss * 100),
            fmt::format("at least {:.6g}", min_length(loss))}};

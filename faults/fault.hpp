@@ -174,8 +174,8 @@ struct Kind {
   std::string_view why_not_elsewhere = {};
   /// While it lasts, it stops some node, link or name from working at all.
   bool blocks = false;
-  /// What a rule does, as an instruction for a report. {name} stands for a parameter, or for a word of
-  /// `Wording::in`. Empty: the summary does.
+  /// Each kind says what a rule does, as an instruction for a report. {name} stands for a parameter, or for a
+  /// word of `Wording::in`. Empty: the summary does.
   std::string_view instruction = {};
   /// The same as a sentence of a timeline; {is} stands for "is" or "are". Empty: the timeline tells what
   /// becomes of the nodes.

@@ -238,7 +238,7 @@ bool FaultLayer::cuts(NodeId from, NodeId to, Tick at, bool with_error) {
 std::pair<Tick, Tick> FaultLayer::last_cut(NodeId one, NodeId other, Tick at) {
   std::pair<Tick, Tick> last = {kNever, kNever};
   for (MessageRule& rule : message_rules_) {
-    if (!rule.fault().cuts_links() || rule.limited()) continue;
+    if (!rule.fault().cuts_links() || rule.limited() || rule.aim().is_narrow()) continue;
     const Window& window = rule.window();
     const std::uint64_t begun = window.first_from(at + 1);
     if (begun == 0) continue;

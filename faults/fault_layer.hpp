@@ -40,7 +40,7 @@ class FaultLayer {
   bool fails_send(NodeId from, NodeId to, Tick at) { return cuts(from, to, at, true); }
 
   /// When the last cut between two nodes, in either direction, began and ends. It began at `at` or before.
-  /// Both are kNever if there was none. Faults with a limit do not count.
+  /// Both are kNever if there was none. Faults with a limit, or that aim at a protocol, do not count.
   std::pair<Tick, Tick> last_cut(NodeId one, NodeId other, Tick at);
 
   /// Returns the next batch of copies that faults created, or null if none is left. The later faults have

@@ -54,7 +54,8 @@ Tick last_restart(const scenario::Scenario& scenario) {
   std::vector<std::unique_ptr<NodeFault>> all;
   std::vector<const NodeFault*> healing;
   for (const scenario::Fault& rule : scenario.faults) {
-    if (kind_of(rule).on_nodes == nullptr) continue;
+    // Only the run tells which nodes have a role.
+    if (kind_of(rule).on_nodes == nullptr || !scenario::roles_in(rule).empty()) continue;
     all.push_back(kind_of(rule).on_nodes(context_of(rule, scenario.seed, scenario.cluster.nodes)));
     if (all.back()->is_off())
       all.pop_back();

@@ -64,22 +64,25 @@ std::uint64_t MessageRule::mark(const MessageBatch& batch, std::uint64_t opening
 std::uint64_t MessageRule::hit(MessageBatch& batch, std::uint64_t eligible, Effects& effects) {
   const std::uint64_t left = limit_ - hits_;
   if (eligible <= left) return fault_->apply(batch, eligible_, id(), effects);
-  if (left != 0) return hit_one_by_one(batch, effects);
+  if (left != 0) return hit_in_parts(batch, effects);
   fault_->pass_through(batch, eligible_, effects);
   return 0;
 }
 
-// The fault may want to hit more messages than its limit allows. So it gets them one by one, in order.
-std::uint64_t MessageRule::hit_one_by_one(MessageBatch& batch, Effects& effects) {
+// The fault may want to hit more messages than its limit allows. So it gets at most as many at once as the
+// limit has left.
+std::uint64_t MessageRule::hit_in_parts(MessageBatch& batch, Effects& effects) {
   std::uint64_t hits = 0;
-  for (std::size_t i = 0; i < batch.size(); ++i) {
-    if (eligible_[i] == 0) continue;
-    one_.assign(batch.size(), 0);
-    one_[i] = 1;
-    if (hits_ + hits < limit_)
-      hits += fault_->apply(batch, one_, id(), effects);
+  for (std::size_t i = 0; i < batch.size();) {
+    const std::uint64_t left = limit_ - hits_ - hits;
+    std::uint64_t taken = 0;
+    part_.assign(batch.size(), 0);
+    for (; i < batch.size() && (left == 0 || taken < left); ++i) taken += part_[i] = eligible_[i];
+    if (taken == 0) break;
+    if (left != 0)
+      hits += fault_->apply(batch, part_, id(), effects);
     else
-      fault_->pass_through(batch, one_, effects);
+      fault_->pass_through(batch, part_, effects);
   }
   return hits;
 }

@@ -60,7 +60,7 @@ class MessageRule {
 
   std::uint64_t mark(const MessageBatch& batch, std::uint64_t opening, const Effects& effects);
   std::uint64_t hit(MessageBatch& batch, std::uint64_t eligible, Effects& effects);
-  std::uint64_t hit_one_by_one(MessageBatch& batch, Effects& effects);
+  std::uint64_t hit_in_parts(MessageBatch& batch, Effects& effects);
   void count_units(const MessageBatch& batch, std::uint64_t hits);
   FaultId id() const { return static_cast<FaultId>(index_ + 1); }
 
@@ -77,7 +77,7 @@ class MessageRule {
   std::uint64_t hits_ = 0;
   metrics::HitUnits units_;
   std::vector<std::uint8_t> eligible_;  // marks for the messages of a batch
-  std::vector<std::uint8_t> one_;       // marks that pick a single message
+  std::vector<std::uint8_t> part_;      // marks that pick a single message
 };
 
 }  // namespace hearsay::faults

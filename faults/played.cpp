@@ -45,7 +45,6 @@ scenario::Fault rule_of(const metrics::RunLog::Step& step, const scenario::Scena
 
 std::string narration_of(const scenario::Fault& rule, const scenario::Scenario& scenario) {
   const Kind& kind = kind_of(rule);
-  if (kind.instruction.empty()) return fmt::format("a fault {}", kind.known.declaration.summary);
   return kind.narration.empty() || rule.effect == scenario::Effect::steps
              ? ""
              : FaultWording(rule, scenario).in(std::string(kind.narration));

@@ -26,7 +26,10 @@ RandomFault::RandomFault(const Context& context)
     : key_(context.key), share_(context.rule, "probability"), chance_(share_.max()) {}
 
 std::uint64_t RandomFault::draw(MessageBatch& batch, const RandomKey& key, MessageMask eligible) {
-  if (chance_.never()) return 0;
+  if (chance_.never()) {
+    hits_.assign(batch.size(), 0);
+    return 0;
+  }
   batch.draw(key);
   hits_.resize(batch.size());
   if (share_.constant())

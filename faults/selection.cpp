@@ -135,8 +135,8 @@ std::vector<NodeId> NodeSelection::substitutes(std::uint64_t opening) {
   if (!selector_.drawn_anew()) return {};
   resolve(opening);
   std::vector<std::pair<std::uint64_t, NodeId>> ranked;
-  rank(key_.with(opening), nodes_, [&](NodeId node, std::uint64_t index) {
-    if (!chosen_.test(node)) ranked.emplace_back(index, node);
+  rank(key_.with(opening), nodes_, [&](NodeId node, std::uint64_t its_rank) {
+    if (!chosen_.test(node)) ranked.emplace_back(its_rank, node);
   });
   std::ranges::sort(ranked);
   std::vector<NodeId> all;

@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
 #include "faults/momentary.hpp"
@@ -93,4 +95,3 @@ Kind skew() {
 }
 
 }  // namespace hearsay::faults
-#include <fmt/format.h>

@@ -25,12 +25,7 @@ class DowntimeSampler {
 
   bool vary() const { return model_.low != model_.high; }
 
-  Duration next() {
-    const std::uint32_t word = key_.block(drawn_++, 0, 0, 0)[0];
-    if (model_.shape != DurationModel::Shape::uniform) return random_.of(word);
-    return model_.low +
-           static_cast<Duration>(scaled(static_cast<std::uint64_t>(model_.high - model_.low) + 1, word));
-  }
+  Duration next() { return random_.of(key_.block(drawn_++, 0, 0, 0)[0]); }
 
  private:
   DurationModel model_;

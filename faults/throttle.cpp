@@ -62,7 +62,7 @@ class Throttle final : public MessageFault {
       : scope_(context.rule.get<std::string>("scope")),
         by_bytes_(by_bytes(context.rule)),
         each_(time_of_one(rate_of(context.rule))),
-        space_(context.rule.get<std::uint64_t>("queue")),
+        queue_size_(context.rule.get<std::uint64_t>("queue")),
         other_delays_(context.longest_delay - longest_wait(context.rule).duration) {}
 
   std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects&) override {
@@ -113,7 +113,7 @@ class Throttle final : public MessageFault {
     server.free = std::max(server.free, Fine{at});
     const Tick taken = server.free.up();
     if (taken > at) {
-      if (server.waiting.size() >= space_ || taken - at > max) return std::nullopt;
+      if (server.waiting.size() >= queue_size_ || taken - at > max) return std::nullopt;
       server.waiting.push(taken);
     }
     server.free = server.free + units * each_;
@@ -123,7 +123,7 @@ class Throttle final : public MessageFault {
   StateScope scope_;
   bool by_bytes_;
   Fine each_;
-  std::size_t space_;
+  std::size_t queue_size_;
   Duration other_delays_;  // the most that the latency and the other faults add
   StateByScope<Server> servers_;
   std::size_t forget_from_ = 1'000;  // forget_idle runs when there are this many servers

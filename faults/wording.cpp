@@ -115,11 +115,7 @@ FaultWording::FaultWording(scenario::Fault rule, const scenario::Scenario& scena
   rule_.written = scenario::table_of(rule_, kind_.known);  // the values as they were understood
 }
 
-std::string FaultWording::instruction() {
-  return in(kind_.instruction.empty()
-                ? fmt::format("Apply {}, which {}", rule_.kind, kind_.known.declaration.summary)
-                : std::string(kind_.instruction));
-}
+std::string FaultWording::instruction() { return in(std::string(kind_.instruction)); }
 
 std::string FaultWording::in(std::string text) {
   const auto fill = [&text](std::string_view name, const auto& words) {

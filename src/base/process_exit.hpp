@@ -16,7 +16,7 @@
 namespace hearsay {
 
 /// The signals that only a bug raises.
-inline constexpr std::array kFatalSignals = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
+inline constexpr std::array kFatalSignals = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP};
 
 /// One frame of a stack.
 struct Frame {

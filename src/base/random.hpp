@@ -77,8 +77,10 @@ class UniformBelow {
   std::uint32_t biased_;  // below this, the low half of a product means: draw again
 };
 
-/// Maps `draw` to 0..range-1, range <= 2^32. The chance of each value is off by less than 2^-32. Use this for
+/// Maps `draw` to 0..range-1. The chance of each value is off by less than 2^-32. Use this for
 /// spans of time, where nobody can see so small an error.
-constexpr std::uint64_t scaled(std::uint64_t range, std::uint32_t draw) { return (range * draw) >> 32; }
+constexpr std::uint64_t scaled(std::uint64_t range, std::uint32_t draw) {
+  return (range >> 32) * draw + ((range & 0xFFFFFFFF) * draw >> 32);
+}
 
 }  // namespace hearsay

@@ -165,8 +165,7 @@ void RandomDuration::add(std::span<const std::uint32_t> drawn, std::span<const s
 Duration RandomDuration::of(std::uint32_t drawn) const {
   if (constant()) return min_;
   if (!uniform()) return std::clamp(interpolated(table_->data(), drawn), min_, max_);
-  const auto range = static_cast<std::uint64_t>(max_ - min_) + 1;  // of two hours, this takes 33 bits
-  return min_ + static_cast<Duration>((range >> 32) * drawn + scaled(range & 0xFFFFFFFF, drawn));
+  return min_ + static_cast<Duration>(scaled(static_cast<std::uint64_t>(max_ - min_) + 1, drawn));
 }
 
 }  // namespace hearsay

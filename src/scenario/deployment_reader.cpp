@@ -94,7 +94,9 @@ void check_hostnames(Fields& fields, NodeId nodes, const ProgramConfig& programs
       return refuse(fmt::format("but it must be {}, and 64 in all", kADomainName));
     if (const NodeId other = hosts.try_emplace(lower_case(name), node).first->second; other != node)
       return refuse(
-          fmt::format("which node {} has, too; a placeholder such as {{id}} makes them differ", other));
+          !has_containers(programs) && lower_case(name) == name_of_node(other)
+              ? fmt::format("which always stands for node {}; begin the names with another word", other)
+              : fmt::format("which node {} has, too; a placeholder such as {{id}} makes them differ", other));
   }
   for (const auto& [name, selected] : programs.names)
     if (const auto host = hosts.find(name);

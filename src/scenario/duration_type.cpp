@@ -133,7 +133,9 @@ class DistributionReader {
 }  // namespace
 
 ValueType<Duration> duration(Duration minimum, std::string_view example) {
-  const std::string_view bound = minimum > 0 ? " above 0" : "";
+  const std::string bound = minimum > kMicrosecond ? " of at least " + format_duration(minimum)
+                            : minimum > 0          ? " above 0"
+                                                   : "";
   return span_of<Duration>(fmt::format("a duration{}, such as \"{}\" ({})", bound, example, kDurations),
                            [minimum](std::string_view text) {
                              const std::optional<Duration> span = parse_duration(text);

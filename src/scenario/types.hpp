@@ -59,7 +59,7 @@ ValueType<To> converted(ValueType<From> type, Convert convert) {
 /// From `min` to `max`.
 ValueType<std::int64_t> whole_number(std::int64_t min, std::int64_t max, std::int64_t example);
 
-/// From `min` (0 or 1 us) to kLongest.
+/// From `min` to kLongest.
 ValueType<Duration> duration(Duration min, std::string_view example);
 ValueType<Duration> signed_duration();
 

@@ -99,7 +99,7 @@ TEST_F(ApiTest, WritesWhatWasDoneAsAScenario) {
   ask("POST", "/nodes/3/restart");
   cluster_.now = 6 * kSecond;
   ask("DELETE", "/faults/bad wifi");
-  cluster_.in_time = 6;
+  cluster_.on_schedule = 6;
   ask("POST", "/publish");
   const std::string text = ask("GET", "/scenario").body;
   EXPECT_THAT(text, HasSubstr("versions = 6\n")) << "without the one that was published by hand";
@@ -127,7 +127,7 @@ TEST_F(ApiTest, WritesTheOpeningsThatThereWere) {
   ask("PATCH", "/faults/often", R"({"probability": "50%"})");
   cluster_.now = 40 * kSecond;
   ask("DELETE", "/faults/crash");
-  cluster_.in_time = 60;
+  cluster_.on_schedule = 60;
   const scenario::Scenario again = scenario::read_text(ask("GET", "/scenario").body, "again.toml", known());
   std::map<std::string, Window> windows;
   for (const scenario::Fault& fault : again.faults) windows.emplace(fault.name, fault.window);
@@ -490,6 +490,19 @@ TEST_F(ApiTest, ForeignHostsAndOriginsMayAskForNothing) {
 TEST(Tokens, AreLongAndNeverTheSame) {
   EXPECT_EQ(make_token().size(), 32U);
   EXPECT_NE(make_token(), make_token());
+}
+
+TEST_F(ApiTest, TheScenarioKeepsARangeARampAndALongName) {
+  const std::string name(64, 'x');
+  ask("POST", "/faults", R"({"name": "k", "kind": "kill", "nodes": 1, "restart_after": "100ms..200ms"})");
+  ask("POST", "/faults",
+      R"({"name": ")" + name + R"(", "kind": "drop", "ramp": {"from": "0%", "to": "100%", "over": "4s"}})");
+  cluster_.now = kSecond;
+  ask("DELETE", "/faults/k");
+  ask("PATCH", "/faults/" + name, R"({"to": "0..1"})");
+  const scenario::Scenario again = scenario::read_text(ask("GET", "/scenario").body, "again.toml", known());
+  EXPECT_EQ(scenario::longest_downtime(again.faults.at(1)), 200 * kMillisecond);
+  EXPECT_EQ(again.faults.back().ramp, (scenario::Ramp{"probability", 0.25, 1, 3 * kSecond}));
 }
 
 }  // namespace

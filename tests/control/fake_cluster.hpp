@@ -18,7 +18,7 @@ class FakeCluster final : public ControlledCluster {
             .down = {down.begin(), down.end()},
             .paused = {paused.begin(), paused.end()},
             .published = published,
-            .in_time = in_time,
+            .on_schedule = on_schedule,
             .committed = 0,
             .messages = {}};
   }
@@ -50,7 +50,7 @@ class FakeCluster final : public ControlledCluster {
   bool wiped = false;
   bool full = false;
   std::uint64_t published = 0;
-  std::uint64_t in_time = 0;
+  std::uint64_t on_schedule = 0;
 
  private:
   NodeId nodes_;

@@ -82,15 +82,15 @@ Beliefs::State Beliefs::of(Node& me, NodeId peer) {
 // off from a large cluster cheap.
 std::vector<NodeId> Beliefs::pick(Node& me, std::uint64_t count, State worst) {
   constexpr std::uint64_t kDrawsForEach = 100;
-  std::vector<NodeId> mask;
+  std::vector<NodeId> picked;
   Dice dice(me);
   std::uint64_t draws = std::min(std::uint64_t{3} * me.nodes(), kDrawsForEach * count);
-  for (; draws > 0 && mask.size() < count; --draws) {
+  for (; draws > 0 && picked.size() < count; --draws) {
     const NodeId peer = dice.below(me.nodes());
-    if (peer != me.id() && std::ranges::find(mask, peer) == mask.end() && of(me, peer) <= worst)
-      mask.push_back(peer);
+    if (peer != me.id() && std::ranges::find(picked, peer) == picked.end() && of(me, peer) <= worst)
+      picked.push_back(peer);
   }
-  return mask;
+  return picked;
 }
 
 std::vector<NodeId> Beliefs::pick_dead(Node& me) {

@@ -87,6 +87,7 @@ struct Streams::Connection {
   std::uint16_t port;
   RequestParser request;
   Tick opened;
+  std::uint32_t number;
   Speaks speaks = Speaks::unknown;
   Stream up = {};  // from the client
   Stream down = {};
@@ -110,7 +111,7 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
     opens = known == nullptr || known->first != packet.sequence;
     if (opens)
       known = std::make_unique<Connection>(
-          Connection{packet.sequence, packet.to.port, RequestParser(options_.keeps_bodies), now});
+          Connection{packet.sequence, packet.to.port, RequestParser(options_.keeps_bodies), now, ++opened_});
   }
   auto found = connections_.find({packet.from, packet.to});
   const bool is_up = found != connections_.end();
@@ -129,8 +130,9 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
                     : !packet.rst           ? Type::nothing
                     : is_up || own.next > 0 ? Type::resets
                                             : Type::refuses;
-  Reading reading = {.is_of_opener = is_up,
-                     .connection = {what, is_up, connection.port, now - connection.opened}};
+  Reading reading = {
+      .is_of_opener = is_up,
+      .connection = {what, is_up, connection.port, connection.number, now - connection.opened}};
   if (!packet.is_resent && !packet.bytes.empty()) {
     if (is_up)
       reading.is_cut = !read_requests(connection, packet, judge);

@@ -102,6 +102,7 @@ std::optional<double> commit_chance(const Scenario& scenario) {
   if (!lost || *lost == 1 || !small(push, scenario) || !in_time(push, scenario, *lost)) return {};
   const std::vector<double> reach =
       push_final_reach(scenario.cluster.nodes, push.fanout, push.rounds, *lost, scenario.publish.fanout);
+  if (!scenario.publish.retry) return reach.back();
   return std::min(1.0, reach.back() / (1 - reach.front()));  // rounding may lead beyond 1
 }
 

@@ -6,7 +6,7 @@
 
 namespace hearsay::theory {
 
-/// The exact chance that a version of `scenario` commits once it has entered the cluster. It is known for
+/// The exact chance that a version of `scenario` commits. It is known for
 /// `push` if each fault only delays messages, or drops all messages independently with one constant chance
 /// (`drop` from everyone to everyone, all the time).
 ///
