@@ -246,7 +246,7 @@ void Cluster::prepare_folder(NodeId node) {
                                                     : host::NodeFolder(machine.folder, own.private_paths);
   std::vector<std::filesystem::path> made = folder.make();
   for (const auto& [name, pattern] : own.files) {
-    const std::string text = scenario::filled(pattern, filling(node, {}));
+    const std::string text = scenario::filled_file(pattern, filling(node, {}));
     if (std::exchange(machine.files[name], text) != text || !folder.has(name))
       std::ranges::copy(folder.write(name, text), std::back_inserter(made));
   }
@@ -296,7 +296,7 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
       start.command += ' ' + shell_word(word);
   }
   if (programs_.server)
-    for (const auto& [name, text] : server(node).files) start.files[name] = scenario::filled(text, with);
+    for (const auto& [name, text] : server(node).files) start.files[name] = scenario::filled_file(text, with);
   return start;
 }
 

@@ -109,6 +109,9 @@ std::string why_waived(const scenario::RequestSpec& invariant, NodeId node,
     return lifecycles.of(each).has_lost_its_place ||
            (lifecycles.of(each).has_gone_down && !lifecycles.runs(each));
   };
+  // A selector may name only nodes that this cluster lacks. Nothing has happened to those.
+  for (const auto* needed : {&invariant.needs_any, &invariant.needs_quorum})
+    if (*needed && count(**needed, [](NodeId) { return true; }) == 0) return "";
   // Consul elects its first leader only when all its voters have joined.
   const auto is_awaited = [&lifecycles](NodeId each) { return !lifecycles.of(each).has_joined; };
   for (const auto* needed : {&invariant.needs_all, &invariant.needs_any, &invariant.needs_quorum})

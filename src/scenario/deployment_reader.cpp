@@ -154,7 +154,6 @@ std::optional<Subnet> subnet_in(std::string_view text) {
   return Subnet{number & ~(~0U >> prefix), prefix};
 }
 
-/// Compose files also use public networks, so the table allows them. No packet leaves the virtual network.
 ValueType<std::string> restart_policy() {
   const std::string allowed =
       R"("no", "on-failure", "always", "unless-stopped", or a limit such as "on-failure:3")";
@@ -167,6 +166,7 @@ ValueType<std::string> restart_policy() {
           }};
 }
 
+/// Compose files also use public networks, so the table allows them. No packet leaves the virtual network.
 ValueType<Subnet> private_subnet() {
   const std::string allowed =
       R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24"; or any network without its first addresses, such as { network = "10.0.0.0/24", skip = 1 })";

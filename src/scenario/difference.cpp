@@ -7,17 +7,19 @@
 namespace hearsay::scenario {
 namespace {
 
-/// `of_sections` says that all tables in `whole` are merged key by key.
-Table keys_beyond(const Table& whole, const Table& base, bool of_sections) {
+/// `of_sections` says that all tables in `whole` are merged key by key, and `of_entries` that none is.
+Table keys_beyond(const Table& whole, const Table& base, bool of_sections, bool of_entries = false) {
   Table own;
   for (const Member& member : whole.members) {
     const Member* const same = base.find(member.key);
     if (same != nullptr && toml_lines({{*same}}) == toml_lines({{member}})) continue;
     const Table* const table = member.node.as<Table>();
     const Table* const inherited = same == nullptr ? nullptr : same->node.as<Table>();
-    if (table == nullptr || inherited == nullptr || !(of_sections || is_merged_by_key(member.key)))
+    if (table == nullptr || inherited == nullptr || of_entries ||
+        !(of_sections || is_merged_by_key(member.key)))
       own.put(member);
-    else if (Table inner = keys_beyond(*table, *inherited, false); !inner.members.empty())
+    else if (Table inner = keys_beyond(*table, *inherited, false, !of_sections && member.key != "container");
+             !inner.members.empty())
       own.put({member.key, member.where, {member.node.where, std::move(inner)}});
   }
   return own;

@@ -72,7 +72,7 @@ Node node_of_ramp(const Ramp& ramp, const FaultKind& kind) {
   return {{}, std::move(table)};
 }
 
-Node node_of_cue(const LogTrigger& when) {
+Node node_of_trigger(const LogTrigger& when) {
   Table table;
   put(table, "log", node_of(when.log));
   if (when.on != Selector()) put(table, "on", node_of(when.on));
@@ -128,7 +128,7 @@ Table table_of(const Fault& fault, const FaultKind& kind, Tick opens) {
   if (fault.ramp) put(table, "ramp", node_of_ramp(*fault.ramp, kind));
   if (!fault.protocol.empty()) put(table, "protocol", node_of(fault.protocol));
   if (fault.port != 0) put(table, "port", number_node(fault.port));
-  if (fault.when) put(table, "when", node_of_cue(*fault.when));
+  if (fault.when) put(table, "when", node_of_trigger(*fault.when));
   if (fault.is_optional) put(table, "optional", {{}, true});
   return table;
 }

@@ -49,7 +49,8 @@ void Fields::finish() const {
   std::vector<std::string_view> meant;
   for (const Member& member : table_.members) {
     if (is_known(member.key) || std::ranges::count(ignored_, member.key) > 0) continue;
-    if (problems_.size() > kMaxProblems) return;
+    if (problems_.size() > kMaxProblems && !meant.empty())
+      return;  // A wrong table adds at least one problem.
     const std::string_view name = own_name(member.key, known_);
     if (accepts_others_ && std::ranges::count(missing_, name, &Missing::key) == 0) continue;
     meant.push_back(word_meant(member.key, known_));

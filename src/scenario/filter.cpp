@@ -102,10 +102,10 @@ class CompiledFilter {
     jv_parser_set_buf(parser.get(), json.data(), static_cast<int>(json.size()), 0);
     FilterOutput made;
     bytes_ = 0;
-    for (bool is_first = true; made.error.empty(); is_first = false) {
+    for (bool is_first = true;; is_first = false) {
       const jv value = jv_parser_next(parser.get());
       if (jv_get_kind(value) != JV_KIND_INVALID) {
-        run(value, made);
+        made.error.empty() ? run(value, made) : jv_free(value);  // The rest may show that it is no JSON.
       } else if (const std::string why = message_of_jv(value); is_first || !why.empty()) {
         return {.is_json = false, .error = why.empty() ? "it is empty" : why};
       } else {

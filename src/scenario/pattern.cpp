@@ -37,7 +37,7 @@ bool needs_line_end(const std::string& text) {
 /// Lines come without their \r, and the last one also without its \n.
 std::string for_joined_lines(std::string text) {
   re2::RE2::GlobalReplace(&text, *compile(R"((?:\\r|\r)(\\n|\n))", false), R"(\1)");
-  re2::RE2::Replace(&text, *compile(R"((^|[^\\])(?:\\n|\n)$)", false), R"(\1$)");
+  re2::RE2::Replace(&text, *compile(R"re((^|[^\\])(?:\\n|\n)(\)*)\$?$)re", false), R"(\1$\2)");
   return "(?m)" + text;
 }
 

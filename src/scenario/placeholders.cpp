@@ -98,32 +98,47 @@ std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_c
 
 class Filler {
  public:
-  Filler(const PlaceholderValues& with, bool is_command) : with_(with), is_command_(is_command) {}
+  /// A command or a file may be a script, in which ${name} is a variable of the shell.
+  Filler(const PlaceholderValues& with, bool is_command, bool is_file = false)
+      : with_(with), is_command_(is_command), is_script_(is_command || is_file) {}
 
   std::string fill(std::string_view text) {
-    for (std::size_t peer = find_peer(text); peer != kNowhere; peer = find_peer(text)) {
-      const auto [begin, end] = word_around(text, peer);
-      add(text.substr(0, begin), with_.node);
-      bool is_first = true;
-      for (peer_ = 0; peer_ < with_.nodes; ++peer_) {
-        if (peer_ == with_.node || !with_.has_joined(peer_) || !server(peer_).is_member) continue;
-        if (!std::exchange(is_first, false)) add(" ", with_.node);
-        add(text.substr(begin, end - begin), with_.node);
-      }
-      text.remove_prefix(end);
-    }
-    add(text, with_.node);
+    add_words(text, with_.node);
     return std::move(text_);
   }
 
   std::optional<NodeId> unknown_identity() const { return unknown_identity_; }
 
  private:
+  /// Repeats each word that has {peer} for all peers.
+  void add_words(std::string_view text, NodeId node) {
+    for (std::size_t peer = find_peer(text); peer != kNowhere; peer = find_peer(text)) {
+      const auto [begin, end] = word_around(text, peer);
+      add(text.substr(0, begin), node);
+      bool is_first = true;
+      for (peer_ = 0; peer_ < with_.nodes; ++peer_) {
+        if (peer_ == with_.node || !with_.has_joined(peer_) || !server(peer_).is_member) continue;
+        if (!std::exchange(is_first, false)) add(" ", node);
+        add(text.substr(begin, end - begin), node);
+      }
+      text.remove_prefix(end);
+    }
+    add(text, node);
+  }
+
+  static bool has_own_words(const Braces& braces) {
+    return (braces.word == kFounder || braces.word == kJoiner) && braces.text &&
+           braces.text->find_first_of(" \t\r\n") != kNowhere;
+  }
+
   std::size_t find_peer(std::string_view text) const {
     if (with_.server == nullptr) return kNowhere;
-    std::size_t at = text.find("{peer}");
-    while (at != kNowhere && !braces_at(text, at, is_command_)) at = text.find("{peer}", at + 1);
-    return at;
+    for (std::size_t at = text.find('{'); at != kNowhere; at = text.find('{', at + 1))
+      if (const std::optional<Braces> braces = braces_at(text, at, is_script_)) {
+        if (braces->word == "peer") return at;
+        if (has_own_words(*braces)) at = braces->end - 1;
+      }
+    return kNowhere;
   }
 
   /// A quote that opens or closes outside of the word is no part of it.
@@ -147,7 +162,7 @@ class Filler {
       if (text_.size() > kMaxFilled)
         throw InputError(fmt::format(
             "a text of [nodes] has more than {} MiB once its placeholders are filled", kMaxFilled >> 20));
-      const std::optional<Braces> braces = braces_at(text, at, is_command_);
+      const std::optional<Braces> braces = braces_at(text, at, is_script_);
       if (braces && add_placeholder(*braces, braces->word == "port" ? of_port : node)) {
         at = braces->end;
         of_port = text.substr(at).starts_with(":{port") ? node_named_by(braces->word).value_or(node) : node;
@@ -183,7 +198,8 @@ class Filler {
       return true;
     }
     if (with_.server != nullptr && braces.text && (braces.word == kFounder || braces.word == kJoiner)) {
-      if (with_.is_founder == (braces.word == kFounder)) add(*braces.text, node);
+      if (with_.is_founder == (braces.word == kFounder))
+        has_own_words(braces) ? add_words(*braces.text, node) : add(*braces.text, node);
       return true;
     }
     const std::string* const own = braces.text ? nullptr : value_of(braces.word, node);
@@ -217,7 +233,7 @@ class Filler {
   void add_list(const Braces& list) {
     is_in_list_ = true;
     const bool needs_identity =
-        std::ranges::any_of(words_in_braces(list.text.value_or(""), is_command_),
+        std::ranges::any_of(words_in_braces(list.text.value_or(""), is_script_),
                             [this](std::string_view word) { return is_identity(word); });
     bool is_first = true;
     for (NodeId node = 0; node < with_.nodes; ++node) {
@@ -257,6 +273,7 @@ class Filler {
 
   const PlaceholderValues& with_;
   bool is_command_;
+  bool is_script_;
   bool is_in_list_ = false;
   NodeId peer_ = 0;
   std::optional<NodeId> unknown_identity_;
@@ -278,6 +295,10 @@ std::string filled(std::string_view text, const PlaceholderValues& with) {
 
 std::string filled_command(std::string_view command, const PlaceholderValues& with) {
   return Filler(with, true).fill(command);
+}
+
+std::string filled_file(std::string_view text, const PlaceholderValues& with) {
+  return Filler(with, false, true).fill(text);
 }
 
 std::optional<NodeId> unknown_identity_in(std::string_view text, const PlaceholderValues& with,

@@ -63,6 +63,9 @@ std::string filled(std::string_view text, const PlaceholderValues& with);
 /// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.
 std::string filled_command(std::string_view command, const PlaceholderValues& with);
 
+/// The same for the text of a file, which may be a script: ${name} stays.
+std::string filled_file(std::string_view text, const PlaceholderValues& with);
+
 /// Returns a node whose identity the text needs outside of a list, and which is not known.
 std::optional<NodeId> unknown_identity_in(std::string_view text, const PlaceholderValues& with,
                                           bool is_command);

@@ -134,10 +134,11 @@ class ScenarioReader {
     if (!scenario_.network.latency)
       scenario_.network.latency = {.low = kMillisecond, .high = 5 * kMillisecond};
     const std::optional<Server>& server = scenario_.programs.server;
-    if (server && !server->write) scenario_.publish.versions = 0;
-    if (server && (server->members || !server->write)) scenario_.run.length = 60 * kSecond;
+    if (!server) return;
+    if (!server->write) scenario_.publish.versions = 0;
+    if (server->members || !server->write) scenario_.run.length = 60 * kSecond;
     const auto holds_nothing = [](const Server* each) { return !each->read; };
-    if (server && server->read && std::ranges::any_of(servers_in(scenario_.programs), holds_nothing))
+    if (server->read && std::ranges::any_of(servers_in(scenario_.programs), holds_nothing))
       scenario_.cluster.commit = CommitRule::alive;  // those count as down
   }
 

@@ -63,7 +63,7 @@ std::optional<Duration> longest_downtime(const Fault& fault) {
   if (const auto* fixed = std::get_if<Duration>(&fault.parameters.find("restart_after")->second))
     return *fixed;
   const auto& model = fault.get<DurationModel>("restart_after");
-  return model.high == kNever ? kHour : model.high;
+  return model.high == kNever ? RandomDuration(model).max() : model.high;
 }
 
 Expectation expectation_that(std::string that, const Location& where, const std::vector<std::string>& faults,
@@ -214,7 +214,7 @@ bool starts_with_placeholder(const ProgramConfig& programs, std::string_view wor
     if (server->setup && !server->join) texts.insert(texts.end(), {server->setup->text, server->setup->body});
   }
   return std::ranges::any_of(texts, [word](std::string_view text) {
-    return std::ranges::count(words_in_braces(text, false), word) > 0;
+    return std::ranges::count(words_in_braces(text, true), word) > 0;
   });
 }
 

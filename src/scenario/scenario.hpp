@@ -222,8 +222,7 @@ inline bool is_cued(const Fault& fault) { return fault.when || !roles_in(fault).
 /// The name of the request that a fault with the effect `asks` makes.
 inline const std::string& action_of(const Fault& fault) { return fault.get<std::string>("do"); }
 
-/// How long a fault keeps a node down at most; one hour for a distribution without "max". Nothing: it
-/// restarts no node.
+/// How long a fault keeps a node down at most. Nothing: it restarts no node.
 std::optional<Duration> longest_downtime(const Fault& fault);
 
 /// The most faults of a scenario.

@@ -122,7 +122,7 @@ class SecretFinder {
     if (!server) return;
     if (const std::optional<Container>& container = server->container) add_container(*container);
     for (const auto& [name, value] : server->headers) add_named(name, filled(value, {values}));
-    for (const auto& [name, text] : server->files) add_text(filled(text, {values}));
+    for (const auto& [name, text] : server->files) add_text(filled_file(text, {values}));
     for (const auto& [key, ask] : kSingleRequests)
       if (const std::optional<RequestSpec>& own = (*server).*ask) add_request(*own, values);
     for (const RequestSpecs* requests : {&server->actions, &server->roles, &server->invariants})

@@ -35,8 +35,9 @@ struct Describe {
   }
 };
 
-/// `of_sections`: the tables in `over` are sections, whatever their keys.
-void lay_over(Table& base, Table&& over, bool of_sections) {
+/// `of_sections`: the tables in `over` are sections, whatever their keys. `of_entries`: the user has chosen
+/// the keys, so none of them is a section.
+void lay_over(Table& base, Table&& over, bool of_sections, bool of_entries = false) {
   std::vector<Member> added;
   for (Member& member : over.members) {
     Member* same = base.find(member.key);
@@ -48,9 +49,10 @@ void lay_over(Table& base, Table&& over, bool of_sections) {
         (inherit != nullptr && inherit->node.as<bool>() != nullptr && *inherit->node.as<bool>());
     if (same == nullptr) {
       added.push_back(std::move(member));
-    } else if (is_section && std::holds_alternative<Table>(same->node.value) &&
+    } else if (is_section && !of_entries && std::holds_alternative<Table>(same->node.value) &&
                std::holds_alternative<Table>(member.node.value)) {
-      lay_over(std::get<Table>(same->node.value), std::move(std::get<Table>(member.node.value)), false);
+      lay_over(std::get<Table>(same->node.value), std::move(std::get<Table>(member.node.value)), false,
+               !of_sections && member.key != "container");
       same->where = member.where;
       same->node.where = member.node.where;
     } else {

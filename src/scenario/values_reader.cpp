@@ -76,6 +76,7 @@ class PlaceholderCheck {
   }
 
   bool is_used(std::string_view name) const { return used_.contains(name); }
+  void forget(const std::string& name) { used_.erase(name); }
 
  private:
   std::vector<InputProblem>& problems_;
@@ -219,7 +220,8 @@ void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
         check.look_at(variable, "env", place("group"), false);
   }
   for (const Server* server : servers_in(programs)) {
-    for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), false);
+    check.forget("version");  // Each write needs its own.
+    for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), true);
     for (const auto& [name, text] : server->headers) check.look_at(text, "headers", place("headers"), false);
     check.look_at(server->hostname, "hostname", server->where_hostname, false);
     for (const auto& [key, ask] : kSingleRequests) check.look_at(server->*ask, key);

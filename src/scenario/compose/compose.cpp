@@ -101,6 +101,9 @@ class Translation {
   void add(const Yaml& service) {
     if (!is_wanted(service) || replicas_of(service) == 0) return;
     check_keys_of(service, ignored_);
+    for (const Yaml& network : service["networks"].items)
+      if (const Yaml& address = network["ipv4_address"]; address && &address != &fixed_address_of(service))
+        ignored_.insert("the second address " + address.text);
     services_.push_back({&service, nodes_, replicas_of(service), mounts_of(service, project_, ignored_)});
     nodes_ += services_.back().count;
     if (nodes_ > kMaxProcesses)
@@ -128,7 +131,8 @@ class Translation {
   void add_names_of(const Service& service) {
     const Yaml& yaml = *service.yaml;
     if (yaml["container_name"]) add_name(text_of(yaml["container_name"]), service);
-    if (yaml["domainname"]) add_name(hostname_for(service) + '.' + text_of(yaml["domainname"]), service);
+    if (const Yaml& domain = yaml["domainname"])
+      add_name((yaml["hostname"] ? text_of(yaml["hostname"]) : yaml.key) + '.' + text_of(domain), service);
     for (NodeId i = 0; i < service.count && !yaml["container_name"]; ++i)
       if (const std::string name = fmt::format("{}-{}-{}", project_.name(), yaml.key, i + 1);
           domain_name().read({{}, Text{name, {}}}).value)
@@ -141,11 +145,13 @@ class Translation {
         add_name(link.text.substr(colon + 1), *other);
     for (const Yaml& host : entries_of(yaml["extra_hosts"])) {
       const std::size_t sign = host.key.find_first_of("=:");
-      const std::string address = host ? host.text : host.key.substr(sign + 1);
+      const std::string address = host.items.size() == 1 ? host.items[0].text
+                                  : host                 ? host.text
+                                                         : host.key.substr(sign + 1);
       const auto owner = std::ranges::find(
           services_, address, [](const Service& each) { return fixed_address_of(*each.yaml).text; });
-      owner != services_.end() ? add_name(host.key.substr(0, sign), *owner)
-                               : static_cast<void>(ignored_.insert("extra_hosts"));
+      !address.empty() && owner != services_.end() ? add_name(host.key.substr(0, sign), *owner)
+                                                   : static_cast<void>(ignored_.insert("extra_hosts"));
     }
   }
 
@@ -165,13 +171,15 @@ class Translation {
   }
 
   /// The name of a service is that of its group already.
-  Table names() const {
+  Table names() {
     const Location& where = project_["services"].where;
     Table all;
     for (const auto& [name, nodes] : names_) {
-      if (std::ranges::count(services_, name,
-                             [](const Service& each) { return lower_case(each.yaml->key); }) > 0)
-        continue;
+      const auto own =
+          std::ranges::find(services_, name, [](const Service& each) { return lower_case(each.yaml->key); });
+      if (own != services_.end() && nodes.size() > own->count)
+        ignored_.insert(fmt::format("the alias {} of other services", name));
+      if (own != services_.end()) continue;
       Array ids;
       for (const NodeId node : nodes) ids.push_back({where, std::int64_t{node}});
       all.set(name, std::move(ids), where);
@@ -257,13 +265,16 @@ class Translation {
 
   /// Returns a sentence on the first mounted folder that lies in another one. It is empty if there is none.
   std::string note_on_folders() const {
-    for (const auto& [outer, outer_users] : users_)
-      if (const auto inner = users_.upper_bound(outer);
-          outer.ends_with('/') && inner != users_.end() && inner->first.starts_with(outer))
+    std::map<std::string, std::string> folders;  // The key is the absolute path.
+    for (const auto& [source, users] : users_)
+      if (source.ends_with('/')) folders[std::filesystem::absolute(source).lexically_normal()] = source;
+    for (const auto& [whole, outer] : folders)
+      if (const auto inner = folders.upper_bound(whole);
+          inner != folders.end() && inner->first.starts_with(whole))
         return fmt::format(
             "the mounted folder {} lies in {}. Each is a copy of its own, so neither shows what is written "
             "to the other",
-            inner->first, outer);
+            inner->second, outer);
     return "";
   }
 

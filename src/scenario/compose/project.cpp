@@ -53,8 +53,9 @@ std::string Project::name() const {
   static const Pattern odd("^[_-]+|[^a-z0-9_-]");
   const std::string folder =
       std::filesystem::weakly_canonical(std::filesystem::absolute(folder_ / "file")).parent_path().filename();
-  return odd.replaced(
-      lower_case(variable("COMPOSE_PROJECT_NAME").value_or(root_["name"] ? root_["name"].text : folder)), "");
+  std::string name = variable("COMPOSE_PROJECT_NAME").value_or("");
+  if (name.empty()) name = root_["name"].text.empty() ? folder : root_["name"].text;
+  return odd.replaced(lower_case(name), "");
 }
 
 std::optional<std::string> Project::variable(const std::string& name) const {

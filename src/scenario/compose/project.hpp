@@ -27,7 +27,6 @@ class Project {
   Project(const std::string& text, const std::filesystem::path& path, ReadFile read);
 
   const Yaml& operator[](std::string_view key) const { return root_[key]; }
-  const Yaml& root() const { return root_; }
   std::string name() const;
 
   /// The variables of the caller win over those of .env.

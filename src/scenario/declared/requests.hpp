@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/unicode.hpp"
 #include "scenario/bound.hpp"
 #include "scenario/declared/key.hpp"
 #include "scenario/deployment_reader.hpp"
@@ -51,7 +52,9 @@ struct RequestKeys : KeysOfTable {
   RequestKeys() : KeysOfTable("request") {}
 
   TypedKey<std::string> run =
-      add("run", plain_text("serf members"),
+      add("run",
+          text_that(R"(a command, such as "serf members")",
+                    [](std::string_view text) { return !text.empty() && is_printable(text, "\n\t"); }),
           {"a shell command that runs on the machine of the node; its output is the answer", "none"});
   TypedKey<std::string> http =
       add("http", request_line(), {"an HTTP request to the node; its body is the answer", "none"});

@@ -91,5 +91,39 @@ TEST_F(ComposeRules, APipedTestRunsInAnyFolder_AndAFileOfTheWorkingFolderGetsAWa
                     HasSubstr("/compose.yaml from the working folder")));
 }
 
+TEST_F(ComposeRules, AHealthcheckMayHaveSeveralLines_AndReplicasADomain) {
+  make_image();
+  write_compose("", "    healthcheck:\n      test: |\n        test -d /tmp ||\n        exit 1\n",
+                "  n3: { <<: *node, scale: 2, domainname: example.test }\n");
+  const Ended ended = run_with("", {"--dry-run"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+}
+
+TEST_F(ComposeRules, NamesAndAddressesThatCannotWorkAreListed) {
+  make_image();
+  write_compose("", "    networks: { default: { aliases: [n1] } }\n    extra_hosts: { ext: [10.9.9.9] }\n");
+  EXPECT_THAT(run_with("", {"--dry-run"}).err,
+              AllOf(HasSubstr("the alias n1 of other services"), HasSubstr("extra_hosts")));
+}
+
+TEST_F(ComposeRules, AnEmptyNameOfTheProjectIsNone) {
+  make_image();
+  folder_.write(".env", "COMPOSE_PROJECT_NAME=\n");
+  write_compose("sleep 0.2; nslookup shop-n2-1", "", "name: shop\n");
+  run_briefly();
+  EXPECT_THAT(log_of(0), HasSubstr("172.18.0.3"));
+}
+
+TEST_F(ComposeRules, AFolderInTheMountedProjectGetsANotice) {
+  make_image();
+  std::filesystem::create_directories(folder_.path("app/data"));
+  folder_.write("app/compose.yaml",
+                "services:\n  a: { image: ../box.tar, volumes: ['.:/app'] }\n  b: { image: ../box.tar, "
+                "volumes: ['./data:/data'] }\n");
+  Surroundings inside = surroundings();
+  inside.folder = folder_.path("app");
+  EXPECT_THAT(hearsay({"run", "compose.yaml", "--dry-run"}, inside).err, HasSubstr("data/ lies in"));
+}
+
 }  // namespace
 }  // namespace hearsay::cli
