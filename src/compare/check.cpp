@@ -234,10 +234,11 @@ class SuiteCheck {
 
   std::optional<std::size_t> most_urgent() const {
     const bool has_failed = is_red();
-    std::optional<std::size_t> max;
+    std::optional<std::size_t> urgent;
     for (const auto& [i, runs] : begun_)
-      if (is_open(i) && (!has_failed || may_explain(i)) && (!max || rank_of(i) > rank_of(*max))) max = i;
-    return max;
+      if (is_open(i) && (!has_failed || may_explain(i)) && (!urgent || rank_of(i) > rank_of(*urgent)))
+        urgent = i;
+    return urgent;
   }
 
   runner::Runner& runner_;

@@ -54,7 +54,8 @@ class Alarms {
     if (!fails || expectation.severity != scenario::Severity::fail) return;
     if (!has_expectation(terms_.old_keys, text) && row_of_expectation(before_.held_bounds, text) == nullptr)
       metric.alarm = Reason::new_expectation;
-    else if (held(before_, expectation))
+    // For a rate, the samples give another figure than the judgement. So that figure must have fallen, too.
+    else if (held(before_, expectation) && !(expectation.condition.is_rate() && metric.now >= metric.before))
       metric.alarm = Reason::no_longer_holds;
   }
 
@@ -138,7 +139,7 @@ class Alarms {
       return;  // The new crash explains them, and is no pass.
     for (ComparedMetric& metric : all_)
       if (metric.is_amount() && metric.of_check != nullptr && is_never_measured(*metric.of_check) &&
-          !only_warns(*metric.of_check) &&
+          !only_warns(*metric.of_check) && checks::why_not(*metric.of_check, now_.scenario).empty() &&
           std::ranges::count(before_.named.at(metric.name), kNotJudged) == 0 &&
           (metric.of_check->counts_findings() || !had_crashes))
         metric.alarm = Reason::no_longer_measured;

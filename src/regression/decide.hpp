@@ -75,7 +75,7 @@ std::size_t parts_of_error(const Samples& before, const metrics::Outcome& now);
 std::uint64_t min_runs(double error);
 
 /// Returns the least share of clearly worse runs that keeps 19 of 20 such comparisons from passing. The other
-/// side has `runs_before`. If something had looked worse, the sides would have grown to `most_before` and
+/// side has `runs_before`. If something had looked worse, the sides would have grown to `max_before` and
 /// `max` runs.
 double visible_share(const metrics::Outcome& now, std::size_t runs_before, std::size_t max_before,
                      std::size_t max, double error);

@@ -17,7 +17,7 @@ double mean_of_row(const Samples& side, const std::string& name) {
 
 std::optional<TrafficPart> part_that_moved(const Samples& before, const Samples& now,
                                            std::string_view counted, bool has_grown) {
-  std::optional<TrafficPart> max;
+  std::optional<TrafficPart> found;
   double most_moved = 0;
   for (const checks::TrafficTime time : checks::kTrafficTimes) {
     const double old_seconds = mean_of_row(before, checks::metric_of_length(time)) / kSecond;
@@ -36,11 +36,11 @@ std::optional<TrafficPart> part_that_moved(const Samples& before, const Samples&
                                              : (part.now - part.before) * std::min(old_seconds, new_seconds);
       if (const double moved = has_grown ? growth : -growth; moved > most_moved) {
         most_moved = moved;
-        max = part;
+        found = part;
       }
     }
   }
-  return max;
+  return found;
 }
 
 }  // namespace hearsay::regression

@@ -82,8 +82,8 @@ bool asks_the_same(Keys before, Keys now) {
 bool has_same_load(Keys before, Keys now) {
   if (!asks_the_same(before, now)) return false;
   const auto is_other = [](const auto& key) {
-    constexpr std::array kParts = {"publish.",   "clients.",       "network.",
-                                   "run.length", "nodes.workload", "nodes.topology"};
+    constexpr std::array kParts = {"publish.", "clients.",       "network.",      "run.length",
+                                   "run.age",  "nodes.workload", "nodes.topology"};
     return std::ranges::none_of(kParts, [&](const char* part) { return key.first.starts_with(part); });
   };
   std::erase_if(before, is_other);

@@ -40,7 +40,7 @@ std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
 std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   std::vector<std::string> all = caveats_of_nodes(scenario);
   const scenario::PublishConfig& publish = scenario.publish;
-  if (!publish.has_default_versions || publish.versions == 0) return all;
+  if (!publish.has_default_versions || publish.versions == 0 || publish.interval == 0) return all;
   const Tick last_write = static_cast<Tick>(publish.versions) * publish.interval;
   std::vector<std::string> late;
   Tick end = 0;

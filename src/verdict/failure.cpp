@@ -13,6 +13,7 @@
 #include "checks/same_failure.hpp"
 #include "checks/signature.hpp"
 #include "scenario/secrets.hpp"
+#include "verdict/during.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -55,6 +56,12 @@ metrics::Finding finding_for(const Condition& condition, const metrics::Outcome&
   return {.run = slowest->run, .version = slowest->version};
 }
 
+metrics::Finding finding_for(const scenario::Expectation& expectation, const scenario::Scenario& scenario,
+                             const metrics::Outcome& outcome) {
+  if (expectation.during.empty()) return finding_for(expectation.condition, outcome);
+  return finding_for(expectation.condition, part_during(expectation.during, scenario, outcome).outcome);
+}
+
 }  // namespace
 
 bool Failure::is_hang() const { return finding.kind.name == checks::kHang.name; }
@@ -83,7 +90,7 @@ std::vector<Failure> failures_in(const ScenarioResult& judgement, const scenario
       all.push_back({scenario.expectations[i],
                      outcome.programs ? scenario.expectations[i].condition.spec : nullptr,
                      is_about_loss(scenario.expectations[i].condition), judgement.expectations[i].why,
-                     finding_for(scenario.expectations[i].condition, outcome)});
+                     finding_for(scenario.expectations[i], scenario, outcome)});
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
     return std::tuple(each.warns(), each.spec == nullptr ? 0 : -each.spec->gravity, !each.is_loss);
   });

@@ -328,8 +328,10 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
   const Worst worst = worst_of(condition, std::span(runs).first(asked));
   const double value = worst.value.seen;
   if (std::isnan(value)) {
-    judged.obstacle =
-        judged.during.empty() ? why_unobserved(condition, outcome) : nothing_during(judged.during);
+    judged.obstacle = judged.during.empty()
+                          ? why_unobserved(condition, outcome)
+                          : nothing_during(judged.during) +
+                                (runs.size() > 1 ? fmt::format(" in seed {}", outcome.seed + worst.run) : "");
     judged.why = (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + judged.obstacle;
     if (is_optional(scenario, expectation)) judged.verdict = Verdict::pass;
     judged.is_waived = judged.verdict == Verdict::pass;
@@ -357,6 +359,9 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
   if (condition.metric == MetricId::lost && judged.verdict == Verdict::pass)
     judged.why += other_lost_versions(condition, outcome, judged.during);
   if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
+  // Only the last run was interrupted.
+  if (worst_of(condition, std::span(runs).first(std::min(asked, runs.size() - 1))).verdict == Verdict::fail)
+    return;
   judged.verdict = Verdict::inconclusive;
   judged.why += " so far";
 }

@@ -47,14 +47,18 @@ Interval CommitRate::interval(double confidence) const {
   return {two_sided(committed_, all, confidence).low, two_sided(committed_ + open_, all, confidence).high};
 }
 
+/// A bet is on the mean of the shares of the runs. If runs differ in their number of versions, the share of
+/// all versions may lie on the other side of the bound. Then nothing is shown.
 bool CommitRate::shows_at_least(double bound, double error) const {
   if (versions_ == 0 || bound <= 0 || bound >= 1) return versions_ > 0 && bound <= 0;
-  return bets_ ? shares_.shows_above(bound, error) : binomial_at_least(committed_, versions_, bound) <= error;
+  return bets_ ? value() > bound && shares_.shows_above(bound, error)
+               : binomial_at_least(committed_, versions_, bound) <= error;
 }
 
 bool CommitRate::shows_below(double bound, double error) const {
   if (versions_ == 0 || bound <= 0 || bound >= 1) return bound >= 1 && committed_ < versions_;
-  return bets_ ? shares_.shows_below(bound, error) : binomial_at_most(committed_, versions_, bound) <= error;
+  return bets_ ? value() < bound && shares_.shows_below(bound, error)
+               : binomial_at_most(committed_, versions_, bound) <= error;
 }
 
 CommitRate& CommitRate::operator+=(const CommitRate& more) {

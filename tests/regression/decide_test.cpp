@@ -25,14 +25,15 @@ metrics::Outcome runs_with(const Tallied& figures, const scenario::Scenario& sce
   return all;
 }
 
-std::vector<Change> changes_of_check(const Tallied& before, const Tallied& now) {
-  const scenario::Scenario scenario = expecting({});
+std::vector<Change> changes_of_check(const Tallied& before, const Tallied& now,
+                                     const scenario::Scenario& scenario = expecting({})) {
   return compare(samples_of(scenario, runs_with(before)), {scenario, runs_with(now), {}},
                  {.error = 1e-5, .asks_the_same = true});
 }
 
-std::pair<Status, Reason> decision_on(const std::string& subject, const Tallied& before, const Tallied& now) {
-  std::vector<Change> all = changes_of_check(before, now);
+std::pair<Status, Reason> decision_on(const std::string& subject, const Tallied& before, const Tallied& now,
+                                      const scenario::Scenario& scenario = expecting({})) {
+  std::vector<Change> all = changes_of_check(before, now, scenario);
   std::erase_if(all, [&](const Change& each) { return each.name != subject; });
   return {all.at(0).status, all.at(0).reason};
 }
@@ -79,10 +80,15 @@ TEST(Decide, AGainIsBetterAndExcusesTraffic) {
 }
 
 TEST(Decide, AVanishedMetricIsWorseUnlessItsCheckOnlyWarns) {
-  EXPECT_EQ(decision_on("detection", {{"detection", kSecond}}, {}),
+  scenario::Scenario server = expecting({});
+  server.programs.command = "./server";
+  server.programs.server.emplace().members.emplace();
+  EXPECT_EQ(decision_on("detection", {{"detection", kSecond}}, {}, server),
             std::pair(Status::worse, Reason::no_longer_measured));
-  EXPECT_EQ(decision_on("mistaken", {{"mistaken", 0}}, {}).first, Status::worse);
-  EXPECT_EQ(decision_on("islands", {{"islands", 0}}, {}),
+  EXPECT_EQ(decision_on("mistaken", {{"mistaken", 0}}, {}, server).first, Status::worse);
+  EXPECT_EQ(decision_on("false_deaths", {{"false_deaths", 0}}, {}).first, Status::not_compared)
+      << "no members";
+  EXPECT_EQ(decision_on("islands", {{"islands", 0}}, {}, server),
             std::pair(Status::not_compared, Reason::no_value_now));
 }
 
