@@ -140,7 +140,7 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   Pair& between = pair(node, about);
   const bool was_known = std::exchange(between.is_known, true);
   if (node == about || (std::exchange(between.is_alive, is_alive) == is_alive && was_known)) return;
-  has_changed_ = true;
+  has_new_belief_ = nodes_[about].is_stale = true;
   const bool lacked_new_incarnation = std::exchange(between.lacks_new_incarnation, false);
   if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
@@ -247,14 +247,17 @@ void Beliefs::find_parts() {
 }
 
 void Beliefs::look(Tick now) {
-  if (!std::exchange(has_changed_, false)) return;
+  const bool has_changed = std::exchange(has_changed_, false);
+  if (!std::exchange(has_new_belief_, false) && !has_changed) return;
   if (are_partial_) find_parts();
   const bool is_watched = std::ranges::any_of(nodes_, &Node::watches);
   bool all_see_all = true;
   bool all_are_right = true;
   for (NodeId about = 0; about < count(); ++about) {
     Node& own = nodes_[about];
-    const bool is_right = wrong_about(about).empty() && (!own.runs || own.watches());
+    if (std::exchange(own.is_stale, false) || has_changed || are_partial_)
+      own.is_seen_right = wrong_about(about).empty();
+    const bool is_right = own.is_seen_right && (!own.runs || own.watches());
     all_are_right &= is_right && !has_evicted_itself(about);
     if (own.runs) all_see_all &= is_right;
     if (is_right && own.is_awaited)

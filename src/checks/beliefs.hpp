@@ -27,7 +27,7 @@ inline constexpr std::string_view kDeaths = "declared_deaths";
 inline constexpr std::string_view kUnnoticedPause = "unnoticed_pause";
 /// The same, but a pause that ends unnoticed within 30 s counts as 0.
 inline constexpr std::string_view kUnnoticedLongPause = "unnoticed_long_pause";
-/// This statistics counts the false positives that come more than a minute after the last fault.
+/// This statistic counts the false positives that come more than a minute after the last fault.
 inline constexpr std::string_view kLateFalseDeaths = "late_false_deaths";
 
 class Beliefs {
@@ -122,10 +122,12 @@ class Beliefs {
     Tick killed = kNever;     // when it last went down
     bool is_awaited = false;  // not all have seen that yet
     NodeId last_to_see = kInitiator;
-    Tick left = kNever;      // when it was asked to leave, or else went down
-    bool is_absent = false;  // it has not joined yet
-    Tick joined = kNever;    // when it started, if it came late and has not gone down since
-    bool is_new = false;     // not all have seen that yet
+    Tick left = kNever;          // when it was asked to leave, or else went down
+    bool is_absent = false;      // it has not joined yet
+    Tick joined = kNever;        // when it started, if it came late and has not gone down since
+    bool is_new = false;         // not all have seen that yet
+    bool is_stale = true;        // A belief about it has changed since the last look.
+    bool is_seen_right = false;  // at the last look
     Tick stepped = kLongAgo;
     Tick evicted = kNever;              // since when it no longer lists itself
     Tick paused = kLongAgo;             // when its last pause began
@@ -202,8 +204,9 @@ class Beliefs {
   std::size_t hindrances_ = 0;    // how many pairs are cut, and nodes paused
   bool has_begun_ = false;
   bool has_changed_ = true;
-  Tick right_since_ = kNever;  // all beliefs
-  std::optional<Case> merge_;  // since the last healing
+  bool has_new_belief_ = false;  // This changes only the view of one node.
+  Tick right_since_ = kNever;    // all beliefs
+  std::optional<Case> merge_;    // since the last healing
   Waits waits_;
   std::int64_t deaths_ = 0;
   metrics::MetricStats unnoticed_pauses_;

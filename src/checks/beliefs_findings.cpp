@@ -45,7 +45,7 @@ std::string Beliefs::how_it_went(NodeId about, NodeId node, const history::Outag
   constexpr std::array kWays = {"after a kill", "after a stop", "after a loss of power"};
   const bool has_crashed =
       down->why == history::NodeChange::Type::crashed || down->why == history::NodeChange::Type::hung;
-  return has_crashed ? "after a crash" : kWays.at(static_cast<std::size_t>(down->direction));
+  return has_crashed ? "after a crash" : kWays.at(static_cast<std::size_t>(down->stop_mode));
 }
 
 /// For a live node that another one has never known, since one of them came late.
@@ -213,9 +213,12 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages,
     if (wait->until == wait->from)
       add_case(kDetection, *wait, kill + ", and all had seen that by then");
     else if (wait->node == kInitiator)
-      add_case(kDetection, *wait,
-               fmt::format("{}. It restarted at {}, before all had noticed its death", kill,
-                           format_time(wait->until)));
+      add_case(
+          kDetection, *wait,
+          fmt::format("{}. {} at {}, before all had noticed its death", kill,
+                      !nodes_[wait->about].runs && nodes_[wait->about].killed == wait->from ? "The run ended"
+                                                                                            : "It restarted",
+                      format_time(wait->until)));
     else if (wait->until == kNever)
       add_case(kDetection, *wait, fmt::format("{}, and node {} never saw that", kill, wait->node));
     else

@@ -11,7 +11,7 @@
 
 namespace hearsay::checks {
 
-/// Return the names under which metrics::Programs::bounds has them.
+/// Return the names under which metrics::ProgramResult::bounds has them.
 std::string bound_of_action(std::string_view name);
 std::string bound_of_invariant(std::string_view name);
 

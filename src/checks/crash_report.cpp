@@ -50,7 +50,10 @@ Report of_giving_up(Lines lines, const ProcessExit& exit) {
   static const Pattern fatal(R"((?i)^[^"]*\b(?:fatal|unrecoverable)\b)");
   static const Pattern error(R"((?i)^(?:\S.*)?(?:error|exception)\b)");
   const bool has_exited = exit.by == ProcessExit::Cause::status;
-  std::size_t first = fatal.last_line_in(lines);
+  static const Pattern harmless(R"((?i)\b(?:non|not)[- ]fatal\b)");
+  std::size_t first = lines.size();
+  for (std::size_t i = 0; i < lines.size(); ++i)
+    if (fatal.is_in(lines[i]) && !harmless.is_in(lines[i])) first = i;
   if (first == lines.size() && has_exited && !lines.empty() && error.is_in(lines.back()))
     first = lines.size() - 1;
   if (first == lines.size()) return {};
@@ -135,8 +138,8 @@ std::string place_of(const ProcessExit& exit) {
   std::span<const Frame> callers = callers_of_own_frame(exit.stack);
   while (helper.is_in(own_frame_in(callers))) callers = callers_of_own_frame(callers);
   if (const std::string caller = own_frame_in(callers); !caller.empty()) location += ", called by " + caller;
-  const bool has_message =
-      complaint.is_in(line) || (!line.empty() && crasher.is_in(own_frame_in(exit.stack)));
+  const bool has_message = complaint.is_in(line) || (!line.empty() && !exit.has_signal(SIGSEGV) &&
+                                                     crasher.is_in(own_frame_in(exit.stack)));
   return has_message ? fmt::format("{}: {}", location, without_data(line)) : location;
 }
 

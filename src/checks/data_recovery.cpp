@@ -164,11 +164,11 @@ class DataRecovery final : public Check {
       return keys_agreed_ <= fault_free_since() ? ""
                                                 : fmt::format("nodes differed in key {} until {}{}",
                                                               last_key_, format_time(keys_agreed_), ended);
-    const auto [at, slot, node] = last_repair();
+    const auto [at, index, node] = last_repair();
     if (at <= fault_free_since()) return "";
-    if (observed_.trail(slot, node).held) return arrival_in_words(history_, slot, node, at) + ended;
-    return fmt::format("node {} served version {} until {}, though its owner had gone down{}", node, slot + 1,
-                       format_time(at), ended);
+    if (observed_.trail(index, node).held) return arrival_in_words(history_, index, node, at) + ended;
+    return fmt::format("node {} served version {} until {}, though its owner had gone down{}", node,
+                       index + 1, format_time(at), ended);
   }
 
   /// A key is wrong if nodes differ in it before its first write after the faults, or since an older value
@@ -200,17 +200,17 @@ class DataRecovery final : public Check {
   void take(const history::Sample& sample) {
     has_whole_reads_ = true;
     if (scenario::is_map(scenario_) && fault_free_since() != kNever) follow_keys(sample.at);
-    for (const auto& [slot, lacked] : observed_.change().regained) {
+    for (const auto& [index, lacked] : observed_.change().regained) {
       if (lacked < history_.lifecycles().of(sample.node).started) continue;
-      if (const Tick deleted = deleted_at(slot); deleted <= lacked)
-        back_[{slot, sample.node}] = sample.at;
+      if (const Tick deleted = deleted_at(index); deleted <= lacked)
+        back_[{index, sample.node}] = sample.at;
       else if (deleted == kNever)
-        note_gap(slot, lacked, sample);
+        note_gap(index, lacked, sample);
     }
     std::erase_if(back_, [&](const auto& each) {
-      const auto [slot, node] = each.first;
-      if (observed_.trail(slot, node).held) return false;
-      note_return(slot, node, each.second);
+      const auto [index, node] = each.first;
+      if (observed_.trail(index, node).held) return false;
+      note_return(index, node, each.second);
       return true;
     });
   }

@@ -64,7 +64,7 @@ class Delivery final : public Check {
       found.add(is_held ? kMissing : kGone, std::move(finding));
     }
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
-    for (const auto& [node, slots] : older) add_behind(node, slots, found);
+    for (const auto& [node, indices] : older) add_behind(node, indices, found);
     if (judged > 0) return;
     const char* const why =
         observed_.acknowledged() == 0 ? "no node acknowledged a write"
@@ -83,19 +83,19 @@ class Delivery final : public Check {
   void add_behind(NodeId node, const std::vector<VersionIndex>& indices,
                   metrics::ProgramResult& found) const {
     if (has_only_restarted(node) && scenario::has_members(context_.scenario)) return;
-    const history::NodeLifecycles::Lifecycle& incarnation = context_.history.lifecycles().of(node);
+    const history::NodeLifecycles::Lifecycle& lifecycle = context_.history.lifecycles().of(node);
     const history::LackingNodes first =
         context_.history.required_writes().of(indices.front(), context_.history.witnesses());
     const std::string_view who = first.behind.back() == node ? "it does" : "others do";
     metrics::Finding finding = {
-        .text = fmt::format("node {} {}, and at {} {} not show {} from {}", node, incarnation.novelty,
+        .text = fmt::format("node {} {}, and at {} {} not show {} from {}", node, lifecycle.novelty,
                             format_time(context_.history.phase().at), who,
                             format_count(indices.size(), has_only_restarted(node) ? "write" : "older write"),
                             has_only_restarted(node) ? "soon after that" : "before it was a member"),
         .kind = kNoCatchUp,
         .version = Version{indices.front()} + 1,
         .node = node,
-        .at = incarnation.started};
+        .at = lifecycle.started};
     if (has_only_restarted(node)) finding.set_former_signature("");
     found.add(kBehind, std::move(finding));
   }

@@ -126,7 +126,7 @@ bool may_begin_report(std::string_view line) {
 
 std::optional<std::string_view> prefix_of_report(std::string_view line) {
   static const Pattern prefix(
-      R"(^(.*?)(?:(?:==\S*== ?)?(?:ERROR|WARNING): (?:\w+Sanitizer: |DATA RACE$)|\S+: runtime error: ))");
+      R"(^(.*?)(?:(?:==\S*== ?)?(?:ERROR|WARNING): (?:\w+Sanitizer: |DATA RACE$)|\S+(?: \(BuildId: \w+\))?: runtime error: ))");
   if (!may_begin_report(line) || !(line.ends_with(kRaceOfGo) || heading_of_sanitizer().is_in(line) ||
                                    heading_of_undefined().is_in(line)))
     return {};
@@ -149,7 +149,7 @@ std::optional<DetectorReport> read_report(ReportLines lines) {
   }
   for (const std::vector<std::string_view>& heading : heading_of_undefined().groups_in(lines.front()))
     return report_of_undefined(heading, lines);
-  if (!is_more_than_a_remark(lines)) return {};
+  if (!heading_of_sanitizer().is_in(lines.front()) || !is_more_than_a_remark(lines)) return {};
   const std::vector<std::string_view> heading = heading_of_sanitizer().groups_in(lines.front()).front();
   const bool is_race = heading[1].starts_with("data race");
   const metrics::FindingKind& kind = is_race                           ? kDataRace

@@ -88,8 +88,8 @@ class Duplicates final : public Check {
 
   /// The node that took a write may say more about it than the others.
   void add(const std::map<VersionIndex, Shown>& all, std::array<Range, 2>& ranges) const {
-    for (const auto& [slot, own] : all) {
-      Range& range = ranges.at(observed_.write(slot).node == own.node ? 1 : 0);
+    for (const auto& [index, own] : all) {
+      Range& range = ranges.at(observed_.write(index).node == own.node ? 1 : 0);
       range.min = std::min(range.min, own.times);
       if (own.times > range.max.times) range.max = own;
     }

@@ -16,7 +16,7 @@ std::span<const Frame>::iterator find_own_frame(std::span<const Frame> stack) {
   static const Pattern library(
       R"(^\[|^/(?:usr/)?lib\w*/.*\.so\b|/lib(?:c|m|gcc_s|stdc\+\+|c\+\+\w*|\wsan|ubsan)\.so\b)");
   static const Pattern runtime(
-      R"(^(?:__|_Unwind|(?:\w+ )?(?:std|core|alloc|__gnu_cxx)::|runtime\.|rust_|pthread_|(?:abort|raise|gsignal|kill|malloc|free|mem[a-z]+|str[a-z]{3,4})$))");
+      R"(^(?:__|_Unwind|(?:\w+ )?(?:std|core|alloc|__gnu_cxx)::|runtime\.|rust_|pthread_|(?:abort|raise|gsignal|kill|malloc|free|mem(?:p?cpy|move|set|cmp|r?chr|mem)|str(?:n?(?:len|cpy|cat|cmp|dup)|r?chr|str|c?spn|pbrk|sep|to[dfkl]|toul|toll))$))");
   const auto is_of_node = [](const Frame& frame) {
     return frame.function.starts_with("v8::") || frame.function.starts_with("node::Start");
   };

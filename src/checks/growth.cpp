@@ -21,6 +21,10 @@
 namespace hearsay::checks {
 namespace {
 
+constexpr const char* kNoRepeats = "no fault with \"every\" dropped packets or acted on a node 12 times";
+constexpr const char* kNoRepeatsWithoutWrites =
+    "no fault with \"every\" dropped packets or acted on a node 12 times in a run without writes";
+
 constexpr std::string_view kLeaks = "leaks";
 constexpr std::string_view kBloat = "bloat";
 constexpr std::uint64_t kMebibyte = 1 << 20;
@@ -66,9 +70,9 @@ class Growth final : public Check {
   bool is_in_doubt() const override { return !grown_.empty() && fault_free_.empty(); }
 
   void finish(metrics::ProgramResult& found) const override {
-    if (fault_ == nullptr) found.cannot_judge(kLeaks, "no fault with \"every\" hit a server 12 times");
+    if (fault_ == nullptr) found.cannot_judge(kLeaks, kNoRepeats);
     if (fault_ == nullptr || context_.history.observed_versions().versions() > 0)
-      found.cannot_judge(kBloat, "no fault with \"every\" hit a server 12 times in a run without writes");
+      found.cannot_judge(kBloat, kNoRepeatsWithoutWrites);
     if (!has_steady_node_)
       for (const std::string_view metric_name : {kLeaks, kBloat})
         found.cannot_judge(metric_name, "no node stayed up while the fault repeated");
@@ -198,7 +202,7 @@ class Growth final : public Check {
 
   Context context_;
   std::vector<std::vector<metrics::ResourceUsage>> usage_;       // by node
-  std::vector<Tick> last_hits_;                                  // by fate
+  std::vector<Tick> last_hits_;                                  // by FaultId
   std::vector<std::vector<metrics::ResourceUsage>> fault_free_;  // by node; empty: it is not known
   const scenario::Fault* fault_ = nullptr;
   std::size_t repeats_ = 0;
@@ -214,13 +218,12 @@ Kind growth() {
       .metrics = {of_usage(wished(kLeaks,
                                   "resources (sockets, open files, threads, memory) that grow with each of "
                                   "at least 12 repeats of a fault",
-                                  "no node leaks resources", "Node {node} leaks",
-                                  "no fault with \"every\" hit a server 12 times")),
+                                  "no node leaks resources", "Node {node} leaks", kNoRepeats)),
                   of_usage(wished(kBloat,
                                   "whether the size or the number of packets grows with each repeat of a "
                                   "fault, in a run without writes",
                                   "traffic does not keep growing", "The packets of node {node} grow",
-                                  "no fault with \"every\" hit a server 12 times in a run without writes"))},
+                                  kNoRepeatsWithoutWrites))},
       .applies = scenario::repeats_faults_on_servers,
       .make = make<Growth>,
       .subject = "leaks"};

@@ -22,7 +22,7 @@ metrics::Finding finding_of(const history::InvariantReply& reply, const scenario
 /// So long a watch shows an invariant that a timer breaks. Most timers fire at least once a minute.
 inline constexpr Duration kToRelapse = 70 * kSecond;
 
-/// Returns the name of the statistics that counts the violations which a metric leaves out, since they are
+/// Returns the name of the statistic that counts the violations which a metric leaves out, since they are
 /// waived.
 inline std::string stats_of_waivers(std::string_view metric) { return "waived_" + std::string(metric); }
 

@@ -19,7 +19,7 @@ namespace {
 using history::Excuse;
 using metrics::Finding;
 
-/// `rulings` are those of one metric in one run, without the excused ones.
+/// `judged_findings` are those of one metric in one run, without the excused ones.
 void apply_bounds(const std::vector<JudgedFinding*>& judged_findings, const scenario::Scenario& scenario) {
   metrics::FindingCount all;
   metrics::FindingCount unknown;
@@ -45,7 +45,8 @@ bool cannot_go_on(const scenario::Scenario& scenario, const std::set<NodeId>& cr
 }
 
 /// A failure explains what a node lacks or withholds that it has taken out of the cluster. Once the cluster
-/// cannot go on, it explains that of all nodes. `rulings` are those of one run. Returns when that was.
+/// cannot go on, it explains that of all nodes. `judged_findings` are those of one run. Returns when that
+/// was.
 Tick find_consequences(const std::vector<JudgedFinding*>& judged_findings,
                        const scenario::Scenario& scenario) {
   std::set<std::pair<std::string_view, NodeId>> causes;

@@ -19,7 +19,7 @@ namespace hearsay::checks {
 enum class FindingStatus : std::uint8_t {
   fails,
   known,    ///< an entry of [[known]] accepts it
-  follows,  ///< a finding of the first two standings has caused it
+  follows,  ///< a finding that fails or is known has caused it
   excused,  ///< it lies in the scope of an excuse
   allowed,  ///< the bound of an expectation allows so many
   warns,
@@ -39,7 +39,7 @@ struct JudgedFindings {
   /// When failures had ended so many nodes that the cluster could not go on; kNever: they never did.
   Tick fell_at = kNever;
 
-  /// The gravest standing; `warns` if there is no judged finding.
+  /// The gravest status; `warns` if there is no judged finding.
   FindingStatus gravest() const;
 
   bool has_new_failure() const { return gravest() == FindingStatus::fails; }

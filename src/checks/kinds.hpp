@@ -21,7 +21,7 @@ const std::vector<const MetricSpec*>& metric_specs();
 /// Null if there is none.
 const MetricSpec* metric_named(std::string_view name);
 
-/// The part of a statistics that is the metric. Of a share, this is the count; see `share_of`.
+/// The field of `stats` that is the value of the metric. Of a share, this is the count; see `share_of`.
 inline std::int64_t value_of(const MetricSpec& metric, const metrics::MetricStats& stats) {
   if (metric.total == MetricSpec::Total::mean && stats.count > 1)
     return std::llround(static_cast<double>(stats.sum) / static_cast<double>(stats.count));

@@ -104,7 +104,7 @@ class MaelstromMetrics final : public Check {
   Tick counts_until_ = kNever;
   bool has_last_read_ = false;
   std::vector<bool> is_final_;  // by node
-  std::vector<Value> values_;   // by slot
+  std::vector<Value> values_;   // by the index of the version
 };
 
 }  // namespace

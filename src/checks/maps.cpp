@@ -47,18 +47,18 @@ class Maps final : public Check {
       has_judged |= last || (context_.scenario.programs.expires &&
                              history_.required_writes().has_reached(key.writes.back(), nodes));
       if (!last) continue;
-      const KeyHistory timeline(history_, name);
+      const KeyHistory key_history(history_, name);
       const ByValues served = by_values(key, nodes);
       if (served.size() > 1 && has_owners())
-        add_unlike_owner(timeline, key, served, found);
+        add_unlike_owner(key_history, key, served, found);
       else if (served.size() > 1)
-        add_diverged(timeline.diverged(served), *last, served, found);
+        add_diverged(key_history.diverged(served), *last, served, found);
       else if (const std::vector<VersionIndex>& values = served.begin()->first;
                const std::optional<VersionIndex> write = undone(key, values))
         found.add(kUndone,
-                  with_scope_of(*write, values.empty() ? timeline.lost(*write)
-                                        : has_owners() ? timeline.ignored(values, *write)
-                                                       : timeline.came_back(values.front(), *write)));
+                  with_scope_of(*write, values.empty() ? key_history.lost(*write)
+                                        : has_owners() ? key_history.ignored(values, *write)
+                                                       : key_history.came_back(values.front(), *write)));
     }
     if (has_judged) return;
     for (const std::string_view metric : {kDiverged, kUndone, kMisordered})
@@ -188,9 +188,9 @@ class Maps final : public Check {
     });
   }
 
-  void add_unlike_owner(const KeyHistory& timeline, const Key& key, const ByValues& served,
+  void add_unlike_owner(const KeyHistory& key_history, const Key& key, const ByValues& served,
                         metrics::ProgramResult& found) const {
-    metrics::Finding finding = timeline.unlike_owner(served);
+    metrics::Finding finding = key_history.unlike_owner(served);
     std::vector<NodeId> others;
     for (const auto& [values, nodes] : served)
       if (std::ranges::count(nodes, owner_of(key)) == 0)

@@ -64,9 +64,15 @@ class Restarts final : public Check {
   }
 
  private:
-  /// A node has left a loop when it has stayed up far longer than between its last two exits.
-  static Tick may_exit_until(const std::vector<history::NodeChange>& exits) {
-    return exits.size() < 2 ? 0 : exits.back().at + 3 * (exits.back().at - exits[exits.size() - 2].at);
+  /// A node has left a loop when it has stayed up far longer than between its last exits. Its lives may be
+  /// long and short in turn, so the gap before the last one counts, too, unless a fault may have begun it.
+  Tick may_exit_until(const std::vector<history::NodeChange>& exits) const {
+    if (exits.size() < 2) return 0;
+    const auto last = exits.rbegin();
+    Duration gap = last[0].at - last[1].at;
+    if (exits.size() > 2 && last[2].at > history_.phase().fault_free_since)
+      gap = std::max(gap, last[1].at - last[2].at);
+    return last[0].at + 3 * gap;
   }
 
   Context context_;

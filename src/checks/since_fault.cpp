@@ -16,13 +16,16 @@ constexpr std::string_view kTimeSinceFault = "time_since_fault";
 class TrafficSinceFault final : public Check {
  public:
   explicit TrafficSinceFault(const Context& context) : history_(context.history), count_(context) {
-    for (const scenario::Fault& fault : context.scenario.faults) begin_ = std::min(begin_, fault.window.at);
-    if (begin_ == kNever) begin_ = 0;
+    for (const scenario::Fault& fault : context.scenario.faults)
+      if (!fault.when) begin_ = std::min(begin_, fault.window.at);
+    if (context.scenario.faults.empty()) begin_ = 0;
   }
 
   /// The phases after the end have a load that depends on what the checks have found.
   void observe(const history::HistoryEvent& record) override {
     if (!history_.has_begun() || history_.phase().phase > history::Phase::end) return;
+    if (const auto* opened = std::get_if<history::FaultOpened>(&record))
+      begin_ = std::min(begin_, opened->at);
     if (const auto* step = std::get_if<history::InstantEnd>(&record)) end_ = step->at;
     count_.observe(record, begin_, kNever);
   }

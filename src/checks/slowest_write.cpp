@@ -35,9 +35,9 @@ class SlowestWrite final : public Check {
       }
     }
     if (!slowest) return;
-    const auto [time, slot, node] = *slowest;
+    const auto [time, index, node] = *slowest;
     found.worst_cases.push_back({std::string(kSlowestWrite),
-                                 arrival_in_words(history, slot, node, observed_.trail(slot, node).seen)});
+                                 arrival_in_words(history, index, node, observed_.trail(index, node).seen)});
   }
 
  private:

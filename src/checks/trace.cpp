@@ -6,6 +6,7 @@
 #include <array>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include "base/text.hpp"
 #include "checks/frames.hpp"
@@ -110,8 +111,7 @@ bool begins_at_top_of_python(Lines lines) {
   static const Pattern frame(R"(  File ".*", line \d+, in )");
   static const Pattern top(R"(, in (?:<module>|_run_module_as_main|_bootstrap)$)");
   const std::size_t first = frame.first_line_in(lines);
-  return first < lines.size() && top.is_in(lines[first]) &&
-         lines[first].find("__main__.py\"") == std::string_view::npos;
+  return first < lines.size() && top.is_in(lines[first]);
 }
 
 /// Lines of other threads may be anywhere in a traceback, so the exception is the first line after its frames
@@ -169,6 +169,18 @@ std::string_view own_function_of_node(std::string_view line) {
   return runtime.is_in(line) ? "" : frame.first_in(line);
 }
 
+/// Python links two tracebacks by a sentence. Without it, the second one is that of another exception.
+Lines before_unchained_traceback(Lines lines) {
+  bool may_begin = true;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const bool begins =
+        lines[i].starts_with("Traceback (most") || lines[i].starts_with("  + Exception Group");
+    if (begins && !std::exchange(may_begin, false)) return lines.first(i);
+    may_begin |= lines[i].find("above exception") != std::string_view::npos;
+  }
+  return lines;
+}
+
 /// Node.js ends the report of an uncaught exception with its version.
 MaybeTrace trace_of_node(Lines lines) {
   static const Pattern version(R"(^Node\.js v\d)");
@@ -178,7 +190,10 @@ MaybeTrace trace_of_node(Lines lines) {
   if (end == lines.size()) return {};
   lines = lines.first(end);
   std::size_t first = error.last_line_in(lines);
-  if (first == end) first = caret.last_line_in(lines) + 1;  // It has thrown something that is no Error.
+  static const Pattern place(R"(^\S+:\d+$)");
+  const std::size_t arrow = caret.last_line_in(lines);
+  const bool is_earlier = first < arrow && arrow < end && arrow >= 2 && place.is_in(lines[arrow - 2]);
+  if (first == end || is_earlier) first = arrow + 1;  // What it has thrown is not called an Error.
   while (first < end && trimmed(lines[first]).empty()) ++first;
   if (first >= end) return {};
   return {
@@ -277,7 +292,7 @@ std::vector<Trace> survived_traces_in(Lines lines) {
     std::vector<Trace> traces;
     for (auto heading = std::ranges::find_if(bare, is_heading); heading != bare.end();) {
       const auto next = std::find_if(heading + 1, bare.end(), is_heading);
-      const Lines own(heading, next);
+      const Lines own = before_unchained_traceback(Lines(heading, next));
       const bool is_of_request = heading->find("processing of request") != std::string_view::npos;
       const bool has_exception = heading->find("xception") != std::string_view::npos;
       for (const auto read :

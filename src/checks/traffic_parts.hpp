@@ -17,11 +17,11 @@ inline constexpr std::array kTrafficTimes = {TrafficTime::before_faults, Traffic
 /// The names of all these statistics begin so. Baselines keep the names, so they never change.
 inline constexpr std::string_view kTrafficPart = "part.";
 
-/// Returns the name of the statistics that has the length of that time.
+/// Returns the name of the statistic that has the length of that time.
 std::string metric_of_length(TrafficTime time);
 
-/// The statistics of one kind of traffic has this name, and then the kind: "UDP 7946", or the type of a
-/// message. `counted` is that of a Metric.
+/// The statistic of one kind of traffic has this name, and then the kind: "UDP port 7946", or the type of a
+/// message. `counted` is that of a MetricSpec.
 std::string prefix_of_part(TrafficTime time, std::string_view counted);
 
 }  // namespace hearsay::checks

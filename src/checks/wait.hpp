@@ -14,7 +14,7 @@
 
 namespace hearsay::checks {
 
-/// Whether a run in haste has shown the failure that it was made for.
+/// Whether a run with `ends_at_failure` has shown the failure that it was made for.
 bool has_what_it_wants(const scenario::RunShortcuts& shortcuts, metrics::HintSource& memory,
                        const JudgedFindings& judged_findings);
 

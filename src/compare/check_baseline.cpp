@@ -71,14 +71,16 @@ void tell_changes(const BaselineEntry& before, const std::string& program, Check
   for (const std::string& key : names) {
     const auto value_in = [&](const Keys& keys) {
       const auto found = keys.find(key);
-      return found == keys.end() ? "not set" : shortened(found->second);
+      return found == keys.end() ? "not set" : found->second;
     };
     if (says_the_same(value_in(before.keys), value_in(work.keys))) continue;
     if (scenario::has_containers(work.scenario.programs) && is_only_renamed(key, before.keys, work.keys))
       continue;
     const std::string was =
         before.keys.contains(key) ? format_without_secrets(key, before.keys, work.scenario) : "not set";
-    work.notes.push_back(fmt::format("{} was {}, now is {}", key, was, value_in(work.keys)));
+    const std::string now = shortened(value_in(work.keys));
+    work.notes.push_back(was == now ? fmt::format("{} has changed, and still begins with {}", key, now)
+                                    : fmt::format("{} was {}, now is {}", key, was, now));
   }
 }
 

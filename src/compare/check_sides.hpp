@@ -16,7 +16,7 @@ void compare_keys(baseline::BaselineEntry& before, const CheckTerms& terms, Chec
 /// Removes the invariants that a known server has gained since an earlier release measured the baseline.
 void leave_out_gained_invariants(const baseline::BaselineEntry& before, CheckJob& work);
 
-/// Says why the scenario cannot be compared with the block: "cluster.nodes is 5 and was 3".
+/// Says why the scenario cannot be compared with its entry in the baseline: "cluster.nodes is 5 and was 3".
 std::vector<std::string> mismatches(const baseline::BaselineEntry& before,
                                     const scenario::Scenario& scenario);
 

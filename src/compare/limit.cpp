@@ -175,7 +175,7 @@ class LimitSearch {
       const std::vector<std::size_t> unknown = stretches().unknown;
       const std::vector<std::size_t> rows = tried_rows();
       bool any = false;
-      for (const std::size_t i : unknown) any |= measure(min_known_around(rows, i));
+      for (const std::size_t i : unknown) any |= measure(least_tried_around(rows, i));
       if (!any) return;
     }
   }
@@ -183,16 +183,16 @@ class LimitSearch {
   /// Few runs may suggest by chance that the verdict changes more than once. Then adds runs.
   void make_steady() {
     while (!spent() && stretches().all.size() > 2) {
-      std::optional<std::size_t> min;
+      std::optional<std::size_t> least_tried;
       for (const auto& [row, tried] : tried_)
-        if (!is_sure(row) && (!min || tried.runs < tried_.at(*min).runs)) min = row;
-      if (!min || !measure(*min)) return;
+        if (!is_sure(row) && (!least_tried || tried.runs < tried_.at(*least_tried).runs)) least_tried = row;
+      if (!least_tried || !measure(*least_tried)) return;
     }
   }
 
   /// Returns the row or neighbour that has the fewest runs. If few runs decided a neighbour by chance,
   /// the row between seems to break the pattern.
-  std::size_t min_known_around(const std::vector<std::size_t>& rows, std::size_t i) const {
+  std::size_t least_tried_around(const std::vector<std::size_t>& rows, std::size_t i) const {
     const auto first = rows.begin() + static_cast<std::ptrdiff_t>(i > 0 ? i - 1 : 0);
     const auto last = rows.begin() + static_cast<std::ptrdiff_t>(std::min(i + 2, rows.size()));
     return *std::min_element(first, last, [this](std::size_t one, std::size_t other) {
@@ -491,6 +491,7 @@ report::LimitResult search_limit(runner::Runner& runner, const std::string& key,
 }
 
 void validate_search(const std::vector<Variant>& variants, const SearchOptions& options) {
+  for (const Variant& variant : variants) condition_of(options.until, variant.scenario);
   if (!condition_of(options.until, variants.front().scenario).is_rate())
     runner::validate(expecting_only(options.until, variants.front().scenario));
 }

@@ -23,7 +23,7 @@ struct SearchOptions {
 /// The most runs of a user's program in one search. Runs that have begun may exceed it.
 inline constexpr std::uint32_t kRunsOfASearch = 200;
 
-/// Finds the row among `rows` where the condition ceases to hold. Each row has one setting, a value of
+/// Finds the row among `variants` where the condition ceases to hold. Each row has one setting, a value of
 /// `key`. If a run throws, the search ends with that exception.
 report::LimitResult search_limit(runner::Runner& runner, const std::string& key,
                                  const std::vector<Variant>& variants, const SearchOptions& options,

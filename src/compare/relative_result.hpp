@@ -10,8 +10,8 @@
 
 namespace hearsay::compare {
 
-/// Marks the reference, and gives every other row its standing, unless one of the two was interrupted. If no
-/// row differs, some row is worse at some look with a probability of at most `error`.
+/// Marks the reference, and gives every other row its relative result, unless one of the two was interrupted.
+/// If no row differs, some row is worse at some look with a probability of at most `error`.
 void set_against(report::ComparisonResult& comparison, std::size_t reference,
                  double error = regression::kFalseAlarm);
 

@@ -316,7 +316,7 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
 
 void ProgramRun::note_silent_nodes() {
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (const std::optional<SilenceDetector> mute = transport_->muteness(node);
+    if (const std::optional<Muteness> mute = transport_->muteness(node);
         mute && cluster_.runs(node) && history_.duties(node).is_member)
       suspects_.try_emplace(node, checks::SilentNode{node, history_.lifecycles().of(node).started,
                                                      std::max<Tick>(mute->since, 0), mute->ignores_input});
@@ -327,7 +327,7 @@ void ProgramRun::take_stacks(NodeId node) {
   constexpr std::size_t kMaxInReport = 3;
   auto suspect = suspects_.extract(node);
   if (!suspect || !cluster_.runs(node) || scenario_.programs.stop) return;
-  const std::optional<SilenceDetector> mute = transport_->muteness(node);
+  const std::optional<Muteness> mute = transport_->muteness(node);
   if (!mute) return;
   suspect.mapped().stacks = cluster_.dump_stacks(node);
   const bool is_stuck = mute->has_timed_out || !checks::blocked_in(suspect.mapped()).empty();

@@ -90,12 +90,12 @@ void Timeline::take(const history::NodeChange& change) {
 
 /// The commit rate leaves out a version that no node lacks without a reason.
 bool Timeline::is_judged(VersionIndex index, const std::vector<NodeId>& witnesses) const {
-  const history::LackingNodes debt = history_.required_writes().of(index, witnesses);
-  if (debt.sure.empty()) return !debt.unsure && debt.is_owed && debt.behind.empty();
-  metrics::Finding lack = {.at = history_.phase().at,
-                           .scope = history_.required_writes().scope_of(index, debt.sure)};
-  lack.scope.is_repairable = false;  // The finding tells that.
-  return checks::excuses_for(lack, history_.excuses().all()).empty();
+  const history::LackingNodes lack = history_.required_writes().of(index, witnesses);
+  if (lack.sure.empty()) return !lack.unsure && lack.is_owed && lack.behind.empty();
+  metrics::Finding finding = {.at = history_.phase().at,
+                              .scope = history_.required_writes().scope_of(index, lack.sure)};
+  finding.scope.is_repairable = false;  // The finding tells that.
+  return checks::excuses_for(finding, history_.excuses().all()).empty();
 }
 
 VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) const {

@@ -10,7 +10,7 @@ void Entries::observe(const HistoryEvent& record) {
   if (const auto* sample = std::get_if<Sample>(&record); sample != nullptr && !keys_.empty()) take(*sample);
   if (const auto* change = std::get_if<NodeChange>(&record);
       change != nullptr && change->what == NodeChange::Type::starts && !keys_.empty())
-    lives_[change->node] = change->at;
+    started_[change->node] = change->at;
   const auto* write = std::get_if<Operation>(&record);
   if (write == nullptr || write->key == 0 || write->purpose != Purpose::load) return;
   last_write_ = write->result == Operation::Result::open ? write->invoked : write->completed;
@@ -18,25 +18,25 @@ void Entries::observe(const HistoryEvent& record) {
   Key& key = keys_[write->key];
   key.spans.resize(observed_.nodes());
   key.writes.push_back(static_cast<VersionIndex>(write->version - 1));
-  incarnation_of_write_.push_back(lives_[write->node]);
+  incarnation_of_write_.push_back(started_[write->node]);
 }
 
 void Entries::take(const Sample& sample) {
   std::map<std::uint32_t, std::set<VersionIndex>> shown;
   for (const VersionIndex index : sample.versions) shown[observed_.write(index).key].insert(index);
   std::vector<Read>& reads = reads_[sample.node];
-  const bool is_new_incarnation = reads.empty() || reads.back().incarnation != lives_[sample.node];
+  const bool is_new_incarnation = reads.empty() || reads.back().incarnation != started_[sample.node];
   for (auto& [name, key] : keys_) {
     const std::set<VersionIndex>& values = shown[name];
     std::vector<Span>& spans = key.spans[sample.node];
     if (is_new_incarnation || spans.empty() || !std::ranges::equal(spans.back().values, values))
       spans.push_back({reads.size(), {values.begin(), values.end()}});
   }
-  reads.push_back({sample.asked, sample.at, lives_[sample.node], sample.unchanged_until});
+  reads.push_back({sample.asked, sample.at, started_[sample.node], sample.unchanged_until});
 }
 
 bool Entries::is_current(NodeId node) const {
-  return !reads_[node].empty() && reads_[node].back().incarnation == lives_[node] &&
+  return !reads_[node].empty() && reads_[node].back().incarnation == started_[node] &&
          reads_[node].back().asked >= last_write_;
 }
 

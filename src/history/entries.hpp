@@ -36,7 +36,7 @@ class Entries {
 
   /// `observed_versions` must outlive this object, and hear each record before it.
   explicit Entries(const ObservedVersions& observed)
-      : observed_(observed), reads_(observed.nodes()), lives_(observed.nodes()) {}
+      : observed_(observed), reads_(observed.nodes()), started_(observed.nodes()) {}
 
   void observe(const HistoryEvent& record);
 
@@ -63,8 +63,8 @@ class Entries {
   const ObservedVersions& observed_;
   std::map<std::uint32_t, Key> keys_;
   std::vector<std::vector<Read>> reads_;    // by node
-  std::vector<Tick> lives_;                 // by node
-  std::vector<Tick> incarnation_of_write_;  // by slot
+  std::vector<Tick> started_;               // by node
+  std::vector<Tick> incarnation_of_write_;  // by version index
   Tick last_write_ = 0;                     // when one last began or ended
 };
 

@@ -366,9 +366,8 @@ struct InstantEnd {
   Tick at;
 };
 
-/// A finding is a mistake that a client or a transport saw by itself, such as an answer of the wrong form.
 /// A node has told its identity.
-struct ReportedFinding {
+struct Identified {
   NodeId node;
 };
 
@@ -381,12 +380,13 @@ struct GhostBelief {
   bool is_alive;
 };
 
+/// A `metrics::Finding` is a mistake that a client or a transport saw by itself, such as a malformed answer.
 using HistoryEvent =
     std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message, LogLine,
                  Hint, PhaseChange, InstantEnd, metrics::Finding, AgreementReply, Assertion,
                  metrics::ResourceUsage, FaultFreeReference, ClusterRecovered, Round, InvariantReply,
                  FaultOpened, SelfBelief, BoundAction, PrintedLine, OpenFaults, Arrival, ArrivalWait,
-                 FaultFreeWrites, ReportedFinding, GhostBelief, FilterError>;
+                 FaultFreeWrites, Identified, GhostBelief, FilterError>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const HistoryEvent& record, Phase phase) {

@@ -47,8 +47,8 @@ void NodeLifecycles::take(const Belief& belief) {
 }
 
 bool NodeLifecycles::has_missed_restart(NodeId node, NodeId about, Tick at) const {
-  const auto was_ready = [at](const Lifecycle& incarnation) {
-    return incarnation.entered == kNever || incarnation.entered <= at;
+  const auto was_ready = [at](const Lifecycle& lifecycle) {
+    return lifecycle.entered == kNever || lifecycle.entered <= at;
   };
   return at < knows_[index_of(node, about)].unaware_until && at >= lives_[about].started &&
          was_ready(lives_[node]) && was_ready(lives_[about]);
@@ -63,25 +63,24 @@ void NodeLifecycles::take(const Sample& sample) {
 }
 
 void NodeLifecycles::take(const NodeChange& change) {
-  Lifecycle& incarnation = lives_[change.node];
+  Lifecycle& lifecycle = lives_[change.node];
   if (change.what == NodeChange::Type::starts) return start(change.node, change.at);
-  incarnation.has_been_ready |= change.what == NodeChange::Type::ready;
-  if (change.goes_down()) incarnation.has_finished = change.is_supervised_exit() && !change.is_restarted;
+  lifecycle.has_been_ready |= change.what == NodeChange::Type::ready;
+  if (change.goes_down()) lifecycle.has_finished = change.is_supervised_exit() && !change.is_restarted;
   if (change.is_supervised_exit() && !has_begun_) {
     runs_[change.node] = false;
     return;
   }
-  incarnation.has_gone_down |= change.goes_down() && !incarnation.has_finished;
-  incarnation.has_lost_its_place |=
+  lifecycle.has_gone_down |= change.goes_down() && !lifecycle.has_finished;
+  lifecycle.has_lost_its_place |=
       change.moves || change.what == NodeChange::Type::wiped || change.what == NodeChange::Type::leaves;
   if (change.removes) lives_[*change.removes].has_lost_its_place = true;
-  if (change.what == NodeChange::Type::leaves) incarnation.is_leaving = true;
+  if (change.what == NodeChange::Type::leaves) lifecycle.is_leaving = true;
   if (change.what == NodeChange::Type::joins || change.what == NodeChange::Type::joined)
-    incarnation.is_joining = change.what == NodeChange::Type::joins;
-  if (change.what == NodeChange::Type::joined && incarnation.entered != kNever)
-    incarnation.entered = change.at;
-  if (change.what == NodeChange::Type::ready && incarnation.entered == incarnation.started)
-    incarnation.entered = change.at;
+    lifecycle.is_joining = change.what == NodeChange::Type::joins;
+  if (change.what == NodeChange::Type::joined && lifecycle.entered != kNever) lifecycle.entered = change.at;
+  if (change.what == NodeChange::Type::ready && lifecycle.entered == lifecycle.started)
+    lifecycle.entered = change.at;
   if (change.removes) is_removed_[*change.removes] = true;
   if (change.removes && runs_[*change.removes] && !lives_[*change.removes].may_stay_outside) {
     Lifecycle& removed = lives_[*change.removes];
@@ -96,38 +95,37 @@ void NodeLifecycles::take(const NodeChange& change) {
   }
   if (!change.goes_down()) return;
   ends_[change.node] = change;
-  runs_[change.node] = incarnation.is_leaving = incarnation.is_joining = false;
-  incarnation.is_given_up = change.is_killed() && change.stop_mode != NodeChange::StopMode::kill;
-  has_changes_ |= incarnation.is_given_up;
-  incarnation.has_given_in =
-      incarnation.needs_join && incarnation.entered != kNever && !incarnation.has_trace && change.exit &&
-      change.exit->by == ProcessExit::Cause::status && !change.exit->is_panic &&
-      !change.is_supervised_exit() && !outages_.faults_that_took(change.node, incarnation.started).empty();
+  runs_[change.node] = lifecycle.is_leaving = lifecycle.is_joining = false;
+  lifecycle.is_given_up = change.is_killed() && change.stop_mode != NodeChange::StopMode::kill;
+  has_changes_ |= lifecycle.is_given_up;
+  lifecycle.has_given_in = lifecycle.needs_join && lifecycle.entered != kNever && !lifecycle.has_trace &&
+                           change.exit && change.exit->by == ProcessExit::Cause::status &&
+                           !change.exit->is_panic && !change.is_supervised_exit() &&
+                           !outages_.faults_that_took(change.node, lifecycle.started).empty();
 }
 
 void NodeLifecycles::start(NodeId node, Tick now) {
-  Lifecycle& incarnation = lives_[node];
+  Lifecycle& lifecycle = lives_[node];
   const NodeChange& end = ends_[node];
-  const bool is_late = !std::exchange(incarnation.has_joined, true);
+  const bool is_late = !std::exchange(lifecycle.has_joined, true);
   runs_[node] = true;
-  incarnation.has_finished = false;
+  lifecycle.has_finished = false;
   if (!has_begun_) return;
   const bool is_wiped = end.what == NodeChange::Type::wiped;
   const bool is_emptied = is_wiped && (end.stop_mode != NodeChange::StopMode::kill || end.moves);
   const bool was_removed = is_removed_[node];
   is_removed_[node] = false;
-  incarnation.needs_join =
-      is_late || is_wiped || was_removed || std::exchange(incarnation.has_given_in, false);
-  incarnation.started = now;
-  incarnation.is_given_up = incarnation.has_trace = false;
+  lifecycle.needs_join = is_late || is_wiped || was_removed || std::exchange(lifecycle.has_given_in, false);
+  lifecycle.started = now;
+  lifecycle.is_given_up = lifecycle.has_trace = false;
   const bool keeps_its_place =
-      !is_late && !is_emptied && !end.moves && !was_removed && !incarnation.may_stay_outside;
+      !is_late && !is_emptied && !end.moves && !was_removed && !lifecycle.may_stay_outside;
   for (NodeId other = 0; other < lives_.size(); ++other) {
     knows_[index_of(other, node)] = {.unaware_until =
                                          keeps_its_place && believes_alive_(other, node) ? kNever : kEver};
     knows_[index_of(node, other)] = {};
   }
-  if (is_emptied) incarnation.emptied = end.at;
+  if (is_emptied) lifecycle.emptied = end.at;
 
   const std::string novelty =
       is_late       ? "joined"
@@ -136,12 +134,12 @@ void NodeLifecycles::start(NodeId node, Tick now) {
       : was_removed ? "was removed, and came back"
       : is_durable_ ? ""
                     : "came back";
-  if (novelty.empty() && (incarnation.entered == kNever || !incarnation.needs_join)) return;
-  if (!novelty.empty() && (!incarnation.may_stay_outside || end.moves || is_emptied))
-    incarnation.novelty = fmt::format("{} at {}", novelty, format_time(now));
-  incarnation.entered = now;
-  incarnation.lacks_past |= is_late || is_emptied || was_removed || !is_durable_;
-  incarnation.may_stay_outside |= end.moves || is_emptied;
+  if (novelty.empty() && (lifecycle.entered == kNever || !lifecycle.needs_join)) return;
+  if (!novelty.empty() && (!lifecycle.may_stay_outside || end.moves || is_emptied))
+    lifecycle.novelty = fmt::format("{} at {}", novelty, format_time(now));
+  lifecycle.entered = now;
+  lifecycle.lacks_past |= is_late || is_emptied || was_removed || !is_durable_;
+  lifecycle.may_stay_outside |= end.moves || is_emptied;
   has_changes_ = true;
 }
 

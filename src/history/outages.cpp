@@ -35,8 +35,8 @@ void Outages::observe(const HistoryEvent& record) {
 
 std::string Outages::Absence::deed(const std::string& whom) const {
   if (why == NodeChange::Type::paused) return "paused " + whom;
-  if (direction == NodeChange::StopMode::power_off) return "switched " + whom + " off";
-  return (direction == NodeChange::StopMode::stop ? "stopped " : "killed ") + whom;
+  if (stop_mode == NodeChange::StopMode::power_off) return "switched " + whom + " off";
+  return (stop_mode == NodeChange::StopMode::stop ? "stopped " : "killed ") + whom;
 }
 
 const Outages::Absence* Outages::absence(NodeId node, Tick since, bool or_pause) const {
@@ -71,7 +71,7 @@ std::string Outages::text_of(const Absence& absence, const std::string& whom,
 
 std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<FaultId>& blamed,
                             Tick until) const {
-  std::span<const Tick> max;
+  std::span<const Tick> most;
   std::size_t by = 0;
   int faults = 0;
   for (std::size_t fault = 0; fault < faults_.size(); ++fault) {
@@ -80,15 +80,15 @@ std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<Fau
     const std::span<const Tick> times(std::ranges::lower_bound(found->second, since),
                                       std::ranges::upper_bound(found->second, std::max(since, until)));
     faults += times.empty() ? 0 : 1;
-    if (times.size() <= max.size()) continue;
-    max = times;
+    if (times.size() <= most.size()) continue;
+    most = times;
     by = fault;
   }
-  if (max.empty()) return "";
-  const std::string first = format_time(max.front());
-  const std::string last = format_time(max.back());
+  if (most.empty()) return "";
+  const std::string first = format_time(most.front());
+  const std::string last = format_time(most.back());
   return fmt::format("{} dropped {} {} node {} {}{}", name_of(static_cast<FaultId>(by + 1), blamed),
-                     format_count(max.size(), "message"), way == Direction::to ? "to" : "of", node,
+                     format_count(most.size(), "message"), way == Direction::to ? "to" : "of", node,
                      first == last ? "at " + first : fmt::format("from {} to {}", first, last),
                      faults > 1 ? ", and other faults dropped more" : "");
 }

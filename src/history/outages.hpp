@@ -20,7 +20,7 @@ class Outages {
     NodeChange::Type why;
     FaultId by;
     Tick from;
-    NodeChange::StopMode direction = NodeChange::StopMode::kill;
+    NodeChange::StopMode stop_mode = NodeChange::StopMode::kill;
     Tick until = kNever;
     bool has_exited = false;  ///< by itself, under a restart policy
 
@@ -41,9 +41,10 @@ class Outages {
   /// `"crash" killed it at 5s`, or `it crashed at 5s`. `whom` replaces "it".
   std::string text_of(const Absence& absence, const std::string& whom, std::set<FaultId>& blamed) const;
 
+  enum class Direction { to, from };
+
   /// What the fault that took most did to the messages of a node in a span of time: `"split" took 12 messages
   /// to node 4 from 3s to 9s`. Empty: no fault took any.
-  enum class Direction { to, from };
   std::string losses(NodeId node, Direction way, Tick since, std::set<FaultId>& blamed,
                      Tick until = kNever) const;
 

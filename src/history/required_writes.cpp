@@ -12,10 +12,10 @@ bool RequiredWrites::is_owed(VersionIndex index) const {
   if (lifecycles_.are_owners()) return !is_orphan(index);
   for (NodeId node = 0; node < observed_.nodes(); ++node) {
     const ObservedVersions::Trail& trail = observed_.trail(index, node);
-    const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(node);
+    const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(node);
     const bool is_emptied =
-        incarnation.emptied >= write.asked && (trail.kept == kNever || trail.kept <= incarnation.emptied);
-    if ((node == write.node || trail.had != kNever) && !incarnation.is_given_up && !is_emptied) return true;
+        lifecycle.emptied >= write.asked && (trail.kept == kNever || trail.kept <= lifecycle.emptied);
+    if ((node == write.node || trail.had != kNever) && !lifecycle.is_given_up && !is_emptied) return true;
   }
   return false;
 }
@@ -71,12 +71,12 @@ bool RequiredWrites::shows_any_of(NodeId reader, NodeId writer, Tick since, Tick
 /// moments: clients wrote for some time, or after a version had passed the other way.
 bool RequiredWrites::is_shut_out(NodeId newcomer, bool as_reader) const {
   constexpr Duration kToBeTakenIn = 10 * kSecond;
-  const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(newcomer);
-  Tick taken_in = incarnation.has_trace ? incarnation.entered + kToBeTakenIn : incarnation.entered;
+  const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(newcomer);
+  Tick taken_in = lifecycle.has_trace ? lifecycle.entered + kToBeTakenIn : lifecycle.entered;
   Tick last_write = -1;
   for (VersionIndex index = 0; index < observed_.versions(); ++index) {
     const ObservedVersions::Write& write = observed_.write(index);
-    if (write.asked < incarnation.entered || !observed_.is_acknowledged(index)) continue;
+    if (write.asked < lifecycle.entered || !observed_.is_acknowledged(index)) continue;
     const bool is_that_way = (write.node == newcomer) != as_reader;
     if (is_that_way) last_write = write.asked;
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
@@ -93,39 +93,39 @@ bool RequiredWrites::is_shut_out(NodeId newcomer, bool as_reader) const {
 /// earlier version has passed between the two. `newcomer` is one of them.
 bool RequiredWrites::is_older(VersionIndex index, NodeId reader, NodeId newcomer) const {
   const ObservedVersions::Write& write = observed_.write(index);
-  const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(newcomer);
-  if (incarnation.entered == kNever) return false;
-  if (write.asked < incarnation.entered)
-    return newcomer == reader ? incarnation.lacks_past : write.asked >= incarnation.started;
+  const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(newcomer);
+  if (lifecycle.entered == kNever) return false;
+  if (write.asked < lifecycle.entered)
+    return newcomer == reader ? lifecycle.lacks_past : write.asked >= lifecycle.started;
   if (reader == write.node || lifecycles_.knows_since(write.node, reader) <= write.asked ||
-      shows_any_of(reader, write.node, incarnation.entered, write.asked))
+      shows_any_of(reader, write.node, lifecycle.entered, write.asked))
     return false;
-  return incarnation.may_stay_outside ? shows_any_of(reader, write.node, write.asked, kNever)
-                                      : !is_shut_out(newcomer, newcomer == reader);
+  return lifecycle.may_stay_outside ? shows_any_of(reader, write.node, write.asked, kNever)
+                                    : !is_shut_out(newcomer, newcomer == reader);
 }
 
 LackingNodes RequiredWrites::of(VersionIndex index, const std::vector<NodeId>& among) const {
-  LackingNodes debt = {observed_.lack_of(index, among)};
-  if (!lifecycles_.has_changes() || (debt.sure.empty() && !debt.unsure)) return debt;
-  if (!is_owed(index)) return {{.is_held = debt.is_held}, false};
-  if (lifecycles_.are_owners()) return debt;  // a newcomer needs all that the owners serve
+  LackingNodes lack = {observed_.lack_of(index, among)};
+  if (!lifecycles_.has_changes() || (lack.sure.empty() && !lack.unsure)) return lack;
+  if (!is_owed(index)) return {{.is_held = lack.is_held}, false};
+  if (lifecycles_.are_owners()) return lack;  // a newcomer needs all that the owners serve
   const ObservedVersions::Write& write = observed_.write(index);
-  if (debt.unsure && !observed_.holder(*debt.unsure).shows_all && lifecycles_.of(*debt.unsure).needs_join &&
-      is_older(index, *debt.unsure, *debt.unsure))
-    debt.sure.push_back(*std::exchange(debt.unsure, {}));
-  std::erase_if(debt.sure, [&](NodeId node) {
+  if (lack.unsure && !observed_.holder(*lack.unsure).shows_all && lifecycles_.of(*lack.unsure).needs_join &&
+      is_older(index, *lack.unsure, *lack.unsure))
+    lack.sure.push_back(*std::exchange(lack.unsure, {}));
+  std::erase_if(lack.sure, [&](NodeId node) {
     const bool is_late_reader = is_older(index, node, node);
     if (!is_late_reader && !is_older(index, node, write.node)) return false;
     if (write.asked >= observed_.holder(node).blind_until &&
         lifecycles_.has_missed_restart(write.node, node, write.asked)) {
-      debt.unnoticed.push_back(node);
+      lack.unnoticed.push_back(node);
       return false;
     }
-    debt.newcomer = is_late_reader ? node : write.node;
-    debt.behind.push_back(node);
+    lack.newcomer = is_late_reader ? node : write.node;
+    lack.behind.push_back(node);
     return true;
   });
-  return debt;
+  return lack;
 }
 
 }  // namespace hearsay::history

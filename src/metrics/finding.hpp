@@ -76,7 +76,7 @@ struct Finding {
 
   // Of the following, stores keep what store/details.cpp declares.
   FindingScope scope = {};
-  std::uint64_t lacking = 0;        ///< its part of Programs::lacking
+  std::uint64_t lacking = 0;        ///< its part of ProgramResult::lacking
   std::set<FaultId> blamed = {};    ///< the faults that its text names
   bool has_untested_blame = false;  ///< Its text and its kind may name faults that it does not need.
   bool has_new_kind = false;        ///< The test of its blame has changed its kind.

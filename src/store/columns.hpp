@@ -66,7 +66,7 @@ struct Totals {
   std::string program = {};
   int method = 0;
   bool has_programs = false;
-  metrics::ProgramResult programs = {};     ///< its findings and metrics have tables of their own
+  metrics::ProgramResult programs = {};     ///< its `findings` and `stats` have tables of their own
   std::optional<std::string> details = {};  ///< See details.hpp. A row of an earlier schema has none.
 };
 

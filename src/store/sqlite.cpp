@@ -9,7 +9,7 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
-#include "store/claim.hpp"
+#include "store/file_lock.hpp"
 
 namespace hearsay::store {
 namespace {

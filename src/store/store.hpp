@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "store/claim.hpp"
+#include "store/file_lock.hpp"
 #include "store/plan.hpp"
 #include "store/rows.hpp"
 #include "store/sqlite.hpp"

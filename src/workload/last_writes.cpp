@@ -24,8 +24,8 @@ NodeId LastWrites::takers() const {
   return static_cast<NodeId>(std::ranges::count_if(asked_, [this](NodeId node) { return has_taken(node); }));
 }
 
-/// Returns 0 unless the server is a map. Nodes share a key only if the map has too few. An owner takes
-/// its first key.
+/// Returns 0 unless the server is a map. Nodes share a key if their numbers differ by a multiple of the
+/// number of keys. An owner takes its first key.
 std::uint32_t LastWrites::key_of(NodeId node) const {
   if (!scenario::is_map(scenario_)) return 0;
   const auto writer = static_cast<NodeId>(std::ranges::lower_bound(asked_, node) - asked_.begin());

@@ -243,5 +243,48 @@ TEST(Traces, OfAssertionsKeepTheirDigits) {
   EXPECT_EQ(entry_for(found[1], {.known = {{old, "reported"}}}), old);
 }
 
+TEST(Traces, AreNotNamedAfterAnEarlierOrLaterLine) {
+  Output node = printed("crashes/node-caught");
+  node.insert(node.end(), {"/srv/app/n.js:3", "  throw new Conflict()", "  ^", "", "Conflict: two owners",
+                           "    at merge (/srv/app/n.js:3:9)", "", "Node.js v20.1.0"});
+  EXPECT_EQ(signature_of(crash_after(node, kStatus)), "crash: Conflict: two owners in merge");
+  EXPECT_EQ(
+      signature_of(crash_after({"WARN non-fatal: peer is slow", "Error: cannot open the store"}, kStatus)),
+      "crash: Error: cannot open the store");
+
+  Output python = printed("crashes/python-thread");
+  const std::vector<std::string> alone = signatures_after(python, "panics");
+  python.insert(python.end(), {"Traceback (most recent call last):",
+                               R"(  File "/srv/app/ring.py", line 9, in dial)", "OSError: refused"});
+  EXPECT_EQ(signatures_after(python, "panics"), alone);
+  EXPECT_EQ(alone.size(), 1);
+}
+
+TEST(Traces, MayBeginInTheMainFileOfAPackage) {
+  Output lines = printed("crashes/python-key");
+  lines[1] = R"(  File "/srv/app/__main__.py", line 7, in <module>)";
+  EXPECT_TRUE(is_panic_after(lines, ProcessExit::of_wait(kStatus)));
+}
+
+TEST(Traces, OfAFaultNameTheFunctionWhateverItsName) {
+  for (const std::string function : {"members", "stream", "on_peer_crash"}) {
+    ProcessExit ending = ProcessExit::of_wait(SIGSEGV);
+    ending.stack = {{function, "", "/srv/ring"}, {"main", "", "/srv/ring"}};
+    metrics::Finding crash = crash_after({"sent a ping"}, ending);
+    name_by_stack(crash);
+    const std::string signature = signature_of(crash);
+    EXPECT_THAT(signature, ::testing::HasSubstr(" in " + function));
+    EXPECT_THAT(signature, ::testing::Not(::testing::HasSubstr("ping")));
+  }
+}
+
+TEST(Traces, OfTheSanitizerMayHaveABuildId) {
+  EXPECT_THAT(signatures_after({"(/srv/node+0x4f2) (BuildId: 0a1b2c): runtime error: division by zero",
+                                "    #0 0x4f2 in tick /src/a.c:3", "",
+                                "SUMMARY: UndefinedBehaviorSanitizer: undefined-behavior"},
+                               kReports),
+              ElementsAre("undefined-behaviour: division by zero in tick"));
+}
+
 }  // namespace
 }  // namespace hearsay::checks

@@ -49,7 +49,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
 void ServerClient::observe(const history::HistoryEvent& record) {
   bounds_.observe(record);
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
-  if (const auto* identified = std::get_if<history::ReportedFinding>(&record)) {
+  if (const auto* identified = std::get_if<history::Identified>(&record)) {
     startup_.identified(identified->node);
     if (members_) members_->identified(identified->node);
   }

@@ -100,7 +100,7 @@ void IdentityReader::assign(NodeId node, const std::string& identity) {
                     "only one node has",
                     quoted_output(identity), *other, node));
   identities.add(node, identity);
-  history_.add(history::ReportedFinding{node});
+  history_.add(history::Identified{node});
 }
 
 std::string IdentityReader::why_unknown(NodeId node) const {

@@ -98,12 +98,12 @@ class Packets final : public Transport {
     return {};
   }
 
-  std::optional<SilenceDetector> muteness(NodeId node) const override {
+  std::optional<Muteness> muteness(NodeId node) const override {
     const Tick lately = cluster_.now() - 30 * kSecond;
     const bool ignores_input = client_.is_mute(node) || cluster_.stack(node).has_unread_input();
     if (client_.is_mute(node) ||
         (spoke_[node] < lately && (ignores_input || std::ranges::max(spoke_) >= lately)))
-      return SilenceDetector{spoke_[node] - cluster_.began(), ignores_input, client_.is_mute(node)};
+      return Muteness{spoke_[node] - cluster_.began(), ignores_input, client_.is_mute(node)};
     return {};
   }
 
