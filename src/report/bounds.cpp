@@ -90,7 +90,9 @@ std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison) {
       const MetricBound bound = {expectation.condition.bound, expectation.condition.is_lower_bound()};
       if (std::ranges::count(metric->bounds, bound) == 0) metric->bounds.push_back(bound);
       metric->values.resize(comparison.rows.size());
-      metric->values[row] = judged_value(result, i);
+      // Bounds from above and from below have different worst runs. A missed bound shows its own.
+      if (!metric->values[row] || result.judgement.expectations[i].verdict == verdict::Verdict::fail)
+        metric->values[row] = judged_value(result, i);
     }
   }
   return all;

@@ -116,7 +116,7 @@ std::string with_measured_losses(const std::string& text, const Chart& chart) {
     const std::size_t end = all.find_last_not_of(".,:;)") + 1;
     const std::string before = ' ' + all.substr(0, end);
     for (const auto& [setting, loss] : chart.measured_losses)
-      if (before.ends_with(' ' + setting)) all.insert(end, fmt::format(" ({} measured in total)", loss));
+      if (before.ends_with(' ' + setting)) all.insert(end, fmt::format(" ({} measured)", loss));
     all.append(text, word_end, 1);
     at = word_end + 1;
   }
@@ -228,7 +228,8 @@ std::string without_breaking(const LimitResult& limit) {
   if (all.empty()) return "Too close to tell";
   if (all.size() > 1) return "There is no single breaking point";
   const bool holds = all.front().verdict == verdict::Verdict::pass;
-  return fmt::format("{} {} at every value that was tried", limit.until, holds ? "holds" : "fails");
+  return fmt::format("{} {} at every value that was {}", limit.until, holds ? "holds" : "fails",
+                     stretches(limit.rows).unknown.empty() ? "tried" : "decided");
 }
 
 std::vector<Chart::Point> points_of(const std::vector<LimitRow>& rows, const Axis& axis) {

@@ -15,6 +15,7 @@
 #include "regression/scenario_keys.hpp"
 #include "report/bounds.hpp"
 #include "report/comparison_cells.hpp"
+#include "scenario/keys.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -44,13 +45,25 @@ std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) 
   return values;
 }
 
-/// Files compete with each other only if they have the same nodes, faults and expectations.
+/// Returns the keys of the network and the load, without those that are settings.
+regression::Keys load_of(const scenario::Scenario& scenario) {
+  regression::Keys keys = scenario.written ? scenario::keys_of(*scenario.written) : regression::Keys();
+  std::erase_if(keys, [](const auto& each) {
+    const std::string& key = each.first;
+    return is_setting_key(key) ||
+           !(key.starts_with("network.") || key.starts_with("publish.") || key.starts_with("clients."));
+  });
+  return keys;
+}
+
+/// Files compete with each other only if they have the same nodes, network, load, faults and expectations.
 bool have_same_conditions(const VariantResult& one, const VariantResult& other) {
   const scenario::Scenario& first = one.result.scenario;
   const scenario::Scenario& second = other.result.scenario;
   return values_of_row(one, false) == values_of_row(other, false) &&
-         (first.file == second.file || (first.cluster.nodes == second.cluster.nodes &&
-                                        regression::rules_of(first) == regression::rules_of(second)));
+         (first.file == second.file ||
+          (first.cluster.nodes == second.cluster.nodes && load_of(first) == load_of(second) &&
+           regression::rules_of(first) == regression::rules_of(second)));
 }
 
 class Chooser {

@@ -19,8 +19,9 @@ namespace hearsay::report {
 namespace {
 
 /// Shows one digit more than a rate of a thousand versions needs.
-std::string outline(const verdict::Interval& interval) {
-  return fmt::format("{:.4g}..{:.4g}%", 100 * interval.low, 100 * interval.high);
+std::string interval_cell(const verdict::Interval& interval) {
+  constexpr double kBelowAll = 0.9999;  // Four digits would round a greater lower limit to 100%.
+  return fmt::format("{:.4g}..{:.4g}%", 100 * std::min(interval.low, kBelowAll), 100 * interval.high);
 }
 
 /// Never "-0.0".
@@ -140,8 +141,9 @@ class ColumnList {
     add(
         {"commit rate", Align::right},
         [&](const VariantResult& row) { return share_cell(rate(row).value()); }, "commit_rate");
-    add({"interval", Align::right, 7},
-        [&](const VariantResult& row) { return rate(row).value() ? outline(rate(row).interval()) : "-"; });
+    add({"interval", Align::right, 7}, [&](const VariantResult& row) {
+      return rate(row).value() ? interval_cell(rate(row).interval()) : "-";
+    });
     add({"reached no node", Align::right, any_never_entered(comparison_) ? 0 : 9},
         [&](const VariantResult& row) { return per_run(summary(row).never_entered, row); });
     add({"theory", Align::right, 6}, [](const VariantResult& row) { return share_cell(row.theory); });
@@ -164,7 +166,10 @@ class ColumnList {
 
   void show_bounded(const BoundedMetric& metric) {
     if (metric.is_plain() && keep(metric.name)) return;
-    if (const auto mean = std::ranges::find(all_, metric.name, &ComparisonColumn::metric); mean != all_.end())
+    const bool replaces_mean =
+        metric.condition.metric == scenario::MetricId::of_check && metric.name != kCostOfServers;
+    if (const auto mean = std::ranges::find(all_, metric.name, &ComparisonColumn::metric);
+        replaces_mean && mean != all_.end())
       mean->head.rank = kRankOfDetails;
     add(
         {metric.heading(), Align::right},

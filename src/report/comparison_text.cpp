@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "base/formatting.hpp"
+#include "regression/samples.hpp"
 #include "report/bounds.hpp"
 #include "report/comparison.hpp"
 #include "report/comparison_cells.hpp"
@@ -145,8 +146,9 @@ std::string to_markdown(const ComparisonResult& comparison, const WriteContext& 
   std::vector<std::string> bounds;
   for (const VariantResult& row : comparison.rows)
     for (const scenario::Expectation& expectation : row.result.scenario.expectations)
-      if (is_stated_bound(expectation) && std::ranges::count(bounds, expectation.that) == 0)
-        bounds.push_back(expectation.that);
+      if (const std::string text = regression::text_of(expectation.that, expectation.during);
+          is_stated_bound(expectation) && std::ranges::count(bounds, text) == 0)
+        bounds.push_back(text);
   if (!bounds.empty())
     answer =
         fmt::format("Bounds: {}.\n\n{}\n", markdown_text(fmt::format("{}", fmt::join(bounds, "; "))), answer);

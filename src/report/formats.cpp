@@ -13,21 +13,21 @@ constexpr std::string_view kChart = "a picture with the result as its headline";
 constexpr std::string_view kChartPage = "the same picture as an HTML page";
 
 template <typename Subject>
-std::string write_json(const Subject& program, const WriteContext& context) {
-  if constexpr (requires { to_json(program, context.conclusion); })
-    return to_json(program, context.conclusion);
+std::string write_json(const Subject& subject, const WriteContext& context) {
+  if constexpr (requires { to_json(subject, context.conclusion); })
+    return to_json(subject, context.conclusion);
   else
-    return to_json(program);
+    return to_json(subject);
 }
 
 template <typename Subject>
-std::string write_junit(const Subject& program, const WriteContext& context) {
-  return junit_xml(test_suites(program), context.conclusion);
+std::string write_junit(const Subject& subject, const WriteContext& context) {
+  return junit_xml(test_suites(subject), context.conclusion);
 }
 
 template <typename Subject, std::string (*kDraw)(const Chart&)>
-std::string write_chart(const Subject& program, const WriteContext& context) {
-  Chart chart = chart_of(program);
+std::string write_chart(const Subject& subject, const WriteContext& context) {
+  Chart chart = chart_of(subject);
   add_conclusion(context.conclusion, chart);
   return kDraw(chart);
 }

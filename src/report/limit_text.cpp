@@ -154,7 +154,7 @@ std::string remarks(const LimitResult& limit) {
 }
 
 /// Whether the condition holds no further with the next fanout.
-bool helps_not(const LimitResult& limit) {
+bool next_fanout_is_no_better(const LimitResult& limit) {
   const auto now = breaking(limit.rows);
   const auto next = breaking(limit.next->rows);
   if (!now || !next) return false;
@@ -174,7 +174,7 @@ std::string time_limit_of(const LimitResult& limit) {
 
 std::string next_answer(const LimitResult& limit) {
   if (!limit.next) return "";
-  if (helps_not(limit))
+  if (next_fanout_is_no_better(limit))
     return fmt::format("Fanout {} does not help. `hearsay explain` looks for what does.", limit.next->fanout);
   const double more = 100 * (limit.next->messages - 1);
   return fmt::format("With fanout {} it {}, for {:.0f}% {} messages.", limit.next->fanout,

@@ -77,11 +77,11 @@ class SecretMasker {
 
 /// Returns the text of a format without the secrets.
 template <typename Subject>
-std::string write_masked(const FormatOf<Subject>& format, const Subject& program, const WriteContext& context,
+std::string write_masked(const FormatOf<Subject>& format, const Subject& subject, const WriteContext& context,
                          const std::vector<std::string>& secrets) {
   const SecretMasker masking(secrets, format.reader);
-  return masking.has_secrets() ? format.write(masking.masked(program), masking.masked(context))
-                               : format.write(program, context);
+  return masking.has_secrets() ? format.write(masking.masked(subject), masking.masked(context))
+                               : format.write(subject, context);
 }
 
 }  // namespace hearsay::report

@@ -55,15 +55,18 @@ Step step_of(const VariantResult& from, const VariantResult& to) {
   Step step = {.messages = messages_of(to) / messages_of(from), .to = &to};
   const verdict::CommitRate before(from.result.outcome);
   const verdict::CommitRate after(to.result.outcome);
-  if (before.value() && after.value() && after.interval().low > before.interval().high)
+  if (before.value() && after.value() &&
+      (after.interval().low > before.interval().high || after.interval().high < before.interval().low))
     step.points = 100 * (*after.value() - *before.value());
   return step;
 }
 
 std::string sentence(const std::string& what, const Step& step, const std::string& location) {
   const double cost = std::round(100 * (step.messages - 1));
-  const std::string gain = step.points < 0.05 ? "not clearly higher"
-                                              : fmt::format("{:.3g} points higher{}", step.points, location);
+  const std::string gain = std::abs(step.points) < 0.05
+                               ? "not clearly different"
+                               : fmt::format("{:.3g} points {}{}", std::abs(step.points),
+                                             step.points > 0 ? "higher" : "lower", location);
   return fmt::format("With {} the rate is {}, for {}% {} messages. ", what, gain, std::abs(cost),
                      cost < 0 ? "fewer" : "more");
 }
@@ -82,14 +85,19 @@ std::string next_setting(const ComparisonResult& comparison, const std::string& 
       const VariantResult* const other = row_with(comparison, row, {now.key, *next});
       if (value_of(row, now.key) != now.value || other == nullptr) continue;
       const Step step = step_of(row, *other);
-      if (!best || step.points > best->points) best = step;
+      if (!best || std::abs(step.points) > std::abs(best->points)) best = step;
     }
     if (!best) continue;
     const std::string location =
         along == now.key
             ? ""
             : " at " + labels.place(value_of(*best->to, along), losses_without_cuts(best->to->result));
-    return sentence(fmt::format("{} {}", now.key.substr(kOfProtocol.size()), *next), *best, location);
+    std::vector<Setting> others = best->to->settings;
+    std::erase_if(others, [&](const Setting& each) { return each.key == now.key || each.key == along; });
+    const std::string line =
+        name_of_row(comparison.by_scenario ? scenario_of(comparison, *best->to) : "", others);
+    return sentence(fmt::format("{} {}", now.key.substr(kOfProtocol.size()), *next), *best,
+                    line.empty() ? location : location + " with " + line);
   }
   return "";
 }

@@ -9,7 +9,7 @@ namespace hearsay::report {
 
 /// Says what the next greater value of a protocol parameter would gain and cost, compared with the reference.
 /// The text is one sentence and a space. `along` is the key on the axis; the sentence is about the value of
-/// `along` with the greatest gain. Empty if no such parameter was compared.
+/// `along` with the greatest change. Empty if no such parameter was compared.
 std::string next_setting(const ComparisonResult& comparison, const std::string& along,
                          const AxisLabels& labels);
 

@@ -79,7 +79,7 @@ struct FormatOf {
   std::string_view name;     ///< "json"
   std::string_view summary;  ///< one line for `hearsay list formats` and the help
   Audience reader;
-  std::string (*write)(const Subject& program_under_test, const WriteContext& context);
+  std::string (*write)(const Subject& subject, const WriteContext& context);
 };
 
 using Format = FormatOf<Results>;

@@ -2,6 +2,7 @@
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <string>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "base/formatting.hpp"
+#include "checks/kinds.hpp"
 #include "report/notes_text.hpp"
 #include "report/plain_page.hpp"
 #include "report/search_result.hpp"
@@ -16,6 +18,15 @@
 
 namespace hearsay::report {
 namespace {
+
+/// A record names the check that found a bug, but not its metric.
+std::string properties_of(const std::string& subject) {
+  std::vector<std::string_view> all;
+  for (const checks::Kind& kind : checks::kinds())
+    for (const checks::MetricSpec& metric : kind.metrics)
+      if (kind.subject == subject && metric.counts_findings()) all.push_back(metric.plain);
+  return all.size() < 2 ? property_of(subject) : fmt::format("one of: {}", fmt::join(all, "; "));
+}
 
 /// Writes the part of the page for one history.
 class PageOfHistory {
@@ -154,7 +165,7 @@ class PageOfHistory {
     for (const auto& [check, runs] : record::counts_of(last_.counts, record::CoverageItem::Category::check)) {
       const auto [style, result] = class_and_result_of(check);
       rows += fmt::format("<tr><td class=\"word {}\">{}<td>{}<td class=\"number\">{}\n", style, result,
-                          markup(property_of(check)), runs);
+                          markup(*style == '\0' ? property_of(check) : properties_of(check)), runs);
     }
     if (rows.empty()) return "";
     return fmt::format(

@@ -207,7 +207,11 @@ std::vector<TestSuite> test_suites(const SearchResult& result) {
     }
     if (line.end == LineEnd::warning) each.end = TestCase::End::warned;
     if (line.end == LineEnd::untested || line.end == LineEnd::not_run) {
-      const bool decides = summary.verdict == verdict::Verdict::inconclusive;
+      const bool is_about_the_search =  // It was interrupted, or parts are missing.
+          !result.record || (line.end == LineEnd::untested &&
+                             (line.test == record::kGenerated || !result.record->tests.contains(line.test)));
+      const bool decides = summary.verdict == verdict::Verdict::inconclusive &&
+                           (is_about_the_search || std::ranges::count(summary.undecided, line.test) > 0);
       each.end = decides ? TestCase::End::error : TestCase::End::skipped;
       each.type = "inconclusive";
     }

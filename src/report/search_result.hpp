@@ -68,7 +68,7 @@ std::string to_text(const std::vector<record::NightHistory>& histories, std::siz
 std::string to_json(const SearchResult& result);
 std::string to_markdown(const SearchResult& result, const WriteContext& context);
 
-/// One case for each line. A test without a result is an error only if the verdict is inconclusive.
+/// One case for each line. A test without a result is an error only if it makes the verdict inconclusive.
 std::vector<TestSuite> test_suites(const SearchResult& result);
 
 /// Returns a page of HTML that needs no other file, and no script. `path` is the file of the page.

@@ -119,11 +119,11 @@ std::vector<std::size_t> Table::widths_within(std::size_t space) const {
     enough.push_back(std::max(floors.back(), kWideEnough));
   }
   while (taken(widths, enough) > space) {
-    std::size_t min = 0;
+    std::size_t least_needed = 0;
     for (std::size_t column = 1; column < columns_.size(); ++column)
-      if (rank(column) > rank(min)) min = column;
-    if (rank(min) == 0) break;
-    widths[min] = 0;
+      if (rank(column) > rank(least_needed)) least_needed = column;
+    if (rank(least_needed) == 0) break;
+    widths[least_needed] = 0;
   }
   while (taken(widths, widths) > space) {
     std::size_t* widest = nullptr;

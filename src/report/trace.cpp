@@ -55,7 +55,7 @@ std::string_view name_of(Kind kind) {
   return "publish";
 }
 
-std::int64_t format_sender(NodeId from) { return from == kInitiator ? -1 : std::int64_t{from}; }
+std::int64_t number_of_sender(NodeId from) { return from == kInitiator ? -1 : std::int64_t{from}; }
 
 template <typename Format, typename... Values>
 void add(fmt::memory_buffer& text, const Format& format, const Values&... values) {
@@ -133,13 +133,13 @@ void TraceWriter::append(const Event& event) {
     case Kind::deliver:
     case Kind::fail:
       append_versions(event);
-      add(text_, FMT_COMPILE(R"(,"from":{},"to":{})"), format_sender(event.from), event.to);
+      add(text_, FMT_COMPILE(R"(,"from":{},"to":{})"), number_of_sender(event.from), event.to);
       if (event.marks != 0) text_.append(std::string_view(R"(,"rejected":true)"));
       break;
     case Kind::learn:
       append_versions(event);
       add(text_, FMT_COMPILE(R"(,"node":{},"life":{},"from":{},"sent_us":{})"), event.to, event.incarnation,
-          format_sender(event.from), event.left);
+          number_of_sender(event.from), event.left);
       break;
     case Kind::commit:
     case Kind::publish:
@@ -148,7 +148,7 @@ void TraceWriter::append(const Event& event) {
     case Kind::send:
       append_versions(event);
       add(text_, FMT_COMPILE(R"(,"from":{},"life":{},"round":{},"index":{},"to":{})"),
-          format_sender(event.from), event.incarnation, event.round, event.index, event.to);
+          number_of_sender(event.from), event.incarnation, event.round, event.index, event.to);
       if (event.copy != 0) add(text_, FMT_COMPILE(R"(,"copy":{})"), event.copy);
       append_fate(event);
       append_marks(event.marks);

@@ -45,15 +45,6 @@ std::vector<std::string> lines_of(const std::string& text) {
   return lines;
 }
 
-/// The first line of `text` that `other` lacks; empty: it lacks none.
-std::string first_not_in(const std::string& other, const std::string& text) {
-  const std::vector<std::string> others = lines_of(other);
-  const std::vector<std::string> lines = lines_of(text);
-  const auto found = std::ranges::find_if(
-      lines, [&](const std::string& line) { return std::ranges::find(others, line) == others.end(); });
-  return found == lines.end() ? "" : *found;
-}
-
 std::string shown(const std::string& line) { return line.empty() ? "nothing" : "`" + line + "`"; }
 
 /// The checksum of everything that the results depend on.
@@ -130,10 +121,13 @@ void write_rows(Database& database, const SweepPlan& plan, const StoredPlan& sto
 
 std::optional<std::string> difference(const SweepPlan& stored, const SweepPlan& asked) {
   if (!scenario::differ_only_in_secrets(stored.scenario, asked.scenario)) {
+    const std::vector<std::string> old_lines = lines_of(stored.scenario);
+    const std::vector<std::string> new_lines = lines_of(asked.scenario);
+    const auto [was, is] = std::ranges::mismatch(old_lines, new_lines);
     return fmt::format("its scenario has {} where this one has {}",
-                       scenario::without_secrets(shown(first_not_in(asked.scenario, stored.scenario)),
+                       scenario::without_secrets(shown(was == old_lines.end() ? "" : *was),
                                                  scenario::secrets_in(stored.scenario)),
-                       shown(first_not_in(stored.scenario, asked.scenario)));
+                       shown(is == new_lines.end() ? "" : *is));
   }
   if (stored.repeat != asked.repeat)
     return fmt::format("its rows have --repeat {}, not {}", stored.repeat, asked.repeat);

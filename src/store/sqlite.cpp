@@ -61,7 +61,7 @@ Database::Database(const std::string& path, Access access) : path_(path) {
 
 void Database::opened() { opening_ = false; }
 
-void Database::set_wait_extension(int milliseconds) { sqlite3_busy_timeout(handle_.get(), milliseconds); }
+void Database::set_busy_timeout(int milliseconds) { sqlite3_busy_timeout(handle_.get(), milliseconds); }
 
 void Database::run(const std::string& sql) {
   const int code = sqlite3_exec(handle_.get(), sql.c_str(), nullptr, nullptr, nullptr);

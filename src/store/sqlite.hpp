@@ -37,7 +37,7 @@ class Database {
   void opened();
 
   /// Sets how long to wait if another process has locked the file.
-  void set_wait_extension(int milliseconds);
+  void set_busy_timeout(int milliseconds);
 
   /// Executes one or more statements that return no rows.
   void run(const std::string& sql);

@@ -59,8 +59,8 @@ void use_wal(Database& database) {
 }  // namespace
 
 Store::Store(const std::string& path, const SweepPlan& plan)
-    : claim_(std::in_place, path), database_(path, Access::write) {
-  database_.set_wait_extension(kPatience);
+    : file_lock_(std::in_place, path), database_(path, Access::write) {
+  database_.set_busy_timeout(kPatience);
   if (is_empty(database_)) {
     use_wal(database_);
     create(plan);
@@ -71,7 +71,7 @@ Store::Store(const std::string& path, const SweepPlan& plan)
   }
   read();
   database_.opened();
-  database_.set_wait_extension(kPatienceOfASweep);
+  database_.set_busy_timeout(kPatienceOfASweep);
 }
 
 Store::Store(const std::string& path, const SweepPlan& plan, InMemory) : database_(path, Access::memory) {
@@ -100,7 +100,7 @@ std::string Store::bytes() {
 }
 
 void Store::begin_to_read() {
-  database_.set_wait_extension(kPatience);
+  database_.set_busy_timeout(kPatience);
   database_.run("PRAGMA query_only = ON; BEGIN");  // all that is read is of one instant
   if (is_empty(database_)) throw InputError(database_.path() + ": is empty: no sweep has begun in it");
   schema_ = check_schema(database_);
@@ -177,7 +177,7 @@ std::vector<Origin> Store::origins() {
 void Store::keep(std::size_t row, const StoredRow& measured) {
   const std::lock_guard lock(mutex_);
   HEARSAY_CHECK(!finished_[row], "a row is measured once");
-  if (claim_) claim_->hold();
+  if (file_lock_) file_lock_->hold();
   Transaction transaction(database_);
   write_row(database_, numbers_[row], measured);
   transaction.commit();

@@ -70,7 +70,7 @@ class Store {
   void begin_to_read();
   void read();
 
-  std::optional<FileLock> claim_;  // declared first, so that it outlives all that opens the file
+  std::optional<FileLock> file_lock_;  // declared first, so that it outlives all that opens the file
   Database database_;
   Schema schema_ = Schema::present;
   SweepPlan plan_;

@@ -117,5 +117,24 @@ TEST(Nights, HaveAPageThatSaysWhetherMoreTimeWouldHelp) {
   }
 }
 
+TEST(Nights, CountTheEarlierNightsOfTheSameBuild) {
+  EXPECT_THAT(trend_of({searched(1, 2'000, 0), searched(2, 100, 1), searched(3, 2'000, 0)}).text,
+              HasSubstr("may be chance"));
+}
+
+TEST(Nights, PlaceASignatureAmongTheRunsOfAllShards) {
+  Night night = searched(1, 1'000, 1);
+  const std::uint64_t alone = trend_of({night}).first_run;
+  night.record.identity.shards = 2;
+  night.record.parts[2] = searched(1, 1'000, 0).record.parts[1];
+  EXPECT_EQ(trend_of({night}).first_run, 2 * alone);
+}
+
+TEST(Nights, IgnoreABlankInTheNameOfAFolder) {
+  Night other = searched(2, 5'000, 0);
+  other.record.identity.program = "'my work/node.toml'";
+  EXPECT_EQ(trend_of({searched(1, 100, 50), other}).word(), "not seen");
+}
+
 }  // namespace
 }  // namespace hearsay::record

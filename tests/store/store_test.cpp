@@ -274,5 +274,13 @@ TEST_F(Stores, ALinkAlsoGivesTheRowsThatAreStillInTheLog) {
   EXPECT_TRUE(Store(link, Store::WithoutLocks{}).has(1));
 }
 
+TEST_F(Stores, NameTheFirstLineThatDiffers) {
+  SweepPlan plan = three_rows();
+  plan.scenario = "[a]\np = 1\n[b]\np = 2\n";
+  { const Store made(path(), plan); }
+  plan.scenario = "[a]\np = 2\n[b]\np = 1\n";
+  EXPECT_THAT(refusal(plan), HasSubstr("has `p = 1` where this one has `p = 2`"));
+}
+
 }  // namespace
 }  // namespace hearsay::store

@@ -71,10 +71,10 @@ class Outputs {
   /// format.
   template <typename Subject>
   std::string text_of(std::size_t format, const std::vector<report::FormatOf<Subject>>& table,
-                      const Subject& program, const report::Conclusion& conclusion) const {
+                      const Subject& subject, const report::Conclusion& conclusion) const {
     const auto found = std::ranges::find(table, formats_[format], &report::FormatOf<Subject>::name);
     return found == table.end() ? ""
-                                : report::write_masked(*found, program, {conclusion, style(), files_[format]},
+                                : report::write_masked(*found, subject, {conclusion, style(), files_[format]},
                                                        noted_secrets());
   }
 
@@ -83,9 +83,9 @@ class Outputs {
   int write(const std::function<std::string(std::size_t)>& text) const;
 
   template <typename Subject>
-  int write(const std::vector<report::FormatOf<Subject>>& table, const Subject& program,
+  int write(const std::vector<report::FormatOf<Subject>>& table, const Subject& subject,
             const report::Conclusion& conclusion) const {
-    return write([&](std::size_t format) { return text_of(format, table, program, conclusion); });
+    return write([&](std::size_t format) { return text_of(format, table, subject, conclusion); });
   }
 
   /// Runs a command, and returns its exit code. If it cannot run, its summaries say so, and the exception

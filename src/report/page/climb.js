@@ -21,7 +21,7 @@ const axis = { left: 44, width: 1 };
 export function drawClimb(canvas) {
   const { life, run, moment, chosen, pointed } = stage;
   const paper = paperOf(canvas);
-  if (!life) return;
+  if (!life || paper.width < 100) return;
   const frame = frameOf(paper);
   const key = `${stage.moved} ${life.published} ${run.lives.length} ${stage.window}`;
   behind.show(key, paper, ({ pen }) => drawBehind({ ...frame, pen }));

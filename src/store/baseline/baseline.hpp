@@ -4,7 +4,7 @@
 //
 // Sorted JSON, one block per scenario, by its name:
 //
-//   schema      "hearsay/baseline/3", of the file
+//   schema      "hearsay/baseline/3", 8 or 9, of the file
 //   program     the version of Hearsay that measured the block
 //   world, nodes, versions, commit, and for programs: time
 //               must be the same as today, or nothing can be compared

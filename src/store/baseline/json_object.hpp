@@ -20,7 +20,7 @@ nlohmann::json parse_json(std::string_view text, const std::string& file);
 /// An object, whose values are read by key. All functions throw an InputError that names the place.
 class Object {
  public:
-  /// Error texts begin with `place`.
+  /// Error texts begin with `location`.
   Object(const nlohmann::json& value, std::string location);
 
   const nlohmann::json& json() const { return value_; }

@@ -148,7 +148,11 @@ BaselineEntry read_entry(const Object& object, MeasurementMethod method, std::ui
   const std::uint64_t sum = sum_of(entry.samples);
   if (object.number("sum", 0, kAny) != sum)
     object.refuse(
-        "sum", fmt::format("does not match the numbers, whose sum is {}: measure again with --update", sum));
+        "sum",
+        fmt::format(
+            "does not match the numbers, whose sum is {}: delete the block of this scenario, and measure "
+            "again with --update",
+            sum));
   return entry;
 }
 

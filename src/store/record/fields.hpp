@@ -118,7 +118,7 @@ void for_each_in(const Json& object, const char* key, Act act) {
 template <typename Value>
 Value field_in(const Json& object, const char* key, std::uint64_t max = kMaxCount);
 
-/// Reads the declared fields of a struct. Its other members stay as they are. Throws Damage.
+/// Reads the declared fields of a struct. Its other members stay as they are. Throws DamagedRecord.
 template <typename Struct>
 void read_fields(const Json& json, Struct& value) {
   const auto read = [&]<typename Member>(const Field<Struct, Member>& field) {
@@ -128,7 +128,7 @@ void read_fields(const Json& json, Struct& value) {
   std::apply([&](const auto&... field) { (read(field), ...); }, Declared<Struct>::kFields);
 }
 
-/// Throws Damage unless the JSON is such a value.
+/// Throws DamagedRecord unless the JSON is such a value.
 template <typename Value>
 Value value_in(const Json& json, std::uint64_t max = kMaxCount) {
   Value value = {};

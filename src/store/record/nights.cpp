@@ -10,12 +10,12 @@
 #include <limits>
 #include <set>
 #include <span>
-#include <sstream>
 #include <tuple>
 #include <utility>
 
 #include "base/formatting.hpp"
 #include "base/unicode.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::record {
 namespace {
@@ -60,7 +60,7 @@ struct Counted {
   RunCounts total = record->total();
   std::uint64_t runs_before = 0;
 
-  const RunCounts* run_values_of(const std::string& test) const {
+  const RunCounts* counts_of_test(const std::string& test) const {
     if (test == kGenerated) return &generated;
     return record->tests.contains(test) ? &record->tests.at(test).counts : nullptr;
   }
@@ -96,7 +96,7 @@ bool may_hide(const std::string& signature, const RunCounts& then, const RunCoun
 bool may_hide(const std::string& signature, const Counted& then, const Counted& now) {
   return may_hide(signature, then.generated, now.generated) ||
          std::ranges::any_of(then.record->tests, [&](const auto& test) {
-           const RunCounts* const counts = now.run_values_of(test.first);
+           const RunCounts* const counts = now.counts_of_test(test.first);
            return counts != nullptr && may_hide(signature, test.second.counts, *counts);
          });
 }
@@ -120,10 +120,14 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
   };
   std::map<std::uint64_t, OfSeed> seeds;
   bool has_come = false;
+  // The build that first showed the signature had the bug in its earlier nights, too.
+  const auto first = std::ranges::find_if(nights, [&](const Counted& night) {
+    return &night == &nights[last] || occurrences_of(bug.signature, night.total).runs > 0;
+  });
   std::uint64_t too_early = std::numeric_limits<std::uint64_t>::max();
   OfSeed all;
   for (std::size_t i = 0; i < nights.size(); ++i) {
-    const RunCounts* const counts = nights[i].run_values_of(test);
+    const RunCounts* const counts = nights[i].counts_of_test(test);
     if (counts == nullptr || nights[i].record->conditions != nights[last].record->conditions) continue;
     OfSeed& own = seeds[nights[i].record->identity.seed];
     has_come |= occurrences_of(bug.signature, nights[i].total).runs > 0;
@@ -136,7 +140,8 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
                                                                   : 0;
     if (i > last && !may_hide(bug.signature, nights[last], nights[i]))
       own.since = std::max(own.since, std::min({counts->clean, counts->runs, judged}));
-    if (i <= last && has_come) own.before = std::max(own.before, counts->runs);
+    if (i <= last && (has_come || nights[i].record->identity.maker == first->record->identity.maker))
+      own.before = std::max(own.before, counts->runs);
   }
   for (const auto& [seed, own] : seeds) {
     all.sightings += own.sightings;
@@ -192,7 +197,9 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
     for (const auto& [item, occurrences] : nights[i].total.bugs) {
       const auto [each, is_first] = by_signature.try_emplace(item.name, Seen{.trend = {}, .first = i});
       auto& [trend, first, last] = each->second;
-      if (is_first) trend.first_run = nights[i].runs_before + std::min(occurrences.at, nights[i].total.runs);
+      if (is_first)
+        trend.first_run =
+            nights[i].runs_before + nights[i].record->first_run(item, nights[i].generated, nights[i].total);
       trend.count += occurrences.runs;
       if (!is_first && last == i) continue;  // The gravest standing of a night comes first.
       ++trend.nights;
@@ -288,9 +295,8 @@ std::string_view Trend::word() const {
 
 std::string history_of(const std::string& program) {
   std::vector<std::string> files;
-  std::istringstream words(program);
-  for (std::string word; words >> word;) {
-    std::erase(word, '\'');
+  for (const scenario::PrintedWord& each : scenario::printed_words(program)) {
+    const std::string& word = each.text;
     const std::filesystem::path path = word;
     const std::string ending = path.extension().string();
     const bool is_setting = word.starts_with('-') || word.find('=') < word.find('/');

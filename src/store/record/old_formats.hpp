@@ -2,7 +2,7 @@
 
 // The files of release 0.6 and earlier hold conclusions. These readers fill a record with the facts among
 // them. Such a file does not say which test showed what, so all its runs count as generated runs. They throw
-// Damage.
+// DamagedRecord.
 
 #include "store/record/fields.hpp"
 #include "store/record/nights.hpp"

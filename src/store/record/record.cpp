@@ -115,6 +115,17 @@ RunCounts SearchRecord::generated() const {
   return all;
 }
 
+/// Shards run side by side, so a generated run of one shard stands for as many runs as there are shards.
+std::uint64_t SearchRecord::first_run(const CoverageItem& bug, const RunCounts& generated,
+                                      const RunCounts& total) const {
+  const std::uint64_t at = total.bugs.at(bug).at;
+  const auto drawn = generated.bugs.find(bug);
+  if (drawn == generated.bugs.end() || drawn->second.at != at) return std::min(at, total.runs);
+  const std::uint64_t of_one_shard =
+      total.runs - generated.runs + generated.runs / std::max<std::size_t>(parts.size(), 1);
+  return std::min(at * total.runs / std::max<std::uint64_t>(of_one_shard, 1), total.runs);
+}
+
 RunCounts SearchRecord::total() const {
   RunCounts all = generated();
   for (const auto& [name, test] : tests) add(all, test.counts);

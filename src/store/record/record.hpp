@@ -133,7 +133,7 @@ struct Reproducer {
   };
 
   std::string signature = {};
-  std::string kind = {};  ///< It is the kind of the kind of finding, or empty.
+  std::string kind = {};  ///< It is the name of the kind of finding, or empty.
   std::string test = {};  ///< It is the name of the test that showed it.
   std::string text = {};
   std::string why_known = {};
@@ -202,6 +202,9 @@ struct SearchRecord {
 
   /// Returns the sum of all runs.
   RunCounts total() const;
+
+  /// Returns the run in which a bug first showed, among those of all shards. The counts are those above.
+  std::uint64_t first_run(const CoverageItem& bug, const RunCounts& generated, const RunCounts& total) const;
 
   /// Sets `all_runs` and `found` of the only part.
   void count_own_runs();

@@ -83,10 +83,6 @@ class Conclusions {
 
   /// Shards run side by side, so the run of one shard stands for as many runs as there are shards.
   void list_bugs() {
-    const std::uint64_t fixed = total_.runs - generated_.runs;
-    const double scale = static_cast<double>(total_.runs) /
-                         static_cast<double>(std::max<std::uint64_t>(
-                             fixed + generated_.runs / std::max<std::size_t>(record_.parts.size(), 1), 1));
     std::multimap<std::pair<std::uint64_t, std::uint64_t>, Bug> sorted;
     for (const auto& [item, occurrences] : total_.bugs) {
       Bug bug = {item.of, record_.examples.contains(item) ? record_.examples.at(item) : Reproducer(),
@@ -95,9 +91,7 @@ class Conclusions {
       for (const auto& [key, example] : record_.examples)
         if (key.of == Category::evidence && example.signature == item.name && bug.is_new())
           bug.more_evidence.push_back(example);
-      const double first =
-          static_cast<double>(occurrences.at) * (bug.reproducer.test == kGenerated ? scale : 1);
-      bug.first_run = static_cast<std::uint64_t>(std::min(first, static_cast<double>(total_.runs)));
+      bug.first_run = record_.first_run(item, generated_, total_);
       sorted.emplace(std::pair(occurrences.at, occurrences.place), std::move(bug));
     }
     summary_.bugs = values_of(std::move(sorted));

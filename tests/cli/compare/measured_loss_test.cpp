@@ -52,7 +52,7 @@ TEST_F(MeasuredLoss, AChartRelatesTheSettingOfARowToItsAxis) {
                               .out;
   const std::string text = std::regex_replace(svg, std::regex("</text> <text[^>]*>"), " ");
   EXPECT_THAT(text, ContainsRegex(R"(8[34]\..% measured loss of messages)"));
-  EXPECT_THAT(text, ContainsRegex(R"(With loss=0\.8 \(8[34]\..% measured in total\), restarted)"));
+  EXPECT_THAT(text, ContainsRegex(R"(With loss=0\.8 \(8[34]\..% measured\), restarted)"));
   EXPECT_THAT(text, ContainsRegex("summed over 20 runs: node 5 lacks [0-9]+ versions"));
 }
 

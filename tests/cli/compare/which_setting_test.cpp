@@ -8,6 +8,7 @@
 #include <regex>
 
 #include "tests/cli/process.hpp"
+#include "tests/cli/servers.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -117,6 +118,67 @@ TEST_F(BuiltinSuite, IsTheShippedOneForTwelveNodes) {
     if (path.filename() == "calm.toml") continue;
     EXPECT_EQ(keys_in(file("suite/" + path.filename().string())), keys_in(text_of(path))) << path;
   }
+}
+
+using RowsAndBounds = WithServers;
+
+constexpr const char* kTenNodes = "cluster.nodes = 10\npublish = { versions = 20, interval = '100ms' }\n";
+
+TEST_F(RowsAndBounds, ABoundHidesNeitherAnotherOneNorTheCost) {
+  const std::string table = command("compare",
+                                    kTenNodes + fault("wifi", "drop", "probability = 0.3\nfor = '1s'") +
+                                        expect("commit_rate >= 90%") + expect("commit_rate >= 80%") +
+                                        "during = 'wifi'\n" + expect("messages.sent <= 100000"),
+                                    {"--vary=gossip.fanout=1,2", "--repeat=10", "--markdown=-"})
+                                .out;
+  EXPECT_THAT(table, HasSubstr("| commit rate |"));
+  EXPECT_THAT(table, HasSubstr("| msgs/version |"));
+  EXPECT_THAT(table, HasSubstr("80% during wifi"));
+}
+
+TEST_F(RowsAndBounds, AMissedBoundShowsItsOwnWorstRun) {
+  const std::string table =
+      command("compare",
+              "cluster.nodes = 10\npublish.versions = 20\n" + fault("loss", "drop", "probability = 0.1") +
+                  expect("messages.dropped <= 300") + expect("messages.dropped >= 1"),
+              {"--loss=5%,10%", "--repeat=20", "--markdown=-"})
+          .out;
+  EXPECT_THAT(table, HasSubstr("| 345 |"));
+}
+
+TEST_F(RowsAndBounds, AChartNamesALossAndTheLineOfAGain) {
+  EXPECT_THAT(
+      command("compare", kTenNodes,
+              {"--set=publish.deadline=4s", "--vary=gossip.interval=100ms,3s", "--repeat=20", "--svg=-"})
+          .out,
+      HasSubstr("lower"));
+  EXPECT_THAT(
+      command("compare", kTenNodes, {"--vary=gossip.fanout=3,4,5", "--loss=0,70%", "--repeat=20", "--svg=-"})
+          .out,
+      ::testing::ContainsRegex("higher.*with.*70%"));
+}
+
+TEST_F(RowsAndBounds, FilesWithOtherNetworksDoNotCompete) {
+  const std::string bounded = kTenNodes + std::string("expect = [{ that = 'commit_latency.max <= 60s' }]\n");
+  EXPECT_THAT(command("compare", bounded + "network.latency = '1ms'",
+                      {folder_.write("wan.toml", bounded + "network.latency = '1s'"), "--repeat=40"})
+                  .out,
+              ::testing::Not(HasSubstr("cheapest")));
+}
+
+TEST_F(RowsAndBounds, NoIntervalBeginsAtAll) {
+  EXPECT_THAT(command("compare", "cluster.nodes = 2\npublish = { versions = 1000, interval = '1ms' }",
+                      {"--vary=gossip.rounds=1,2", "--repeat=100", "--details", "--markdown=-"})
+                  .out,
+              HasSubstr("99.99..100%"));
+}
+
+TEST_F(RowsAndBounds, TheChartOfALimitCountsNoUndecidedValue) {
+  EXPECT_THAT(
+      command("limit", "cluster.nodes = 2\ngossip = { fanout = 1, rounds = 1 }\npublish.versions = 100",
+              {"--vary=gossip.rounds=1,4,8", "--until=commit_rate >= 50.2%", "--svg=-"})
+          .out,
+      ::testing::Not(HasSubstr("that was tried")));
 }
 
 }  // namespace
