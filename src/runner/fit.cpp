@@ -185,7 +185,7 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
   for (const Size size : trial_sizes(all)) {
     const double share = size.product() / all.product();
     const double bytes = peak_bytes(shrunk_to(size, scenario), with_events);
-    if (bytes == kNoSpace && trials >= 2 && need > limit) break;  // keeps the better metric
+    if (bytes == kNoSpace && trials >= 2 && need > limit) break;  // keeps the better estimate
     if (bytes == 0 || bytes == kNoSpace) return bytes;
     const double growth = std::max(bytes - last_bytes, kMebibyte);
     need = bytes + growth / (share - last_share) * (1 - share);
@@ -203,7 +203,6 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
   return need;
 }
 
-/// `what`: the things that need the memory. `lower`: the settings that help.
 /// Calls `bytes_needed` once for all copies of a scenario that differ only in their seeds.
 double measured_once(const scenario::Scenario& scenario, const MemoryFit& how, double enough, double limit) {
   using Identity = std::tuple<std::shared_ptr<const scenario::Table>, double, std::size_t, bool, double>;
@@ -218,14 +217,15 @@ double measured_once(const scenario::Scenario& scenario, const MemoryFit& how, d
   return known[identity] = bytes_needed(scenario, how.with_events, enough, limit);
 }
 
+/// `what`: the things that need the memory. `lower`: the settings that help.
 [[noreturn]] void refuse(const std::string& what, double need, std::string_view lower) {
-  const std::string metrics =
+  const std::string amounts =
       need == kNoSpace
           ? fmt::format("more than the {} of memory that Hearsay may use", format_bytes(memory_available()))
           : fmt::format("about {} of memory, and Hearsay may use {}", format_bytes(need),
                         format_bytes(memory_limit()));
   throw CannotRun(
-      fmt::format("{} need {}; lower {}, or set another limit with `ulimit -m`", what, metrics, lower));
+      fmt::format("{} need {}; lower {}, or set another limit with `ulimit -m`", what, amounts, lower));
 }
 
 }  // namespace

@@ -45,7 +45,8 @@ class WithSink final : public RunWatcher {
 /// Receives what came of a scenario. Returns whether the scenarios after it are still needed.
 using RunsCallback = std::function<bool(std::size_t index, Runs run)>;
 
-/// Each outcome has its facts (verdict::run_values_of). No result depends on how many runs go on at once.
+/// Each outcome has its run values (verdict::run_values_of). No result depends on how many runs go on at
+/// once.
 class Runner {
  public:
   virtual ~Runner() = default;
@@ -76,8 +77,8 @@ class Runner {
 /// exceptions of the run. `refusal` gets the text of a CannotRun, unless it is null.
 const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal = nullptr);
 
-/// Wraps `run` to note the facts of each run for the expectations. The user asked for the first `asked` runs
-/// of `scenario`; the others were added.
+/// Wraps `run` to note the run values of each run for the expectations. The user asked for the first `asked`
+/// runs of `scenario`; the others were added.
 Run noting_run_values(Run run, const scenario::Scenario& scenario, std::uint32_t asked);
 
 /// Runs a scenario `runs` times, and merges the runs. Throws what a run threw. Returns nothing if

@@ -217,7 +217,8 @@ class JobArray {
     std::vector<std::string> options = plan_.options;
     std::string excluded(kExclude);
     for (const std::string& option : options)
-      if (option.starts_with(kExclude)) excluded = option + ",";
+      for (const std::string_view name : {kExclude, std::string_view("-x")})
+        if (option.starts_with(name)) excluded = fmt::format("{}{},", kExclude, option.substr(name.size()));
     if (!unfit_.empty()) options.push_back(fmt::format("{}{}", excluded, fmt::join(unfit_, ",")));
     options.insert(options.end(), {"--open-mode=append", "--output=" + pattern_of_logs(plan_.name)});
     return options;
@@ -233,6 +234,7 @@ class JobArray {
     try {
       slurm_.submit(file("job.sh"), tasks, options_of_sbatch());
     } catch (const CannotRun&) {
+      if (!queue_.empty()) cancel();
       remove_unused_folder();
       throw;
     }

@@ -156,7 +156,8 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
       "a new address",
       scenario::has_one_host(program.file) ? R"(no "one_host")"
                                            : "no fixed addresses, and room in the subnet");
-  add(searches, kMarathon, kMoreRuns);
+  add(searches, kMarathon,
+      std::ranges::count(search.without, "partition") == 0 ? kMoreRuns : R"(no "without" in [search])");
   if (searches) want_choices_of(program, recorder);
   want_bounds_of(program, recorder);
   for (const std::string& caveat : verdict::caveats_of_nodes(program.file))

@@ -207,7 +207,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
     std::vector<std::string> lines = thresholds_in_words(*failure.smallest, test.test);
     if (failure.smallest->steps.empty() && !program.nodes && test.test.nodes < kUsualNodes)
       lines.push_back(fmt::format(
-          "this run has {0} nodes, and calm passed with {1}; if the program needs {1}, add --nodes {1}",
+          "this run has {0} nodes, fewer than the usual {1}; if the program needs {1}, add --nodes {1}",
           test.test.nodes, kUsualNodes));
     reproducer.thresholds.insert(reproducer.thresholds.begin(), lines.begin(), lines.end());
     if (program.profile().beyond != nullptr && program.from.empty())

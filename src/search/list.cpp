@@ -100,7 +100,7 @@ Test generated_test(const ProgramUnderTest& program, const testgen::FaultCatalog
   return test;
 }
 
-/// The two subjects have all that some test needs.
+/// The two made-up programs have all that some test needs.
 std::vector<ListedTest> listed_tests() {
   ProgramUnderTest maelstrom = {.command = "new", .workload = "broadcast", .crash = true, .from = "old"};
   ProgramUnderTest server = maelstrom;

@@ -18,7 +18,7 @@ std::vector<Test> fixed_tests(const ProgramUnderTest& program, std::uint64_t see
 /// The tests of the standard suite, before their times are fitted to the program.
 std::vector<Test> standard_tests(const ProgramUnderTest& program, std::uint64_t seed);
 
-/// What the search may draw. Without `ports`, no step aims at a protocol or a port.
+/// What the search may draw. Without `traffic`, no step aims at a protocol or a port.
 testgen::FaultCatalog catalog_of(const ProgramUnderTest& program,
                                  const testgen::FaultFreeTraffic& traffic = {});
 
@@ -36,7 +36,7 @@ struct ListedTest {
 /// Returns all tests of the table.
 std::vector<ListedTest> listed_tests();
 
-/// The fixed row of this name, or a run of the search. Throws InputError if the subject has no such row.
+/// The fixed row of this name, or a run of the search. Throws InputError if the program has no such test.
 Test test_named(std::string_view name, ProgramUnderTest program, std::uint64_t seed);
 
 /// Returns the row with this name. Throws InputError if there is none.

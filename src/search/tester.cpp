@@ -97,7 +97,7 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
                             .outcome = triage::bare_copy_of(run.result.outcome),
                             .stem = checks::stem_of(bug.finding),
                             .finding = bug.finding,
-                            .run = runs_with_bugs};
+                            .run = runs_noted};
   for (const metrics::Finding& each : run.result.found().findings)
     if (each.counts_as == bug.finding.counts_as)
       failure.finding.places.insert(each.places.begin(), each.places.end());
@@ -162,7 +162,7 @@ bool Tester::note_bugs(const Confirmation& run) {
   std::erase_if(bugs, [&](const verdict::Failure& bug) {
     return bug.may_mend() && bug.is_new() && !confirmer.has_seen(bug) && run.end != Confirmation::End::fails;
   });
-  ++runs_with_bugs;
+  ++runs_noted;
   const bool are_all_old =
       std::ranges::all_of(bugs, [this](const auto& bug) { return confirmer.has_seen(bug); });
   for (const verdict::Failure& bug : bugs) {

@@ -33,7 +33,7 @@ struct Tester {
   testgen::RareLines rare_lines = {};
   std::optional<Duration> detection = {};  ///< The nodes have needed about so long to detect a kill.
   std::uint64_t work_of_shrinking = 0;
-  std::uint64_t runs_with_bugs = 0;
+  std::uint64_t runs_noted = 0;
 
   bool has_its_warning() const {
     return !plan.warning.empty() && recorder.has({record::CoverageItem::Category::warning, plan.warning});
@@ -45,7 +45,7 @@ struct Tester {
   /// Whether a run of this process is the reason to stop, and not one of an earlier start.
   bool has_stopped_here() { return must_stop() && (has_its_warning() || trial.first_new() != nullptr); }
 
-  /// For programs that never rest. Only a storm takes ten times as much as fault-free.
+  /// For programs that never rest. Only a storm takes ten times the work of the run without faults.
   std::uint64_t budget_by_time(const Test& test) const;
 
   /// Notes a warning of the present run. Its row shows it only the first time, unless it `is_headline`.

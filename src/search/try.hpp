@@ -34,7 +34,7 @@ struct TryPlan {
   std::optional<Shard> shard = {};
   /// The signature of a warning. The trial then passes over failures, and ends as soon as that has come.
   std::string warning = {};
-  std::string conditions = {};         ///< See record::Record.
+  std::string conditions = {};         ///< See record::SearchRecord.
   std::vector<std::string> only = {};  ///< If it is not empty, only the tests with these names run.
 
   bool has(std::string_view test) const { return only.empty() || std::ranges::count(only, test) > 0; }

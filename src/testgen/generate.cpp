@@ -321,9 +321,9 @@ class Generator {
   /// Returns when the lead begins. Nothing can happen to a node before it joins.
   Duration draw_chain(const RandomSource& random, const StepGenerator& lead, NodeId focus, Duration begin,
                       bool is_alone = false) {
-    const std::uint64_t steps = is_alone       ? 1
-                                : joins(&lead) ? shape_.steps_of_chain.max
-                                               : shape_.steps_of_chain.drawn(random, "steps");
+    const std::uint64_t steps = is_alone || half_.empty() ? 1
+                                : joins(&lead)            ? shape_.steps_of_chain.max
+                                                          : shape_.steps_of_chain.drawn(random, "steps");
     const std::uint64_t index = joins(&lead) ? 0 : random.number("place", 0, steps - 1);
     Duration at = begin + random.any_time("at", longest_ / scale_.start_part);
     Duration lead_at = at;

@@ -14,8 +14,8 @@ namespace hearsay::testgen {
 /// each moment.
 std::vector<StepPair> pairs_of(const FaultCatalog& catalog);
 
-/// Returns the places in `menu.pairs` for the run of pairs with this number. No pair comes twice before all
-/// have come. The order follows from `of_search` alone.
+/// Returns the places in `catalog.pairs` for the run of pairs with this number. No pair comes twice before
+/// all have come. The order follows from `of_search` alone.
 std::vector<std::size_t> pairs_of_turn(const FaultCatalog& catalog, const faults::RandomSource& of_search,
                                        std::uint64_t turn);
 

@@ -127,10 +127,9 @@ struct SharedOdds {
   std::uint64_t gentle_runs = 6;  ///< the first ones have no step that crashes many programs
   std::vector<DurationModel> latencies;
 
-  OneIn side_services = {4};  ///< The steps of a run also aim at nodes that are no members.
-  OneIn step_at_rest = {2};   ///< a run ends with an action whose time is judged
-  NumberRange steps_at_rest = {1,
-                               4};  ///< So many follow each other, if they need less fault-free than usual.
+  OneIn side_services = {4};           ///< The steps of a run also aim at nodes that are no members.
+  OneIn step_at_rest = {2};            ///< a run ends with an action whose time is judged
+  NumberRange steps_at_rest = {1, 4};  ///< So many follow each other, if their actions set `calm`.
 
   // Of a step.
   OneIn one_end = {3};      ///< a fault on messages hits only one sender, or one receiver

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 #include <sstream>
+#include <tuple>
 
 #include "base/formatting.hpp"
 #include "base/text.hpp"
@@ -12,6 +13,7 @@
 #include "report/characters.hpp"
 #include "report/table.hpp"
 #include "triage/narration.hpp"
+#include "triage/passage.hpp"
 
 namespace hearsay::triage {
 
@@ -42,9 +44,14 @@ std::vector<std::string> FailureTimeline::paragraph(std::string_view text) {
 
 void FailureTimeline::happened(const metrics::Event& event) {
   constexpr std::size_t kMax = 200'000;
+  if (event.kind == metrics::Event::Kind::publish && event.key != 0 && is_whole_)
+    keys_[event.version] = {event.key, event.deletes};
   if (!is_for_timelines(event)) return;
   is_whole_ = events_.size() < kMax;
-  if (is_whole_) events_.push_back(event);
+  if (!is_whole_) return;
+  metrics::Event& kept = events_.emplace_back(event);
+  if (const auto found = keys_.find(event.version); is_write(event) && found != keys_.end())
+    std::tie(kept.key, kept.deletes) = found->second;
 }
 
 std::vector<std::string> FailureTimeline::lines(const scenario::Scenario& scenario,

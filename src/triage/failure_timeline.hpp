@@ -1,8 +1,10 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "metrics/event.hpp"
@@ -21,9 +23,9 @@ class FailureTimeline final : public metrics::EventSink {
   void happened(const metrics::Event& event) override;
   void reached(Tick) override {}
 
-  /// What happened to the node and the version of `kind`, in the order of time, in about kMaxLines lines of
-  /// at most kWidth columns. Messages that repeat share a sentence. What matters least is left out, but never
-  /// a dropped message that would have brought the version to the node.
+  /// What happened to the node and the version of `finding`, in the order of time, in about kMaxLines lines
+  /// of at most kWidth columns. Messages that repeat share a sentence. What matters least is left out, but
+  /// never a dropped message that would have brought the version to the node.
   std::vector<std::string> lines(const scenario::Scenario& scenario, const metrics::Finding& kind) const;
 
   /// These lines, and then the failure, with what a correct program does.
@@ -35,6 +37,8 @@ class FailureTimeline final : public metrics::EventSink {
 
  private:
   std::vector<metrics::Event> events_;
+  std::map<Version, std::pair<std::uint32_t, bool>>
+      keys_;  // the key of each write of a map, and whether it deletes
   bool is_whole_ = true;
 };
 

@@ -45,11 +45,11 @@ struct Likeness {
 class Narration {
  public:
   Narration(const scenario::Scenario& scenario, const std::vector<Event>& events,
-            const metrics::Finding& finding_kind)
-      : scenario_(scenario), events_(events), version_(finding_kind.version), node_(finding_kind.node) {
-    const checks::MetricSpec* const metric = checks::metric_named(finding_kind.metric);
+            const metrics::Finding& finding)
+      : scenario_(scenario), events_(events), version_(finding.version), node_(finding.node) {
+    const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
     const bool lasts = metric != nullptr && metric->timeline == checks::MetricSpec::TimelineKind::members;
-    if (version_ == 0 && !lasts) end_ = finding_kind.at;
+    if (version_ == 0 && !lasts) end_ = finding.at;
     if (scenario.programs.command.empty()) find_who_lacks();
     for (const Event& event : events)
       if (is_write(event) && event.version == version_) key_ = event.key;
@@ -85,7 +85,7 @@ class Narration {
   }
 
  private:
-  /// The kind of finding of a model names no node. The timeline is about the first version that a node never
+  /// The finding of a model names no node. The timeline is about the first version that a node never
   /// learned.
   void find_who_lacks() {
     std::map<Version, std::set<NodeId>> holders;
@@ -167,7 +167,7 @@ class Narration {
     }
     like.tells = tells(event);
     like.to = event.to;
-    if (event.kind == Event::Kind::change) like.type = event.type;
+    if (!is_send(event)) like.type = event.type;
     if (is_coarse && like.weight == EventWeight::essential) return like;
     like.from = event.from;
     like.type = event.connection.is_event() ? event.connection.words("") : event.is_packet ? "" : event.type;
@@ -265,7 +265,7 @@ class Narration {
 
   const scenario::Scenario& scenario_;
   const std::vector<Event>& events_;
-  Version version_;             // 0: the kind of finding is about no version
+  Version version_;             // 0: the finding is about no version
   std::uint32_t key_ = 0;       // In a map, that version writes this key.
   NodeId node_;                 // kInitiator: about no node
   NodeId writer_ = kInitiator;  // got the version from a client

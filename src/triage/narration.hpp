@@ -14,7 +14,7 @@ namespace hearsay::triage {
 /// Whether any timeline may tell the event.
 bool is_for_timelines(const metrics::Event& event);
 
-/// The lines of Timeline::lines, from such events.
+/// The lines of FailureTimeline::lines, from such events.
 std::vector<std::string> narrate(const scenario::Scenario& scenario,
                                  const std::vector<metrics::Event>& events, const metrics::Finding& kind);
 

@@ -85,6 +85,8 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
            : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
                                                           : "a client makes another write";
   if (scenario::is_map(scenario_)) {
+    if (!passage.has_same_versions)
+      return fmt::format("a client changes key {} at {}", event.key, named(scenario_, {event.to}));
     return fmt::format("a client {} key {} at {}",
                        event.deletes ? "deletes" : fmt::format("writes {} to", event.version), event.key,
                        named(scenario_, {event.to}));

@@ -78,8 +78,6 @@ class MilderRuns {
  private:
   using Names = std::set<std::string>;
 
-  /// Each way may make so many runs. Dear runs get fewer.
-
   /// The ends of rounds stay, since the writes wait for them. No set of steps is tried twice.
   std::optional<PassingRun> without(const Names& lacking) {
     if (lacking.empty() || !tried_.insert(lacking).second) return {};

@@ -29,8 +29,8 @@ std::vector<Version> lost_in(const metrics::Outcome& outcome);
 metrics::Outcome run_again(runner::Runner& runner, const scenario::Scenario& scenario,
                            metrics::EventSink* events = nullptr);
 
-/// Returns the remedies that save most versions first, and of equal ones the cheapest first. `before` is the
-/// outcome of `run_again` without a change.
+/// Sorts the remedies by their commit rate with other seeds, then by the versions that they save, then by
+/// their messages. `before` is the outcome of `run_again` without a change.
 std::vector<page::Remedy> remedies(runner::Runner& runner, const scenario::Scenario& scenario,
                                    const metrics::Outcome& before,
                                    runner::Listener& listener = runner::nobody());

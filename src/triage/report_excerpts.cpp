@@ -24,9 +24,11 @@ namespace {
 
 using metrics::RunLog;
 
-std::string timed_line(Tick at, std::string_view text) {
+/// Masks first, since a part of a secret may not be recognized.
+std::string timed_line(const MarkdownQuoter& quoter, Tick at, std::string_view text) {
   constexpr std::size_t kMaxBytes = 300;
-  return fmt::format("{:9.3f}  {}\n", static_cast<double>(at) / kSecond, text.substr(0, kMaxBytes));
+  return fmt::format("{:9.3f}  {}\n", static_cast<double>(at) / kSecond,
+                     quoter.masked(std::string(text)).substr(0, kMaxBytes));
 }
 
 /// The nodes that the finding is about. Those that are wrong come first.
@@ -57,8 +59,9 @@ std::vector<std::pair<std::string, const scenario::RequestSpec*>> questions_abou
 
 /// A node's last answer from `since` until `until`, below a heading that begins with `when`. For a log, these
 /// are the last lines that fit.
-std::string answer_of(const RunLog& run_log, NodeId node, const std::string& key,
-                      const scenario::RequestSpec& request, Tick since, Tick until, std::string_view when) {
+std::string answer_of(const MarkdownQuoter& quoter, const RunLog& run_log, NodeId node,
+                      const std::string& key, const scenario::RequestSpec& request, Tick since, Tick until,
+                      std::string_view when) {
   constexpr std::size_t kMaxLines = 12;
   if (request.form == scenario::RequestSpec::Form::log) {
     const scenario::Pattern match(request.list.empty() ? request.match : request.list);
@@ -73,7 +76,7 @@ std::string answer_of(const RunLog& run_log, NodeId node, const std::string& key
     std::vector<std::string> lines;
     for (const RunLog::Line& line : run_log.lines)
       if (line.node == node && line.at >= since && line.at <= until && is_seen(line.text))
-        lines.push_back(timed_line(line.at, history::readable_line(line.text)));
+        lines.push_back(timed_line(quoter, line.at, history::readable_line(line.text)));
     if (lines.size() > kMaxLines) lines.erase(lines.begin(), lines.end() - kMaxLines);
     return fmt::format(
         "# node {}, {}\n{}", node, when,
@@ -93,7 +96,8 @@ std::string answer_of(const RunLog& run_log, NodeId node, const std::string& key
 }
 
 /// What the clients of a Maelstrom program last read from a node.
-std::string last_read_of(const RunLog& run_log, NodeId node, Tick until, std::string_view when) {
+std::string last_read_of(const MarkdownQuoter& quoter, const RunLog& run_log, NodeId node, Tick until,
+                         std::string_view when) {
   const auto last =
       std::find_if(run_log.messages.rbegin(), run_log.messages.rend(), [&](const RunLog::Message& each) {
         return each.from == scenario::name_of_node(node) && each.to.starts_with('c') &&
@@ -101,16 +105,16 @@ std::string last_read_of(const RunLog& run_log, NodeId node, Tick until, std::st
       });
   return last == run_log.messages.rend()
              ? ""
-             : fmt::format("# node {}, {}\n{}", node, when, timed_line(last->sent, last->body));
+             : fmt::format("# node {}, {}\n{}", node, when, timed_line(quoter, last->sent, last->body));
 }
 
 /// Keeps the first and the last lines of a long list.
-std::string excerpt_of(const std::vector<LogEvent>& all, bool has_signs) {
+std::string excerpt_of(const MarkdownQuoter& quoter, const std::vector<LogEvent>& all, bool has_signs) {
   constexpr std::size_t kMaxAtEachEnd = 20;
   std::string text;
   for (std::size_t i = 0; i < all.size(); ++i)
     if (i < kMaxAtEachEnd || i + kMaxAtEachEnd >= all.size())
-      text += (has_signs ? std::string(1, all[i].sign) : "") + timed_line(all[i].at, all[i].text);
+      text += (has_signs ? std::string(1, all[i].sign) : "") + timed_line(quoter, all[i].at, all[i].text);
     else if (i == kMaxAtEachEnd)
       text += fmt::format("({} more)\n", all.size() - 2 * kMaxAtEachEnd);
   return text;
@@ -142,8 +146,8 @@ std::string ReportExcerpts::answers() const {
   std::string text;
   if (!scenario.programs.server) {
     for (const NodeId node : finding.exit ? std::vector<NodeId>() : nodes)
-      text += (has_steps ? last_read_of(run_log, node, first_step, "before the first step") : "") +
-              last_read_of(run_log, node, shows, "at the end");
+      text += (has_steps ? last_read_of(quoter, run_log, node, first_step, "before the first step") : "") +
+              last_read_of(quoter, run_log, node, shows, "at the end");
     return text.empty()
                ? ""
                : "\n## Answers\n\nClients send `read`. These are the answers.\n" + quoter.block(text);
@@ -154,11 +158,13 @@ std::string ReportExcerpts::answers() const {
     std::string answers;
     for (const NodeId node : nodes) {
       if (has_steps)
-        answers += answer_of(run_log, node, key, *ask, kEver, first_step - 1, "before the first step");
-      answers += answer_of(run_log, node, key, *ask, has_steps ? first_step : kEver, shows, "at the end");
-      if (passing && ask->every > 0 && text.empty())
         answers +=
-            answer_of(*passing->run_log, node, key, *ask, kEver, kNever, "at the end of the run that passes");
+            answer_of(quoter, run_log, node, key, *ask, kEver, first_step - 1, "before the first step");
+      answers +=
+          answer_of(quoter, run_log, node, key, *ask, has_steps ? first_step : kEver, shows, "at the end");
+      if (passing && ask->every > 0 && text.empty())
+        answers += answer_of(quoter, *passing->run_log, node, key, *ask, kEver, kNever,
+                             "at the end of the run that passes");
     }
     std::string request = scenario::filled(ask->text + ' ' + ask->body, {scenario.programs.values});
     std::erase(request, '\r');
@@ -180,7 +186,7 @@ std::string ReportExcerpts::operations() const {
     if (each.operation.empty() || each.at > shows) continue;
     std::string text = fmt::format("node {}, {}\n{}\n", each.node, each.key, trimmed(each.operation));
     if (!trimmed(each.answer).empty())
-      text += fmt::format("→ {}\n", trimmed(each.answer).substr(0, kMaxBytes));
+      text += fmt::format("→ {}\n", quoter.masked(std::string(trimmed(each.answer))).substr(0, kMaxBytes));
     if (!each.failure.empty()) text += fmt::format("→ it failed: {}\n", each.failure);
     std::erase(text, '\r');
     times[text].push_back(each.at);
@@ -222,7 +228,7 @@ std::string ReportExcerpts::lines() const {
     for (auto node = nodes.begin(); node != nodes.end() && left > 0; ++node) {
       const std::vector<LogEvent> all = lines_of_node(*node, blocks.empty());
       if (all.empty()) continue;
-      blocks += fmt::format("\nNode {}:\n{}", *node, quoter.block(excerpt_of(all, has_signs)));
+      blocks += fmt::format("\nNode {}:\n{}", *node, quoter.block(excerpt_of(quoter, all, has_signs)));
       --left;
     }
     return blocks;
@@ -247,7 +253,7 @@ std::string ReportExcerpts::lines() const {
   std::string last;
   for (std::size_t count = 0; const RunLog::Line& line : run_log.lines)
     if (finding.exit && line.node == finding.node && line.at == shows && ++count <= kMaxLast)
-      last += timed_line(line.at, history::readable_line(line.text));
+      last += timed_line(quoter, line.at, history::readable_line(line.text));
   if (!last.empty())
     text.insert(0, fmt::format("\nNode {} wrote this as it ended:\n{}", finding.node, quoter.block(last)));
   return text.empty() ? "" : "\n## Relevant log lines\n" + text + "\n`n0.log` and so on have all lines.\n";

@@ -35,7 +35,7 @@ struct ShrinkResult {
   verdict::Failure failure = {};            ///< The run of the scenario has shown it.
   std::vector<verdict::Failure> bugs = {};  ///< That run has these.
   std::shared_ptr<const metrics::Outcome> outcome =
-      {};  ///< It is that of this run, without a run log and facts.
+      {};  ///< It is that of this run, without a run log and `run_values`.
 
   // Only for programs.
   std::vector<testgen::Threshold> thresholds = {};

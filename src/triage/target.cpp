@@ -11,7 +11,7 @@ namespace {
 using scenario::Expectation;
 
 /// Adds an expectation, or what stands for a rate in a single run.
-void add_as_facts(Expectation expectation, std::vector<Expectation>& all) {
+void add_as_per_run_bounds(Expectation expectation, std::vector<Expectation>& all) {
   const verdict::Condition condition = expectation.condition;
 
   expectation.severity = scenario::Severity::fail;
@@ -19,6 +19,7 @@ void add_as_facts(Expectation expectation, std::vector<Expectation>& all) {
   const bool is_quantile = condition.quantile > 0;
   if (is_quantile != condition.is_upper_bound()) return;
   all.push_back(scenario::expectation_that("lost == 0"));
+  all.back().during = expectation.during;
   if (!is_quantile && !condition.within) return;
   all.push_back(scenario::expectation_that(
       (condition.comparison == verdict::CompareOp::below ? "commit_latency.max < "
@@ -38,7 +39,7 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
     if (scenario::is_masked_form(signature, bug.signature())) return bug;
   if (!bugs.empty() && bugs.front().is_mistake() && bugs.front().spec != nullptr) return bugs.front();
   std::vector<Expectation> candidates;
-  for (const verdict::Failure& failure : failures) add_as_facts(failure.expectation, candidates);
+  for (const verdict::Failure& failure : failures) add_as_per_run_bounds(failure.expectation, candidates);
   if (outcome.programs)
     for (const metrics::Finding& finding : checks::mistakes_in(*outcome.programs))
       candidates.push_back(scenario::expectation_of_none(*checks::metric_named(finding.metric)));
@@ -47,7 +48,7 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
     if (scenario.expectations[i].condition.is_rate() &&
         judgement.expectations[i].verdict != verdict::Verdict::pass)
-      add_as_facts(scenario.expectations[i], candidates);
+      add_as_per_run_bounds(scenario.expectations[i], candidates);
 
   scenario::Scenario single = scenario;
   metrics::Outcome bare = outcome;

@@ -17,7 +17,7 @@ namespace hearsay::triage {
 std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                                           const std::string& signature = "");
 
-/// Returns an outcome that other expectations can judge. It has neither facts nor a run log.
+/// Returns an outcome that other expectations can judge. It has neither `run_values` nor a run log.
 std::shared_ptr<const metrics::Outcome> bare_copy_of(metrics::Outcome outcome);
 
 /// What a scenario must expect to fail by this failure, and to allow what the old one allowed.

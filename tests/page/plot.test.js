@@ -7,7 +7,7 @@ import { plotOf } from '../../src/report/page/plot.js';
 import { runOf } from '../../src/report/page/recording.js';
 import { gist } from '../../src/report/page/text.js';
 import { journalOf } from '../../src/report/page/traffic.js';
-import { finding, run, talk } from './made.js';
+import { fault, finding, run, talk } from './made.js';
 
 const WRITE = { at: 100, from: 4, to: 0, type: 'broadcast' };
 const NEWS = { at: 100, took: 5, from: 0, to: 1, type: 'news', versions: [1] };
@@ -119,4 +119,14 @@ test('the message that a crash quotes comes first, also if others followed it', 
   const crash = { figure: 'crashes', story: 'moment', version: 0, at_us: 110_000 };
   assert.deepEqual(storyWith(said, crash), [4, [4]]);
   assert.deepEqual(storyWith(said, { ...crash, quoted: [0, 105_000] }), [2, [2, 4]]);
+});
+
+test('each fault that holds a node has words for both of its ends', () => {
+  for (const kind of ['pause', 'slow', 'stall', 'skew']) {
+    const shown = runOf(
+      talk([WRITE], { holds: [[0, 50_000, 1, 0]] }, { faults: [fault('it', kind)] }),
+      false,
+    );
+    assert.match(JSON.stringify(journalOf(shown, /** @type {Traffic} */ (shown.traffic))), /"n1 /, kind);
+  }
 });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodesOff } from '../../src/report/page/recording.js';
-import { run, version } from './made.js';
+import { letters, run, version } from './made.js';
 
 /**
  * Whether a node is off at this time, if the `first` event happened to it at 100 ms, and then another one.
@@ -34,4 +34,9 @@ test('a node is off from when it goes until it comes back, also where it loses i
   assert.ok(isOff('wiped', 'up', 200, 150), 'it went with nothing');
   assert.ok(!isOff('down', 'wiped', 200, 250), 'it came back with nothing');
   assert.ok(isOff('down', 'wiped', 100, 150), 'both in one instant: it went with nothing');
+});
+
+test('the writer comes first, also if a lower node has learned within the same tick', () => {
+  const { lives } = run({ versions: [version(1, [0, 0, 5], { from: letters([1, -1, 0]) })] });
+  assert.equal(lives[0].order[0], 1);
 });

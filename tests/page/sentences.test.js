@@ -128,6 +128,15 @@ test('the verdict comes with the expectation that decided it', () => {
     'Inconclusive: "wifi" never hit.',
   );
   assert.equal(verdictSentence(run({})), '');
+  const warning = { that: 'lost == 0', verdict: 'fail', why: 'it is 3', warns: true };
+  assert.equal(
+    verdictSentence(run({ verdict: 'pass', expectations: [warning] })),
+    'Passed, with a warning: lost == 0 (it is 3).',
+  );
+  assert.match(
+    verdictSentence(run({ verdict: 'fail', expectations: [warning, ...expectations] })),
+    /coverage/,
+  );
   assert.equal(verdictSentence(run({ verdict: 'pass', expectations: [] })), '');
 });
 
@@ -156,7 +165,7 @@ test('a lost version names the node that missed it, and what dropped its message
   );
   assert.equal(
     story({ versions: [version(1, THREE)] }),
-    'Node 3 never received version 1. No node sent it the version.',
+    'Node 3 never received version 1. No message with it was dropped on its way there.',
   );
   assert.equal(
     story({ versions: [version(1, [1, 2, -1, -1], { losses: three })] }),
@@ -197,7 +206,7 @@ test('dead nodes count as missing only where all nodes must hold a version', () 
   );
   assert.equal(
     story({ ...dead, commit: 'alive', versions: [version(1, [1, 2, -1, -1])] }),
-    'Node 2 never received version 1. No node sent it the version.',
+    'Node 2 never received version 1. No message with it was dropped on its way there.',
   );
 });
 

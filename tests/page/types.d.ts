@@ -20,7 +20,7 @@ interface Recording {
   tick_us: number;
   verdict: 'pass' | 'fail' | 'inconclusive' | null;
   interrupted: boolean;
-  expectations: { that: string; verdict: string; why: string }[];
+  expectations: { that: string; verdict: string; why: string; warns?: boolean }[];
   reasons: string[];
   notes?: [string, string][];
   messages: Messages;

@@ -108,20 +108,20 @@ TEST_F(TextOfASearch, ThePageLeadsWithFailuresAndPropertiesAndAdvisesNoMoreRuns)
   const std::string page = to_html(nights, record::histories_of(nights), "page.html");
   EXPECT_LT(page.find("never-merges"), page.find("<code>one</code>"));
   EXPECT_THAT(page, ::testing::AllOf(::testing::HasSubstr("✓ held<td>no node crashed or hung"),
-                                     ::testing::HasSubstr("✗ failed<td>one of: membership converges"),
+                                     ::testing::HasSubstr("✗ failed<td>membership converges"),
                                      ::testing::Not(::testing::HasSubstr("more --runs"))));
 }
 
 TEST_F(TextOfASearch, JunitSkipsATestThatDecidesNothing) {
   record_.tests["partition"] = {.place = 1};
   record_.examples.clear();
-  record_.parts[1] = {};
+  record_.tests["calm"].end = End::undecided;
   const record::Summary summary = record::summarize(record_);
   ASSERT_EQ(summary.verdict, verdict::Verdict::inconclusive);
-  for (const TestCase& each : test_suites(SearchResult{.summary = summary, .record = record_}).at(0).cases)
-    if (each.name == "loss") {
-      EXPECT_EQ(each.end, TestCase::End::skipped);
-    }
+  const TestSuite suite = test_suites(SearchResult{.summary = summary, .record = record_}).at(0);
+  const auto loss = std::ranges::find(suite.cases, "loss", &TestCase::name);
+  ASSERT_NE(loss, suite.cases.end());
+  EXPECT_EQ(loss->end, TestCase::End::skipped);
 }
 
 }  // namespace

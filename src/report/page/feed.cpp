@@ -95,15 +95,15 @@ void Feed::forget_written() {
 
 std::string Feed::version(const VersionRecord& record) const {
   const auto written = recorder_.spreads().find(record.version);
-  const SpreadCurve& spread =
+  const VersionSpread& spread =
       written == recorder_.spreads().end() ? finished_.back().second : written->second;
   return text_of(version_object(record, spread, {kTick}));
 }
 
 /// Stays with one version, so that the page can watch it spread, and then takes the newest.
-const SpreadCurve* Feed::watch(Tick now) {
+const VersionSpread* Feed::watch(Tick now) {
   constexpr Duration kLongestWatch = 6 * kSecond;
-  const std::map<Version, SpreadCurve>& open = recorder_.spreads();
+  const std::map<Version, VersionSpread>& open = recorder_.spreads();
   if (open.empty() || !written_.empty()) return nullptr;  // versions with entries are sent at once
   auto watched = open.find(watched_);
   if (watched == open.end() || now - watched->second.published > kLongestWatch)
@@ -114,7 +114,7 @@ const SpreadCurve* Feed::watch(Tick now) {
 
 std::string Feed::status(const Now& now) {
   Json open;
-  if (const SpreadCurve* spread = watch(now.at)) {
+  if (const VersionSpread* spread = watch(now.at)) {
     VersionRecord record = {.version = spread->version, .published = spread->published};
     if (const auto commit = commits_.find(record.version); commit != commits_.end())
       record.committed = commit->second;

@@ -59,7 +59,7 @@ class Feed {
 
   bool writes_have_news(const metrics::VersionRecord& record, Tick now);
   void forget_written();
-  const SpreadCurve* watch(Tick now);
+  const VersionSpread* watch(Tick now);
 
   static constexpr std::size_t kMaxVersions = 100;  // and as many again that carry entries
   static constexpr Tick kTick = 100;                // microseconds
@@ -68,7 +68,7 @@ class Feed {
   Recorder& recorder_;
   bool controls_;
   std::vector<ShownFault> faults_;  // in the order of their evidence
-  std::deque<std::pair<metrics::VersionRecord, SpreadCurve>> finished_;
+  std::deque<std::pair<metrics::VersionRecord, VersionSpread>> finished_;
   std::vector<Written> written_;
   std::map<Version, Tick> commits_;  // of the versions that have not settled; kNever: none yet
   Version watched_ = 0;              // the open version that statuses show

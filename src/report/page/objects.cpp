@@ -85,12 +85,12 @@ void add_node(std::string& letters, NodeId node) {
 /// Dropped messages in four columns: when each was dropped, its sender, its receiver, and the fault that
 /// dropped it. For messages that are not shown, `unshown` has their number for each fault and receiver.
 template <typename Ticks>
-void add_losses(Json& version, const SpreadCurve& spread, std::uint64_t every, Ticks ticks) {
-  std::vector<SpreadCurve::Loss> losses = spread.losses;
+void add_losses(Json& version, const VersionSpread& spread, std::uint64_t every, Ticks ticks) {
+  std::vector<VersionSpread::Loss> losses = spread.losses;
   std::ranges::sort(losses, {},
                     [](const auto& loss) { return std::tuple(loss.at, sender(loss.from), loss.to); });
   std::map<FaultId, std::uint64_t> left;
-  for (const SpreadCurve::Loss& loss : losses) ++left[loss.dropped_by];
+  for (const VersionSpread::Loss& loss : losses) ++left[loss.dropped_by];
   std::map<FaultId, std::vector<std::uint64_t>> unshown;
   Json times = Json::array();
   Json faults = Json::array();
@@ -141,7 +141,7 @@ Json account(const metrics::MessageCounts& messages) {
           {"in_flight", messages.in_flight}};
 }
 
-Json version_object(const metrics::VersionRecord& record, const SpreadCurve& spread, const Scale& scale) {
+Json version_object(const metrics::VersionRecord& record, const VersionSpread& spread, const Scale& scale) {
   const auto ticks = [&](Tick at) { return (at - record.published) / scale.tick; };
   Json learned = Json::array();
   Json flight = Json::array();

@@ -24,15 +24,15 @@ void Recorder::learned(Version version, Tick at, NodeId holders, bool commits) {
   if (holders == 1) spreads_[version].learnings.resize(kShares);
   const auto found = spreads_.find(version);
   if (found == spreads_.end()) return;  // nodes that were wiped learn a version that was taken already
-  SpreadCurve& spread = found->second;
+  VersionSpread& spread = found->second;
   const std::uint64_t shares = std::uint64_t{holders} * kShares / nodes_;
   if (shares > 0 && spread.learnings[shares - 1].at == kNever) spread.learnings[shares - 1].at = at;
 }
 
-SpreadCurve Recorder::take(Version version) {
+VersionSpread Recorder::take(Version version) {
   node_events_.clear();
   auto taken = spreads_.extract(version);
-  return taken ? std::move(taken.mapped()) : SpreadCurve();
+  return taken ? std::move(taken.mapped()) : VersionSpread();
 }
 
 void Recorder::happened(const Event& event) {
@@ -57,7 +57,7 @@ void Recorder::note(const Event& event, Version version) {
   }
   const auto found = spreads_.find(version);
   if (found == spreads_.end()) return;
-  SpreadCurve& spread = found->second;
+  VersionSpread& spread = found->second;
   const auto lacks = [&] { return spread.learnings[event.to].at == kNever; };
   switch (event.kind) {
     case Event::Kind::learn:

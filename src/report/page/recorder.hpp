@@ -16,7 +16,7 @@
 namespace hearsay::page {
 
 /// How one version spread. Times count from the start of the run.
-struct SpreadCurve {
+struct VersionSpread {
   struct Learning {
     Tick at = kNever;  ///< kNever: the node never learned the version
     Tick left = 0;     ///< when the message that told it was sent
@@ -72,14 +72,14 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   /// `observer` must outlive it.
   Recorder(engine::Observer& observer, NodeId nodes) : observer_(observer), nodes_(nodes) {}
 
-  const std::map<Version, SpreadCurve>& spreads() const { return spreads_; }
+  const std::map<Version, VersionSpread>& spreads() const { return spreads_; }
   const std::vector<NodeEvent>& node_events() const { return node_events_; }
   const std::vector<Belief>& beliefs() const { return beliefs_; }
   const std::map<NodeId, Wipe>& wipes() const { return wipes_; }
 
   /// Returns how a version spread, and forgets it. Also forgets all node events. So memory stays bounded in a
   /// cluster that runs for ever.
-  SpreadCurve take(Version version);
+  VersionSpread take(Version version);
 
   void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
   void published(Version version) override { observer_.published(version); }
@@ -100,7 +100,7 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   engine::Observer& observer_;
   metrics::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
   NodeId nodes_;
-  std::map<Version, SpreadCurve> spreads_;
+  std::map<Version, VersionSpread> spreads_;
   std::vector<NodeEvent> node_events_;
   std::vector<Belief> beliefs_;
   std::map<NodeId, Wipe> wipes_;

@@ -67,7 +67,7 @@ Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& 
   for (const VersionRecord& record : run.versions) {
     const auto spread = recorder.spreads().find(record.version);
     all.push_back(
-        version_object(record, spread == recorder.spreads().end() ? SpreadCurve() : spread->second, scale));
+        version_object(record, spread == recorder.spreads().end() ? VersionSpread() : spread->second, scale));
   }
   return all;
 }
@@ -84,7 +84,10 @@ Json latency_object(const metrics::Summary& summary) {
 }
 
 Json judged_object(const verdict::ExpectationResult& judged) {
-  return {{"that", judged.that}, {"verdict", verdict::to_string(judged.verdict)}, {"why", judged.why}};
+  return {{"that", judged.that},
+          {"verdict", verdict::to_string(judged.verdict)},
+          {"why", judged.why},
+          {"warns", judged.severity == scenario::Severity::warn}};
 }
 
 Json remedy_object(const Remedy& remedy) {
@@ -158,8 +161,13 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["versions"] = version_objects(run, recorder, scale);
   // This is large, so it comes last: an object copies its values when it grows.
   recording["traffic"] = traffic_of(scenario, run, recorder);
-  if (const std::vector<std::string> secrets = scenario::secrets_of(scenario); !secrets.empty())
-    mask_secrets(recording, secrets);
+  std::vector<std::string> secrets;
+  for (const std::string& secret : scenario::secrets_of(scenario)) {
+    secrets.push_back(secret);
+    if (std::string in_bodies = as_characters(secret); in_bodies != secret)
+      secrets.push_back(std::move(in_bodies));
+  }
+  if (!secrets.empty()) mask_secrets(recording, secrets);
   return text_of(recording);
 }
 

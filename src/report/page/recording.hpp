@@ -1,6 +1,6 @@
 #pragma once
 
-// The JSON that the page shows. src/report/page/recording.js explains each key.
+// The JSON that the page shows. tests/page/types.d.ts explains each key.
 
 #include <optional>
 #include <string>

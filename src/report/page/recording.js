@@ -56,7 +56,10 @@ export function lifeOf(run, version) {
     again: againOf(version, tick),
     write: version.write ?? null,
     overtaken: version.overtaken ?? 0,
-    ...orderOf(version.learned.map((ticks) => (ticks < 0 ? Infinity : ticks * tick))),
+    ...orderOf(
+      version.learned.map((ticks) => (ticks < 0 ? Infinity : ticks * tick)),
+      nodesOf(version.from),
+    ),
     ...{ forgot: new Map(), missing: /** @type {number[]} */ ([]), missed: 0, span: 1 },
   };
   life.forgot = forgettingOf(run, life);
@@ -70,9 +73,14 @@ export function lifeOf(run, version) {
 export const isCommitted = (life) =>
   life.end === 'committed' || (life.end === 'open' && life.committed < Infinity);
 
-/** Who heard first, second, … and when. @param {number[]} learned */
-function orderOf(learned) {
-  const order = [...learned.keys()].sort((a, b) => learned[a] - learned[b] || a - b);
+/**
+ * Who heard first, second, … and when. Times are rounded, so a node that nobody told comes first among equals.
+ * @param {number[]} learned
+ * @param {number[]} from
+ */
+function orderOf(learned, from) {
+  const isTold = (/** @type {number} */ node) => Number(from[node] >= 0);
+  const order = [...learned.keys()].sort((a, b) => learned[a] - learned[b] || isTold(a) - isTold(b) || a - b);
   /** @type {number[]} */
   const rank = [];
   order.forEach((node, place) => (rank[node] = place));

@@ -111,9 +111,11 @@ export function gossipSentence({ protocol, parameters }) {
 /** What the judge says, or nothing if nobody judges. @param {Run} run */
 export function verdictSentence({ verdict, expectations, reasons }) {
   if (!verdict || (verdict === 'pass' && !expectations.length)) return '';
+  const unmet = expectations.find((expectation) => expectation.verdict !== 'pass');
+  if (verdict === 'pass' && unmet) return `Passed, with a warning: ${unmet.that} (${unmet.why}).`;
   if (verdict === 'pass')
     return expectations.length === 1 ? `As expected, ${expectations[0].that}.` : 'All expectations hold.';
-  const found = expectations.find((expectation) => expectation.verdict === verdict);
+  const found = expectations.find((expectation) => expectation.verdict === verdict && !expectation.warns);
   const why = found ? `${found.that} (${found.why})` : reasons[0];
   const judged = verdict === 'fail' ? 'Failed' : 'Inconclusive';
   return why ? `${judged}: ${why.replace(/\.$/, '')}.` : `${judged}.`;

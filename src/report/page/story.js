@@ -45,7 +45,7 @@ function storyOfSuccess(run, life) {
   const sent = `${digits(life.sent)} ${life.sent === 1 ? 'message' : 'messages'}${perNode}.`;
   return {
     title: `Version ${life.id} reached ${who} in ${duration(life.committed)}`,
-    text: [life.end === 'open' ? 'Nodes may still forward it.' : sent],
+    text: [life.end === 'open' ? 'Nodes may still forward it.' : life.sent ? sent : ''],
     way: life.from.length ? life.order[life.reached - 1] : -1,
   };
 }
@@ -91,7 +91,7 @@ function storyOfLoss(run, life) {
   const sent = droppedOnWayTo(life, missing);
   const text = sent.length
     ? [`${wereSent(sent)} to them: `, ...whoDropped(run, sent), '.']
-    : ['No node sent it to them.'];
+    : [run.traffic ? '' : 'No message with it was dropped on its way to them.'];
   return { title, text: [...text, downToTheEnd(run, life)], way: -1 };
 }
 
@@ -138,8 +138,9 @@ function unheard(run, life, node, sent) {
   if (run.live && life.end === 'open')
     return sent.length
       ? [`${wereSent(sent)} to it: `, ...whoDropped(run, sent, true), '.']
-      : [down ? 'It is down.' : 'No node has sent it the version.'];
-  if (!sent.length) return [down ? 'It was down.' : 'No node sent it the version.'];
+      : [down ? 'It is down.' : 'No message with it was dropped on its way there.'];
+  if (!sent.length)
+    return [down ? 'It was down.' : run.traffic ? '' : 'No message with it was dropped on its way there.'];
   const end = down ? ' It was down to the end.' : sent.length > 1 ? ' One would have been enough.' : '';
   return [`${wereSent(sent)} to it: `, ...whoDropped(run, sent, true), `.${end}`];
 }

@@ -21,7 +21,7 @@ const SMALL = [
  * @param {number} number
  */
 export function digits(number) {
-  return number.toLocaleString('en').replaceAll(',', '\u202f');
+  return Math.round(number).toLocaleString('en').replaceAll(',', '\u202f');
 }
 
 /** 3 → "three", 13 → "13". @param {number} number */

@@ -58,17 +58,6 @@ std::size_t length_that_fits(const std::vector<Item>& items, std::string Item::*
   return kMaxBodyBytes;
 }
 
-/// One character from U+0000 to U+00FF for each byte, since JSON cannot hold other bytes than UTF-8.
-std::string as_characters(std::string_view bytes) {
-  std::string text;
-  for (const char letter : bytes) {
-    const auto byte = static_cast<unsigned char>(letter);
-    if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
-    text += static_cast<char>(byte >= 0x80 ? byte & 0xBF : byte);
-  }
-  return text;
-}
-
 void add_messages(Json& traffic, const RunLog& run_log, NodeId nodes) {
   const std::vector<RunLog::Message>& messages = run_log.messages;
   for (const RunLog::Message* event : run_log.connection_events())
@@ -163,6 +152,16 @@ Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) 
 }
 
 }  // namespace
+
+std::string as_characters(std::string_view bytes) {
+  std::string text;
+  for (const char letter : bytes) {
+    const auto byte = static_cast<unsigned char>(letter);
+    if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
+    text += static_cast<char>(byte >= 0x80 ? byte & 0xBF : byte);
+  }
+  return text;
+}
 
 Json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run, const Recorder& recorder) {
   if (!run.programs || !run.programs->run_log) return nullptr;

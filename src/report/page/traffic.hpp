@@ -19,4 +19,7 @@ inline constexpr std::size_t kMaxBodyBytes = std::size_t{16} << 20;
 nlohmann::ordered_json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
                                   const Recorder& recorder);
 
+/// One character from U+0000 to U+00FF for each byte, since JSON cannot hold other bytes than UTF-8.
+std::string as_characters(std::string_view bytes);
+
 }  // namespace hearsay::page

@@ -96,6 +96,7 @@ const EDGE_WORDS = {
   down: ['goes down', 'starts again'],
   pause: ['is paused', 'goes on'],
   slow: ['becomes slow', 'is quick again'],
+  stall: ['begins to stall', 'stalls no more'],
   skew: ['gets a wrong clock', 'gets the right clock'],
 };
 

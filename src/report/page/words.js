@@ -100,7 +100,7 @@ export function showLegend() {
   if (run.weight > 1)
     return refill(
       byId('legend'),
-      make('span', {}, make('i', { class: 'full dot' }), `is ${digits(run.weight)} nodes`),
+      make('span', {}, make('i', { class: 'full dot' }), `is about ${digits(run.weight)} nodes`),
     );
   const taken = new Set(run.lives.flatMap((life) => life.losses.map((loss) => loss.fault)));
   const takers = [...taken]

@@ -109,7 +109,7 @@ class ActionSteps {
     at_ += kSecond / 4;
   }
 
-  /// A cluster that has just formed may need longer than a short fault-free until its nodes agree.
+  /// A cluster that has just formed may need longer than a short "calm" until its nodes agree.
   void wait_for_fault_free(const std::string& name) {
     if (steps.empty() && ask(name).fault_free)
       add("settle", "settle", "");

@@ -249,7 +249,7 @@ TEST_F(OnSlurm, AMachineWithAnotherProgramIsLeftOut) {
   folder_.write("same.py", kNodeThatKeepsAll);
   folder_.write("hook", R"([ $node = n2 ] || echo >>node.py; sh "$word"; cp same.py node.py; exit)");
   const Ended ended =
-      here({"sweep", "it.toml", "--loss", "0,1%", "--on", "slurm", "--tasks", "2", "--sbatch=--exclude=n9"});
+      here({"sweep", "it.toml", "--loss", "0,1%", "--on", "slurm", "--tasks", "2", "--sbatch=-xn9"});
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.err, HasSubstr("machine n1 is left out: cannot run here: this machine has hearsay"));
   EXPECT_THAT(text("submitted"), HasSubstr("\n--exclude=n9,n1\n"));
