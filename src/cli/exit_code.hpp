@@ -8,7 +8,7 @@
 namespace hearsay::cli {
 
 /// The exit codes of the program. If there are several results, the first of these counts: interrupted, bug,
-/// cannot_run, failed, inconclusive, pass.
+/// cannot_run, bad_usage, failed, inconclusive, pass.
 enum ExitCode : int {
   kPass = 0,
   kFailed = 1,

@@ -144,7 +144,7 @@ void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Tabl
   try {
     runner::load_text(scenario::to_toml(tree), "the scenario", {within});
   } catch (const InputError&) {
-    if (const StartupTrouble trouble = trouble_of(runner, without_faults(tree), {"run.length=10s", within});
+    if (const RunTrouble trouble = trouble_of(runner, without_faults(tree), {"run.length=10s", within});
         !trouble.has_run() && !trouble.writes_fail)
       throw CannotRun(trouble.why);
   }

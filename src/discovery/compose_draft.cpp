@@ -38,8 +38,8 @@ DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Sce
   bool can_look = scenario.cluster.nodes >= drafting::kNodes;
   for (NodeId node = 0; can_look && node < drafting::kNodes; ++node)
     can_look = scenario::server_of(scenario.programs, node).is_member;
-  const drafting::ListeningPorts seen =
-      can_look ? drafting::second_look(scenario.programs, runner::interrupted) : drafting::ListeningPorts();
+  const drafting::FirstLook seen =
+      can_look ? drafting::second_look(scenario.programs, runner::interrupted) : drafting::FirstLook();
   const auto why_not = [&](const DraftedRequests& requests, std::string_view faults) {
     scenario::Table tree = *scenario.written;
     scenario::merge_nodes(

@@ -60,7 +60,7 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 
 struct Draft {
   scenario::ProgramConfig programs;
-  drafting::ListeningPorts seen;
+  drafting::FirstLook seen;
   std::size_t nodes_in_process = 0;
 };
 
@@ -92,7 +92,7 @@ std::vector<PortInCommand> ports_in_command(std::string_view command) {
 
 /// Its own ports become {port} or {port+N}. Others are peers if they are near them, or if the node looked for
 /// them: one is the first node, and several in a row are all.
-std::string with_placeholders(const std::string& command, int base, const drafting::ListeningPorts& seen) {
+std::string with_placeholders(const std::string& command, int base, const drafting::FirstLook& seen) {
   constexpr int kNear = 20;
   const auto is_own = [&](int port) {
     return std::ranges::count(seen.tcp, port) + std::ranges::count(seen.udp, port) > 0;
@@ -133,7 +133,7 @@ std::string with_placeholders(const std::string& command, int base, const drafti
 
 /// A folder that nodes share becomes private. A name in the command that nobody has stands for all nodes.
 /// Returns whether there was any.
-bool add_what_it_lacks(const drafting::ListeningPorts& seen, scenario::ProgramConfig& programs) {
+bool add_what_it_lacks(const drafting::FirstLook& seen, scenario::ProgramConfig& programs) {
   std::vector<std::string>& paths = programs.server.value().private_paths;
   const std::size_t before = paths.size() + programs.names.size();
   if (!seen.shared_folders.empty() && host::PrivatePaths::are_allowed())
@@ -161,7 +161,7 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
 }
 
 /// Nodes get machines of their own, unless they talk only if they share one.
-Draft best_draft(const std::string& command, const drafting::ListeningPorts& alone) {
+Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
   const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.find("{port") != std::string::npos;
   Draft draft = {drafting::as_in_a_container(command), alone};
@@ -172,13 +172,13 @@ Draft best_draft(const std::string& command, const drafting::ListeningPorts& alo
       if (drafting::is_chosen_by_chance(server.port) && !drafting::is_chosen_by_chance(port))
         server.port = port;
   const auto look = [](Draft each) {
-    if (drafting::ListeningPorts seen = drafting::second_look(each.programs, runner::interrupted);
+    if (drafting::FirstLook seen = drafting::second_look(each.programs, runner::interrupted);
         seen.any() || !seen.end.empty())
       each.seen = std::move(seen);
     return each;
   };
   if (in_a_row(ports) >= 3 && command.find("{peer") == std::string::npos &&
-      command.find("{first") == std::string::npos) {
+      command.find("{first") == std::string::npos && command.find("{nodes") == std::string::npos) {
     draft.nodes_in_process = in_a_row(ports);
     draft.programs.subnet.reset();
     return look(draft);
@@ -197,14 +197,15 @@ Draft best_draft(const std::string& command, const drafting::ListeningPorts& alo
 }
 
 std::string remarks_on(const Draft& draft) {
-  const drafting::ListeningPorts& seen = draft.seen;
+  const drafting::FirstLook& seen = draft.seen;
   const bool is_one = draft.nodes_in_process > 0;
   std::string text;
   const auto add = [&](const std::string& remark) { text += "# " + printable(remark) + '\n'; };
   if (!is_one && !seen.end.empty()) add("With three nodes, " + seen.end);
   if (!is_one && seen.end.empty())
     add(seen.talks ? "With this command, three nodes talked to each other."
-                   : "With this command, three idle nodes sent each other nothing within 15 s.");
+                   : fmt::format("With this command, three idle nodes sent each other nothing within {} s.",
+                                 seen.watched / kSecond));
   if (!is_one && !seen.causes.empty()) add("Mind that " + seen.causes + '.');
   for (const std::string& name : seen.unknown_names)
     add(fmt::format("It looked up {}, which no node has. \"names\" can give it some.", quote(name)));
@@ -250,8 +251,8 @@ std::uint16_t port_of(const Draft& draft) {
 }
 
 /// The date is late in the day, so that a certificate of today is valid.
-std::string text_of(const Draft& draft, const DraftedRequests& requests,
-                    const drafting::ListeningPorts& alone, const DraftNames& names) {
+std::string text_of(const Draft& draft, const DraftedRequests& requests, const drafting::FirstLook& alone,
+                    const DraftNames& names) {
   return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", names.hearsay),
                      fmt::arg("file", names.file),
                      fmt::arg("cluster", draft.nodes_in_process > 0
@@ -269,7 +270,7 @@ std::string text_of(const Draft& draft, const DraftedRequests& requests,
 }  // namespace
 
 DescriptionDraft draft_description(runner::Runner& runner, const std::string& command,
-                                   const drafting::ListeningPorts& alone, const DraftNames& names) {
+                                   const drafting::FirstLook& alone, const DraftNames& names) {
   const Draft draft = best_draft(command, alone);
   // With five nodes, some learn of a death only by gossip.
   const auto why_not = [&](const DraftedRequests& each, std::string_view faults) {
@@ -278,7 +279,7 @@ DescriptionDraft draft_description(runner::Runner& runner, const std::string& co
   const DraftedRequests requests =
       draft.seen.end.empty() && draft.nodes_in_process == 0
           ? tried_requests(draft.programs, draft.seen, port_of(draft), why_not, false)
-          : guessed_requests(draft.seen, port_of(draft));
+          : guessed_requests(draft.seen, port_of(draft), draft.nodes_in_process > 0);
   const std::string trouble =
       draft.nodes_in_process > 0 ? ""
       : !draft.seen.end.empty()  ? fmt::format("with three nodes, {}\n", printable(draft.seen.end))

@@ -81,7 +81,7 @@ struct TriedLines {
   std::string lines;
   bool sees_most = false;        ///< A bug that these lines show must not be hidden by weaker ones.
   bool may_miss_deaths = false;  ///< A death that a node learns by gossip may have another line in its log.
-  StartupTrouble trouble = {};
+  RunTrouble trouble = {};
 
   bool shows_a_bug() const {
     return trouble.bug && (sees_most || !may_miss_deaths || trouble.bug->name != checks::kNeverSeenDead.name);
@@ -90,7 +90,7 @@ struct TriedLines {
 
 /// Returns the first lines that work, or else the first ones.
 TriedLines first_that_works(std::vector<TriedLines> all,
-                            const std::function<StartupTrouble(const std::string&)>& try_lines) {
+                            const std::function<RunTrouble(const std::string&)>& try_lines) {
   all.resize(std::min(all.size(), kMaxTriedRequests));
   for (TriedLines& each : all) {
     each.trouble = try_lines(each.lines);
@@ -110,7 +110,7 @@ std::string headers_line(const drafting::Suggestions& suggested) {
 
 }  // namespace
 
-DraftedRequests guessed_requests(const drafting::ListeningPorts& seen, std::uint16_t port) {
+DraftedRequests guessed_requests(const drafting::FirstLook& seen, std::uint16_t port, bool is_one_process) {
   const scenario::RequestSpec write = drafting::usual_write(seen);
   const std::string log = "read = { log = 'received v(\\d+)' }\n";
   const std::string run = "# write = { run = \"my-client put v{version}\" }\n";
@@ -125,6 +125,8 @@ DraftedRequests guessed_requests(const drafting::ListeningPorts& seen, std::uint
     requests.members =
         R"(# members = { http = "GET /members", jq = '.[] | select(.state == "alive") | .name', every = "1s" })"
         "\n";
+  } else if (is_one_process) {  // All nodes share one log.
+    requests.versions += "read = { wire = 'v(\\d+)' }\n" + run;
   } else if (seen.reads_input) {
     requests.versions += log + "# read = { stdin = \"list\\n\", match = 'v(\\d+)', every = \"1s\" }\n";
   } else if (!seen.tcp.empty()) {
@@ -138,8 +140,8 @@ DraftedRequests guessed_requests(const drafting::ListeningPorts& seen, std::uint
   return requests;
 }
 
-DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::ListeningPorts& seen,
-                               std::uint16_t port, const MissingRequests& why_not, bool is_judged_anyway) {
+DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::FirstLook& seen,
+                               std::uint16_t port, const TryRequests& why_not, bool is_judged_anyway) {
   const drafting::Suggestions suggested =
       seen.talks ? drafting::suggest_requests(programs, seen, runner::interrupted) : drafting::Suggestions();
   if (runner::interrupted()) throw runner::Interrupted();
@@ -165,7 +167,9 @@ DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const dr
     has_members = result.trouble.why.empty() || result.shows_a_bug();
     requests.members =
         result.trouble.why.empty()
-            ? remark("\"members\" works: it followed the death of one node and the restart of another") +
+            ? remark(result.trouble.why_cut_short.empty()
+                         ? "\"members\" works: it followed the death of one node and the restart of another"
+                         : "\"members\" is untested: " + result.trouble.why_cut_short) +
                   result.lines
             : remark(
                   "\"members\" did not follow the death of one node and the restart of another, so either it "
@@ -193,11 +197,13 @@ DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const dr
   const TriedLines result = first_that_works(all, [&](const std::string& lines) {
     return why_not({.headers = requests.headers, .versions = lines, .members = requests.members}, "");
   });
-  const bool works = result.trouble.why.empty();
+  const std::string& why_cut_short = result.trouble.why_cut_short;
+  const bool works = result.trouble.why.empty() && why_cut_short.empty();
   requests.do_writes_spread = works;
-  std::string said =
-      remark(works ? "\"write\" and \"read\" work: without faults, every write reached every node"
-                   : "\"write\" and \"read\" are guesses, and did not work: " + result.trouble.why);
+  std::string said = remark(
+      works                   ? "\"write\" and \"read\" work: without faults, every write reached every node"
+      : why_cut_short.empty() ? "\"write\" and \"read\" are guesses, and did not work: " + result.trouble.why
+                              : "\"write\" and \"read\" are untested: " + why_cut_short);
   const bool has_more = has_members || is_judged_anyway;
   if (!works && !has_more) said += remark("nothing is checked yet: fix them, or write \"members\"");
   requests.versions = said + (works ? result.lines : as_comments(result.lines));

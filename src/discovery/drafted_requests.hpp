@@ -22,14 +22,14 @@ struct DraftedRequests {
 };
 
 /// Returns the usual requests for a server that listens like this. `port` is its key of that name.
-DraftedRequests guessed_requests(const drafting::ListeningPorts& seen, std::uint16_t port);
+DraftedRequests guessed_requests(const drafting::FirstLook& seen, std::uint16_t port,
+                                 bool is_one_process = false);
 
 /// Runs the description with these requests and faults.
-using MissingRequests =
-    std::function<StartupTrouble(const DraftedRequests& requests, std::string_view faults)>;
+using TryRequests = std::function<RunTrouble(const DraftedRequests& requests, std::string_view faults)>;
 
 /// Finds requests in a run of three nodes, and tries each. A guess that does not work becomes a comment.
-DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::ListeningPorts& seen,
-                               std::uint16_t port, const MissingRequests& why_not, bool is_judged_anyway);
+DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::FirstLook& seen,
+                               std::uint16_t port, const TryRequests& why_not, bool is_judged_anyway);
 
 }  // namespace hearsay::discovery

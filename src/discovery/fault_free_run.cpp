@@ -39,13 +39,15 @@ Services services_after(runner::Runner& runner, const scenario::Table& tree, con
       .traffic.services;
 }
 
-StartupTrouble trouble_of(runner::Runner& runner, const std::string& description,
-                          std::vector<std::string> settings) try {
+RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
+                      std::vector<std::string> settings) try {
   settings.insert(settings.begin(), {"publish.deadline=10s", "clients.quiet=2m"});
   const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
-  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome_of_one_run(runner, scenario));
-  if (bugs.empty()) return {};
-  StartupTrouble trouble = {printable(bugs.front().text()), bugs.front().finding.kind};
+  const metrics::Outcome outcome = outcome_of_one_run(runner, scenario);
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome);
+  const metrics::ProgramResult& found = outcome.programs.value();
+  if (bugs.empty()) return {.why_cut_short = found.cut_short ? checks::why_cut_short(found) : ""};
+  RunTrouble trouble = {printable(bugs.front().text()), bugs.front().finding.kind};
   for (const verdict::Failure& each : bugs) trouble.requests.insert(each.finding.request);
   return trouble;
 } catch (const CannotRun& error) {

@@ -18,17 +18,18 @@ namespace hearsay::discovery {
 Services services_after(runner::Runner& runner, const scenario::Table& tree, const scenario::Scenario& read,
                         const std::string& length);
 
-struct StartupTrouble {
+struct RunTrouble {
   std::string why = {};  ///< This is the first line of what went wrong. It is empty if the run passed.
   std::optional<metrics::FindingKind> bug = {};  ///< The cluster has formed, and a check has found this.
   bool writes_fail = false;                      ///< See WritesFail.
   std::set<std::string> requests = {};           ///< These have shown the bugs.
+  std::string why_cut_short = {};                ///< The run has found no bug, but has not judged all.
 
   bool has_run() const { return why.empty() || bug; }
 };
 
-/// Runs a description once with these settings.
-StartupTrouble trouble_of(runner::Runner& runner, const std::string& description,
-                          std::vector<std::string> settings);
+/// Runs a description once with these settings, and with its faults if it has any.
+RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
+                      std::vector<std::string> settings);
 
 }  // namespace hearsay::discovery

@@ -122,7 +122,7 @@ class Recognition {
     return tree;
   }
 
-  StartupTrouble trouble_with(const Keys& keys) {
+  RunTrouble trouble_with(const Keys& keys) {
     return trouble_of(runner_, without_faults(with(tree_, keys)),
                       {"run.length=10s", "nodes.start_within=2m"});
   }
@@ -142,9 +142,9 @@ class Recognition {
   }
 
   /// A check is left out only if its run could not judge it, as when the log lacks its lines.
-  StartupTrouble take_if_it_judges(const Keys& keys) {
+  RunTrouble take_if_it_judges(const Keys& keys) {
     if (nodes_with(keys.front()) == 0) return {};
-    StartupTrouble trouble = trouble_with(keys);
+    RunTrouble trouble = trouble_with(keys);
     if (trouble.has_run() || trouble.writes_fail)
       take(keys);
     else
@@ -172,7 +172,7 @@ class Recognition {
       }
     }
     take_if_it_judges({"agree"});
-    const StartupTrouble trouble = take_if_it_judges({"invariants"});
+    const RunTrouble trouble = take_if_it_judges({"invariants"});
     if (const scenario::Text* const name = server_.shipped.find_text("formed_by");
         name != nullptr && trouble.requests.contains(name->text))
       throw CannotRun("the nodes know each other, but form no cluster that serves. Without any fault, " +

@@ -101,7 +101,7 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
 }
 
 /// A scenario that the baseline lacks stops the command only if nothing else would be compared.
-void print_added(const std::vector<CheckJob>& all, const CheckOptions& options) {
+void report_or_refuse_added(const std::vector<CheckJob>& all, const CheckOptions& options) {
   std::vector<InputProblem> problems;
   for (const CheckJob& work : all)
     if (work.lacks_baseline()) problems.push_back({{work.scenario.file}, why_not_in_baseline(work, options)});
@@ -178,8 +178,9 @@ void print_heading_of_check(const std::vector<CheckJob>& all, const CheckOptions
     return options.outputs.say_line(fmt::format("{} scenarios into {}", all.size(), options.baseline));
   if (all.size() > 1 && !options.dry_run && !options.update) {
     const std::string both = options.baseline.empty() || options.against.empty() ? "" : " and ";
-    return options.outputs.say_line(
-        fmt::format("{} scenarios against {}{}{}", all.size(), options.baseline, both, options.against));
+    return options.outputs.say_line(fmt::format("{} against {}{}{}",
+                                                format_count(all.size() / (both.empty() ? 1 : 2), "scenario"),
+                                                options.baseline, both, options.against));
   }
   for (const CheckJob& work : all)
     options.outputs.say_line(fmt::format(
@@ -213,7 +214,7 @@ int check(const CheckOptions& options) {
     print_missing(baseline, all, options);
   }
   all.insert(all.end(), others.begin(), others.end());
-  if (!options.update) print_added(all, options);
+  if (!options.update) report_or_refuse_added(all, options);
   for (const std::string& file : {options.baseline, options.against})
     if (!file.empty()) files.push_back(file);
   options.outputs.check(files);

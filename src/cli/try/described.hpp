@@ -29,6 +29,6 @@ bool names_a_program(const std::string& command);
 bool is_plain_node(const std::string& command);
 
 /// The error for a server that nobody has described.
-std::string why_undescribed(const std::string& command, const drafting::ListeningPorts& seen);
+std::string why_undescribed(const std::string& command, const drafting::FirstLook& seen);
 
 }  // namespace hearsay::cli

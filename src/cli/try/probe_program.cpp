@@ -60,13 +60,13 @@ std::string ProgramOptions::options() const {
          (from.empty() ? "" : " --from " + shell_word(from));
 }
 
-UnknownServer::UnknownServer(const std::string& command, drafting::ListeningPorts its_ports)
+UnknownServer::UnknownServer(const std::string& command, drafting::FirstLook its_ports)
     : CannotRun(why_undescribed(command, its_ports)), ports(std::move(its_ports)) {}
 
-drafting::ListeningPorts refuse_server(const std::string& command) {
+drafting::FirstLook refuse_server(const std::string& command) {
   be_guarded();
   runner::catch_interrupts();
-  drafting::ListeningPorts ports = drafting::first_look(command, runner::interrupted);
+  drafting::FirstLook ports = drafting::first_look(command, runner::interrupted);
   if (ports.any()) throw UnknownServer(command, std::move(ports));
   const auto is_of_server = [](std::string_view word) {
     return word == "address" || word == "port" || word == "peer" || word == "peers" || word == "first";
@@ -79,7 +79,7 @@ drafting::ListeningPorts refuse_server(const std::string& command) {
 namespace {
 
 /// The probe quotes only standard error, and a server may complain on its standard output.
-std::string why_it_ends_at_once(const std::string& command, const drafting::ListeningPorts& alone,
+std::string why_it_ends_at_once(const std::string& command, const drafting::FirstLook& alone,
                                 const std::string& of_probe) {
   const std::string last = alone.log.empty() ? "" : std::string(trimmed(alone.log.back()));
   return fmt::format(
@@ -90,7 +90,7 @@ std::string why_it_ends_at_once(const std::string& command, const drafting::List
 }
 
 std::optional<ProbeResult> probe_unknown(const std::string& command, const ProgramOptions& options) {
-  const drafting::ListeningPorts alone = refuse_server(command);
+  const drafting::FirstLook alone = refuse_server(command);
   const harness::WorkloadProbe found = harness::probe({.command = command,
                                                        .nodes = options.nodes.value_or(search::kUsualNodes),
                                                        .workload = options.workload,

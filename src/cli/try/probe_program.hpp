@@ -37,13 +37,13 @@ struct ProbeResult {
 
 /// The error for a server that has no description.
 struct UnknownServer : CannotRun {
-  UnknownServer(const std::string& command, drafting::ListeningPorts its_ports);
-  drafting::ListeningPorts ports;
+  UnknownServer(const std::string& command, drafting::FirstLook its_ports);
+  drafting::FirstLook ports;
 };
 
 /// Starts the program on a virtual machine, and returns what that showed. Throws UnknownServer if it opens
 /// ports.
-drafting::ListeningPorts refuse_server(const std::string& command);
+drafting::FirstLook refuse_server(const std::string& command);
 
 /// Finds the description of the program, or else starts it, and finds its workload. Call it before there are
 /// threads. Returns nothing if interrupted. Throws CannotRun if the program cannot be tested.

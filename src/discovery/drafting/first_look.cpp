@@ -30,7 +30,7 @@ class Look final : ServerTrial {
   Look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted)
       : ServerTrial(programs, is_interrupted), server_(programs.server.value()) {}
 
-  ListeningPorts alone() {
+  FirstLook alone() {
     harness::Json init = harness::init(0, 1);
     init["msg_id"] = 1;
     cluster().start(0);
@@ -41,19 +41,19 @@ class Look final : ServerTrial {
     seen_.ends_unasked = exit_ && !exit_->could_not_start() && !(trace && trace->is_panic);
     cluster().send(0, harness::line_of("c1", harness::name_of(0), init));
     wait(5 * kSecond);
-    return speaks_maelstrom_ ? ListeningPorts() : conclude();
+    return speaks_maelstrom_ ? FirstLook() : conclude();
   }
 
-  ListeningPorts to_its_end() {
+  FirstLook to_its_end() {
     cluster().start(0);
     wait(kSecond);
-    return exit_ && exit_->has_status(0) ? seen_ : ListeningPorts();
+    return exit_ && exit_->has_status(0) ? seen_ : FirstLook();
   }
 
-  ListeningPorts with_others() {
+  FirstLook with_others() {
     start_all();
     wait(15 * kSecond);
-    ListeningPorts seen = conclude();
+    FirstLook seen = conclude();
     if (!cluster().runs(0)) return seen;
     std::ranges::copy_if(seen.tcp, std::back_inserter(seen.http),
                          [this](std::uint16_t port) { return answers_in_http(port); });
@@ -93,7 +93,7 @@ class Look final : ServerTrial {
     return ask(0, {.form = scenario::RequestSpec::Form::http, .text = "GET /", .port = port}).status != 0;
   }
 
-  ListeningPorts conclude() {
+  FirstLook conclude() {
     host::net::Stack& stack = cluster().stack(0);
     if (!seen_.any())
       seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());  // it has ended at once
@@ -106,6 +106,7 @@ class Look final : ServerTrial {
         });
     const FailureCauses causes(server_, cluster());
     seen_.talks = have_talked();
+    seen_.watched = cluster().now();
     seen_.causes = causes.lacking().empty() || seen_.talks ? causes.collision() : causes.lacking();
     seen_.shared_folders = causes.shared_folders();
     seen_.unknown_names = causes.unknown_names();
@@ -113,13 +114,13 @@ class Look final : ServerTrial {
   }
 
   const scenario::Server& server_;
-  ListeningPorts seen_;
+  FirstLook seen_;
   bool speaks_maelstrom_ = false;
   std::optional<ProcessExit> exit_;  // of the first node that ended
 };
 
-ListeningPorts look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted,
-                    ListeningPorts (Look::*how)()) try {
+FirstLook look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted,
+               FirstLook (Look::*how)()) try {
   std::signal(SIGPIPE, SIG_IGN);
   const host::CleanupGuard nothing_left;
   return (Look(programs, is_interrupted).*how)();
@@ -131,7 +132,7 @@ ListeningPorts look(const scenario::ProgramConfig& programs, const std::function
 
 }  // namespace
 
-std::string ListeningPorts::ports_in_words() const {
+std::string FirstLook::ports_in_words() const {
   std::vector<std::string> parts;
   for (const auto& [protocol, ports] : {std::pair("TCP", tcp), std::pair("UDP", udp)})
     if (!ports.empty())
@@ -156,7 +157,7 @@ scenario::ProgramConfig as_in_a_container(const std::string& command) {
   return {.command = command, .server = std::move(server), .subnet = Subnet{10U << 24, 24}};
 }
 
-ListeningPorts first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
+FirstLook first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
   return look(as_in_a_container(command), is_interrupted, &Look::alone);
 }
 
@@ -166,7 +167,7 @@ std::vector<std::string> output_of(const std::string& command, const std::functi
       .log;
 }
 
-scenario::RequestSpec usual_write(const ListeningPorts& seen) {
+scenario::RequestSpec usual_write(const FirstLook& seen) {
   using Form = scenario::RequestSpec::Form;
   if (!seen.http.empty())
     return {.form = Form::http, .text = "PUT /gossip", .body = "{version}", .port = seen.http.front()};
@@ -176,8 +177,7 @@ scenario::RequestSpec usual_write(const ListeningPorts& seen) {
   return {.form = Form::run, .text = "bash -c 'printf v{version} >/dev/udp/{address}/{port}'"};
 }
 
-ListeningPorts second_look(const scenario::ProgramConfig& programs,
-                           const std::function<bool()>& is_interrupted) {
+FirstLook second_look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted) {
   return look(programs, is_interrupted, &Look::with_others);
 }
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/time.hpp"
 #include "host/net/stack.hpp"
 #include "scenario/scenario.hpp"
 
@@ -21,7 +22,7 @@ inline bool is_chosen_by_chance(std::uint16_t port, NodeId node = 0) {
   return port >= first && port < first + 1'024;
 }
 
-struct ListeningPorts {
+struct FirstLook {
   std::vector<std::uint16_t> tcp = {};
   std::vector<std::uint16_t> udp = {};
   bool only_localhost = false;           ///< it has ports of TCP, but no other machine can reach any of them
@@ -29,12 +30,13 @@ struct ListeningPorts {
   std::vector<std::uint16_t> sought = {};  ///< ports of localhost that it tried, and where nobody listened
   bool reads_input = false;
   bool talks = false;                 ///< with other nodes
+  Duration watched = 0;               ///< how long the nodes ran
   std::string end = {};               ///< "node 1 exited with status 2"; empty: all still run
   bool ends_unasked = false;          ///< it ended before it had any input, and printed no stack trace
   std::string causes = {};            ///< what the machines lack, or what nodes share; may be empty
   std::vector<std::string> log = {};  ///< its first lines
 
-  std::set<std::string> shared_folders = {};  ///< see Causes
+  std::set<std::string> shared_folders = {};  ///< see harness::FailureCauses
   std::set<std::string> unknown_names = {};
 
   std::string ports_in_words() const;
@@ -47,7 +49,7 @@ scenario::ProgramConfig as_in_a_container(const std::string& command);
 
 /// Runs the command alone on a virtual machine for some seconds, and returns the ports that it opened. There
 /// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.
-ListeningPorts first_look(const std::string& command, const std::function<bool()>& is_interrupted);
+FirstLook first_look(const std::string& command, const std::function<bool()>& is_interrupted);
 
 /// Runs the command alone on a virtual machine, and returns what it printed. Nothing unless it succeeds at
 /// once.
@@ -55,10 +57,9 @@ std::vector<std::string> output_of(const std::string& command, const std::functi
 
 /// The same as `first_look` for the first of three nodes of a server, which all run. It also asks that node a
 /// little.
-ListeningPorts second_look(const scenario::ProgramConfig& programs,
-                           const std::function<bool()>& is_interrupted);
+FirstLook second_look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted);
 
 /// Returns the write that servers which listen like this most often take.
-scenario::RequestSpec usual_write(const ListeningPorts& seen);
+scenario::RequestSpec usual_write(const FirstLook& seen);
 
 }  // namespace hearsay::drafting

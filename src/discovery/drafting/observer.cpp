@@ -27,7 +27,7 @@ bool wants_credentials(const Answer& answer) { return answer.status == 401 || an
 
 class Observer final : ServerTrial {
  public:
-  Observer(const scenario::ProgramConfig& programs, const ListeningPorts& seen,
+  Observer(const scenario::ProgramConfig& programs, const FirstLook& seen,
            const std::function<bool()>& is_interrupted)
       : ServerTrial(programs, is_interrupted), command_(programs.command), seen_(seen) {}
 
@@ -95,7 +95,7 @@ class Observer final : ServerTrial {
     return answer;
   }
 
-  /// Paths that the log names come first. A path whose answer another one gives, too, adds nothing.
+  /// Paths that the log names come first. A path that answers as an unknown one does adds nothing.
   void find_paths(std::uint16_t port) {
     constexpr std::size_t kMaxPolled = 12;
     constexpr std::size_t kMaxNamed = 20;
@@ -151,7 +151,7 @@ class Observer final : ServerTrial {
   }
 
   std::string command_;
-  const ListeningPorts& seen_;
+  const FirstLook& seen_;
   ServerObservations observed_;
   ObservationPhase when_ = ObservationPhase::before;
   std::size_t lines_of_phase_ = 0;
@@ -162,7 +162,7 @@ class Observer final : ServerTrial {
 
 }  // namespace
 
-Suggestions suggest_requests(const scenario::ProgramConfig& programs, const ListeningPorts& seen,
+Suggestions suggest_requests(const scenario::ProgramConfig& programs, const FirstLook& seen,
                              const std::function<bool()>& is_interrupted) try {
   const host::CleanupGuard nothing_left;
   return Observer(programs, seen, is_interrupted).suggest();

@@ -11,7 +11,7 @@ namespace hearsay::drafting {
 
 /// Kills one node twice, asks the paths that servers of HTTP often have, and tries some usual ways to write.
 /// `seen` is the second look at these programs.
-Suggestions suggest_requests(const scenario::ProgramConfig& programs, const ListeningPorts& seen,
+Suggestions suggest_requests(const scenario::ProgramConfig& programs, const FirstLook& seen,
                              const std::function<bool()>& is_interrupted);
 
 }  // namespace hearsay::drafting

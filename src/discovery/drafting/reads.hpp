@@ -8,8 +8,8 @@
 
 namespace hearsay::drafting {
 
-/// With each request, all other nodes show the versions of the write. Polled answers come before lines of
-/// logs, since they also show what a node has lost.
+/// With each request, nodes 0 and 1 show each other's version of the write. Polled answers come before lines
+/// of logs, since they also show what a node has lost.
 std::vector<scenario::RequestSpec> reads_for(const AcknowledgedWrite& written,
                                              const ServerObservations& observed);
 
