@@ -75,15 +75,15 @@ bool adds_runs(const std::vector<Variant>& variants, const CompareOptions& optio
   });
 }
 
-/// How many runs each simulated row gets by default: as many as take some seconds in all.
-std::uint32_t runs_for(runner::Runner& runner, const scenario::Scenario& scenario, std::size_t rows,
-                       bool quiet) {
-  constexpr std::uint64_t kMessages = 20'000'000;
+/// How many runs each simulated row gets by default. `first` has one run of each row.
+std::uint32_t runs_for(const std::vector<runner::Runs>& first) {
+  constexpr std::uint64_t kMessages = 20'000'000;  // of all rows
   constexpr std::uint64_t kMaxOfARow = 1'000;
-  const auto once = runner::run_merged(runner, scenario, 1, progress_line(quiet));
-  if (!once) return 1;
-  const std::uint64_t messages = std::max<std::uint64_t>(once->messages.sent, 1);
-  return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(kMessages / (messages * rows), 1, kMaxOfARow));
+  std::uint64_t messages = 0;
+  for (const runner::Runs& row : first)
+    if (row.outcome) messages += row.outcome->messages.sent;
+  return static_cast<std::uint32_t>(
+      std::clamp<std::uint64_t>(kMessages / std::max<std::uint64_t>(messages, 1), 1, kMaxOfARow));
 }
 
 /// After an error or an interruption, the remaining runs are left out.
@@ -100,10 +100,11 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
         local, variants, {.reference = reference, .has_gate = options.rows.gate, .goes_on = goes_on},
         listener);
 
-  const std::uint32_t runs =
-      options.repeat ? *options.repeat
-                     : runs_for(local, variants[reference].scenario, variants.size(), options.quiet);
+  std::vector<runner::Runs> first;
+  if (!options.repeat) first = compare::run_equally_often(local, variants, 1, listener);
+  const std::uint32_t runs = options.repeat.value_or(runs_for(first));
   runner::check_that_it_fits(variants.front().scenario, runs);
+  if (runs == 1 && !first.empty()) return first;
   return compare::run_equally_often(local, variants, runs, listener);
 }
 
