@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <map>
+#include <mutex>
 #include <set>
 
 #include "cli/heartbeat.hpp"
@@ -19,6 +20,8 @@ namespace hearsay::cli {
 std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   be_guarded();
   note_secrets(read);
+  static std::recursive_mutex mutex;  // Several threads read the rows of a grid.
+  const std::scoped_lock lock(mutex);
   static std::map<std::string, discovery::CompletedDescription> completed;
   const std::string key = scenario::to_toml(tree);
   if (runner::LocalRunner runner(1, progress_line()); !completed.contains(key))
@@ -33,8 +36,9 @@ std::vector<std::string> complete_images(scenario::Table& tree, const scenario::
 }
 
 void print_once(const std::string& sentence) {
+  static std::mutex mutex;
   static std::set<std::string> notes;
-  if (notes.insert(sentence).second)
+  if (const std::scoped_lock lock(mutex); notes.insert(sentence).second)
     print_notice(report::wrapped(sentence, 2, columns_of(STDERR_FILENO)) + '\n');
 }
 
