@@ -44,13 +44,10 @@ std::string without_end(std::string lines) {
   return lines;
 }
 
-/// Returns the arguments in reverse, as CLI11 takes them. `help COMMAND` means `COMMAND --help`.
+/// Returns the arguments in reverse, as CLI11 takes them. `help COMMAND` means `--help COMMAND`.
 std::vector<std::string> reversed_arguments(int argc, char** argv) {
   std::vector<std::string> words(argv + 1, argv + argc);
-  if (words.front() == "help") {
-    words.erase(words.begin());
-    words.emplace_back("--help");
-  }
+  if (words.front() == "help") words.front() = "--help";
   std::ranges::reverse(words);
   return words;
 }

@@ -38,7 +38,7 @@ struct ExplainOptions {
   Outputs outputs;
 };
 
-/// "3, 7 and 12". If there are many, the first ones and the number of others.
+/// "3, 7, 12". If there are many, the first ones and the number of others.
 std::string some_versions(const std::vector<Version>& versions) {
   constexpr std::size_t kMax = 8;
   if (versions.empty()) return "none";

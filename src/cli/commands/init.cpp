@@ -127,7 +127,7 @@ struct InitOptions {
   std::string node;
   std::string row;  // empty: "loss"
   ProgramOptions program;
-  std::uint64_t seed = 1;
+  std::optional<std::uint64_t> seed;
 };
 
 using discovery::DescriptionDraft;
@@ -163,11 +163,11 @@ DescriptionDraft text_for_program(const InitOptions& options) {
     const std::optional<ProbeResult> probed = probe_program(command, options.program);
     if (!probed) throw runner::Interrupted();
     const std::string row = options.row.empty() ? "loss" : options.row;
+    const std::uint64_t seed = options.seed.value_or(1);
     runner::LocalRunner runner(1);
-    search::Test written =
-        search::entry_of(row).servers == search::UsedBy::standard
-            ? search::standard_test(runner, probed->program, options.seed, row, progress_line())
-            : search::test_named(row, probed->program, options.seed);
+    search::Test written = search::entry_of(row).servers == search::UsedBy::standard
+                               ? search::standard_test(runner, probed->program, seed, row, progress_line())
+                               : search::test_named(row, probed->program, seed);
     if (runner::interrupted()) throw runner::Interrupted();
     written.test.is_timed |= probed->program.is_polled();  // for check and compare
     if (options.row.empty()) return {search::toml_of(written, probed->program), ""};
@@ -201,13 +201,12 @@ void init_standard_suite(const InitOptions& options) {
             fmt::format("the suite for built-in nodes follows {}, so --set, --nodes, --workload and --crash "
                         "do not apply; write the keys into that file",
                         printable(file)));
-      return write_builtin_suite(file, scenario, folder,
-                                 options.seed == 1 ? std::nullopt : std::optional(options.seed));
+      return write_builtin_suite(file, scenario, folder, options.seed);
     }
   }
   const std::optional<ProbeResult> probed = probe_program(command, options.program);
   if (!probed) throw runner::Interrupted();
-  TestFiles(command, probed->program).write_standard_suite(folder, options.seed);
+  TestFiles(command, probed->program).write_standard_suite(folder, options.seed.value_or(1));
 }
 
 void init(InitOptions options) {
@@ -277,6 +276,7 @@ void add_init(CLI::App& app, int&) {
   command.add_flag("--crash", options->program.crash, "Random faults also kill nodes, as with `try --crash`")
       ->needs(node);
   command.add_option("--seed", options->seed, "The seed of the scenario; it also chooses the random faults")
+      ->check(seed_range())
       ->needs(node);
   for (CLI::Option* option : options->program.add_to(command)) option->needs(node);
   command.callback([options] {

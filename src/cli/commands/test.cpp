@@ -341,7 +341,8 @@ void add_test(CLI::App& app, int& exit_code) {
   add("--test-count", options->count, "N", "Test this many seeds, until one fails")
       ->check(number_from(1, 10'000));
   command.add_flag("--log-stderr", options->log_stderr, "Print what the nodes wrote to standard error");
-  add("--seed", test.seed, "N", "Another seed generates other operations and partitions; default: 1");
+  add("--seed", test.seed, "N", "Another seed generates other operations and partitions; default: 1")
+      ->check(seed_range());
   command.add_flag("--print-scenario", options->print_scenario,
                    "Run nothing, and print the scenario, for run, explain or shrink");
   options->outputs.add_all_to(command);

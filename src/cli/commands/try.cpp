@@ -150,7 +150,7 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
                    "Also kill nodes and start them again: for programs that write to disk");
   command
       .add_option("--seed", options->seed, "Another seed drops other messages, and generates other faults")
-      ->capture_default_str();
+      ->check(seed_range());
   add_duration(command, "--for", options->time,
                "Search for this long, by the wall clock; a longer search also generates longer faults and "
                "more writes");

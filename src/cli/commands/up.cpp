@@ -369,8 +369,7 @@ void add_up(CLI::App& app, int&) {
                      "Fanout: peers that a node sends to in a round (default: 3, or NUM_NODES_TO_SEND)");
   add_duration(command, "--interval", options->interval,
                "Time between versions (default: 1s, or SEND_INTERVAL in seconds)");
-  command.add_option("--seed", options->overrides.seed, "The seed")
-      ->check(CLI::Range(std::int64_t{0}, std::numeric_limits<std::int64_t>::max()));
+  command.add_option("--seed", options->overrides.seed, "The seed")->check(seed_range());
   add_repeatable(command, "--set", options->overrides.set, "Set a key of the scenario: gossip.rounds=3")
       ->type_name("KEY=VALUE");
   command

@@ -65,12 +65,12 @@ constexpr std::string_view kProgram =
     "server: serf, consul, nomad, redis, valkey, sentinel, nats or alertmanager. Or it speaks Maelstrom's "
     "protocol, which is JSON lines on standard input and output.";
 
-std::string_view name_of(const Example& reproducer) {
-  return reproducer.command.substr(0, reproducer.command.find(' '));
+std::string_view name_of(const Example& example) {
+  return example.command.substr(0, example.command.find(' '));
 }
 
-std::string line_of(const Example& reproducer) {
-  return fmt::format("  {:<28}  {} {}\n", reproducer.question, program_name(), reproducer.command);
+std::string line_of(const Example& example) {
+  return fmt::format("  {:<28}  {} {}\n", example.question, program_name(), example.command);
 }
 
 /// What an option takes, in a word: "sim|live", "N", "FILE".
@@ -92,11 +92,11 @@ class Help final : public CLI::Formatter {
     std::string text = CLI::Formatter::make_usage(app, std::move(name));
     if (app->get_prefix_command())
       text.insert(text.find_last_not_of('\n') + 1, fmt::format(" program [arguments ...]\n\n{}", kProgram));
-    const auto is_of = [app](const Example& reproducer) { return name_of(reproducer) == app->get_name(); };
+    const auto is_of = [app](const Example& example) { return name_of(example) == app->get_name(); };
     if (std::ranges::none_of(kExamples, is_of)) return text;
     text += "\nExamples:\n";
-    for (const Example& reproducer : kExamples)
-      if (is_of(reproducer)) text += line_of(reproducer);
+    for (const Example& example : kExamples)
+      if (is_of(example)) text += line_of(example);
     return text;
   }
 
@@ -121,9 +121,9 @@ void group_commands(CLI::App& app, const std::string& heading) {
 std::string overview() {
   std::string text = "Hearsay injects faults into a gossip cluster, and tells you what breaks.\n\n";
   std::string_view last;
-  for (const Example& reproducer : kExamples) {
-    if (name_of(reproducer) != last) text += line_of(reproducer);
-    last = name_of(reproducer);
+  for (const Example& example : kExamples) {
+    if (name_of(example) != last) text += line_of(example);
+    last = name_of(example);
   }
   return fmt::format("{}\n{} help COMMAND explains a command.\n", text, program_name());
 }
@@ -131,7 +131,7 @@ std::string overview() {
 std::string too_short(const CLI::App& app) {
   const std::string name =
       app.get_subcommands().empty() ? "hearsay" : app.get_subcommands().back()->get_name();
-  const auto reproducer = std::ranges::find(kExamples, name, name_of);
+  const auto example = std::ranges::find(kExamples, name, name_of);
   std::string lacking = "more arguments";
   if (const CLI::App* command = app.get_subcommands().empty() ? nullptr : app.get_subcommands().back();
       command != nullptr && command->count_all() > 1)
@@ -139,9 +139,8 @@ std::string too_short(const CLI::App& app) {
       if (option->get_required() && option->empty() && option->nonpositional())
         lacking = fmt::format("{} {}", option->get_name(),
                               option->get_type_name().substr(0, option->get_type_name().find(':')));
-  if (reproducer == kExamples.end())
-    return fmt::format("{} needs {}; --help lists all options", name, lacking);
-  return fmt::format("{} needs {}, for example: {} {}", name, lacking, program_name(), reproducer->command);
+  if (example == kExamples.end()) return fmt::format("{} needs {}; --help lists all options", name, lacking);
+  return fmt::format("{} needs {}, for example: {} {}", name, lacking, program_name(), example->command);
 }
 
 std::string fitted(const std::string& help) {

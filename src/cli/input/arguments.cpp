@@ -71,6 +71,10 @@ void read_integers_as_decimal(CLI::App& app) {
   }
 }
 
+CLI::Validator seed_range() {
+  return CLI::Range(std::uint64_t{0}, std::uint64_t{std::numeric_limits<std::int64_t>::max()});
+}
+
 void add_jobs(CLI::App& command, std::uint32_t& value) {
   command
       .add_option("--jobs", value,
@@ -90,8 +94,7 @@ void Overrides::add_to(CLI::App& command) {
                                "default: what the scenario says")
       ->transform(CLI::IsMember(names, CLI::ignore_case))
       ->each([this](const std::string&) { world_given = true; });
-  command.add_option("--seed", seed, "The seed, instead of the scenario's own")
-      ->check(CLI::Range(std::int64_t{0}, std::numeric_limits<std::int64_t>::max()));
+  command.add_option("--seed", seed, "The seed, instead of the scenario's own")->check(seed_range());
   add_repeatable(command, "--set", set,
                  "Set a key of the scenario: gossip.fanout=4, 'fault.bad wifi.probability=0.5'. "
                  "'expect.that=lost == 0' adds an expectation")

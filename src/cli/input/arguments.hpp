@@ -31,6 +31,9 @@ void add_repeat(CLI::App& command, std::optional<std::uint32_t>& value, const st
 /// Makes the integer options of `app` and of all its commands read 010 as ten. CLI11 would read it as octal.
 void read_integers_as_decimal(CLI::App& app);
 
+/// Accepts the seeds that a scenario file can hold.
+CLI::Validator seed_range();
+
 /// Adds `--jobs J`.
 void add_jobs(CLI::App& command, std::uint32_t& value);
 

@@ -100,14 +100,14 @@ void print_notices_on_command(const std::string& command) {
 
 void print_notices(const scenario::Scenario& scenario) {
   static std::set<std::string> notes;
-  const auto print_once = [&](const std::string& notice) {
+  const auto notify = [&](const std::string& notice) {
     const std::string line = fmt::format("{}: notice: {}\n", printable(scenario.file), printable(notice));
     if (!notice.empty() && notes.insert(line).second) complain(line);
   };
   print_old_keys(scenario);
-  print_once(notice_on_world(scenario));
-  std::ranges::for_each(notices_on_lists(scenario), print_once);
-  for (const scenario::Fault& fault : scenario.faults) print_once(notice_on_pairs(fault));
+  notify(notice_on_world(scenario));
+  std::ranges::for_each(notices_on_lists(scenario), notify);
+  for (const scenario::Fault& fault : scenario.faults) notify(notice_on_pairs(fault));
 }
 
 }  // namespace hearsay::cli

@@ -47,15 +47,19 @@ struct ShellWord {
 std::vector<ShellWord> words_of_command(std::string_view command, bool keeps_variables = false) {
   std::vector<ShellWord> words;
   constexpr std::string_view kEnds = " \t;&|<>()\n";
+  constexpr std::string_view kEscapedInQuotes = "\"\\$`";
   for (std::size_t at = command.find_first_not_of(" \t"); at < command.size();
        at = command.find_first_not_of(" \t", at)) {
     ShellWord word{"", at, at};
     for (char open = 0; at < command.size() && (open != 0 || kEnds.find(command[at]) == kEnds.npos); ++at) {
       const char letter = command[at];
+      const bool escapes =
+          letter == '\\' && at + 1 < command.size() &&
+          (open == 0 || (open == '"' && kEscapedInQuotes.find(command[at + 1]) != std::string_view::npos));
       if (open == 0 ? letter == '\'' || letter == '"' : letter == open)
         open = open == 0 ? letter : '\0';
       else
-        word.text += letter == '\\' && open == 0 && at + 1 < command.size() ? command[++at] : letter;
+        word.text += escapes ? command[++at] : letter;
     }
     if (at == word.begin) break;
     word.end = at;
