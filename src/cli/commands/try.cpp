@@ -23,6 +23,7 @@
 #include "cli/try/try_printer.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/mount_date.hpp"
 #include "scenario/secret_references.hpp"
 #include "scenario/written.hpp"
@@ -120,7 +121,10 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
                                 options.warning,
                                 conditions_of(program, options),
                                 options.only};
-  const std::vector commands = {command, program.command, program.from};
+  const scenario::ProgramConfig& programs = program.file.programs;
+  std::vector commands = {command, program.command, program.from};
+  if (!scenario::has_containers(programs))
+    for (const scenario::Group& group : programs.groups) commands.push_back(group.command);
   const std::string description =
       program.file.written
           ? scenario::to_toml(scenario::without_date_of_mounts(*program.file.written)) + program.from
@@ -128,15 +132,15 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   const std::uint32_t count = shards.shard      ? shards.shard->count
                               : shards.on_slurm ? shards.tasks.value_or(kUsualTasksOfSearch)
                                                 : 1;
-  record::SearchRecord search = {
-      {command, options_of(options), options.seed, maker_of(hearsay, commands, "", description), count}};
+  record::SearchRecord search = {{command, options_of(options), options.seed,
+                                  maker_of(hearsay, commands, programs.folder, description), count}};
   if ((!shards.shard && !shards.on_slurm) || !options.warning.empty())
     return try_here(plan, options, std::move(search));
 
   if (!options.store.empty()) open_search(search, options.store);
   if (shards.shard) return try_shard(plan, options, search);
   std::vector<std::string> inputs = probed->files;
-  for (const std::filesystem::path& file : program_files(commands)) inputs.push_back(file);
+  for (const std::filesystem::path& file : program_files(commands, programs.folder)) inputs.push_back(file);
   return try_on_slurm(options, inputs, std::move(search));
 }
 

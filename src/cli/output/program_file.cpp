@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <fstream>
 #include <map>
-
 #include <span>
 #include <sstream>
 #include <system_error>
@@ -125,15 +124,14 @@ class ProgramFinder {
   void offer(const std::string& word, Words arguments, bool replaces_shell) {
     static const Pattern tool(
         R"(^(?:[\[}:.]|true|false|test|for|fi|done|wait|trap|set|ulimit|umask|source|exit|kill|sleep|echo|printf|cat|tee|tail|sed|grep|mkdir|rm|cp|mv|ln|touch|chmod|hostname|date|dirname|pwd|expr|seq)$)");
-    static const Pattern interpreter(
-        R"(^(?:python|pypy|node|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
     StartedProgram started = {{word, file_of(word)}};
     const Rank rank = tool.is_in(word)               ? Rank::tool
                       : started.program.path.empty() ? Rank::missing
                       : replaces_shell               ? Rank::replaces_shell
                                                      : Rank::installed;
     if (rank < rank_) return;
-    if (interpreter.is_in(started.program.path.filename().string())) started.script = script_in(arguments);
+    if (NamedFile script = script_in(arguments); interprets(started.program.path, script.path))
+      started.script = std::move(script);
     found_ = std::move(started);
     rank_ = rank;
   }
@@ -178,6 +176,16 @@ bool has_other_language(const std::filesystem::path& file, const StartedProgram&
 std::filesystem::path installed_file(const std::string& program) {
   const char* const path = std::getenv("PATH");
   return executable_file(program, "", path == nullptr ? kUsualPath : path);
+}
+
+bool interprets(const std::filesystem::path& program, const std::filesystem::path& file) {
+  static const Pattern interpreter(
+      R"(^(?:env|python|pypy|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
+  // Many servers are called "node", too, and their first file is a configuration.
+  static const Pattern node(R"(^node[\d.]*$)");
+  static const Pattern of_javascript(R"(^(?:\.[cm]?[jt]sx?)?$)");
+  const std::string name = program.filename();
+  return node.is_in(name) ? of_javascript.is_in(file.extension().string()) : interpreter.is_in(name);
 }
 
 StartedProgram program_started_by(const std::string& command, const std::string& folder,

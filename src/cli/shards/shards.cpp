@@ -3,10 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <fstream>
-#include <iterator>
 #include <set>
 #include <sstream>
 #include <string_view>
@@ -23,17 +21,9 @@ namespace {
 
 constexpr std::size_t kDigitsOfName = 12;
 
-/// "python3.11", for example.
-bool is_interpreter(std::string_view name) {
-  constexpr std::string_view kNames[] = {"python", "node", "ruby", "perl", "java", "sh", "bash", "env"};
-  name = name.substr(0, name.find_last_not_of("0123456789.") + 1);
-  return std::ranges::find(kNames, name) != std::end(kNames);
-}
-
 /// The file that the shell finds for a name such as "serf". Empty for a path and for an interpreter.
 std::filesystem::path found_on_path(const std::string& name) {
-  if (std::getenv("PATH") == nullptr || name.find('/') != std::string::npos || is_interpreter(name))
-    return {};
+  if (std::getenv("PATH") == nullptr || name.find('/') != std::string::npos || interprets(name)) return {};
   return installed_file(name);
 }
 
@@ -105,8 +95,8 @@ std::string ShardOptions::job_name(const std::vector<std::string>& work) const {
 std::filesystem::path program_file(const std::string& command, const std::string& folder) {
   std::filesystem::path found;
   for (const std::filesystem::path& path : files_in(command, folder)) {
+    if (!found.empty() && !interprets(found, path)) break;  // others may be logs or data, which change
     found = path;
-    if (!is_interpreter(path.filename().string())) break;  // others may be logs or data, which change
   }
   return found;
 }
