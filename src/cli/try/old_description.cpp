@@ -8,6 +8,8 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "cli/input/shell_command.hpp"
+#include "cli/output/program_file.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
 
@@ -18,9 +20,9 @@ namespace {
 constexpr std::array<std::string_view, 4> kKeysInOldCommand = {"command", "env", "knobs", "values"};
 
 /// These keys of [nodes] decide how a node starts, and no command can carry them.
-constexpr std::array<std::string_view, 15> kKeysOfStart = {
-    "absent",   "after",       "date", "dir",     "files",   "group",  "hostname", "names",
-    "one_host", "one_process", "port", "private", "restart", "subnet", "time"};
+constexpr std::array<std::string_view, 16> kKeysOfStart = {
+    "absent", "after",    "date",        "dir",  "files",   "group",   "hostname", "image",
+    "names",  "one_host", "one_process", "port", "private", "restart", "subnet",   "time"};
 
 /// A search takes these parts of a description, besides [nodes].
 constexpr std::array<std::string_view, 3> kPartsThatJudge = {"expect", "known", "search"};
@@ -100,6 +102,29 @@ std::string command_of_old_server(const search::ProgramUnderTest& old,
   scenario::Values own = old.file.programs.values;
   std::erase_if(own, [&](const auto& each) { return program.file.programs.values.contains(each.first); });
   return scenario::filled_command(old.command, {own});
+}
+
+std::string command_of_old_program(const std::string& old, const search::ProgramUnderTest& program) {
+  const scenario::ProgramConfig& programs = program.file.programs;
+  const auto started_by = [&](const std::string& command) {
+    return program_started_by(command, programs.folder, programs.environment);
+  };
+  const StartedProgram own = started_by(program.command);
+  const ProgramInCommand now = program_in(program.command);
+  // In the place of the first word, the path can stay relative. So it is the same on all machines.
+  if (std::string command = now.before + old + now.after;
+      !now.program.empty() &&
+      started_by(program.command.substr(0, program.command.size() - now.after.size())) == own &&
+      started_by(command) != own)
+    return command;
+  const ProgramInCommand given = program_in(old);
+  const std::string command = with_other_program(program.command, own, given.program, programs.folder);
+  if (command.empty())
+    throw InputError(
+        fmt::format("--from {}: Hearsay cannot find this file, or the word of the command that it replaces; "
+                    "give the whole old command, with its placeholders",
+                    old));
+  return given.before + command;
 }
 
 std::vector<std::string_view> keys_that_do_not_count(const search::ProgramUnderTest& old,

@@ -20,6 +20,10 @@ std::string command_of_old_description(const search::ProgramUnderTest& old,
 std::string command_of_old_server(const search::ProgramUnderTest& old,
                                   const search::ProgramUnderTest& program);
 
+/// The command of the description with `old` in the place of its program or script. Throws InputError if that
+/// place is not known.
+std::string command_of_old_program(const std::string& old, const search::ProgramUnderTest& program);
+
 /// The keys that differ, but only say how nodes are asked and judged. The names point into the two subjects.
 std::vector<std::string_view> keys_that_do_not_count(const search::ProgramUnderTest& old,
                                                      const search::ProgramUnderTest& program);

@@ -151,8 +151,7 @@ bool add_old_release(ProbeResult& probed, bool is_described, const ProgramOption
   } else if (old) {
     program.from = command_of_old_server(*old, program);
   } else if (is_described && trimmed(program_in(command).after).empty()) {  // only the program differs
-    const ProgramInCommand now = program_in(program.command);
-    program.from = now.before + command + now.after;
+    program.from = command_of_old_program(command, program);
   } else {
     program.from = command;
   }

@@ -1,0 +1,30 @@
+// What --from does with the description of another image.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/cli/images.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+class OldImage : public WithImages {};
+
+TEST_F(OldImage, IsRefusedSinceNoNodeWouldRunIt) {
+  make_image();
+  make_image("layered", "old.tar");
+  folder_.write("new.toml", R"(cluster.nodes = 2
+[nodes]
+image = "box.tar"
+command = "httpd -f -p 80"
+port = 80
+invariants.fine = { run = "true" }
+)");
+  folder_.write("old.toml", "extends = 'new.toml'\nnodes.image = 'old.tar'\n");
+  const Ended ended = hearsay({"try", "--only=upgrade", "--from", "old.toml", "new.toml"}, surroundings());
+  EXPECT_EQ(ended.exit_code, 64);
+  EXPECT_THAT(ended.err, ::testing::HasSubstr("differ in \"image\" of [nodes]"));
+}
+
+}  // namespace
+}  // namespace hearsay::cli
