@@ -16,8 +16,8 @@
 
 namespace hearsay::cli {
 
-/// The shell changes a few with each command.
 std::string digest_of_environment() {
+  // The shell changes these with each command.
   constexpr std::array<std::string_view, 4> kOfShell = {"_", "OLDPWD", "PWD", "SHLVL"};
   std::set<std::string_view> variables;
   for (char** each = environ; *each != nullptr; ++each)

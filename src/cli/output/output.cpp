@@ -34,11 +34,11 @@ std::string destination(const std::string& name) { return name == kStdout ? "to 
 
 std::string why() { return std::generic_category().message(errno); }
 
-/// If a name such as /dev/stderr or /dev/fd/3 stands for an open regular file, returns its descriptor. Else
+/// If a name such as /dev/stderr or /dev/fd/3 stands for an open file or pipe, returns its descriptor. Else
 /// -1. The caller of Hearsay writes to that file, too, so it must be neither replaced nor emptied.
 int descriptor_named(fs::path name) {
   std::error_code error;
-  for (; fs::is_regular_file(name, error) && fs::is_symlink(name, error);
+  for (; fs::exists(name, error) && fs::is_symlink(name, error);
        name = name.parent_path() / fs::read_symlink(name, error))
     if (fs::equivalent(name.parent_path(), "/proc/self/fd", error)) return std::stoi(name.filename());
   return -1;

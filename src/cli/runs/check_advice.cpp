@@ -19,7 +19,7 @@ namespace {
 
 using compare::CheckJob;
 
-/// Gives each option that has changed a key its value from the baseline.
+/// Gives each option that has changed a key its value from the baseline. An update takes no --against.
 CheckOptions as_in_baseline(CheckOptions options, const CheckJob& work) {
   const regression::Keys& before = work.before.value().keys;
   std::vector<std::string> settings;
@@ -33,6 +33,7 @@ CheckOptions as_in_baseline(CheckOptions options, const CheckJob& work) {
                              : scenario::concealed_setting(key + '=' + before.at(key)));
   }
   options.overrides.set = std::move(settings);
+  options.against.clear();
   if (options.overrides.loss)
     options.overrides.loss = before.contains(kLossKey) ? std::optional(before.at(kLossKey)) : std::nullopt;
   return options;

@@ -1,5 +1,4 @@
 #include "cli/runs/suite.hpp"
-#include "cli/output/program_version.hpp"
 
 #include <fmt/format.h>
 
@@ -14,6 +13,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/own_folder.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/output/recorded.hpp"
 #include "cli/output/spreading.hpp"
 #include "cli/print.hpp"

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
@@ -78,7 +79,7 @@ void complete_options(TryOptions& options, const CLI::App& command) {
     throw InputError(*unknown);
   take_old_release(options);
   std::ranges::sort(options.only);  // Their order changes nothing, and must not keep shards apart.
-  tried_command(options.command);
+  const std::vector<std::filesystem::path> files = files_in(tried_command(options.command), "");
   if (!options.searches() && (options.time || options.runs > 0U))
     throw InputError(fmt::format("{} is for the generated runs, which --only leaves out; add --only {}",
                                  options.time ? "--for" : "--runs", search::kSearch));
@@ -92,7 +93,9 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   if (options.store.empty() && shards.shard) options.store = shards.part_file("try", ".json");
   options.keeps_failure = options.warning.empty() && (!shards.shard || command.count("--keep") > 0);
   if (!options.warning.empty() && command.count("--keep") == 0) options.outputs.keep_in("hearsay-warning");
-  options.outputs.check(options.store.empty() ? std::vector<std::string>() : std::vector{options.store});
+  std::vector<std::string> inputs(files.begin(), files.end());
+  if (!options.store.empty()) inputs.push_back(options.store);
+  options.outputs.check(inputs);
   warn_of_late_options(options, command);
 }
 
