@@ -106,6 +106,11 @@ SyscallResult on_open(Syscall& call) {
     if (const std::optional<SyscallResult> refusal = mind_opening(call, path, opening)) return *refusal;
     if (const std::optional<std::string> text = text_of_machine(call, path, flags))
       return open_text(call, *text, flags);
+  } else if (path == "/dev/stderr") {
+    // Programs expect a pipe there. But it is the file of the log, which must keep its lines.
+    const std::string log = fmt::format("/proc/{}/fd/2", call.process.id());
+    if (std::error_code error; std::filesystem::is_regular_file(log, error))
+      return give_file(call, File::Kind::plain, open_in_proc(log, (flags & ~O_TRUNC) | O_APPEND), flags);
   }
   // Java names a file there after its process id, and warns on standard output if two runs have the same.
   if (path.starts_with("/tmp/hsperfdata_")) return SyscallResult::give(-EACCES);
