@@ -52,6 +52,14 @@ bool has_stack_trace(const std::string& errors) {
   return trace.is_in(errors);
 }
 
+/// The checker belongs to no node. So if each node has its own "dir", it runs in the current folder.
+std::string folder_of_checker(const scenario::ProgramConfig& programs) {
+  scenario::Values values = programs.values;
+  values.try_emplace("here", std::filesystem::current_path().string());
+  const std::string folder = scenario::filled(programs.folder, {values});
+  return scenario::words_in_braces(folder, false).empty() ? folder : "";
+}
+
 /// Returns its status. Nothing that it started is left.
 int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
                      const std::function<bool()>& is_abandoned) {
@@ -98,9 +106,7 @@ std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& progr
                             create(outputs[1])};
   const host::Command command = {
       scenario::filled_command(programs.checks.get<std::string>("check"), {programs.values}),
-      programs.folder.find("{dir}") == std::string::npos
-          ? scenario::filled(programs.folder, {programs.values})
-          : ""};
+      folder_of_checker(programs)};
   const int status =
       wait_for_checker(host::start(host::launches_of(command, folder.path()),
                                    {files[0].number(), files[1].number(), files[2].number()}, nullptr),

@@ -28,7 +28,7 @@ class Inspector {
   /// `programs` returns the program of each node; null: the node is down.
   Inspector(const scenario::Scenario& scenario, std::function<std::vector<host::Node*>()> programs);
 
-  /// If not, no other function does anything, and callers need not prepare arguments.
+  /// If not, nothing is kept, and callers need not prepare arguments.
   bool is_on() const { return run_log_ != nullptr; }
 
   /// Time 0 is now. So far, times counted from the start.
@@ -48,6 +48,7 @@ class Inspector {
   /// Notes the record if it begins or ends a life of a node, or belongs to the schedule.
   void follow(const history::HistoryEvent& record);
 
+  /// The inspector must be on.
   void add_stacks(NodeId node, std::vector<std::string> lines) { run_log_->stacks[node] = std::move(lines); }
 
   /// The run log is then one of packets.
