@@ -101,14 +101,16 @@ Container::Container(const scenario::Server& server, const std::string& hostname
   mounts_.erase("/");
 }
 
-/// As in Docker, a command becomes the arguments of the entry point.
+/// As in Docker, a command becomes the arguments of the entry point. An empty entry point keeps the
+/// command of the image.
 std::vector<std::string> Container::words_for(const std::string& command) const {
   std::vector<std::string> words = written_.entrypoint.value_or(image_.entrypoint);
   if (words == std::vector<std::string>{""}) words.clear();
   std::string_view rest = command;
   if (rest.starts_with(scenario::kOwnArguments)) {
+    const bool drops_command = written_.entrypoint && !written_.entrypoint->empty();
     const std::vector<std::string> own =
-        written_.arguments.value_or(written_.entrypoint ? std::vector<std::string>() : image_.command);
+        written_.arguments.value_or(drops_command ? std::vector<std::string>() : image_.command);
     words.insert(words.end(), own.begin(), own.end());
     rest = trimmed(rest.substr(scenario::kOwnArguments.size()));
   }

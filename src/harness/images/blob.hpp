@@ -1,6 +1,6 @@
 #pragma once
 
-// The parts of a packed image, and the means to read them. Only this room uses libarchive.
+// The parts of a packed image, and the means to read them. Only this folder uses libarchive.
 
 #include <cstdint>
 #include <filesystem>

@@ -24,11 +24,12 @@ namespace fs = std::filesystem;
 
 std::string end_of_output(std::string_view output) {
   constexpr std::size_t kMaxBytes = 2'000;
+  output = trimmed(output);
   if (output.size() > kMaxBytes) {
     output.remove_prefix(output.size() - kMaxBytes);
     output.remove_prefix(output.find('\n') + 1);
   }
-  return printable(trimmed(output), "\n\t");
+  return printable(output, "\n\t");
 }
 
 fs::path dockerfile_of(const scenario::ImageBuild& build) {

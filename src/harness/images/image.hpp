@@ -50,7 +50,8 @@ void forget_image(const std::string& name);
 /// Whether its name now gives another image, as far as this machine knows.
 bool is_replaced(const Image& image);
 
-/// A saved failure needs its images, so the cache keeps all that this process has used.
+/// A saved failure needs its images, so the cache keeps all that this process has used by a pinned
+/// name.
 void pin_used_images();
 
 }  // namespace hearsay::images

@@ -1,4 +1,5 @@
-// Runs Docker, Podman or skopeo. If one is silent for ten seconds, a line on standard error names it.
+// Runs Docker, Podman or skopeo. If a question or a download takes ten seconds, a line on standard error
+// names it.
 #pragma once
 
 #include <cstdint>
