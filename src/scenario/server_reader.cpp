@@ -9,12 +9,12 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "scenario/ask_reader.hpp"
 #include "scenario/container_reader.hpp"
 #include "scenario/declared/nodes.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/request_reader.hpp"
 #include "scenario/words.hpp"
 
 namespace hearsay::scenario {

@@ -1,4 +1,4 @@
-#include "scenario/ask_reader.hpp"
+#include "scenario/request_reader.hpp"
 
 #include <fmt/format.h>
 
