@@ -15,6 +15,7 @@
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "scenario/written.hpp"
+#include "workload/generator.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -24,9 +25,10 @@ using scenario::Scenario;
 
 /// All that a fault-free run depends on.
 std::string identity_of(Scenario fault_free) {
-  std::string text = fmt::format("{} {} {} {} {} {}\n", name_of(fault_free.programs.purpose),
-                                 fault_free.run.length, fault_free.cluster.nodes, fault_free.publish.versions,
-                                 fault_free.publish.interval, fault_free.publish.keys);
+  std::string text =
+      fmt::format("{} {} {} {} {} {} {}\n", name_of(fault_free.programs.purpose), fault_free.run.length,
+                  fault_free.cluster.nodes, fault_free.publish.versions, fault_free.publish.interval,
+                  fault_free.publish.keys, workload::clients_of(fault_free));
   for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
   for (const std::string_view name : {"nodes", "cluster", "network"}) {
     const scenario::Member* member = fault_free.written ? fault_free.written->find(name) : nullptr;
@@ -85,6 +87,7 @@ std::optional<history::FaultFreeReference> SecondRuns::fault_free(NodeId nodes, 
   if (fault_free.programs.groups.empty() && fault_free.network.groups.empty())
     fault_free.cluster.nodes = nodes;
   fault_free.seed = 1;
+  if (scenario_.run.age) age += workload::idle_time(scenario_);
   if (has_writes) fault_free.run.length = (age / kMinute + 1) * kMinute;
   fault_free.programs.meters_usage = has_writes;
   fault_free.clients = {.count = scenario_.clients.count, .reads = 0};
@@ -112,7 +115,7 @@ NodeId SecondRuns::writers() {
 
 std::optional<history::FaultFreeWrites> SecondRuns::writes(Duration wait) try {
   Scenario fault_free = prepare(scenario_, {Purpose::calm_writes});
-  fault_free.run.length = length_with_faults(scenario_);
+  fault_free.run = {.length = length_with_faults(scenario_), .age = scenario_.run.age};
   fault_free.clients.quiet = wait;
   return run(fault_free).writes;
 } catch (const CannotRun&) {
@@ -143,22 +146,21 @@ const checks::ControlResult& SecondRuns::with(Purpose purpose, const Changes& ch
   checks::ControlResult& result = answer->second;
   if (!is_new || scenario_.programs.is_second_run) return result;
   Scenario other = prepare(scenario_, {purpose});
-  other.run = {.length = length_with_faults(scenario_)};
+  other.run = {.length = length_with_faults(scenario_), .age = scenario_.run.age};
   std::erase_if(other.expectations,
                 [](const auto& each) { return each.condition.metric == scenario::MetricId::recovery; });
   other.faults.clear();
-  std::vector<FaultId> fates = {kNoFault};
+  std::vector<FaultId> our_ids = {kNoFault};  // by the id that a fault has in the other run
   for (std::size_t i = 0; i < scenario_.faults.size(); ++i)
-    if (const auto dropped_by = static_cast<FaultId>(i + 1); !changes.first.contains(dropped_by)) {
+    if (const auto id = static_cast<FaultId>(i + 1); !changes.first.contains(id)) {
       const scenario::Fault& fault = scenario_.faults[i];
-      other.faults.push_back(
-          changes.second.contains(dropped_by) ? faults::kind_of(fault).without_excuse(fault) : fault);
-      fates.push_back(dropped_by);
+      other.faults.push_back(changes.second.contains(id) ? faults::kind_of(fault).without_excuse(fault)
+                                                         : fault);
+      our_ids.push_back(id);
     }
   result = control(other);
   for (Finding& finding : result.findings)
-    for (const FaultId dropped_by : std::exchange(finding.blamed, {}))
-      finding.blamed.insert(fates.at(dropped_by));
+    for (const FaultId id : std::exchange(finding.blamed, {})) finding.blamed.insert(our_ids.at(id));
   return result;
 }
 

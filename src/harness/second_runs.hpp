@@ -32,7 +32,8 @@ class SecondRuns {
   // ---- Yardsticks. The first two do not depend on the seed, so all runs of a process share them.
 
   /// What a cluster of this size does without faults, on the same links. It has either no writes, or the same
-  /// ones and at least this age. Nothing if such a cluster does not run, or if the run is interrupted.
+  /// ones and at least the age that ours has at this time of its run. Nothing if such a cluster does not run,
+  /// or if the run is interrupted.
   std::optional<history::FaultFreeReference> fault_free(NodeId nodes, bool has_writes, Duration age,
                                                         std::optional<std::uint64_t> budget = {});
 
@@ -63,7 +64,7 @@ class SecondRuns {
   using Changes = std::pair<std::set<FaultId>, std::set<FaultId>>;
 
   OneRun run(const scenario::Scenario& prepared);
-  OneRun run_shared(const scenario::Scenario& calm);
+  OneRun run_shared(const scenario::Scenario& fault_free);
   checks::ControlResult control(const scenario::Scenario& prepared);
   const checks::ControlResult& with(Purpose purpose, const Changes& changes);
 

@@ -1,0 +1,62 @@
+// A run without faults speaks only for a cluster of the same age, and with the same clients.
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+#include "harness/second_runs.hpp"
+#include "runner/load.hpp"
+#include "workload/generator.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+class LikeControls : public ::testing::Test {
+ protected:
+  /// Each node that has a client takes a write.
+  RunOnce script() {
+    return [this](const scenario::Scenario& scenario) {
+      started_.push_back(scenario);
+      OneRun made = {.writers = workload::clients_of(scenario)};
+      made.outcome.programs.emplace();
+      return made;
+    };
+  }
+
+  scenario::Scenario first_ = runner::load_text(R"(
+cluster.nodes = 3
+run.age = "10m..20m"
+fault = [{ kind = "corrupt", probability = 1, for = "3s" }]
+[nodes]
+command = "aged"
+port = 80
+owned = true
+write = { run = "put {version}" }
+read = { run = "get", match = '(.+)', every = "1s" })",
+                                                "it.toml", {});
+  std::vector<scenario::Scenario> started_;
+};
+
+TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
+  SecondRuns runs(first_, script());
+  runs.without(std::vector<history::Excuse>{{history::Excuse::Cause::damage, {1}, {}, "", 0}});
+  runs.writes(kMinute);
+  ASSERT_EQ(started_.size(), 2U);
+  for (const scenario::Scenario& control : started_)
+    EXPECT_EQ(workload::idle_time(control), workload::idle_time(first_));
+}
+
+TEST_F(LikeControls, TheAgeOfAYardstickIncludesTheIdleTime) {
+  SecondRuns(first_, script()).fault_free(3, true, 100 * kSecond);
+  EXPECT_GE(started_.at(0).run.length, workload::idle_time(first_) + 100 * kSecond);
+}
+
+TEST_F(LikeControls, RunsWithOtherClientsDoNotShareTheirWriters) {
+  for (const NodeId clients : {1U, 3U}) {
+    first_.clients.count = clients;
+    EXPECT_EQ(SecondRuns(first_, script()).writers(), clients);
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::harness
