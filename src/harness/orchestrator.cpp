@@ -13,8 +13,7 @@ bool Orchestrator::holds_back(NodeId node, Duration delay) {
   if (awaited == node)
     throw CannotRun(
         fmt::format("node {} needs its own {{identity}} to start, but has none before that. To give only the "
-                    "other nodes the "
-                    "identity of the first, write {{joiner:{{first:{{identity}}}}}}",
+                    "other nodes the identity of the first, write {{joiner:{{first:{{identity}}}}}}",
                     node));
   if (!programs_.server || (cluster_.server(node).after.empty() && !awaited && dependencies_of(node).empty()))
     return false;

@@ -106,10 +106,10 @@ class Lines final : public Transport {
   void set_slow(NodeId node, faults::Slowness&, bool) override { links_.attention_changed(node, now()); }
   Tick last_arrival() const override { return links_.last_arrival(); }
 
-  /// Nodes that answer each message with several others soon send that much. Messages to a paused node also
-  /// wait, but grow slowly.
   const std::vector<std::uint64_t>& sent_by() const override { return sent_; }
 
+  /// Nodes that answer each message with several others soon send that much. Messages to a paused node also
+  /// wait, but grow slowly.
   std::optional<metrics::Finding> flood() const override {
     constexpr std::uint64_t kMaxSlowly = 2'000'000;
     const std::uint64_t nodes = cluster_.nodes();

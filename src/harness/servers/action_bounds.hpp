@@ -49,7 +49,7 @@ class ActionBounds {
   };
 
   Tick now() const { return cluster_.run_time(); }
-  std::string why_not_judged(const scenario::RequestSpec& spec) const;
+  std::string why_not_judged(const scenario::RequestSpec& request) const;
   void give_up(const std::string& why);
   void observe_fault_free_time();
   void take_answer(std::uint64_t number, const std::string& failure);
