@@ -171,23 +171,23 @@ bool NameServer::is_open_for(const Open& open, std::size_t machine, const std::s
           std::ranges::none_of(entry->machines, [this](std::size_t each) { return directory_.runs(each); }));
 }
 
-NameServer::LookupEffect NameServer::fate_of(std::size_t machine, const std::string& name) {
+NameServer::LookupEffect NameServer::effect_on(std::size_t machine, const std::string& name) {
   const std::vector<std::size_t> owners =
       address_in_reverse(name) ? machines_of(name, directory_) : std::vector<std::size_t>();
   const std::string meant = owners.empty() ? name : lower_case(directory_.name(owners.front()));
-  LookupEffect dropped_by = {&directory_};
+  LookupEffect effect = {&directory_};
   for (const Open& open : open_) {
     const NameFault& fault = open.fault;
     if (!is_open_for(open, machine, meant)) continue;
     ++hits_[fault.id].eligible;
     if (!is_about(fault, meant)) continue;
     ++hits_[fault.id].hit;
-    dropped_by.is_missing |= fault.how == NameFault::Mode::missing;
-    dropped_by.is_unanswered |= fault.how == NameFault::Mode::timeout;
-    dropped_by.delay += fault.delay;
-    if (open.before && dropped_by.directory == &directory_) dropped_by.directory = &*open.before;
+    effect.is_missing |= fault.how == NameFault::Mode::missing;
+    effect.is_unanswered |= fault.how == NameFault::Mode::timeout;
+    effect.delay += fault.delay;
+    if (open.before && effect.directory == &directory_) effect.directory = &*open.before;
   }
-  return dropped_by;
+  return effect;
 }
 
 NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool is_datagram,
@@ -212,19 +212,19 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
   } else if (!name.ends_with(".arpa") && !is_own) {
     from.note_outside(name);
   }
-  const LookupEffect dropped_by = is_own ? LookupEffect{&directory_} : fate_of(from.machine(), name);
-  if (dropped_by.is_unanswered) return {};
+  const LookupEffect effect = is_own ? LookupEffect{&directory_} : effect_on(from.machine(), name);
+  if (effect.is_unanswered) return {};
 
   std::vector<std::string> values;
   const bool is_reverse = address_in_reverse(name) || name == kLocalhostOfIpv6InReverse;
-  for (const std::size_t machine : machines_of(name, *dropped_by.directory))
+  for (const std::size_t machine : machines_of(name, *effect.directory))
     values.push_back(is_reverse ? directory_.name(machine)
-                                : from.shown(dropped_by.directory->address(machine)).ip_text());
+                                : from.shown(effect.directory->address(machine)).ip_text());
   const bool is_localhost = values.empty() && is_of_localhost(name);
   if (is_localhost) values = {is_reverse ? "localhost" : Address::localhost().ip_text()};
   if (values.empty() && name == without_domain(lower_case(directory_.name(from.machine()))))
     values = {from.shown(directory_.address(from.machine())).ip_text()};
-  if (values.empty() || dropped_by.is_missing) {
+  if (values.empty() || effect.is_missing) {
     ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NXDOMAIN);
   } else if (ldns_rr_get_type(question) == (is_reverse ? LDNS_RR_TYPE_PTR : LDNS_RR_TYPE_A)) {
     values.erase(std::unique(values.begin(), values.end()), values.end());  // on one host
@@ -235,7 +235,7 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
              !from.shares_host()) {
     add_answer(reply.get(), question, "::1");
   }
-  return {is_datagram ? datagram_of(reply.get(), read) : bytes_of_message(reply.get()), dropped_by.delay};
+  return {is_datagram ? datagram_of(reply.get(), read) : bytes_of_message(reply.get()), effect.delay};
 }
 
 }  // namespace hearsay::host::net

@@ -77,7 +77,7 @@ class NameServer {
   };
 
   bool is_open_for(const Open& open, std::size_t machine, const std::string& name) const;
-  LookupEffect fate_of(std::size_t machine, const std::string& name);
+  LookupEffect effect_on(std::size_t machine, const std::string& name);
 
   const Directory& directory_;
   std::list<Open> open_;

@@ -27,6 +27,7 @@ struct Packet {
   bool fin = false;
   bool rst = false;
   bool is_resent = false;  ///< without it, the packets of a sender carry its stream in order, each byte once
+  bool answers_original = false;  ///< the last segment that it acknowledges has just come, and was not resent
   std::uint64_t sequence = 0;
   std::uint64_t acknowledged = 0;  ///< 0: it acknowledges nothing, like the first SYN
   std::uint32_t window = 0;

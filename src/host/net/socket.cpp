@@ -179,7 +179,9 @@ int Socket::connect_stream(const Address& to) {
   if (!source) return -EINVAL;
   constexpr int kTries = 100;
   const auto is_busy = [&] {
-    return source->port == 0 || *source == to || stack_.connections_.contains({*source, to});
+    const auto old = stack_.connections_.find({*source, to});
+    return source->port == 0 || *source == to ||
+           (old != stack_.connections_.end() && !old->second->is_over());
   };
   for (int tries = 0; !is_bound_ && tries < kTries && is_busy(); ++tries) source->port = stack_.free_port();
   if (is_busy()) return -EADDRNOTAVAIL;

@@ -157,6 +157,7 @@ class Socket {
   Address local_;
   bool is_bound_ = false;
   bool chose_port_ = false;  // the program named its port
+  bool reads_no_more_ = false;
   Edges edges_;
   std::shared_ptr<bool> has_news_;
   std::vector<std::pair<std::weak_ptr<std::set<int>>, int>> watchers_;
@@ -174,7 +175,6 @@ class Socket {
   std::deque<Packet> datagrams_;
   std::size_t buffered_ = 0;
   int error_ = 0;
-  bool reads_no_more_ = false;
   std::optional<std::pair<std::string, std::optional<Address>>>
       begun_;  // a datagram that goes on, and where to
   std::set<Membership> groups_;

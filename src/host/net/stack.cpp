@@ -199,7 +199,13 @@ Socket* Stack::find(Protocol protocol, const Address& to, const Address& from) c
 
 // ---- Connections.
 
+/// It takes the place of one in TIME_WAIT.
 std::shared_ptr<Connection> Stack::add_connection(const Ends& ends, bool is_of_client) {
+  if (const auto known = connections_.find(ends); known != connections_.end()) {
+    const std::shared_ptr<Connection> old = known->second;
+    old->tcp.end();
+    settle(old);
+  }
   const Packet blank = {
       .protocol = Protocol::tcp, .from = ends.first, .to = ends.second, .is_of_client = is_of_client};
   const Tcp tcp(blank, ++connections_made_ * Tcp::kApart,
@@ -305,13 +311,10 @@ void Stack::take_in(const Packet& packet) {
   const bool is_first = packet.syn && packet.acknowledged == 0;
   if (const auto known = connections_.find({packet.to, packet.from}); known != connections_.end()) {
     const std::shared_ptr<Connection> connection = known->second;
-    const bool is_replaced = is_first && connection->is_over() && !connection->tcp.began_with(packet);
-    if (is_replaced)
-      connection->tcp.end();
-    else
+    if (!is_first || !connection->is_over() || connection->tcp.began_with(packet)) {
       connection->tcp.receive(packet, now_);
-    settle(connection);
-    if (!is_replaced) return;
+      return settle(connection);
+    }
   }
   if (is_first)
     take_syn(packet);

@@ -46,15 +46,17 @@ void Tcp::answer(const Packet& syn, Tick now) {
   send_new({.syn = true}, now);
 }
 
-/// An acknowledgement of something else comes from an older connection, which the reset ends.
+/// An acknowledgement of something else comes from an older connection, which the reset ends. If both sides
+/// connect at once, each sends its SYN again, which then acknowledges the other one.
 void Tcp::receive_first(const Packet& packet, Tick now) {
-  if (packet.acknowledged != first_ + 1) {
-    if (packet.acknowledged != 0) packets_.push_back(reset_in_answer_to(packet));
-    return;
+  if (packet.acknowledged != 0 && packet.acknowledged != first_ + 1)
+    return packets_.push_back(reset_in_answer_to(packet));
+  if (packet.syn) {
+    peer_first_ = packet.sequence;
+    expected_ = packet.sequence + 1;
   }
-  if (!packet.syn) return;
-  peer_first_ = packet.sequence;
-  expected_ = packet.sequence + 1;
+  if (expected_ == 0) return;
+  if (packet.acknowledged == 0) return transmit(in_flight_.front(), now);
   heard_ = now;
   receive_acknowledgement(packet, now);
   send_acknowledgement();
@@ -83,6 +85,7 @@ void Tcp::send_acknowledgement() {
 void Tcp::send_new(Segment segment, Tick now) {
   if (in_flight_.empty()) waits_since_ = now;
   segment.sequence = next_sequence_;
+  segment.first_sent = now;
   next_sequence_ = segment.end();
   bytes_in_flight_ += segment.bytes.size();
   transmit(in_flight_.emplace_back(std::move(segment)), now);
@@ -153,7 +156,10 @@ void Tcp::receive_acknowledgement(const Packet& packet, Tick now) {
     grown_buffer_ = std::clamp(3 * bytes_in_flight_, grown_buffer_, kBuffer);
   while (!in_flight_.empty() && in_flight_.front().end() <= packet.acknowledged) {
     const Segment& segment = in_flight_.front();
-    if (!segment.is_selected && (!segment.is_resent || round_trip_ < 0)) measure(now - segment.sent);
+    // Linux knows from timestamps which transmission has arrived. So it learns that a link has become slower.
+    const bool is_original = packet.answers_original && segment.end() == packet.acknowledged;
+    if (!segment.is_selected && (is_original || !segment.is_resent || round_trip_ < 0))
+      measure(now - (is_original ? segment.first_sent : segment.sent));
     if (!segment.is_resent) arrived = segment.order;
     if (segment.syn) {
       state_ = State::open;
@@ -210,6 +216,7 @@ void Tcp::receive_bytes(const Packet& packet) {
     while (const auto early = early_.extract(expected_)) take_in_order(early.mapped());
   }
   send_acknowledgement();
+  packets_.back().answers_original = !packet.is_resent && end_of(packet) == expected_;
 }
 
 void Tcp::take_in_order(const Packet& packet) {
@@ -221,6 +228,7 @@ void Tcp::take_in_order(const Packet& packet) {
 // ---- The program reads, writes and closes.
 
 std::size_t Tcp::write(std::string_view bytes, Tick now) {
+  if (unacknowledged() == 0) waits_since_ = now;
   bytes = bytes.substr(0, space());
   unsent_ += bytes;
   send_what_fits(now);
@@ -312,9 +320,10 @@ void Tcp::time_out(Tick now) {
 }
 
 void Tcp::probe(Tick now) {
-  const bool is_overdue = options_.user_timeout > 0
-                              ? probes_ > 0 && now - heard_ >= options_.user_timeout
-                              : probes_ >= (unsent_from_ < unsent_.size() ? kRetries : options_.probes);
+  const bool lacks_room = unsent_from_ < unsent_.size();
+  const bool is_overdue = options_.user_timeout <= 0 ? probes_ >= (lacks_room ? kRetries : options_.probes)
+                          : lacks_room               ? now - waits_since_ >= options_.user_timeout
+                                                     : probes_ > 0 && now - heard_ >= options_.user_timeout;
   if (is_overdue) {
     abort();
     return fail(ETIMEDOUT);

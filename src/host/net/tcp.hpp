@@ -101,6 +101,7 @@ class Tcp {
     bool syn = false;
     bool fin = false;
     std::uint64_t order = 0;  // counts transmissions
+    Tick first_sent = 0;
     Tick sent = 0;
     bool is_resent = false;
     bool is_selected = false;
@@ -160,7 +161,7 @@ class Tcp {
   Duration variation_ = 0;
   int timeouts_ = 0;  // in a row
   Tick resends_ = kNever;
-  Tick waits_since_ = 0;  // for an acknowledgement
+  Tick waits_since_ = 0;  // for an acknowledgement, or for room in the window
   Tick heard_ = 0;
   Tick probed_ = 0;
   int probes_ = 0;  // without an answer
