@@ -178,19 +178,20 @@ void be_guarded() {
   sigprocmask(SIG_SETMASK, &before, nullptr);
 }
 
-/// An image may lack /tmp.
+/// An image may lack /tmp. An empty TMPDIR counts as none.
 std::filesystem::path temporary_folder() {
   std::error_code error;
   if (const std::filesystem::path usual = std::filesystem::temp_directory_path(error); !error)
     return canonical(usual);
   const char* const named = std::getenv("TMPDIR");
-  for (const char* const other : {"/var/tmp", "/dev/shm", "."})
-    if (named == nullptr && access(other, W_OK) == 0) return std::filesystem::canonical(other);
+  const bool is_named = named != nullptr && *named != 0;
+  for (const char* const other : {"/tmp", "/var/tmp", "/dev/shm", "."})
+    if (!is_named && access(other, W_OK) == 0) return std::filesystem::canonical(other);
   throw CannotRun(fmt::format("there is no temporary folder {}; let TMPDIR name one that exists",
-                              named == nullptr ? "/tmp" : named));
+                              is_named ? named : "/tmp"));
 }
 
-/// A node may have removed the room.
+/// A node may have removed the folder of the guard.
 std::string make_folder() {
   if (!space().empty()) make_folders(space(), space());
   const std::string location = space().empty() ? temporary_folder().string() : space();

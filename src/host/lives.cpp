@@ -38,6 +38,7 @@ Thread& Supervisor::add_thread(pid_t id) {
 void Supervisor::begin_program(Thread& thread) {
   Process& process = *thread.process;
   if (!process.begin(machine_.date_of_boot)) return;
+  if (machine_.on_program) machine_.on_program(process.id());
   give_lasting_id(machine_, process);
   std::erase_if(machine_.timers,
                 [&](const Timer& timer) { return timer.process == &process && timer.id != 0; });

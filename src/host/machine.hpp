@@ -1,7 +1,7 @@
 #pragma once
 
 // The machine that a node believes it runs on: its processes, threads, timers and clock. The handlers in
-// calls/ work on it, and the supervisor decides which thread goes next.
+// syscalls/ work on it, and the supervisor decides which thread goes next.
 
 #include <sys/types.h>
 
@@ -60,20 +60,23 @@ struct Machine {
   /// Whether signals wait until we end a trapped call (Linux 5.19). If not, they end it by themselves.
   bool holds_signals = true;
 
-  net::Stack* network = nullptr;  ///< see Setup
+  net::Stack* network = nullptr;  ///< see NodeSetup
   bool is_client = false;
   bool has_debugger = false;
   Disk* disk = nullptr;
   Nanos date_of_boot = kDateOfBoot;                           ///< a step of the wall clock moves it
   std::string folder = {};                                    ///< of the node
-  Nanos hangs_after = 20 * kNanosInSecond;                    ///< see Setup
-  std::vector<std::string> absent = {};                       ///< see Setup
+  Nanos hangs_after = 20 * kNanosInSecond;                    ///< see NodeSetup
+  std::vector<std::string> absent = {};                       ///< see NodeSetup
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
 
-  std::vector<Stall> stalls = {};  ///< see Setup
+  std::vector<Stall> stalls = {};  ///< see NodeSetup
 
   std::shared_ptr<const Container> container = {};
-  std::function<pid_t(pid_t)> process_of_server = {};  ///< see Setup
+  std::function<pid_t(pid_t)> process_of_server = {};  ///< see NodeSetup
+
+  /// If set, this hears of each process that begins a program, before that program can change anything.
+  std::function<void(pid_t)> on_program = {};
 
   std::vector<std::unique_ptr<Process>> processes = {};
   std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls

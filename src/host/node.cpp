@@ -85,17 +85,18 @@ void Node::start(Tick now) {
 
 /// If the command ran other programs first, looks whether they can be skipped. They may give each node
 /// something of its own, such as a random folder or a name. To see that, the command runs again with other
-/// random numbers and another folder.
+/// random numbers and another folder. The shortcut is how the program began, since it may change its working
+/// directory or its title later.
 void Node::find_shortcut(Tick now) {
   const Machine& machine = supervisor_->machine();
   if (machine.processes.size() != 1 || machine.ended_count == 0) return;
-  const std::optional<Launch> first = launch_of(process_, setup_.folder);
-  if (!first) return;
+  const std::optional<Launch> first = begun_;
+  if (!first || !launch_of(process_, setup_.folder)) return;
   kill();
   const std::string own = std::exchange(setup_.folder, setup_.folder + "-again");
   make_folders(setup_.folder, setup_.folder);
   launch(now);
-  const bool is_same = launch_of(process_, setup_.folder) == with_folder(*first, setup_.folder);
+  const bool is_same = begun_ == with_folder(*first, setup_.folder);
   shortcuts().add(setup_.command, is_same ? first : std::nullopt);
   kill();
   remove_tree(std::exchange(setup_.folder, own));
@@ -143,6 +144,10 @@ void Node::launch(Tick now) {
   supervisor_->machine().process_of_server = setup_.process_of_server;
   if (setup_.command.container) supervisor_->machine().processes.front()->ids = setup_.command.container->ids;
   supervisor_->machine().traces.begins = setup_.begins_trace;
+  if (!has_network && !shortcuts().knows(setup_.command))
+    supervisor_->machine().on_program = [this](pid_t process) {
+      if (process == process_) begun_ = launch_of(process, setup_.folder);
+    };
   supervisor_->run(now);
 }
 
@@ -173,26 +178,20 @@ void Node::serve_debugger() {
   if (supervisor_) supervisor_->serve_debugger(0);
 }
 
-/// Linux gives process 1 only the signals that it expects.
+/// Linux gives process 1 only the signals that it expects. A process that waits for a signal has blocked it.
 void Node::terminate() {
   is_terminated_ = true;
   const Container* const container = setup_.command.container.get();
+  const auto expects_signal = [this](int number) {
+    const ProcessStatus status = status_of(process_);
+    return ((status.handled | status.blocked) & signal_bit(number)) != 0;
+  };
   if (container == nullptr)
     signal(SIGTERM);
   else if (process_ > 0 && (container->has_init || container->stop_signal == SIGKILL ||
                             expects_signal(container->stop_signal)))
     ::kill(process_, container->stop_signal);
   if (supervisor_) supervisor_->machine().signalled();
-}
-
-/// A process that waits for a signal has blocked it.
-bool Node::expects_signal(int number) const {
-  std::ifstream status(fmt::format("/proc/{}/status", process_));
-  std::uint64_t expected = 0;
-  for (std::string line; std::getline(status, line);)
-    if (line.starts_with("SigCgt:") || line.starts_with("SigBlk:"))
-      expected |= std::stoull(line.substr(7), nullptr, 16);
-  return (expected >> (number - 1) & 1) != 0;
 }
 
 pid_t Node::process_to_signal(pid_t shown) {

@@ -146,7 +146,7 @@ class Node {
   /// In virtual time: moves its wall clock. Other clocks and timers go on.
   void step_clock(Duration step);
 
-  /// Replaces the stalls of Setup.
+  /// Replaces the stalls of NodeSetup.
   void set_stalls(std::vector<Stall> stalls);
 
   /// In virtual time: lets the running program stop for good, in the middle of its work. It stops after the
@@ -195,13 +195,13 @@ class Node {
   void launch(Tick now);
   void find_shortcut(Tick now);
   void signal(int number) const;
-  bool expects_signal(int number) const;
   bool server_has_ended() const;
   ProcessExit reap();
 
   NodeSetup setup_;
   StreamEnd standard_;
   pid_t process_ = 0;
+  std::optional<Launch> begun_;  // how that process began its latest program, while a shortcut is sought
   bool is_terminated_ = false;
   std::unique_ptr<Supervisor> supervisor_;
   bool is_traced_ = false;

@@ -18,8 +18,10 @@ bool runs_a_module(pid_t process) {
   std::istringstream words(read_small_file(fmt::format("/proc/{}/cmdline", process)));
   std::string word;
   std::getline(words, word, '\0');
-  while (std::getline(words, word, '\0') && word.starts_with('-'))
+  while (std::getline(words, word, '\0') && word.starts_with('-')) {
     if (word.starts_with("-m") || (!word.starts_with("--") && word.ends_with('m'))) return true;
+    if (word.ends_with('W') || word.ends_with('X')) std::getline(words, word, '\0');  // its value
+  }
   return false;
 }
 

@@ -21,6 +21,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/heartbeat.hpp"
 #include "cli/input/variants.hpp"
+#include "host/guard.hpp"
 #include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
@@ -29,7 +30,7 @@ namespace {
 /// One start of the other program. It has a temporary folder, which ends with this object.
 class OtherHearsay {
  public:
-  OtherHearsay() : folder_(std::filesystem::temp_directory_path() / "hearsay-XXXXXX") {
+  OtherHearsay() : folder_(host::temporary_folder() / "hearsay-XXXXXX") {
     if (mkdtemp(folder_.data()) == nullptr)
       throw std::system_error(errno, std::generic_category(), "cannot make " + folder_);
   }
