@@ -43,6 +43,7 @@ struct Timer {
   int signal = 0;               ///< 0: it sends none
   pid_t thread = 0;             ///< that gets the signal; 0: any
   std::uint64_t value = 0;      ///< that comes with the signal
+  bool is_queued = false;       ///< its last signal may still be pending
   int overruns = 0;
 };
 

@@ -19,7 +19,7 @@
 // thread sleeps although we trapped no call of it. Then virtual time is wrong for this program, and we throw
 // NotVirtual.
 //
-// calls/table.cpp lists the trapped calls and their handlers.
+// syscalls/table.cpp lists the trapped calls and their handlers.
 
 #include <poll.h>
 

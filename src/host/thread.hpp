@@ -82,7 +82,7 @@ struct Thread {
   bool is_late = false;                   ///< it stalls until `wait.until`. No handler has seen its call
   bool is_set_aside = false;              ///< see debugger.cpp
   bool is_sysmon = false;                 ///< it is Go's monitor thread
-  bool asks_for_sender = false;           ///< see calls/identity.cpp
+  bool asks_for_sender = false;           ///< see syscalls/identity.cpp
   PendingOutput printing = {};
 };
 

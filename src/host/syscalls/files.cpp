@@ -170,7 +170,7 @@ SyscallResult on_dup(Syscall& call) {
   if (call.number() == SYS_dup) return SyscallResult::give(call.add_file(file, 0));
   int number = call.integer(2);
   if (number < 0) return SyscallResult::give(-EINVAL);
-  while (is_open(call.process.id(), number)) ++number;
+  while (call.process.files.known(number) || is_open(call.process.id(), number)) ++number;
   return SyscallResult::give(call.add_file(file, call.integer(1) == F_DUPFD_CLOEXEC ? O_CLOEXEC : 0, number));
 }
 

@@ -1,11 +1,14 @@
 // Calls that wait until one of several files is ready: poll, select and epoll.
 
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/select.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <fstream>
+#include <string>
 #include <vector>
 
 #include "host/syscalls/files.hpp"
@@ -110,7 +113,11 @@ SyscallResult on_poll(Syscall& asked) {
   if (timeout < 0 || asked.argument(1) > kMaxPolled) return SyscallResult::give(-EINVAL);
   return asked.wait_for({.attempt = [](Syscall& call) { return look_for_poll(call, false); },
                          .on_timeout = [](Syscall& call) { return *look_for_poll(call, true); },
-                         .on_signal = interrupt_poll},
+                         .on_signal =
+                             [](Syscall& call) {
+                               look_for_poll(call, true);  // clears the events of an earlier call
+                               return interrupt_poll(call);
+                             }},
                         timeout);
 }
 
@@ -181,13 +188,24 @@ SyscallResult on_select(Syscall& asked) {
 
 // ---- epoll
 
-/// An epoll file is readable if it has events. But in this process, a signalfd in it would show our own
-/// signals.
+/// Whether the epoll file of the call may have a signalfd that is ready. In this process, that would show our
+/// own signals.
+bool watches_pending_signal(const Syscall& call) {
+  const Files& files = call.process.files;
+  const std::uint64_t pending = files.signals() == 0 ? 0 : files.signals() & call.pending_signals();
+  if (pending == 0) return false;
+  std::ifstream watches(fmt::format("/proc/{}/fdinfo/{}", call.process.id(), call.integer(0)));
+  int number = 0;
+  for (std::string word; watches >> word;)
+    if (const auto file = word == "tfd:" && watches >> number ? files.known(number) : nullptr)
+      if (file->is_epoll || (file->signals & pending) != 0) return true;
+  return false;
+}
+
+/// An epoll file is readable if it has events.
 std::optional<SyscallResult> look_for_epoll(Syscall& call) {
   call.machine.standard.flush();
-  const std::uint64_t awaited = call.machine.has_had_signals ? call.process.files.signals() : 0;
-  if ((awaited != 0 && (call.pending_signals() & awaited) != 0) || lets_signal_in(call))
-    return SyscallResult::go_on();
+  if (watches_pending_signal(call) || lets_signal_in(call)) return SyscallResult::go_on();
   if (const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0))) {
     if (const std::optional<SyscallResult> answer = give_virtual_events(call, *epoll)) return answer;
     if (epoll->ready && !epoll->has_kernel_watches) return {};

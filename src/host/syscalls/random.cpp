@@ -18,7 +18,8 @@ SyscallResult on_getrandom(Syscall& call) {
 }  // namespace
 
 std::uint64_t draw_into(Process& process, std::uint64_t address, std::uint64_t max) {
-  const std::uint64_t size = std::min<std::uint64_t>(max, 1 << 20);
+  constexpr std::uint64_t kMax = 32 << 20;  // as in Linux before 5.18
+  const std::uint64_t size = std::min(max, kMax);
   std::vector<RandomBlock> blocks(size / sizeof(RandomBlock) + 1);
   for (RandomBlock& block : blocks) block = process.draw();
   process.write(address, blocks.data(), size);

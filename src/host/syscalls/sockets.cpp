@@ -163,7 +163,7 @@ std::optional<SyscallResult> connect_if_space(Syscall& call) {
 
 SyscallResult on_connect(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  return file ? wait_to_connect(call, *file, connect_if_space)
+  return file ? wait_for_queue(call, *file, connect_if_space)
               : connect_if_space(call).value_or(SyscallResult::go_on());
 }
 
@@ -204,14 +204,16 @@ SyscallResult on_receive(Syscall& call) {
 
 }  // namespace
 
-SyscallResult wait_to_connect(Syscall& call, const File& file,
-                              std::optional<SyscallResult> (*attempt)(Syscall&)) {
+SyscallResult wait_for_queue(Syscall& call, const File& file,
+                             std::optional<SyscallResult> (*attempt)(Syscall&)) {
   return call.wait_for(
       {.attempt = attempt,
        .on_timeout = [](Syscall&) { return SyscallResult::give(-EAGAIN); },
        .on_signal =
            [](Syscall& woken) { return std::optional(SyscallResult::give(-error_at_signal(woken))); }},
-      is_non_blocking(call, file) ? 0 : timeout_of_real(file, SO_SNDTIMEO));
+      (flags_of_transfer(call) & MSG_DONTWAIT) != 0 || is_non_blocking(call, file)
+          ? 0
+          : timeout_of_real(file, SO_SNDTIMEO));
 }
 
 void note_bound_socket(Machine& machine) {

@@ -45,7 +45,7 @@ struct TrappedCall {
 
 using SyscallFamily = std::vector<TrappedCall>;
 
-/// Sorted by number. With a virtual network, the rows of calls/network come in, and replace others.
+/// Sorted by number. With a virtual network, the rows of syscalls/network come in, and replace others.
 const std::vector<TrappedCall>& trapped_calls(bool has_network);
 const TrappedCall& trapped_call(int number, bool has_network);
 

@@ -35,15 +35,18 @@ bool is_valid_setting(const itimerspec& setting) {
   return is_valid(setting.it_value) && is_valid(setting.it_interval);
 }
 
+bool is_signal_pending(const Timer& timer) {
+  return (status_of(timer.thread != 0 ? timer.thread : timer.process->id()).pending &
+          signal_bit(timer.signal)) != 0;
+}
+
 /// A POSIX timer has at most one signal pending. It counts the others.
 void send_timer_signal(Timer& timer, std::int64_t expirations) {
   const pid_t process = timer.process->id();
   if (timer.id == 0) return static_cast<void>(kill(process, SIGALRM));
-  const bool is_pending =
-      (status_of(timer.thread != 0 ? timer.thread : process).pending & signal_bit(timer.signal)) != 0;
-  timer.overruns =
-      static_cast<int>(std::min<std::int64_t>(expirations + (is_pending ? timer.overruns : -1), INT_MAX));
-  if (is_pending) return;
+  timer.overruns = static_cast<int>(
+      std::min<std::int64_t>(expirations + (timer.is_queued ? timer.overruns : -1), INT_MAX));
+  if (std::exchange(timer.is_queued, true)) return;
   siginfo_t info = {};
   info.si_signo = timer.signal;
   info.si_code = SI_TIMER;
@@ -222,6 +225,8 @@ void step_timers(Machine& machine, Nanos step) {
 void fire_timers(Machine& machine) {
   std::erase_if(machine.timers,
                 [](const Timer& timer) { return timer.process == nullptr && timer.file.expired(); });
+  // Timers may share a signal, so we look before any of them sends it.
+  for (Timer& timer : machine.timers) timer.is_queued = timer.is_queued && is_signal_pending(timer);
   for (Timer& timer : machine.timers) {
     if (timer.at > machine.now) continue;
     const std::int64_t expirations = timer.every == 0 ? 1 : 1 + (machine.now - timer.at) / timer.every;

@@ -203,9 +203,10 @@ SyscallResult on_receive_bytes(Syscall& call, File& file) {
 }
 
 /// We cannot move the position of the process's file. So the process gets another descriptor in its place.
+/// With O_NOFOLLOW or O_TMPFILE, the link in /proc would not open.
 void move_position(Syscall& call, const std::string& path, off_t position) {
   const int flags = static_cast<int>(file_info(call.process.id(), call.integer(1), "flags:", 8));
-  Descriptor anew(open(path.c_str(), flags | O_CLOEXEC));
+  Descriptor anew(open(path.c_str(), (flags & ~(O_NOFOLLOW | O_TMPFILE)) | O_CLOEXEC));
   lseek(anew.number(), position, SEEK_SET);
   call.add_file(std::make_shared<File>(File{File::Kind::plain, std::move(anew)}), flags, call.integer(1));
 }

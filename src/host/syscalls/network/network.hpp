@@ -58,9 +58,9 @@ SyscallResult wait_on_socket(Syscall& call, const File& file, int timeout,
 /// The errno of a call that waits on a socket when a signal comes.
 int error_at_signal(const Syscall& call);
 
-/// For a connect of a real socket. `attempt` returns nothing while the queue of the listener is full.
-SyscallResult wait_to_connect(Syscall& call, const File& file,
-                              std::optional<SyscallResult> (*attempt)(Syscall&));
+/// For a connect or a send of a real socket. `attempt` returns nothing while the queue of its peer is full.
+SyscallResult wait_for_queue(Syscall& call, const File& file,
+                             std::optional<SyscallResult> (*attempt)(Syscall&));
 
 /// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set.
 Nanos timeout_of(const File& file, int option);

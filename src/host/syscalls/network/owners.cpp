@@ -1,4 +1,4 @@
-// SIGIO for virtual sockets.
+// The owners of files, and SIGIO for virtual sockets.
 
 #include <fcntl.h>
 #include <sys/syscall.h>
@@ -20,10 +20,11 @@ namespace {
 
 SyscallResult on_fcntl(Syscall& call) {
   if (call.integer(1) != F_SETOWN) return handle_without_network(call);
-  const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
-  if (!file) return SyscallResult::go_on();
-  if (std::exchange(file->owner, real_id(call.machine, call.integer(2))) == 0)
-    call.machine.owned.push_back(file);
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || !file->ours || file->is_reopened) return SyscallResult::go_on();
+  const pid_t owner = real_id(call.machine, call.integer(2));
+  if (!file->socket) return answer_of(fcntl(file->ours.number(), F_SETOWN, owner));
+  if (std::exchange(file->owner, owner) == 0) call.machine.owned.push_back(file);
   file->signalled = file->socket->edges().in;
   return SyscallResult::give(0);
 }

@@ -42,8 +42,15 @@ std::string real_name(const Syscall& call, const std::string& name) {
          fmt::format("{:08x}{:012x}{:016x}", of_process, of_machine, XXH3_64bits(name.data(), name.size()));
 }
 
-/// The abstract name in a sockaddr, with its first zero. Nothing if there is none.
-std::optional<std::string> abstract_name(const Syscall& call, std::uint64_t at, std::uint64_t given) {
+/// The abstract name that the call binds, connects or sends to, with its first zero. Nothing if there is
+/// none.
+std::optional<std::string> abstract_name(const Syscall& call) {
+  const int number = call.number();
+  const auto header = number == SYS_sendmsg ? call.get<msghdr>(1) : msghdr{};
+  const auto [at, given] =
+      number == SYS_bind || number == SYS_connect ? Buffer{call.argument(1), call.argument(2)}
+      : number == SYS_sendto                      ? Buffer{call.argument(4), call.argument(5)}
+                             : Buffer{reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen};
   sockaddr_un address = {};
   const std::size_t size = static_cast<socklen_t>(given);
   if (at == 0 || size < kBeforeName || size > sizeof address || !call.process.read(at, &address, size) ||
@@ -74,10 +81,10 @@ SyscallResult use_abstract_name(Syscall& call, const File& file, std::string nam
   const std::string real = real_name(call, name);
   const auto size =
       static_cast<socklen_t>(kBeforeName + real.copy(address.sun_path, sizeof address.sun_path));
-  if (call.number() == SYS_bind) stack.abstract_names[real] = name;
-
-  if (call.number() == SYS_bind)
+  if (call.number() == SYS_bind) {
+    stack.abstract_names[real] = name;
     return answer_of(bind(file.ours.number(), reinterpret_cast<sockaddr*>(&address), size));
+  }
   const int flags = fcntl(file.ours.number(), F_GETFL);
   fcntl(file.ours.number(), F_SETFL, flags | O_NONBLOCK);
   const SyscallResult answer = answer_of(
@@ -88,9 +95,9 @@ SyscallResult use_abstract_name(Syscall& call, const File& file, std::string nam
   return answer;
 }
 
-std::optional<SyscallResult> connect_to_abstract_name(Syscall& call) {
+std::optional<SyscallResult> reach_abstract_name(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  const std::optional<std::string> name = abstract_name(call, call.argument(1), call.argument(2));
+  const std::optional<std::string> name = abstract_name(call);
   if (!file || !name) return SyscallResult::give(file ? -EFAULT : -EBADF);  // another thread has changed them
   const SyscallResult answer = use_abstract_name(call, *file, *name);
   return answer.result == -EAGAIN ? std::nullopt : std::optional(answer);
@@ -196,16 +203,10 @@ SyscallResult handle_other_file(Syscall& call) {
   if (file->kernel) return handle_netlink(call, *file);
   const int number = call.number();
   if (number == SYS_getsockname || number == SYS_getpeername) return name_unix_socket(call, *file);
-  const auto header = number == SYS_sendmsg ? call.get<msghdr>(1) : msghdr{};
-  if (const std::optional<std::string> name =
-          number == SYS_bind || number == SYS_connect
-              ? abstract_name(call, call.argument(1), call.argument(2))
-          : number == SYS_sendto
-              ? abstract_name(call, call.argument(4), call.argument(5))
-              : abstract_name(call, reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen))
-    return number == SYS_connect ? wait_to_connect(call, *file, connect_to_abstract_name)
-                                 : use_abstract_name(call, *file, *name);
-  note_passed_files(call, header);
+  if (const std::optional<std::string> name = abstract_name(call))
+    return number == SYS_bind ? use_abstract_name(call, *file, *name)
+                              : wait_for_queue(call, *file, reach_abstract_name);
+  if (number == SYS_sendmsg) note_passed_files(call, call.get<msghdr>(1));
   return handle_without_network(call);
 }
 
