@@ -199,7 +199,7 @@ pid_t Node::process_to_signal(pid_t shown) {
   Machine& machine = supervisor_->machine();
   machine.signalled();
   for (const auto& process : machine.processes)
-    if (process->format_id == shown || process->id() == shown) return process->id();
+    if (process->shown_id == shown || process->id() == shown) return process->id();
   return 0;
 }
 

@@ -41,7 +41,7 @@ std::map<std::uint64_t, std::uint64_t> auxiliary_vector(pid_t process) {
 }  // namespace
 
 Process::Process(pid_t id, const RandomKey& randomness)
-    : format_id(id), id_(id), handle_(syscall(SYS_pidfd_open, id, 0)), randomness_(randomness) {
+    : shown_id(id), id_(id), handle_(syscall(SYS_pidfd_open, id, 0)), randomness_(randomness) {
   if (!handle_ && (errno == EMFILE || errno == ENFILE))
     throw CannotRun("cannot watch all nodes: too many open files; `ulimit -n` shows the limit");
 }

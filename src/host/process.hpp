@@ -88,8 +88,8 @@ class Process {
   Nanos computed() const;
 
   Files files;
-  pid_t format_id;  ///< what getpid returns. See syscalls/identity.cpp
-  UserIds ids;      ///< Only a process in a container is told these.
+  pid_t shown_id;  ///< what getpid returns. See syscalls/identity.cpp
+  UserIds ids;     ///< Only a process in a container is told these.
   bool keeps_place_for_epoll = false;
   bool is_go = false;         ///< it runs a program in Go. See go_runtime.hpp
   bool needs_sysmon = false;  ///< Go's monitor thread must not oversleep

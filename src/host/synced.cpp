@@ -203,24 +203,24 @@ void SyncedData::forget(ino_t file) {
 
 void SyncedData::compare(const Kept& folder, const fs::path& path, const Name& name_of,
                          std::vector<std::string>& losses) const {
-  const auto format_path = [&](const fs::path& each) { return quoted_output(name_of(each)); };
+  const auto shown_path = [&](const fs::path& each) { return quoted_output(name_of(each)); };
 
   const std::set<fs::path> paths = paths_in(path);
   for (const fs::path& each : paths) {
     const struct stat is = status_at(each);
     const auto name = folder.names.find(each.filename());
     if (name == folder.names.end() || name->second != is.st_ino) {
-      losses.push_back((name == folder.names.end() ? "all of " : "the new ") + format_path(each));
+      losses.push_back((name == folder.names.end() ? "all of " : "the new ") + shown_path(each));
     } else if (const Kept& file = kept_.at(is.st_ino); S_ISDIR(is.st_mode)) {
       compare(file, each, name_of, losses);
     } else if (S_ISREG(is.st_mode) && is.st_size > file.length) {
       losses.push_back(fmt::format("{} {} of {}", file.length == 0 ? "all" : "the last",
                                    format_count(static_cast<std::uint64_t>(is.st_size - file.length), "byte"),
-                                   format_path(each)));
+                                   shown_path(each)));
     }
   }
   for (const auto& [name, file] : folder.names)
-    if (!paths.contains(path / name)) losses.push_back("the removal of " + format_path(path / name));
+    if (!paths.contains(path / name)) losses.push_back("the removal of " + shown_path(path / name));
 }
 
 std::vector<std::string> SyncedData::losses(const Name& name) const {

@@ -52,9 +52,7 @@ class Cluster final : private NodeHandler {
   std::vector<std::uint16_t> ports() const;
 
   /// The name of the fault that has this number in events.
-  std::string fault(FaultId dropped_by) const {
-    return engine_.fault_hits().at(dropped_by - std::size_t{1}).name;
-  }
+  std::string fault(FaultId id) const { return engine_.fault_hits().at(id - std::size_t{1}).name; }
 
   /// After `run`: the last state of the latencies that the control interface shows.
   const metrics::CommitLatencies& latencies() const { return latencies_; }

@@ -343,7 +343,7 @@ void up(const UpOptions& options) {
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
   page::Recorder recorder(printer, scenario.cluster.nodes);
   http_nodes::Cluster cluster(scenario, recorder, http_nodes::ClockMode::wall);
-  printer.name_faults_by([&cluster](FaultId dropped_by) { return cluster.fault(dropped_by); });
+  printer.name_faults_by([&cluster](FaultId id) { return cluster.fault(id); });
   open_to_control(cluster, options, token, recorder, printer);
   const metrics::Outcome outcome = cluster.run();
   printer.keep_in_view("");

@@ -23,14 +23,14 @@ constexpr pid_t kIdOfHearsay = kFirstLastingId + kIds;
 /// what getpid returns.
 SyscallResult on_getpid(Syscall& call) {
   return SyscallResult::give(std::exchange(call.thread.asks_for_sender, false) ? getpid()
-                                                                               : call.process.format_id);
+                                                                               : call.process.shown_id);
 }
 
 SyscallResult on_getppid(Syscall& call) {
   const auto& all = call.machine.processes;
   const auto parent = std::ranges::find(all, call.process.parent(), &Process::id);
-  if (parent != all.end()) return SyscallResult::give((*parent)->format_id);
-  if (call.machine.container) return SyscallResult::give(call.process.format_id == 1 ? 0 : 1);
+  if (parent != all.end()) return SyscallResult::give((*parent)->shown_id);
+  if (call.machine.container) return SyscallResult::give(call.process.shown_id == 1 ? 0 : 1);
   return call.machine.holds_signals ? SyscallResult::give(kIdOfHearsay) : SyscallResult::go_on();
 }
 
@@ -71,14 +71,14 @@ SyscallResult on_prlimit(Syscall& call) {
 /// Without `holds_signals`, a signal that we send for a thread could end the very call that sends it.
 void give_lasting_id(const Machine& machine, Process& process) {
   if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0)
-    process.format_id = 1;
-  else if (machine.holds_signals && process.format_id == process.id())
-    process.format_id = kFirstLastingId + static_cast<pid_t>(process.draw()[0] % kIds);
+    process.shown_id = 1;
+  else if (machine.holds_signals && process.shown_id == process.id())
+    process.shown_id = kFirstLastingId + static_cast<pid_t>(process.draw()[0] % kIds);
 }
 
 pid_t real_id(const Machine& machine, pid_t id) {
   for (const auto& process : machine.processes)
-    if (process->format_id == id || process->format_id == -id) return id < 0 ? -process->id() : process->id();
+    if (process->shown_id == id || process->shown_id == -id) return id < 0 ? -process->id() : process->id();
   return id == kIdOfHearsay && !machine.container ? getpid() : id;
 }
 

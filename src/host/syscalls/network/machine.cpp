@@ -82,8 +82,8 @@ SyscallResult on_stat(Syscall& call) {
 std::string stat_of(const Syscall& call) {
   constexpr std::uint64_t kBytes = 16 << 20;
   std::string text =
-      fmt::format("{0} (server) S 1 {0} {0} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 {1} {2}",
-                  call.process.format_id, kBytes, kBytes / static_cast<std::uint64_t>(getpagesize()));
+      fmt::format("{0} (server) S 1 {0} {0} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 {1} {2}", call.process.shown_id,
+                  kBytes, kBytes / static_cast<std::uint64_t>(getpagesize()));
   for (int field = 25; field <= 52; ++field) text += " 0";
   return text + '\n';
 }
@@ -102,7 +102,7 @@ std::optional<std::string> text_of_machine(const Syscall& call, const std::strin
   if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
   if (path == "/proc/self/stat" ||
-      (path.starts_with("/proc/") && path == fmt::format("/proc/{}/stat", call.process.format_id)))
+      (path.starts_with("/proc/") && path == fmt::format("/proc/{}/stat", call.process.shown_id)))
     return stat_of(call);
   if (path != "/proc/stat") return text_of_interfaces(*call.machine.network, path);
   return fmt::format("cpu  {0}\ncpu0 {0}\nbtime {1}\n", "0 0 0 0 0 0 0 0 0 0",
