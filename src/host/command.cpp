@@ -3,8 +3,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <filesystem>
+#include <iterator>
 #include <optional>
 #include <sstream>
 #include <string_view>
@@ -53,9 +55,7 @@ void ask_rust_for_backtraces(std::vector<std::string>& environment) {
 /// Where a shell would find the program. Empty if that is not clear.
 std::string find_program(const std::string& name, const std::vector<std::string>& environment) {
   if (name.find('/') != std::string::npos) return name;
-  const auto path =
-      std::ranges::find_if(environment, [](const std::string& each) { return each.starts_with("PATH="); });
-  std::istringstream folders(path == environment.end() ? "" : path->substr(5));
+  std::istringstream folders(std::string(variable_in(environment, "PATH")));
   for (std::string folder; std::getline(folders, folder, ':') && folder.starts_with('/');)
     if (std::string file = folder.append("/").append(name); access(file.c_str(), X_OK) == 0) return file;
   return "";
@@ -65,11 +65,14 @@ std::string find_program(const std::string& name, const std::vector<std::string>
 /// would take a program with "=" in its name for one more. If a name with a space is not found, its error
 /// misleads.
 std::string script_of(const std::string& line) {
+  constexpr std::array kOnlyOfShell = {"!", ".", ":", "cd", "command", "eval", "exec", "exit", "type"};
   if (line.find_first_of(";&|<>()\n") != std::string::npos) return line;
-  const std::optional<std::vector<std::string>> words = plain_words(line);
-  const std::string first = words ? words->front() : line.substr(0, line.find(' '));
-  if (first == "exec") return line;
-  return (first.find_first_of("= ") != std::string::npos && !is_assignment(line) ? "exec " : "exec env ") +
+  std::istringstream parts(line);
+  const std::vector<std::string> words =
+      plain_words(line).value_or(std::vector<std::string>(std::istream_iterator<std::string>(parts), {}));
+  const auto name = std::ranges::find_if_not(words, is_assignment);
+  if (name == words.end() || std::count(kOnlyOfShell.begin(), kOnlyOfShell.end(), *name) > 0) return line;
+  return (name == words.begin() && name->find_first_of("= ") != std::string::npos ? "exec " : "exec env ") +
          line;
 }
 

@@ -74,8 +74,7 @@ void Files::after_exec(pid_t process) {
 
 std::size_t Files::sockets() const {
   return static_cast<std::size_t>(std::ranges::count_if(files_, [](const auto& each) {
-    return each.second &&
-           (each.second->kind == File::Kind::socket || each.second->kind == File::Kind::network);
+    return each.second->kind == File::Kind::socket || each.second->kind == File::Kind::network;
   }));
 }
 

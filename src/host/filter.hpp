@@ -26,7 +26,7 @@ class SeccompFilter {
     bool users = false;    ///< The program runs in an image.
   };
 
-  /// Throws NotVirtual if this machine has no virtual time.
+  /// Throws NotVirtual if too many files are open.
   explicit SeccompFilter(Traps traps);
 
   /// Many systems let only its ancestors attach to a process. Call this before `install` to let others, too.
@@ -47,8 +47,8 @@ class SeccompFilter {
   Descriptor ours_;  // of a pair of sockets, which carries the listener
   Descriptor theirs_;
   bool admits_debuggers_ = false;
-  bool was_tried_ = false;
-  int error_ = 0;  // the new process shares our memory, and sets these two
+  bool was_tried_ = false;  // the new process shares our memory, and sets these three
+  int error_ = 0;
   bool holds_signals_ = true;
 };
 
