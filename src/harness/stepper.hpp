@@ -16,7 +16,7 @@ namespace hearsay::harness {
 
 class Stepper {
  protected:
-  /// See World.
+  /// See ProgramRun.
   Stepper(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
       : scenario_(scenario), observer_(observer), world_(scenario, observer, transcript) {}
 

@@ -40,8 +40,6 @@ struct TransportContext {
   std::function<bool()> is_right;  ///< whether no check has a complaint now
 };
 
-/// It hears all records, so it knows when the run begins and when nodes change. All times are those of the
-/// run.
 /// What is known of a node that has fallen silent.
 struct Muteness {
   Tick since;          ///< When it last sent something to a peer.
@@ -49,6 +47,8 @@ struct Muteness {
   bool has_timed_out;  ///< A request got no answer.
 };
 
+/// It hears all records, so it knows when the run begins and when nodes change. All times are those of the
+/// run.
 class Transport : public history::Observer {
  public:
   virtual workload::Client& client() = 0;

@@ -79,7 +79,8 @@ std::uint64_t Requests::work() {
                                          quote(request->key), why.what()));
     }
     if (!request->is_over && request->last_line != nullptr && request->login == nullptr &&
-        (request->has_last_line || request->last_line->is_in(request->partial)))
+        (request->has_last_line ||
+         (!request->partial.empty() && request->last_line->is_in(request->partial))))
       end(*request, "");
     if (request->is_over) timed_out_.erase(request->node);
     if (!request->is_over && request->gives_up() <= cluster_.now()) {
@@ -154,7 +155,6 @@ void Requests::work_on_command(Request& request, bool has_run) {
   end(request,
       exit->has_status(0) || (request.says_no && request.request->asks_each_key) ? "" : "it " + exit->words);
   if (exit->could_not_start())
-
     throw CannotRun(fmt::format("the command of {} in [nodes] cannot be started: {}", quote(request.key),
                                 request.failure));
 }
@@ -230,8 +230,9 @@ void Requests::work_on_socket(Request& request) {
       take(request, received.bytes);
     if (!request.is_over && !request.http && request.login == nullptr && request.must_fit != nullptr &&
         !request.needs_whole_answer() &&
-        (request.fits || request.must_fit->is_in(
-                             scenario::LineWindow(request.window).add(*request.must_fit, request.partial))))
+        (request.fits || (!request.partial.empty() &&
+                          request.must_fit->is_in(
+                              scenario::LineWindow(request.window).add(*request.must_fit, request.partial)))))
       end(request, "");
   }
 }
@@ -336,8 +337,8 @@ void Requests::hear_text(Request& request, std::string_view line) {
   request.fits =
       request.fits || (request.must_fit != nullptr && !(request.request->needs_truth && line == "false") &&
                        request.must_fit->is_in(request.window.add(*request.must_fit, line)));
-  if ((request.inquirer || request.is_journaled) && request.text.size() + line.size() < kMaxAnswer)
-    request.text.append(line) += '\n';
+  if ((request.inquirer || request.is_journaled) && request.text.size() < kMaxAnswer)
+    request.text.append(line.substr(0, kMaxAnswer - request.text.size() - 1)) += '\n';
   if (request.line) request.line(line);
 }
 
@@ -345,8 +346,8 @@ void Requests::end(Request& request, const std::string& failure) {
   if (!failure.empty()) request.line = {};  // its last line may be cut
   if (!request.partial.empty()) hear(request, std::exchange(request.partial, {}));
   request.is_over = true;
-  request.failure =
-      request.login != nullptr && !request.said.empty() ? "the server did not accept \"login\"" : failure;
+  const bool is_locked_out = request.login != nullptr && (failure.empty() || !request.said.empty());
+  request.failure = is_locked_out ? "the server did not accept \"login\"" : failure;
   if (request.failure.empty()) have_worked_.insert(request.request);
   if (request.failure.empty() && request.needs_whole_answer())
     request.request->json ? hear_json(request, request.document) : filter_answer(request);

@@ -48,8 +48,8 @@ class Requests {
 
   /// A request that must be acknowledged. A command must exit with 0, and HTTP must answer 2xx. If there is a
   /// `match`, a line of the answer must fit it. For `send`, that line is enough; without `match`, the server
-  /// must close the connection. For `stdin` without `match`, the server must read the bytes. The ask must
-  /// outlive the request. `key` names it in errors.
+  /// must close the connection. For `stdin` without `match`, the server must read the bytes. `request` must
+  /// last until it ends. `key` names it in errors.
   void tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
             const Cluster::Details& details, Duration timeout, Done done);
 

@@ -37,7 +37,8 @@ class Watcher {
     std::function<bool(NodeId)> wants = {};    ///< whether a node is worth asking again; empty: it always is
     std::function<void(NodeId)> follows = {};  ///< `follows_since` has changed; may be empty
 
-    /// In place of `saw`: the ask is a question, and this gets each answer, with the time of the question.
+    /// In place of `saw`: the request is a question, and this gets each answer, with the time of the
+    /// question.
     std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
     std::function<Duration(NodeId)> min_period = {};  ///< It may lengthen "every" for a while.
     std::uint32_t keys = 0;  ///< A request that asks for each key of a map asks for so many.
@@ -50,7 +51,7 @@ class Watcher {
         [request](const scenario::Server& server) { return server.*request ? &*(server.*request) : nullptr; };
   }
 
-  /// All arguments must outlive the watcher. `key` names the ask in errors.
+  /// All arguments must outlive the watcher. `key` names the request in errors.
   Watcher(std::string_view key, const RequestOf& request_of, const Cluster& cluster, Requests& requests,
           Hooks hooks);
 
