@@ -99,7 +99,7 @@ class Throttle final : public MessageFault {
   }
 
   /// Large bodies wait longer than the scenario has planned. The sum of all delays must still fit into a
-  /// batch.
+  /// batch, which holds about 70 minutes.
   Duration max_wait(Duration earlier_delays) const {
     const Duration space =
         Duration{std::numeric_limits<std::uint32_t>::max()} - std::max(earlier_delays, other_delays_);

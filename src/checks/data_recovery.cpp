@@ -69,6 +69,7 @@ class DataRecovery final : public Check {
     if (came_back_) found.add(kSlowData, *came_back_);
     if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
     if (!fault_free_ || fault_free_->loses_writes) return;
+    // The usual time is the longer one without faults: that of the workload, or that of the same new writes.
     const Duration usual = std::max(fault_free_->spread, fault_free_delay_);
     if (const history::Arrivals::Delay& delay = history_.arrivals().longest_delay();
         delay.is_long_beside(usual))

@@ -67,7 +67,8 @@ class TimedInvariants final : public Check {
   }
 
   /// A death may break the invariant some time after the members have agreed on it. Without "members", only
-  /// the invariant shows that a node has noticed a death.
+  /// the invariant shows that a node has noticed a death. So a round waits until it has broken and holds
+  /// again, or until `within` is up.
   bool may_break_later(const Asked& asked) const {
     return history_.is_any_down() && (has_new_death_ || !scenario::has_members(context_.scenario)) &&
            !(broken_.contains(asked) && broken_.at(asked) >= start());

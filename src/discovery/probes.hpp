@@ -16,6 +16,7 @@
 // formed_by        The cluster has not formed unless this invariant holds without faults.
 //
 // A probe says nothing about the state of the cluster. So a check whose probes succeed is always kept.
+// Hearsay asks a node over its own loopback interface, so only a probe shows that it refuses other clients.
 #pragma once
 
 #include <cstdint>

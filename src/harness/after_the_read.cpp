@@ -112,7 +112,7 @@ void AfterTheRead::write_again() {
 }
 
 /// A short ending reports no warnings, so it measures no shares. Before a node is blamed, it gets a second,
-/// longer wait.
+/// longer wait with Arrivals::kSample more writes. A search skips that once it has confirmed such a failure.
 void AfterTheRead::repeat_workload() {
   constexpr std::uint64_t kMinWrites = 2;
   constexpr std::uint64_t kMaxWrites = 10;

@@ -12,8 +12,8 @@
 //    wrong at the last look, it gets one more quiet time.
 // 2. Patience. In a search, a new failure that outlasts the quiet time gets five minutes. It gets more
 //    while the cluster makes progress, while that is cheap, or if the program was slow before
-//    (checks/patience.hpp). A server waits on in the same run. A read may repair a Maelstrom program, so
-//    that runs again with a longer quiet time (search/confirm.cpp). Outside of a search, it gets one
+//    (checks/wait_extension.hpp). A server waits on in the same run. A read may repair a Maelstrom program,
+//    so that runs again with a longer quiet time (search/confirm.cpp). Outside of a search, it gets one
 //    such run (one_seed.cpp). A control run has the patience of the run that it tests. A saved scenario
 //    gets the longest quiet time that its run or a control run has needed.
 // 3. Shortcuts. A generated run or a candidate may end after a short stretch, or once a failure that the

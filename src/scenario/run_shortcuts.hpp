@@ -64,8 +64,9 @@ struct RunShortcuts {
   /// The answer of an earlier run's control run stands in for its own.
   bool reuses_answers = false;
 
-  /// The run has a short ending: it ends as soon as the cluster has settled, as a round does. It misses what
-  /// only comes later, and it neither warns of what nodes still lack, nor counts that.
+  /// The run has a short ending: as soon as the cluster has settled, as after a round, the clients make their
+  /// last writes, and it ends. It misses what only comes later, and it neither warns of what nodes still
+  /// lack, nor counts that.
   bool ends_once_settled = false;
   bool waits_for_news = false;  ///< but it waits on for any finding that no full ending has had
 

@@ -11,6 +11,7 @@
 namespace hearsay::search {
 namespace {
 
+/// Whether each server sends less than a packet a second.
 bool is_quiet(const TestResult& result) {
   const NodeId senders = result.scenario.programs.server ? result.outcome.nodes : 1;
   return result.outcome.messages.sent <

@@ -1,6 +1,7 @@
 // Pairs of simple steps. Many bugs need a second fault while the cluster is still busy with a first one.
 // Their only symptom is often that a repair no longer works, so each pair is followed by a test of the
-// repair.
+// repair. The simple steps are a pause, a kill, a stop, a power failure, a cut-off or deaf node, a blocked
+// protocol, held messages, a late join, and each action.
 #pragma once
 
 #include <cstdint>

@@ -38,6 +38,13 @@ DurationModel milliseconds_from(Duration min, Duration max) {
 
 }  // namespace
 
+// Deep bugs need three or four events. These choices reached them soonest on servers with planted bugs:
+// - A run has rounds, since a later fault may hide what an earlier one did.
+// - Clusters are small and rounds are dense, since the cost of a run grows with its nodes and its length.
+// - A join lasts only a moment, and random faults seldom hit it. So some runs aim all their faults at joins.
+// - The search does not vary earlier runs by feedback from their logs. Most bugs need a kind of fault that no
+//   run has had yet, and such variations would only delay that fault.
+//
 // Many servers refuse to form a cluster of fewer than three nodes, and small clusters are cheapest. Short
 // steps make more bursts in a second, and long ones let timeouts expire. A burst with few kinds, or a short
 // one, finds what a later restart would hide. A dense one finds what needs many steps. A slow server gets

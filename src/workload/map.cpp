@@ -7,7 +7,8 @@ namespace hearsay::workload {
 
 Kind map() { return {.name = scenario::kWorkloadOfMaps, .usual_versions = 40, .first_value = 1}; }
 
-/// The first versions never delete: they show that the description is right.
+/// The first versions never delete: they show that the description is right. Of the others, a third are
+/// deletes, and a quarter race with the write before them.
 MapOperation access_of(const scenario::Scenario& scenario, Version version) {
   constexpr Version kOnlyWrite = 4;
   const auto drawn = [key = RandomKey(scenario.seed, "keys")](Version of) {

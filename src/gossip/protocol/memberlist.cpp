@@ -153,7 +153,7 @@ class Memberlist final : public Protocol {
 
   // ---- Packets of UDP.
 
-  /// How many versions fit into a packet beside a message of `used` bytes.
+  /// How many versions fit into a packet beside a message of `used` bytes. The others wait for the next one.
   std::uint64_t space(std::uint64_t used) const {
     return (packet_ - std::min(packet_, kPacketHeader + used)) / event_bytes_;
   }
@@ -183,7 +183,7 @@ class Memberlist final : public Protocol {
     if (member.probes) set(me, Timer::probe, probe_);
   }
 
-  // ---- The exchange of state over TCP.
+  // ---- The exchange of state over TCP: at intervals, after a restart, and to reconnect to a dead peer.
 
   /// pushPullScale: the interval is twice as long from 33 nodes on, three times from 65 on, and so on.
   Duration exchange_interval(const Node& me) const { return scaled_exchange(exchange_, me.nodes()); }
@@ -194,6 +194,7 @@ class Memberlist final : public Protocol {
   }
 
   /// Serf sends its whole buffer. To the same effect, this sends only what the peer does not hold.
+  /// A state is one segment, whatever its size.
   void send_segment(Node& me, Segment segment, const Versions& held_by_peer = {}) {
     Member& member = members_[me.id()];
     const bool has_state = segment.step >= Step::push;

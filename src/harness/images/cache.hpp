@@ -1,5 +1,8 @@
 // The user's cache of unpacked images. Processes may share it, but only one thread may use it at a time.
-// docs/rules/formats.md has its layout.
+//
+// Each image has a folder that is named by its id, with config.json and the unpacked "root". Its file
+// "extent" has the word hearsay/image/2, and the numbers of entries and bytes in "root". The empty file
+// "pinned" keeps the image in the cache. Each file "name-…" has the stamp and the last id of one name.
 #pragma once
 
 #include <cstdint>

@@ -133,6 +133,7 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
   may_relapse_ |=
       history_.phase().phase == history::Phase::wait && is == Status::no && !watcher_.ask(node).only_warns;
   const std::string_view text = trimmed(answer.text);
+  // While a node is down, any step that "except" does not name counts. Otherwise only an action does.
   const Tick other_step =
       !history_.is_any_down() ? acted_ : history_.disturbances().last_change([&](FaultId step) {
         return !excepted_[node].contains(step);

@@ -1,6 +1,7 @@
 #pragma once
 
 // The files that hold records: the part of a search, and a file of nights. See docs/rules/formats.md.
+// files.cpp maps each key of a record to a field, which record.hpp explains.
 
 #include <nlohmann/json_fwd.hpp>
 

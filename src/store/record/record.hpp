@@ -112,7 +112,7 @@ struct TestRecord {
   RunCounts counts = {};
 };
 
-/// Something that the search should test or meet.
+/// Something that the search should test or meet. If no run does, the summary lists it as not tested.
 struct SearchGoal {
   std::string what = {};
   std::string needs = {};  ///< It says what would test it. It is empty if nobody need test it.
