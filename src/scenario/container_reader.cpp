@@ -125,8 +125,8 @@ ValueType<std::string> literal_text() {
           }};
 }
 
-ValueType<std::vector<std::string>> literal_words() {
-  const std::string allowed = R"(a list of strings, such as ["serve", "--port=80"])";
+ValueType<std::vector<std::string>> literal_words(std::string_view example) {
+  const std::string allowed = fmt::format("a list of strings, such as {}", example);
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
             if (node.as<Array>() == nullptr) return {{}, mismatch(allowed, node)};
             std::vector<std::string> words;

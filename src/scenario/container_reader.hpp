@@ -11,7 +11,7 @@
 
 namespace hearsay::scenario {
 
-ValueType<std::vector<std::string>> literal_words();
+ValueType<std::vector<std::string>> literal_words(std::string_view example);
 ValueType<std::string> literal_text();
 ValueType<std::string> path_in_image();
 ValueType<std::uint32_t> fixed_address();

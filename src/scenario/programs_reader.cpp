@@ -76,8 +76,8 @@ void refuse_what_is_maelstroms(const ProgramConfig& programs, Fields& fields) {
 
 }  // namespace
 
-ValueType<std::string> absolute_path() {
-  return text_that(R"(an absolute path, such as "/proc/self/stat")",
+ValueType<std::string> absolute_path(std::string_view example) {
+  return text_that(fmt::format(R"(an absolute path, such as "{}")", example),
                    [](std::string_view text) { return text.starts_with('/'); });
 }
 

@@ -11,7 +11,7 @@
 
 namespace hearsay::scenario {
 
-ValueType<std::string> absolute_path();
+ValueType<std::string> absolute_path(std::string_view example);
 
 /// Its value is in seconds since 1970.
 ValueType<std::int64_t> date_of_start();

@@ -17,22 +17,23 @@ struct ContainerKeys : KeysOfTable {
   ContainerKeys() : KeysOfTable("nodes.container") {}
 
   TypedKey<std::vector<std::string>> entrypoint =
-      add("entrypoint", literal_words(),
-          {"the program and its first arguments; with this, the image's command is dropped",
+      add("entrypoint", literal_words(R"(["/app/server"])"),
+          {"the program and its first arguments; unless this is empty, the image's command is dropped",
            "that of the image"});
   TypedKey<std::vector<std::string>> args =
-      add("args", literal_words(),
+      add("args", literal_words(R"(["serve", "--port=80"])"),
           {"the further arguments, without a shell or placeholders; \"command\" in [nodes] replaces them",
            "the command of the image"});
   DeclaredKey env =
       add("env", "a table of strings, numbers and booleans, such as { LEVEL = \"debug\", WORKERS = 2 }",
           {"variables without placeholders, besides those of the image", "none"});
   TypedKey<std::vector<std::string>> unset =
-      add("unset", literal_words(), {"the variables of the image that the container lacks", "none"});
+      add("unset", literal_words(R"(["DEBUG"])"),
+          {"the variables of the image that the container lacks", "none"});
   TypedKey<std::string> user =
       add("user", plain_text("1000:1000"), {"the user, and after a colon the group", "that of the image"});
   TypedKey<std::string> working_dir =
-      add("working_dir", absolute_path(), {"its working directory", "that of the image"});
+      add("working_dir", absolute_path("/app"), {"its working directory", "that of the image"});
   TypedKey<std::string> stop_signal =
       add("stop_signal",
           text_that("a signal, such as \"SIGINT\"",
@@ -76,7 +77,7 @@ struct BuildKeys : KeysOfTable {
   TypedKey<std::string> text =
       add("text", literal_text(), {"the text of the Dockerfile, in the place of a file", "none"});
   TypedKey<std::vector<std::string>> args =
-      add("args", literal_words(), {"further options of `docker build`", "none"});
+      add("args", literal_words(R"(["--target=test"])"), {"further options of `docker build`", "none"});
   DeclaredKey bases = add("bases", "a list of tables with the keys of \"build\"",
                           {"the images that are built before this one, in this order", "none"});
   TypedKey<std::string> name =

@@ -309,7 +309,7 @@ struct NodesKeys : KeysOfTable {
           {"a node counts as hung if it uses this much CPU time without blocking",
            format_duration(plain().programs.hangs_after)});
   TypedKey<std::vector<std::string>> absent =
-      add("absent", one_or_more(absolute_path()),
+      add("absent", one_or_more(absolute_path("/proc/self/stat")),
           {"the paths of files that nodes cannot open, as if they did not exist; that saves time if a server "
            "reads one very often",
            "none"});

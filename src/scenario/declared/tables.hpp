@@ -203,9 +203,9 @@ struct ClientsKeys : KeysOfTable {
                              {"measure latency with more reads: of a server with \"every\" in \"read\", soon "
                               "after it has worked; of a Maelstrom program, in a second run of each seed",
                               fmt::to_string(plain().clients.timed)});
-  TypedKey<Duration> precision =
-      add("precision", duration(0, "1ms"),
-          {"the least time between two of those reads of a node", "none in small runs, more in large ones"});
+  TypedKey<Duration> precision = add(
+      "precision", duration(0, "1ms"),
+      {"the least time between two of those reads of a node", "up to 1ms in small runs, more in large ones"});
   TypedKey<std::string> deltas =
       add("deltas", choice({"small", "distinct"}),
           {"what clients add to a counter: small numbers that repeat, or distinct powers of two",
