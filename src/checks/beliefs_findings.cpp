@@ -255,7 +255,7 @@ void Beliefs::add_deaths(const history::Outages& outages, metrics::ProgramResult
                                               death->from - kGrace, blamed, death->from);
     found.add(
         kFalseDeaths,
-        {.text = fmt::format("first node {} declared node {} dead at {}, though it was up and reachable{}{}",
+        {.text = fmt::format("first, node {} declared node {} dead at {}, though it was up and reachable{}{}",
                              death->node, death->about, format_time(death->from),
                              losses.empty() ? "" : ". Before that, ", losses),
          .kind = {std::string(kFalseDeaths)},

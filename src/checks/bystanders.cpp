@@ -47,7 +47,7 @@ class Bystanders final : public Check {
     found.add(
         kBystanders,
         {.text = fmt::format("while node {} reached only a part of the cluster, healthy nodes declared each "
-                             "other dead {}: first node {} declared node {} dead at {}",
+                             "other dead {}: first, node {} declared node {} dead at {}",
                              cause, deaths_ == 1 ? "once" : format_count(deaths_, "time"), death.node,
                              death.about, format_time(death.at)),
          .kind = {"harms-bystanders",

@@ -71,10 +71,10 @@ Kind waivers() {
       .metrics =
           {{.name = kWaived,
             .meaning =
-                R"(invariants that a node violates, but that "needs_all", "needs_any" or "needs_quorum" waives)",
-            .plain = "waived invariant violations",
+                R"(invariant violations that are tolerated, since nodes of "needs_all", "needs_any" or "needs_quorum" are lost)",
+            .plain = "tolerated invariant violations",
             .zero = MetricSpec::Zero::never,
-            .title = "Node {node} violates a waived invariant",
+            .title = "Node {node} violates an invariant, which is tolerated",
             .is_optional = true}},
       .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, may_be_waived); },
       .make = make<Waivers>};

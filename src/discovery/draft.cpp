@@ -227,7 +227,7 @@ std::string sample_of(const std::vector<std::string>& log) {
   }
   return text.empty()
              ? "\n# It logged nothing. If it buffers its output, put `stdbuf -oL` before the command.\n"
-             : "\n# The first node logged lines such as these:\n" + text;
+             : "\n# Node 0 logged lines such as these:\n" + text;
 }
 
 std::string shape_of(const Draft& draft) {

@@ -87,7 +87,7 @@ std::string status_cell(const ChangeRow& row) {
                  ? "new, but undecided"
                  : "undecided in " + format_count(row.check->result.outcome.runs, "run");
     case Status::excused:
-      return "excused: " + explanation_of(change);
+      return "tolerated: " + explanation_of(change);
     case Status::better:
       // A new failure may hide an old one.
       return !is_signature(change) || change.now > 0 ? "better"

@@ -99,7 +99,7 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
     case Reason::ended_by_storm:
       return {"ended_by_storm", "a traffic storm has ended the runs"};
     case Reason::waived:
-      return {"waived", "an invariant is violated, but the faults waive it"};
+      return {"waived", "an invariant is violated, which is tolerated under these faults"};
     case Reason::storm:
       return {"storm", "a run has sent 30 times as much as the baseline's busiest run"};
     case Reason::no_evidence:
@@ -252,8 +252,8 @@ std::vector<std::string> sentences_on(Status status, const std::vector<Change>& 
   std::vector<std::string> all;
   all.reserve(by_reason.size());
   for (const auto& [why, metrics] : by_reason)
-    all.push_back(fmt::format("{}, since {}: {}", to_string(status), why,
-                              fmt::join(metrics, status == Status::excused ? "; " : ", ")));
+    all.push_back(fmt::format("{}, since {}: {}", status == Status::excused ? "tolerated" : to_string(status),
+                              why, fmt::join(metrics, status == Status::excused ? "; " : ", ")));
   return all;
 }
 

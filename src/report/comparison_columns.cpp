@@ -158,8 +158,10 @@ class ColumnList {
         "coverage");
     const bool is_cost = std::ranges::any_of(
         comparison_.rows, [](const VariantResult& row) { return !row.result.scenario.programs.server; });
+    const bool has_writes = std::ranges::any_of(
+        comparison_.rows, [](const VariantResult& row) { return row.result.outcome.programs.has_value(); });
     add(
-        {"msgs/version", Align::right, is_cost ? 0 : 9},
+        {has_writes ? "msgs/write" : "msgs/version", Align::right, is_cost ? 0 : 9},
         [&](const VariantResult& row) { return rounded_number(summary(row).per_version); }, "messages.sent");
     add({"difference", Align::right, has_metrics || has_bounds ? 7 : 5}, difference_cell);
   }

@@ -52,7 +52,7 @@ std::string of_late_median(const Test& test, const TestResult& result) {
 
 std::string of_waivers(const metrics::ProgramResult& found) {
   const std::vector<metrics::Finding> all = found.findings_of(checks::kWaived);
-  return all.empty() ? "" : fmt::format("{} is violated, but waived", quote(all.front().mark));
+  return all.empty() ? "" : fmt::format("{} is violated, but tolerated", quote(all.front().mark));
 }
 
 }  // namespace

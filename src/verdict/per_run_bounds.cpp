@@ -267,7 +267,7 @@ std::string why_zero_says_nothing(const checks::MetricSpec& metric, const metric
   if (const auto why = found.inapplicable.find(metric.name); why != found.inapplicable.end())
     return "does not apply: " + why->second;
   return checks::has_waivers(metric.name, found)
-             ? "not checked: an invariant is violated, but the faults waive it"
+             ? "not checked: an invariant is violated, which is tolerated under these faults"
              : "";
 }
 

@@ -150,8 +150,8 @@ TEST(TableOfAComparison, CountsPerRun_AndLeavesOutTheMessagesOfServers) {
   const ComparisonResult comparison = {{row}};
   for (const std::string& text : {on_terminal(comparison, {.width = 40}), as_markdown(comparison)})
     EXPECT_THAT(text, ::testing::AllOf(HasSubstr(row.settings[0].value), HasSubstr(" 3.5"),
-                                       Not(HasSubstr("msgs/version"))));
-  EXPECT_THAT(as_markdown(comparison, {.has_details = true}), HasSubstr("msgs/version"));
+                                       Not(HasSubstr("msgs/write"))));
+  EXPECT_THAT(as_markdown(comparison, {.has_details = true}), HasSubstr("msgs/write"));
 }
 
 }  // namespace

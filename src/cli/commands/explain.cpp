@@ -18,6 +18,7 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
 #include "cli/print.hpp"
+#include "report/layout.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
@@ -187,8 +188,9 @@ int explain(const ExplainOptions& options) {
                                  scenario.publish.versions));
   options.outputs.check(scenario.files);
   runner::catch_interrupts();
-  options.outputs.say_line(fmt::format("{}: seed {}, {} nodes, {} versions", options.path, scenario.seed,
-                                       scenario.cluster.nodes, scenario.publish.versions));
+  options.outputs.say_line(
+      fmt::format("{}: seed {}, {} nodes, {}", options.path, scenario.seed, scenario.cluster.nodes,
+                  format_count(scenario.publish.versions, report::noun_for_versions(scenario))));
   runner::LocalRunner local(runner::processors(), progress_line());
   const auto found = triage::explain(local, scenario, options.version, progress_line());
   if (!found) return kInterrupted;

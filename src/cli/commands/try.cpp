@@ -153,7 +153,9 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
   command.add_flag("--crash", options->program.crash,
                    "Also kill nodes and start them again: for programs that write to disk");
   command
-      .add_option("--seed", options->seed, "Another seed drops other messages, and generates other faults")
+      .add_option("--seed", options->seed,
+                  "The seed of all random choices, such as which messages are dropped and which faults are "
+                  "generated; default: 1")
       ->check(seed_range());
   add_duration(command, "--for", options->time,
                "Search for this long, by the wall clock; a longer search also generates longer faults and "

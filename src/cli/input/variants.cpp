@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/input/load.hpp"
+#include "report/layout.hpp"
 #include "runner/at_once.hpp"
 #include "runner/load.hpp"
 
@@ -120,8 +122,9 @@ std::string in_common(const std::vector<Variant>& variants, std::uint32_t repeat
   std::string all =
       if_common(variants, [](const Scenario& each) { return fmt::format("seed {}", each.seed); });
   all += if_common(variants, scenario::what_runs);
-  all += if_common(variants,
-                   [](const Scenario& each) { return fmt::format("{} versions", each.publish.versions); });
+  all += if_common(variants, [](const Scenario& each) {
+    return format_count(each.publish.versions, report::noun_for_versions(each));
+  });
   if (repeat > 1) all += fmt::format(", {} runs each", repeat);
   return all;
 }

@@ -39,7 +39,7 @@ class ActionSteps {
   }
 
   /// An action for a role such as "replica of node 0" often swaps the two. So node 0 gets it next, and then
-  /// those nodes get it again. The cluster is larger, so that there are several of them.
+  /// those nodes get it again. The cluster has two more nodes, so that there are several of them.
   void there_and_back(const std::string& name, const std::string& /*next*/) {
     const scenario::RequestSpec& action = ask(name);
     if (scenario::Pattern(programs_.server.value().roles.at(action.role).match).groups() == 0) return;
@@ -157,7 +157,7 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
      &ActionSteps::in_a_row, false, "Actions follow each other as soon as their \"calm\" allows."},
     {"role swaps", [](const scenario::RequestSpec& each) { return each.fault_free && !each.role.empty(); },
      &ActionSteps::there_and_back, false,
-     "The first node and the nodes that belong to it get an action in turn."},
+     "The bootstrap node and the nodes that belong to it get an action in turn."},
     {"action overlap", [](const scenario::RequestSpec&) { return true; }, &ActionSteps::at_once, true,
      "Actions with a bound come at the same time, without any fault."},
     {"late news", [](const scenario::RequestSpec& each) { return each.effect != nullptr; },

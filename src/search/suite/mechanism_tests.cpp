@@ -77,8 +77,8 @@ class MechanismTests {
 
   void add_tests_of_restarts() {
     add("seed crash",
-        "The first node is killed, and is down until it counts as dead. It must find the cluster again.", 2,
-        {restart(members_.front(), kEarly, 2 * kDetect)}, kDetect);
+        "The bootstrap node is killed, and is down until it counts as dead. It must find the cluster again.",
+        2, {restart(members_.front(), kEarly, 2 * kDetect)}, kDetect);
     add("isolated restart",
         "One node restarts behind a partition, and takes writes. It has only what it has saved.", 2,
         {restart(last_, 2 * kDetect, kSecond),
@@ -98,15 +98,15 @@ class MechanismTests {
     add_blip("power blip",
              "The last machine loses power for {a moment}, which no peer notices. It must catch up.", 2,
              {blip}, kDetect);
-    add_blip(
-        "one-link blip",
-        "The last machine loses power for {a moment}, and then reaches only the first node. It must catch up "
-        "through that one.",
-        3,
-        {blip, testgen::step_of("dead links", "partition",
-                                fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kEarly,
-                                3 * kDetect)},
-        0);
+    add_blip("one-link blip",
+             "The last machine loses power for {a moment}, and then reaches only the bootstrap node. It must "
+             "catch up "
+             "through that one.",
+             3,
+             {blip, testgen::step_of("dead links", "partition",
+                                     fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")),
+                                     kEarly, 3 * kDetect)},
+             0);
     add("graceful restart",
         "The last node is asked to leave, and starts again with its data directory. It must rejoin.", 2,
         {testgen::step_of("restart", "stop", of_last_ + "\nstate = \"keep\"", kEarly, kDetect / 2)}, kDetect);

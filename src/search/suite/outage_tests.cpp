@@ -62,7 +62,7 @@ constexpr auto kOutageTests = std::to_array<OutageTest>({
     {kLateRestart, "restart", "kill", Who::last, kLate, 1, 45 * kSecond,
      "The last node is killed after a long uptime, and is back after {a second}."},
     {"seed restart", "restart", "stop", Who::first, kEarly, 10, 30 * kSecond,
-     "The first node is stopped, and restarts with its data directory."},
+     "The bootstrap node is stopped, and restarts with its data directory."},
     {"late stop", "restart", "stop", Who::last, kLate, 1, 45 * kSecond,
      "The last node is stopped after a long uptime, and is back after {a second}."},
     {"seeds down", "outage", "kill", Who::seeds, kEarly, 60, kEarly + 80 * kSecond,
