@@ -1,8 +1,8 @@
-// Takes the pictures of the documents: node tests/page/picture.js && pngquant --ext .png --force docs/*.png
+// Takes the screenshots of the manual. tools/pictures runs this, and names the page of a search in SEARCH_PAGE.
 
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { openReport, openRun, says } from './browser.js';
+import { open, openReport, openRun, says } from './browser.js';
 import { recording } from './harness.js';
 
 test('a picture', async () => {
@@ -17,4 +17,9 @@ test('the diagram', async () => {
   await says(page, '#detail', 'Look here first');
   await page.waitForTimeout(200);
   await page.screenshot({ path: fileURLToPath(new URL('../../docs/diagram.png', import.meta.url)) });
+});
+
+test('the page of a search', async () => {
+  const page = await open(`file://${process.env.SEARCH_PAGE}`, { viewport: { width: 1000, height: 830 } });
+  await page.screenshot({ path: fileURLToPath(new URL('../../docs/search.png', import.meta.url)) });
 });
