@@ -125,7 +125,8 @@ def broken_links(page):
             yield path
         elif heading:
             headings = re.findall(r"^#+ (.*)$", prose_of(target), re.M)
-            if heading not in [re.sub(r"[^\w -]", "", each.lower()).replace(" ", "-") for each in headings]:
+            anchors = [re.sub(r"[^\w -]", "", each.lower()).replace(" ", "-") for each in headings]
+            if heading not in anchors + re.findall(r'<a id="(.*?)">', prose_of(target)):
                 yield f"{path}#{heading}"
 
 
