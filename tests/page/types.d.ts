@@ -117,6 +117,7 @@ interface Life {
   rank: number[]; // by node: its place in that order
   times: number[]; // when the first, the second, … heard
   reached: number;
+  heard: number; // how many nodes it reached, even if an entry stands for many nodes
   forgot: Map<number, [from: number, to: number][]>; // nodes that lost their memory, and heard again
   missing: number[]; // nodes that should know it in the end, and do not
   missed: number; // the exact number of these, even if an entry stands for many nodes

@@ -51,6 +51,7 @@ export function lifeOfKey(run, key) {
     missing: [],
     forgot: new Map(),
     write: null,
+    heard: 0,
   };
   return {
     ...nothing,

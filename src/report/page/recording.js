@@ -41,7 +41,8 @@ export function addVersion(run, version) {
 
 /** @param {Run} run @param {Version} version @returns {Life} */
 export function lifeOf(run, version) {
-  const tick = run.tick_us / 1000;
+  // The division comes last, so that a tick and the commit of the same instant are equal.
+  const ms = (/** @type {number} */ ticks) => (ticks * run.tick_us) / 1000;
   const { published_us: published, committed_us: committed } = version;
   const life = {
     id: version.version,
@@ -50,21 +51,22 @@ export function lifeOf(run, version) {
     end: version.end,
     sent: version.sent,
     from: nodesOf(version.from),
-    flight: version.flight.map((ticks) => ticks * tick),
-    losses: lossesOf(version, tick),
+    flight: version.flight.map(ms),
+    losses: lossesOf(version, ms),
     unshown: version.unshown,
-    again: againOf(version, tick),
+    again: againOf(version, ms),
     write: version.write ?? null,
     overtaken: version.overtaken ?? 0,
     ...orderOf(
-      version.learned.map((ticks) => (ticks < 0 ? Infinity : ticks * tick)),
+      version.learned.map((ticks) => (ticks < 0 ? Infinity : ms(ticks))),
       nodesOf(version.from),
     ),
-    ...{ forgot: new Map(), missing: /** @type {number[]} */ ([]), missed: 0, span: 1 },
+    ...{ forgot: new Map(), missing: /** @type {number[]} */ ([]), missed: 0, heard: 0, span: 1 },
   };
   life.forgot = forgettingOf(run, life);
   life.missing = missingOf(run, life);
   life.missed = run.weight > 1 ? version.required - version.holding : life.missing.length;
+  life.heard = run.weight > 1 ? Math.max(life.reached * run.weight, version.holding) : life.reached;
   life.span = spanOf(life);
   return life;
 }
@@ -94,17 +96,17 @@ function nodesOf(letters) {
   return Array.from({ length: letters.length / 2 }, (_, i) => digit(2 * i) * 40 + digit(2 * i + 1) - 1);
 }
 
-/** @param {Version} version @param {number} tick @returns {Loss[]} */
-function lossesOf({ losses: [times, senders, receivers, faults] }, tick) {
+/** @param {Version} version @param {(ticks: number) => number} ms @returns {Loss[]} */
+function lossesOf({ losses: [times, senders, receivers, faults] }, ms) {
   const [from, to] = [nodesOf(senders), nodesOf(receivers)];
-  return times.map((at, i) => ({ at: at * tick, from: from[i], to: to[i], fault: faults[i], door: 0 }));
+  return times.map((at, i) => ({ at: ms(at), from: from[i], to: to[i], fault: faults[i], door: 0 }));
 }
 
-/** @param {Version} version @param {number} tick @returns {Life['again']} */
-function againOf({ again }, tick) {
+/** @param {Version} version @param {(ticks: number) => number} ms @returns {Life['again']} */
+function againOf({ again }, ms) {
   /** @type {Life['again']} */
   const all = [];
-  for (let i = 0; i < again.length; i += 2) all.push([again[i], again[i + 1] * tick]);
+  for (let i = 0; i < again.length; i += 2) all.push([again[i], ms(again[i + 1])]);
   return all;
 }
 
@@ -172,8 +174,8 @@ export function countUntil(ascending, time) {
 }
 
 /**
- * When nodes were down or paused. A "wiped" event alone means that a node went down, or came back, without
- * its memory. Beside another event of the same instant, it only means that the node holds nothing.
+ * When nodes were down. A "wiped" event alone means that a node went down, or came back, without its
+ * memory. Beside another event of the same instant, it only means that the node holds nothing.
  * @param {Recording['node_events']} events
  * @returns {Outage[]}
  */

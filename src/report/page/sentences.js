@@ -58,7 +58,7 @@ function versionsSentence(run) {
 /** @param {Run} run @param {Life} life */
 function headlineOfOne(run, life) {
   if (isCommitted(life)) return `One version reached ${audience(run)} in ${duration(life.committed)}`;
-  if (!life.reached) return 'The only version reached no node';
+  if (!life.heard) return 'The only version reached no node';
   return life.missed
     ? `The only version missed ${digits(life.missed)} of ${digits(run.nodes)} nodes`
     : 'The only version came too late';
@@ -172,7 +172,7 @@ export function momentSentence(run, life, moment) {
   if (moment >= life.committed)
     return `${duration(life.committed)}: ${everyone(life)} know${everyone(life) === 'everyone' ? 's' : ''}`;
   if (life.end === 'lost' && moment >= life.span) {
-    if (!life.reached) return 'No node receives it';
+    if (!life.heard) return 'No node receives it';
     return life.missed
       ? `It ends here: ${digits(life.missed)} ${absence(life)}`
       : run.traffic
@@ -187,10 +187,10 @@ export function momentSentence(run, life, moment) {
 
 /** What became of a version, for screen readers. @param {Run} run @param {Life} life */
 export function fate(run, life) {
-  const reached = `reached ${digits(life.reached * run.weight)} of ${digits(run.nodes)} nodes`;
+  const reached = `reached ${digits(life.heard)} of ${digits(run.nodes)} nodes`;
   if (isCommitted(life)) return `version ${life.id}, committed after ${duration(life.committed)}`;
   if (life.end === 'open') return `version ${life.id}, on the way, ${reached}`;
-  return `version ${life.id}, lost, ${life.reached ? reached : 'reached no node'}`;
+  return `version ${life.id}, lost, ${life.heard ? reached : 'reached no node'}`;
 }
 
 /**

@@ -12,18 +12,18 @@ import { capital, counted, digits, duration, inWords, listed, shortened } from '
  */
 export function storyOf(run, life, node) {
   const story = storyOfLife(run, life, node);
-  return { ...story, text: [...wroteWhat(life), ...story.text] };
+  return { ...story, text: [...wroteWhat(run, life), ...story.text] };
 }
 
-/** "Node 7 set key1 to “6”. ". @param {Life} life @returns {Part[]} */
-function wroteWhat({ write, order, reached }) {
-  if (!write || !reached) return [];
+/** "Node 7 set key1 to “6”. ". @param {Run} run @param {Life} life @returns {Part[]} */
+function wroteWhat({ weight }, { write, order, heard }) {
+  if (!write || !heard) return [];
   const did = Object.entries(write.entries).map(([key, value]) => [
     value === null
       ? `deleted ${shortened(key, 24)}`
       : `set ${shortened(key, 24)} to “${shortened(value, 24)}”`,
   ]);
-  return [`Node ${order[0]} `, ...listed(did), '. '];
+  return [weight > 1 ? 'A node ' : `Node ${order[0]} `, ...listed(did), '. '];
 }
 
 /** @param {Run} run @param {Life} life @param {number} node @returns {Story} */
@@ -31,7 +31,7 @@ function storyOfLife(run, life, node) {
   if (node >= 0 && node < life.from.length) return storyOfNode(run, life, node);
   if (isCommitted(life)) return storyOfSuccess(run, life);
   if (life.end === 'open') return storyOfOpen(run, life);
-  if (!life.reached) return storyOfNoEntry(run, life);
+  if (!life.heard) return storyOfNoEntry(run, life);
   if (!life.missed) return storyOfDelay(run, life);
   if (life.missing.length === 1 && run.weight === 1) return storyOfNode(run, life, life.missing[0]);
   return storyOfLoss(run, life);
@@ -52,7 +52,7 @@ function storyOfSuccess(run, life) {
 
 /** @param {Run} run @param {Life} life @returns {Story} */
 function storyOfOpen(run, life) {
-  const reached = `${digits(life.reached * run.weight)} of ${digits(run.nodes)} nodes`;
+  const reached = `${digits(life.heard)} of ${digits(run.nodes)} nodes`;
   const forgot = life.reached - knowing(life, END);
   const but = forgot ? `, but ${inWords(forgot)} lost it again` : '';
   if (run.live)
@@ -82,9 +82,9 @@ function storyOfDelay(run, life) {
 /** @param {Run} run @param {Life} life @returns {Story} */
 function storyOfLoss(run, life) {
   const { id, missing, missed } = life;
-  const few = missed <= 3 && missed === missing.length;
+  const few = missed <= 3 && run.weight === 1;
   const names = listed(missing.map((node) => [String(node)])).join('');
-  const who = few ? `Nodes ${names}` : `${capital(inWords(missed))} nodes`;
+  const who = few ? `Nodes ${names}` : capital(counted(missed, 'node'));
   const lacks = absence(life) === 'never heard' ? 'never received' : 'ended without';
   const title = `${who} ${lacks} version ${id}`;
   if (run.weight > 1) return { title, text: [], way: -1 };
@@ -120,7 +120,7 @@ function storyOfNode(run, life, node) {
   const earlier = `${capital(counted(sent.length, 'earlier message'))} to it never came: `;
   const text = sent.length
     ? [earlier, ...whoDropped(run, sent, true), '.']
-    : ['The first message to it arrived.'];
+    : [life.write && node === life.order[0] ? '' : 'The first message to it arrived.'];
   return { title, text: [...text, forgetting(life, node)], way: node };
 }
 
