@@ -283,15 +283,19 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
   scenario::PlaceholderValues with = filling(node, {});
   with.dir = scenario::name_of_node;
   metrics::RunLog::Start start = {node};
-  for (const std::string& variable : variables_of(programs_, node))
-    start.command += shell_word(scenario::filled(variable, with)) + ' ';
+  std::string options;  // The same variables, for Docker.
+  for (const std::string& variable : variables_of(programs_, node)) {
+    const std::string word = shell_word(scenario::filled(variable, with));
+    start.command += word + ' ';
+    options += " --env " + word;
+  }
   start.command = (start.command.empty() ? "" : "env " + start.command) +
                   scenario::filled_command(of(node).command, with);
   if (const std::optional<Container>& container = of(node).container) {
     start.command = "docker run --hostname " + directory_.name(node);
     const scenario::Container& written = server(node).container.value();
     for (const std::string& variable : written.environment) start.command += " --env " + shell_word(variable);
-    start.command += " --entrypoint '' " + shell_word(images::image_named(written.image).name);
+    start.command += options + " --entrypoint '' " + shell_word(images::image_named(written.image).name);
     for (const std::string& word : container->words_for(scenario::filled_command(of(node).command, with)))
       start.command += ' ' + shell_word(word);
   }

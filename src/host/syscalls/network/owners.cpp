@@ -4,9 +4,9 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
-#include <cmath>
 #include <csignal>
 #include <cstdint>
+#include <cstdlib>
 #include <memory>
 #include <utility>
 
