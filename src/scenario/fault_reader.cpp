@@ -44,8 +44,9 @@ class FaultReader {
 
   Fault read() {
     const std::size_t before = problems_.size();
-    if (fields_.read(keys_.name, fault_.name)) refuse_names_of_phases();
+    fields_.read(keys_.name, fault_.name);
     fields_.require(keys_.kind, fault_.kind, {&context_.members, &context_.known});
+    refuse_names_of_phases();
     const auto kind = std::ranges::find(context_.known.faults, fault_.kind, &FaultKind::name);
     if (kind == context_.known.faults.end()) {
       read_window(true);
@@ -89,10 +90,11 @@ class FaultReader {
       problems_.push_back({fault_.where, fmt::format("{} {}", title_, misfit.why), misfit.allowed});
   }
 
+  /// A fault may always have the name of its kind, which is the default. "settle" allows no "during" anyway.
   void refuse_names_of_phases() {
     const bool warmup = fault_.name == kWarmup && context_.schedule.opens > 0;
     const bool settle = fault_.name == kSettle && context_.schedule.closes != kNever;
-    if (warmup || settle)
+    if ((warmup || settle) && fault_.name != fault_.kind)
       fields_.refuse(*fields_.find("name"), "is already the name of a phase in [run]", "another name");
   }
 

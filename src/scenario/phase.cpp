@@ -24,13 +24,16 @@ Window window_of(const Fault& fault, NodeId nodes) {
   const std::optional<Duration> down = longest_downtime(fault);
   if (window.length != kNever || fault.has("rate") || !down) return window;
   window.length = *down;
-  if (fault.has("gap"))
-    window.length += (count_selected(fault.get<Selector>("nodes"), nodes) - Duration{1}) *
-                     (*down + fault.get<Duration>("gap"));
+  if (fault.has("gap")) window.length += (turns_of(fault, nodes) - 1) * (*down + fault.get<Duration>("gap"));
   return window;
 }
 
 }  // namespace
+
+std::int64_t turns_of(const Fault& fault, NodeId nodes) {
+  if (!fault.has("gap") || !fault.has("nodes")) return 1;  // A fault with an error may lack its nodes.
+  return std::max<NodeId>(count_selected(fault.get<Selector>("nodes"), nodes), 1);
+}
 
 std::vector<Phase> phases(const Scenario& scenario) {
   std::vector<Phase> all;

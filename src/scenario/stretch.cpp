@@ -5,6 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "scenario/phase.hpp"
+
 namespace hearsay::scenario {
 namespace {
 
@@ -34,10 +36,16 @@ Stretch stretch_of(const RunConfig& run, std::uint64_t seed) {
                                        : Stretch();
 }
 
-/// Returns 0 for a fault that repeats, or that has no end.
+/// Returns the length of one turn. It is 0 for a fault that repeats, or that has no end.
 Duration span_of(const Fault& fault) {
   if (fault.window.every != 0) return 0;
   return fault.window.length != kNever ? fault.window.length : longest_downtime(fault).value_or(0);
+}
+
+Tick end_of_last_turn(const Fault& fault, NodeId nodes) {
+  const Duration span = span_of(fault);
+  const Duration step = span > 0 && fault.has("gap") ? span + fault.get<Duration>("gap") : 0;
+  return fault.window.at + span + (turns_of(fault, nodes) - 1) * step;
 }
 
 void lengthen(Fault& fault, Duration more) {
@@ -54,9 +62,9 @@ void lengthen(Fault& fault, Duration more) {
 
 class StretchedTime {
  public:
-  StretchedTime(const std::vector<Fault>& faults, double factor, Duration min) {
+  StretchedTime(const std::vector<Fault>& faults, NodeId nodes, double factor, Duration min) {
     for (const Fault& fault : faults)
-      spans_.insert({{fault.window.at, {}}, {fault.window.at + span_of(fault), {}}});
+      spans_.insert({{fault.window.at, {}}, {end_of_last_turn(fault, nodes), {}}});
     const auto extra = [factor](const Span& span) {
       return static_cast<Duration>((factor - 1) * static_cast<double>(span.length) / kMillisecond) *
              kMillisecond;
@@ -67,11 +75,12 @@ class StretchedTime {
     }
     for (const Fault& fault : faults) {
       if (span_of(fault) == 0) continue;
-      Span& longest = std::ranges::max_element(spans_.find(fault.window.at),
-                                               spans_.find(fault.window.at + span_of(fault)), {},
-                                               [](const auto& each) { return each.second.length; })
-                          ->second;
-      longest.more = std::max({longest.more, extra(longest), min - span_of(fault)});
+      Span& longest =
+          std::ranges::max_element(spans_.find(fault.window.at), spans_.find(end_of_last_turn(fault, nodes)),
+                                   {}, [](const auto& each) { return each.second.length; })
+              ->second;
+      longest.more =
+          std::max({longest.more, extra(longest), turns_of(fault, nodes) * (min - span_of(fault))});
     }
   }
 
@@ -103,11 +112,13 @@ void apply_stretch(Scenario& scenario) {
   RunConfig& run = scenario.run;
   const Stretch stretch = stretch_of(run, scenario.seed);
   if (stretch.factor == 1 && !stretch.is_full) return;
-  const StretchedTime time(scenario.faults, stretch.factor, stretch.is_full ? run.stretch.value_or(0) : 0);
+  const NodeId nodes = scenario.cluster.nodes;
+  const StretchedTime time(scenario.faults, nodes, stretch.factor,
+                           stretch.is_full ? run.stretch.value_or(0) : 0);
   run.unstretched = std::make_shared<const Scenario>(scenario);
   for (Fault& fault : scenario.faults) {
     const Duration shift = time.shift_of(fault.window.at);
-    lengthen(fault, time.shift_of(fault.window.at + span_of(fault)) - shift);
+    lengthen(fault, (time.shift_of(end_of_last_turn(fault, nodes)) - shift) / turns_of(fault, nodes));
     fault.window.at += shift;
   }
   if (const auto writes = static_cast<Duration>(scenario.publish.versions);
