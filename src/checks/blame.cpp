@@ -250,7 +250,7 @@ std::string arrival_in_words(const history::History& history, VersionIndex index
   for (const auto& [end, way] :
        {std::pair(node, Outages::Direction::to), {write.node, Outages::Direction::from}})
     if (const std::string losses = outages.losses(end, way, write.asked, named, at); !losses.empty())
-      return text + ". " + losses;
+      return fmt::format("{}. {}", text, losses);
   return text;
 }
 

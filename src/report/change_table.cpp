@@ -213,7 +213,7 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::string more = rows[i].others.empty() ? "" : fmt::format(" +{} more", rows[i].others.size());
     std::string& name = lines[i + 1][kScenarioColumn];
-    name = cut_to(name, std::max(for_scenario, kNarrowestName) - more.size()) + more;
+    name = cut_to(name, std::max(for_scenario, kNarrowestName) - more.size()).append(more);
   }
   const std::size_t others = width_without(kMetricColumn);
   const std::vector<std::string>& head = lines.front();

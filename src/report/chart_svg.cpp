@@ -287,9 +287,8 @@ std::string panels_of(const Chart& chart, double& y) {
     double top = y;
     for (std::size_t panel = first; panel < end; ++panel) {
       double line = y + 34;
-      svg += paragraph("title", left_of(panel), line, 28,
-                       static_cast<std::size_t>((panel_width - kGap) / (kLetter + 1)),
-                       painter(panel, 0).title());
+      const auto letters = static_cast<std::size_t>((panel_width - kGap) / (kLetter + 1));
+      svg += paragraph("title", left_of(panel), line, 28.0, letters, painter(panel, 0).title());
       top = std::max(top, line + (chart.breaking ? 54 : 34));
     }
     for (std::size_t panel = first; panel < end; ++panel) svg += painter(panel, top).draw();

@@ -97,7 +97,7 @@ std::string next_setting(const ComparisonResult& comparison, const std::string& 
     const std::string line =
         name_of_row(comparison.by_scenario ? scenario_of(comparison, *best->to) : "", others);
     return sentence(fmt::format("{} {}", now.key.substr(kOfProtocol.size()), *next), *best,
-                    line.empty() ? location : location + " with " + line);
+                    line.empty() ? location : fmt::format("{} with {}", location, line));
   }
   return "";
 }

@@ -128,6 +128,10 @@ test('the verdict comes with the expectation that decided it', () => {
     'Inconclusive: "wifi" never hit.',
   );
   assert.equal(verdictSentence(run({})), '');
+});
+
+test('a warning decides no verdict', () => {
+  const expectations = [{ that: 'coverage >= 90%', verdict: 'fail', why: 'it is 75%' }];
   const warning = { that: 'lost == 0', verdict: 'fail', why: 'it is 3', warns: true };
   assert.equal(
     verdictSentence(run({ verdict: 'pass', expectations: [warning] })),

@@ -63,6 +63,11 @@ export function lifeOf(run, version) {
     ),
     ...{ forgot: new Map(), missing: /** @type {number[]} */ ([]), missed: 0, heard: 0, span: 1 },
   };
+  return withHolders(run, version, life);
+}
+
+/** Adds who has heard of a version, and who has not. @param {Run} run @param {Version} version @param {Life} life */
+function withHolders(run, version, life) {
   life.forgot = forgettingOf(run, life);
   life.missing = missingOf(run, life);
   life.missed = run.weight > 1 ? version.required - version.holding : life.missing.length;
