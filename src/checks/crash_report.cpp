@@ -69,6 +69,9 @@ bool may_have_printed_exception(const ProcessExit& exit) {
 
 /// A trace has ended the process if the status is that of its runtime. So has one whose thread went straight
 /// on to exit, as a panic hook of Rust may.
+/// Two caught exceptions look uncaught: Ruby's `abort error.full_message`, and in real time one that the top
+/// level of a Python script prints before `sys.exit(1)`. If other threads keep Python alive for over a second
+/// after an exception in its main thread, only the exit is seen.
 Report of_trace(const ProcessExit& exit, Lines lines, bool is_of_ending_thread) {
   for (const Trace& trace : uncaught_traces_in(lines)) {
     if (trace.is_of_a_thread && !is_of_ending_thread) continue;

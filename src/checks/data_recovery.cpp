@@ -97,6 +97,7 @@ class DataRecovery final : public Check {
 
   /// A program that is not durable owes no older write. A comparison still shows if a restarted node no
   /// longer gets them.
+  /// A run does not wait for them. A node that keeps them on disk, and does not log them again, counts too.
   void measure_refills(metrics::ProgramResult& found) const {
     const history::RequiredWrites required_writes = history_.required_writes();
     for (const NodeId node : history_.witnesses()) {
@@ -141,6 +142,8 @@ class DataRecovery final : public Check {
   Tick fault_free_since() const { return history_.disturbances().fault_free_since(); }
 
   /// Returns when a node last got a version from before the end of the faults, or dropped an orphan.
+  /// A version counts even if it arrives after its delete, or if a restarted node only logs it again. With
+  /// polled reads, the result may be too late by the time between two reads.
   Repair last_repair() const {
     Repair last;
     for (const NodeId node : history_.witnesses())

@@ -47,6 +47,7 @@ bool waits_for_a_lock(const ThreadStack& thread) {
 
 /// Other threads queue up behind a deadlock by chance. So only those in a cycle name it, if there is one.
 /// Idle workers may wait for a lock, too. So without a cycle, the node must also leave its input unread.
+/// Go and Rust do not record who holds a lock, so their signatures may also name threads that only queue.
 Functions locking_threads_of(const SilentNode& silent) {
   const std::vector<ThreadStack>& threads = silent.stacks.threads;
   Functions all;

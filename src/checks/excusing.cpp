@@ -147,6 +147,7 @@ void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> e
     if (is_excused || excuses_for(finding, excuses).empty() || !demands_delivery(scenario)) continue;
     finding.scope.is_repairable = true;
     // Release 0.10 did not wait for new writes at such a node.
+    // For other findings, "not-synced" in [[known]] or in `absent` still matches.
     if (!finding.former_signature)
       finding.set_former_signature(finding.metric == kUndelivered ? "" : kNotSynced.name);
   }

@@ -1,5 +1,6 @@
 // No islands: if packets connect all members of a cluster at rest, they do so again after the faults. This
 // needs no request. Most runs need no yardstick, since their last packets connect all.
+// It sees only that a packet passes, and not whether a node accepts it.
 
 #include <fmt/format.h>
 

@@ -16,6 +16,7 @@ constexpr std::string_view kConnectionsOfLoad = "connections";
 constexpr std::string_view kTimeOfLoad = "load_time";
 
 /// The length of the run, or five seconds after the last write if that is later.
+/// A `settle` postpones the writes, but not this end.
 Tick end_of_load(const scenario::Scenario& scenario) {
   const auto writes = static_cast<Tick>(scenario.publish.versions);
   return std::max(scenario.run.length,

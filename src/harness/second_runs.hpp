@@ -50,7 +50,7 @@ class SecondRuns {
   // ---- Causes.
 
   /// Runs the same seed without these excuses. The other faults stay, and a node that goes down keeps its
-  /// files.
+  /// address and its files. A dead bootstrap node stays alive.
   const checks::ControlResult& without(std::span<const history::Excuse> excuses);
 
   /// Makes the runs that checks::verify_causes asks for.

@@ -70,6 +70,7 @@ bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
          std::ranges::none_of(lost, may_drop_voters);
 }
 
+/// Mild faults cannot: duplicates, up to 10% of random loss or damage, and a short delay or single outage.
 bool can_block_quorum(const scenario::Fault& fault) {
   using scenario::Effect;
   const bool is_brief = fault.window.every == 0 && fault.window.length <= kTooShortToUnseat;

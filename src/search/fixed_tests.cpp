@@ -183,6 +183,7 @@ std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
     give_up(entry, outcome);
     return {};
   }
+  // This test runs even if --only leaves it out, since it measures the program. Only a bug then counts.
   if (!tester_.plan.has(entry.name) && fault_free.bugs.empty()) {
     recorder_.leave_uncounted(entry.name);
     return outcome;

@@ -43,7 +43,7 @@ struct ShrinkResult {
 };
 
 /// How long a failure must last to count as one that was seen before, unless runs have shown how soon time
-/// mends it.
+/// mends it. So the counts of --keep-going may include runs that were only slow.
 inline constexpr Duration kToShowAgain = 20 * kSecond;
 
 /// The same if time has mended a failure with that signature after this long.

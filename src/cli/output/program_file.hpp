@@ -30,7 +30,7 @@ struct StartedProgram {
 
 /// Returns what a command without placeholders starts. It begins in `folder`, and `variables` have the form
 /// NAME=value. Of several programs in one command, the one after `exec` counts, or else the last that is no
-/// common tool.
+/// common tool. It does not look into a start script.
 StartedProgram program_started_by(const std::string& command, const std::string& folder,
                                   const std::vector<std::string>& variables);
 
