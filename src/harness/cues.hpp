@@ -30,7 +30,7 @@ class FaultTriggers {
   /// When `take` next has something to do, besides after each answer of a node.
   Tick next() const;
 
-  /// Whether some fault may still open until `end`.
+  /// Whether some fault may still open until `end`. None waits for its line beyond the run's deadline.
   bool may_open(Tick now, Tick end) const;
 
   /// When the faults that have had their line, and those that have opened, are over for the first time.

@@ -141,6 +141,8 @@ std::string early_end(const FaultHits& fault, const Result& result) {
 
 }  // namespace
 
+/// "matched" counts what a fault could have hit. "observed" is the percentage that it did hit, with its 95 %
+/// "interval". "expected" is the configured probability.
 Table faults_of(const metrics::Outcome& outcome) {
   Table table({{"fault", Align::left},
                {"kind", Align::left, 4},

@@ -128,6 +128,7 @@ metrics::Losses losses_of(const Result& result) {
 }
 
 /// Each fault sees only what the earlier ones have left, so the shares that survive them multiply.
+/// If a drop lasts for only a part of the run and overlaps a partition, their order changes the result.
 metrics::Losses losses_without_cuts(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   metrics::Losses losses = metrics::losses_of(outcome, scenario.programs.server.has_value());
   metrics::Loss& loss = losses.begin()->second;  // A partition drops no whole requests.

@@ -16,7 +16,8 @@ std::optional<Date> date_after_mounts(const Table& nodes);
 /// Puts that date in the place of "mounts", so that a saved scenario keeps it.
 void resolve_date(Table& tree);
 
-/// Such a date changes with each checkout, so it is no part of what makes two searches the same.
+/// Such a date changes with each checkout, so it is no part of a baseline, or of what makes two searches
+/// the same.
 Table without_date_of_mounts(Table tree);
 
 }  // namespace hearsay::scenario

@@ -1,6 +1,10 @@
 #pragma once
 
 // The standard suite for `check`: tests of `try`, with times that fit one program.
+//
+// Most tests name their mechanism in their text. Of the others, `dead machine` needs failure detection, and
+// `partition` reconnection. `missed death`, `late join` and `old values` need full exchanges. `seed crash`
+// needs saved state.
 
 #include <functional>
 #include <optional>

@@ -51,7 +51,7 @@ Verdict judge(const RateEvidence& demand, double wrong_fail);
 /// How many runs in all would decide it, if further runs are like these `runs`. 0: no number would.
 std::uint64_t runs_to_decide(const RateEvidence& demand, double wrong_fail, std::uint32_t runs);
 
-/// The one-sided interval with which a rate passes.
+/// The one-sided interval with which a rate passes. Two such limits of 95 % make an interval of 90 %.
 Interval interval_of_pass(const CommitRate& rate, bool is_lower_bound);
 
 /// One sentence that explains the verdict. If that is inconclusive, it says what would decide it.

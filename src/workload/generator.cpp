@@ -25,6 +25,7 @@ bool aims_at_writes(const scenario::Scenario& scenario) {
   });
 }
 
+/// Writes without jitter need a wait of up to one interval to meet all phases of a timer.
 Duration idle_time(const scenario::Scenario& scenario) {
   constexpr Duration kUnit = 5 * kSecond;  // the periods of most timers divide it
   constexpr Duration kMax = kMinute;

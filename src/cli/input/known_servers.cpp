@@ -52,6 +52,7 @@ const KnownServer* server_called(const std::string& word) {
   return nullptr;
 }
 
+/// Prefers Debian's name, such as prometheus-alertmanager, to the upstream one.
 std::filesystem::path program_to_start(const KnownServer& known, std::filesystem::path word) {
   if (word.has_parent_path())
     return word.filename() == known.upstream ? word : word.replace_filename(known.runs);

@@ -76,6 +76,7 @@ void PacketNetwork::set_slow(NodeId node, faults::Slowness& by, bool is_slow, Ti
   inbox_.attention_changed(node, now - began_);
 }
 
+/// If faults drop only whole HTTP requests, the measured loss leaves out the packets of those connections.
 std::uint64_t PacketNetwork::spared_packets() const {
   std::uint64_t spared = 0;
   for (const scenario::Fault& fault : scenario_.faults) {

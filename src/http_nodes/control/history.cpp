@@ -61,7 +61,8 @@ struct Opening {
 };
 
 /// The openings of a window between two instants, but not more than a scenario can have. A fault that lasts
-/// may be open already at `from`.
+/// may be open already at `from`. If a fault with `every` was changed or removed, each repetition becomes a
+/// fault of its own, with the whole `limit`.
 std::vector<Opening> openings(const scenario::Window& times, bool lasts, Tick from, Tick until) {
   std::vector<Opening> all;
   if (until <= from) return all;
