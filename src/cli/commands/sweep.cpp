@@ -26,12 +26,12 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
+#include "cli/runs/old_stores.hpp"
 #include "cli/runs/rows.hpp"
 #include "cli/runs/stored.hpp"
 #include "cli/shards/shards.hpp"
 #include "cli/shards/sweep_parts.hpp"
 #include "compare/compared_runs.hpp"
-#include "compare/earlier_presets.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/progress.hpp"
@@ -94,56 +94,13 @@ std::string unknown_program(const std::vector<Variant>& variants, const SweepOpt
   return fmt::format("; if the program has changed since, remove {} and start again", options.store);
 }
 
-/// Whether a sweep may put this mark into its store. A store that began without the mark goes on without.
-bool takes_mark(const SweepOptions& options, std::string_view mark) try {
-  return options.shards.shard || !std::filesystem::exists(options.store) ||
-         store::Store(options.store).plan().scenario.find(mark) != std::string::npos;
-} catch (const InputError&) {
-  return true;  // the file is empty, or the sweep reports what is wrong with it
-}
-
-/// Returns the settings of a row with the numbers that TOML would make of them.
-Settings respelled(Settings row) {
-  for (Setting& each : row)
-    each.value = scenario::respelled_by_toml(each.key, each.value).value_or(each.value);
-  return row;
-}
-
-bool depends_on_spelling(const Variant& variant) { return respelled(variant.settings) != variant.settings; }
-
-std::string marks_for(const SweepOptions& options, const std::vector<Variant>& variants) {
-  std::string marks;
-  if (std::ranges::any_of(variants, compare::uses_preset, &Variant::scenario) &&
-      takes_mark(options, kMarkOfPresets))
-    marks += kMarkOfPresets;
-  if (std::ranges::any_of(variants, depends_on_spelling) && takes_mark(options, kMarkOfSpelling))
-    marks += kMarkOfSpelling;
-  return marks;
-}
-
-/// Gives the rows of a store without kMarkOfSpelling their earlier meaning. Returns a sentence on that.
-std::optional<std::string> keep_numbers_of(const store::SweepPlan& plan, const SweepOptions& options,
-                                           std::vector<Variant>& rows) {
-  if (plan.scenario.find(kMarkOfSpelling) != std::string::npos) return {};
-  std::optional<std::string> notes;
-  for (Variant& variant : rows) {
-    if (!depends_on_spelling(variant)) continue;
-    const Settings numbers = respelled(variant.settings);
-    variant.scenario = variants({options.path}, options.overrides, {numbers}).front().scenario;
-    notes = fmt::format(
-        "This store reads varied values as numbers, so {} means {}. To pass on what you typed, sweep with "
-        "another --store.",
-        store::to_string(variant.settings), store::to_string(numbers));
-  }
-  return notes;
-}
-
 store::SweepPlan plan_of(const SweepOptions& options, const std::string& program,
                          const std::vector<Variant>& variants) {
+  const auto continued = options.shards.shard ? std::nullopt : std::optional(options.store);
   store::SweepPlan plan{.program = program,
                         .command = scenario::concealed_options(command_of(options)),
                         .file = options.path,
-                        .scenario = marks_for(options, variants) + checksum_of_programs(variants) +
+                        .scenario = marks_for(variants, continued) + checksum_of_programs(variants) +
                                     text_of_sweep(options.path, options.overrides),
                         .repeat = options.repeat.value_or(1),
                         .rows = {}};
@@ -322,12 +279,6 @@ bool continues_in_own_world(const SweepOptions& options) {
   }
 }
 
-bool has_rows_of_the_first_release(store::Store& store) {
-  return std::ranges::any_of(store.origins(), [](const store::Origin& origin) {
-    return origin.method == metrics::MeasurementMethod::first;
-  });
-}
-
 /// A reference in one plan may stand where the other one has a plain setting. A gate must not guess that both
 /// mean the same. Before 0.10, a store spelled its secrets out.
 void refuse_other_setting(const store::SweepPlan& stored, const store::SweepPlan& asked,
@@ -356,7 +307,8 @@ int sweep(const SweepOptions& options, const std::string& program) {
   if (options.shards.shard) return sweep_shard(options, variants, plan);
   store::Store store(options.store, plan);
   if (options.rows.gate && store.finished() > 0) refuse_other_setting(store.plan(), plan, options);
-  const std::optional<std::string> of_numbers = keep_numbers_of(store.plan(), options, variants);
+  const std::optional<std::string> of_numbers =
+      keep_numbers_of(store.plan(), options.path, options.overrides, variants);
   for (Variant& variant : variants) variant.scenario.file = store.plan().file;
   options.rows.outputs.say_line(sweep_in_force(store.plan(), variants, options));
   if (store.finished() > 0)
@@ -376,8 +328,7 @@ int sweep(const SweepOptions& options, const std::string& program) {
       (notes || of_numbers || !other_origins(store, program).empty()))
     throw InputError(options.store +
                      " is of another release; continue it without --on, or use another --store");
-  if (has_rows_of_the_first_release(store))
-    for (Variant& variant : variants) compare::set_retry_as_at_first(variant.scenario);
+  keep_retry_of(store, variants);
   if (options.rows.gate)
     for (Variant& variant : variants) compare::watch_traffic(variant.scenario);
   const Failure filled = fill_store(options, variants, store, program);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <span>
 #include <utility>
@@ -14,7 +13,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/output/secrets.hpp"
-#include "compare/earlier_presets.hpp"
+#include "cli/runs/old_stores.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/given_secrets.hpp"
 
@@ -32,47 +31,6 @@ std::vector<std::string> files_of_store(const std::string& path) {
 std::string headline(const store::SweepPlan& plan, const std::vector<Variant>& variants) {
   return fmt::format("{}: {} {}{}", plan.file, variants.size(), variants.size() == 1 ? "row" : "rows",
                      in_common(variants, plan.repeat));
-}
-
-std::vector<std::string> other_origins(store::Store& store, const std::string& program) {
-  std::map<std::pair<metrics::MeasurementMethod, std::string>, std::size_t> rows;
-  for (const store::Origin& origin : store.origins())
-    if (origin.program != program || origin.method != metrics::MeasurementMethod::present)
-      ++rows[{origin.method, origin.program}];
-  std::vector<std::string> lines;
-  for (const auto& [origin, count] : rows) {
-    const auto& [method, other] = origin;
-    lines.push_back(fmt::format("Another release, {}, measured {} of {} rows.", printable(other), count,
-                                store.plan().rows.size()));
-    if (method == metrics::MeasurementMethod::first)
-      lines.back() += " So this sweep has publish.retry = false in all rows.";
-    if (method == metrics::MeasurementMethod::third)
-      lines.back() += " Its commits and latencies of programs have another meaning than today.";
-    if (method < metrics::MeasurementMethod::third)
-      lines.back() += " Its coverage, and its metrics of programs, may have another meaning than today.";
-    if (method < metrics::MeasurementMethod::fifth)
-      lines.back() +=
-          " For built-in nodes, its live latencies may hold the machine's lag, and its coverage after a "
-          "restart may be lower.";
-    if (method == metrics::MeasurementMethod::fifth)
-      lines.back() +=
-          " If its servers restart, they owed fewer writes. If its built-in nodes pause over HTTP, they sent "
-          "fewer messages.";
-  }
-  return lines;
-}
-
-std::optional<std::string> keep_presets_of(const store::SweepPlan& plan, std::vector<Variant>& variants) {
-  if (plan.scenario.starts_with(kMarkOfPresets)) return {};
-  std::optional<std::string> notes;
-  for (Variant& variant : variants) {
-    if (!compare::uses_preset(variant.scenario)) continue;
-    compare::use_earlier_preset(variant.scenario);
-    notes =
-        "This store began without today's built-in protocol for Serf and Consul. So `like` means the simpler "
-        "protocol swim in all rows. For today's protocol, sweep with another --store.";
-  }
-  return notes;
 }
 
 namespace {

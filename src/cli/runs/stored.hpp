@@ -2,9 +2,7 @@
 
 // Shows the results in a store.
 
-#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "cli/input/variants.hpp"
@@ -23,9 +21,6 @@ std::vector<std::string> files_of_store(const std::string& path);
 /// "my.toml: 13 rows, seed 1, world sim, 10 versions, 20 runs each", without an end of line.
 std::string headline(const store::SweepPlan& plan, const std::vector<Variant>& variants);
 
-/// One sentence for each program other than `program` that measured rows of the store.
-std::vector<std::string> other_origins(store::Store& store, const std::string& program);
-
 /// Prints and writes the finished rows of a store, as `compare` does. `reference` is the index of
 /// the row that the others are compared with. If rows are missing, says how to go on. The same store always
 /// gives the same text. Returns the exit code. Throws InputError if results are damaged. `error` has ended
@@ -35,14 +30,5 @@ int show(store::Store& store, const std::vector<Variant>& variants, std::size_t 
 
 /// Opens a store, and shows it with its headline. `program` is this Hearsay's version.
 int show_store(const std::string& path, const ComparisonOptions& options, const std::string& program);
-
-/// The first line of a stored scenario if a row uses a preset. Stores of the earlier presets lack it.
-inline constexpr std::string_view kMarkOfPresets = "# presets have the protocol memberlist\n";
-
-/// Without this line in its scenario, a store's rows gave the nodes 1.1 for a varied value of 1.10.
-inline constexpr std::string_view kMarkOfSpelling = "# varied values keep their spelling\n";
-
-/// If the store began with the earlier presets, gives them to `rows`, and returns a sentence that says so.
-std::optional<std::string> keep_presets_of(const store::SweepPlan& plan, std::vector<Variant>& variants);
 
 }  // namespace hearsay::cli

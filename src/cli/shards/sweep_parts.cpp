@@ -15,6 +15,7 @@
 #include "base/errors.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/print.hpp"
+#include "cli/runs/old_stores.hpp"
 #include "cli/runs/stored.hpp"
 #include "runner/local.hpp"
 #include "runner/slurm.hpp"

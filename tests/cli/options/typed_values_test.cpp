@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/runs/stored.hpp"
+#include "cli/runs/old_stores.hpp"
 #include "store/store.hpp"
 #include "tests/cli/lone_server.hpp"
 
