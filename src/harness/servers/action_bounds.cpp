@@ -26,7 +26,7 @@ void ActionBounds::observe(const history::HistoryEvent& record) {
   const auto* const change = std::get_if<history::NodeChange>(&record);
   if (change != nullptr && change->what == history::NodeChange::Type::asked) {
     for (auto& [number, timed] : timed_)
-      timed.overlaps |= timed.by != change->by || (timed.request->fault_free && timed.asked < change->at);
+      timed.overlaps |= timed.by != change->by || (timed.request->calm && timed.asked < change->at);
     if (change->at > told_) told_before_ = std::exchange(told_, change->at);
   } else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record)) {
     give_up("a fault acted meanwhile");
@@ -53,19 +53,15 @@ void ActionBounds::observe_fault_free_time() {
 /// step.
 std::string ActionBounds::why_not_judged(const scenario::RequestSpec& request) const {
   const history::Disturbances& steps = history_.disturbances();
-  const Duration fault_free = request.fault_free.value_or(scenario::kFaultFreeBeforeAction);
+  const Duration calm = request.calm.value_or(scenario::kCalmBeforeAction);
   const Tick last =
-      std::max({round_began_, request.fault_free ? told_before_ : kEver,
+      std::max({round_began_, request.calm ? told_before_ : kEver,
                 steps.last_change([this](FaultId step) { return step != faults_.acting_fault(); })});
-  if (request.fault_free > now())
-    return fmt::format("the run had lasted less than {}", format_duration(fault_free));
+  if (request.calm > now()) return fmt::format("the run had lasted less than {}", format_duration(calm));
   if (last == kEver) return "";
-  if (steps.has_open_window() || (request.fault_free && steps.fault_free_since() == kNever) ||
-      last > now() - fault_free)
-    return fmt::format("a fault had acted less than {} before", format_duration(fault_free));
-  return is_right_() && !(request.fault_free && wrong_at_ > now() - fault_free)
-             ? ""
-             : "the cluster had not settled";
+  if (steps.has_open_window() || (request.calm && steps.fault_free_since() == kNever) || last > now() - calm)
+    return fmt::format("a fault had acted less than {} before", format_duration(calm));
+  return is_right_() && !(request.calm && wrong_at_ > now() - calm) ? "" : "the cluster had not settled";
 }
 
 Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const scenario::RequestSpec& request,

@@ -113,7 +113,7 @@ Tick ServerClient::next() const {
 
 void ServerClient::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
   for (Invariant& invariant : invariants_)
-    invariant.note_action(cluster_.server(node).actions.find(action)->second.fault_free);
+    invariant.note_action(cluster_.server(node).actions.find(action)->second.calm);
   operator_.act(node, action, target);
 }
 

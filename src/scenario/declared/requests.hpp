@@ -157,12 +157,11 @@ struct RequestKeys : KeysOfTable {
                                            "invariant must hold again within this time after the faults",
                                 .fallback = "none",
                                 .only_in = {"actions", "remove", "invariants"}});
-  TypedKey<Duration> fault_free =
-      add("calm", duration(0, "3s"),
-          {.meaning = "the time of an action is checked only if the cluster has been "
-                      "converged for this long, with no other step; needs \"within\"",
-           .fallback = "30s",
-           .only_in = {"actions", "remove"}});
+  TypedKey<Duration> calm = add("calm", duration(0, "3s"),
+                                {.meaning = "the time of an action is checked only if the cluster has been "
+                                            "converged for this long, with no other step; needs \"within\"",
+                                 .fallback = "30s",
+                                 .only_in = {"actions", "remove"}});
   TypedKey<std::string> severity =
       add("severity", choice({"fail", "warn"}),
           {.meaning = "warn: the action or the invariant never fails a run; needs "
