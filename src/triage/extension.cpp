@@ -23,8 +23,11 @@ void overrule_scenario_of(const testgen::TestCase& description, testgen::TestCas
 std::string keys_beyond(const scenario::Scenario& description, testgen::TestCase file,
                         const std::string& command) {
   if (command == description.programs.command) file.erase("nodes", "command");
-  if (scenario::has_containers(description.programs))
-    for (const char* key : {"image", "group", "secrets", "date", "build"}) file.erase("nodes", key);
+  if (scenario::has_containers(description.programs)) {
+    for (const char* key : {"image", "secrets", "date", "build"}) file.erase("nodes", key);
+    // Without groups in the description, a group is the test's own: it has the nodes of an old release.
+    if (!description.programs.groups.empty()) file.erase("nodes", "group");
+  }
   file.erase("", "known").erase("", "search");
   overrule_scenario_of({.rest = *description.written}, file);
   return scenario::to_readable_toml(scenario::difference(file.rest, *description.written));

@@ -1,4 +1,4 @@
-// What --from does with the description of another image.
+// What --from does with an image.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -24,6 +24,21 @@ invariants.fine = { run = "true" }
   const Ended ended = hearsay({"try", "--only=upgrade", "--from", "old.toml", "new.toml"}, surroundings());
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, ::testing::HasSubstr("differ in \"image\" of [nodes]"));
+}
+
+TEST_F(OldImage, AWrittenUpgradeBeginsWithTheOldCommand) {
+  make_image();
+  folder_.write("new.toml", R"(cluster.nodes = 2
+[nodes]
+image = "box.tar"
+command = "httpd -f -p 80"
+port = 80
+invariants.fine = { run = "true" }
+)");
+  const Ended ended = hearsay(
+      {"init", "--from", "httpd -p 80 -f", "--with", "upgrade", "--node", "new.toml", "-"}, surroundings());
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+  EXPECT_THAT(ended.out, ::testing::HasSubstr("command = \"httpd -p 80 -f\""));
 }
 
 }  // namespace
