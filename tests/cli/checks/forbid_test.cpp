@@ -58,7 +58,8 @@ TEST_F(ForbiddenLines, AreKeptInAStoreAndABaseline) {
   ASSERT_EQ(command("check", calm(), {"--baseline", "it.json", "--update", "--repeat", "24"}).exit_code, 0);
   const Ended worse = command("check", calm(), {"--baseline", "it.json", "--loss", "100%"});
   EXPECT_EQ(worse.exit_code, 1);
-  EXPECT_THAT(worse.out, HasSubstr("forbidden-line: is dead 0 of 24 24 of 24 new failure"));
+  EXPECT_THAT(worse.out, AllOf(HasSubstr("24 of 24 runs have this failure, and none in the baseline"),
+                               HasSubstr("forbidden-line: is dead 0 of 24 24 of 24 new")));
 }
 
 TEST_F(ForbiddenLines, NeedAPattern) {

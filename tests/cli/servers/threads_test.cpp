@@ -72,10 +72,13 @@ TEST_F(Threads, AReportFailsBehindAnyWrapperAndInSpiteOfALogPath) {
   const std::string scenario = built("-fsanitize=undefined", "env.UBSAN_OPTIONS = 'log_path=hidden'\n") +
                                fault("one", "action", "do = 'overflow'\nnodes = 0\nat = '1s'");
   for (const std::string wrapper : {"", " 2>&1 | sed -u 's/^/n0 | /'", " 2>&1 | sort", " 2>$NODE_DIR/log"}) {
-    const nlohmann::json findings = result_of(
-        scenario, {"--repeat", "1", "--set", "nodes.command=./locks" + wrapper})["programs"]["findings"];
-    ASSERT_EQ(findings.size(), 1U) << wrapper;
-    EXPECT_EQ(findings[0]["signature"], "undefined-behaviour: signed integer overflow in serve") << wrapper;
+    const nlohmann::json result =
+        result_of(scenario, {"--repeat", "1", "--set", "nodes.command=./locks" + wrapper});
+    std::vector<std::string> reports;
+    for (const nlohmann::json& finding : result["programs"]["findings"])
+      if (finding["figure"] == "reports") reports.push_back(finding["signature"]);
+    EXPECT_THAT(reports, ::testing::ElementsAre("undefined-behaviour: signed integer overflow in serve"))
+        << wrapper;
   }
 }
 
