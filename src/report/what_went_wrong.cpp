@@ -37,7 +37,7 @@ std::string shortened_runs_in_words(const CheckResult& check, const Change& chan
 }
 
 std::string frequency_in_words(const CheckResult& check, const Change& change) {
-  const bool is_warning = change.spec == nullptr || change.spec->zero != checks::MetricSpec::Zero::always;
+  const bool is_warning = change.spec == nullptr || change.spec->zero != scenario::MetricSpec::Zero::always;
   const std::uint64_t now = runs_with(change.now, change.runs_now);
   return fmt::format(
       "{} of {} {} {}{}, and {}", now, format_count(change.runs_now, "run"), now == 1 ? "has" : "have",
