@@ -102,7 +102,7 @@ test('among 100,000 messages the story is on the first screen, and fingers zoom 
 
 test('bodies, types and logs are text, and bytes are a dump', async () => {
   const evil = '<img src=x onerror=alert(1)></script>';
-  const said = [evil, '\x00\xffA'].map((body) => ({ at: 1, from: 0, to: 1, type: evil, body }));
+  const said = [evil, '\u0100\xffA'].map((body) => ({ at: 1, from: 0, to: 1, type: evil, body }));
   const crash = finding({ figure: 'crashes', story: 'moment', text: evil, at_us: 2000 });
   const page = await openReport(talk(said, { lines: [[1500, 1, evil]], findings: [crash] }));
   await says(page, '#detail pre', /^00 ff 41 +··A$/);

@@ -310,7 +310,7 @@ TEST(Traffic, HasEachMessageWithAnyBytes) {
                                   .type = "b",
                                   .versions = {3}}}});
   EXPECT_EQ(traffic["names"], Json::parse(R"(["n0", "n1", "c1"])"));
-  EXPECT_EQ(traffic["messages"], Json::parse(R"([[-5, -1, 2, 1, 0, 0, -1, 0, 3, "\u0001\u0080\u00ff", []],
+  EXPECT_EQ(traffic["messages"], Json::parse(R"([[-5, -1, 2, 1, 0, 0, -1, 0, 3, "\u0101\u0080\u00ff", []],
                                                  [12, 2, 1, 0, 1, 2, 0, 0, 0, "", [3]]])"));
 }
 

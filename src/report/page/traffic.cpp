@@ -156,9 +156,10 @@ Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) 
 std::string as_characters(std::string_view bytes) {
   std::string text;
   for (const char letter : bytes) {
-    const auto byte = static_cast<unsigned char>(letter);
-    if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
-    text += static_cast<char>(byte >= 0x80 ? byte & 0xBF : byte);
+    unsigned point = static_cast<unsigned char>(letter);
+    if (point < ' ') point += 0x100;
+    if (point >= 0x80) text += static_cast<char>(0xC0 | point >> 6);
+    text += static_cast<char>(point >= 0x80 ? 0x80 | (point & 0x3F) : point);
   }
   return text;
 }

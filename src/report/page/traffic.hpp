@@ -19,7 +19,8 @@ inline constexpr std::size_t kMaxBodyBytes = std::size_t{16} << 20;
 nlohmann::ordered_json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
                                   const Recorder& recorder);
 
-/// One character from U+0000 to U+00FF for each byte, since JSON cannot hold other bytes than UTF-8.
+/// Returns one character for each byte, since JSON cannot hold other bytes than UTF-8. The bytes below 0x20
+/// become U+0100 to U+011F: JSON would escape each of them, which is slow and takes six bytes.
 std::string as_characters(std::string_view bytes);
 
 }  // namespace hearsay::page

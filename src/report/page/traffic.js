@@ -54,13 +54,18 @@ export function entryOf(given) {
   };
 }
 
+/** The recording has U+0100 to U+011F in the place of the bytes below 0x20. @param {string} recorded */
+function bytesIn(recorded) {
+  return recorded.replace(/[\u0100-\u011f]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) - 0x100));
+}
+
 /** @param {Traffic} traffic */
 function messagesOf({ messages, types }) {
   let at = 0;
   return messages.map(([later, took, from, to, type, end, fault, copy, size, body, versions], i) => {
     at += later;
     const ended = took < 0 ? Infinity : at + took;
-    const given = { number: i + 1, at, ended, from, to, fault, size, body, versions };
+    const given = { number: i + 1, at, ended, from, to, fault, size, body: bytesIn(body), versions };
     return entryOf({ kind: 'message', type: types[type], end: ENDS[end], copy: copy > 0, ...given });
   });
 }
