@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/commands/commands.hpp"
