@@ -8,18 +8,23 @@
 namespace hearsay::cli {
 namespace {
 
-class OldImage : public WithImages {};
-
-TEST_F(OldImage, IsRefusedSinceNoNodeWouldRunIt) {
-  make_image();
-  make_image("layered", "old.tar");
-  folder_.write("new.toml", R"(cluster.nodes = 2
+class OldImage : public WithImages {
+ protected:
+  void describe_new_image() const {
+    make_image();
+    folder_.write("new.toml", R"(cluster.nodes = 2
 [nodes]
 image = "box.tar"
 command = "httpd -f -p 80"
 port = 80
 invariants.fine = { run = "true" }
 )");
+  }
+};
+
+TEST_F(OldImage, IsRefusedSinceNoNodeWouldRunIt) {
+  make_image("layered", "old.tar");
+  describe_new_image();
   folder_.write("old.toml", "extends = 'new.toml'\nnodes.image = 'old.tar'\n");
   const Ended ended = hearsay({"try", "--only=upgrade", "--from", "old.toml", "new.toml"}, surroundings());
   EXPECT_EQ(ended.exit_code, 64);
@@ -27,14 +32,7 @@ invariants.fine = { run = "true" }
 }
 
 TEST_F(OldImage, AWrittenUpgradeBeginsWithTheOldCommand) {
-  make_image();
-  folder_.write("new.toml", R"(cluster.nodes = 2
-[nodes]
-image = "box.tar"
-command = "httpd -f -p 80"
-port = 80
-invariants.fine = { run = "true" }
-)");
+  describe_new_image();
   const Ended ended = hearsay(
       {"init", "--from", "httpd -p 80 -f", "--with", "upgrade", "--node", "new.toml", "-"}, surroundings());
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
