@@ -74,10 +74,12 @@ TEST_F(Threads, AReportFailsBehindAnyWrapperAndInSpiteOfALogPath) {
   for (const std::string wrapper : {"", " 2>&1 | sed -u 's/^/n0 | /'", " 2>&1 | sort", " 2>$NODE_DIR/log"}) {
     const nlohmann::json result =
         result_of(scenario, {"--repeat", "1", "--set", "nodes.command=./locks" + wrapper});
-    std::vector<std::string> reports;
+    std::vector<std::string> signatures;
     for (const nlohmann::json& finding : result["programs"]["findings"])
-      if (finding["figure"] == "reports") reports.push_back(finding["signature"]);
-    EXPECT_THAT(reports, ::testing::ElementsAre("undefined-behaviour: signed integer overflow in serve"))
+      signatures.push_back(finding["signature"]);
+    // "machine" is the hint that this server listens only on 127.0.0.1.
+    EXPECT_THAT(signatures,
+                ::testing::ElementsAre("undefined-behaviour: signed integer overflow in serve", "machine"))
         << wrapper;
   }
 }
