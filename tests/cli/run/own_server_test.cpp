@@ -69,7 +69,7 @@ TEST_F(OwnServer, ASavedRunGetsNoFurtherRuns) {
 TEST_F(OwnServer, MakesOneNewWriteOfEachNode_UnlessAFaultHasEndedOrAnExpectationAsks) {
   const auto log_with = [this](const std::string& more) {
     const std::string loss = fault("loss", "drop", "probability = '5%'\nprotocol = 'ip'\n" + more);
-    const Json result = result_of(
+    const auto result = result_of(
         "cluster.nodes = 2\nclients.quiet = '10s'\n[nodes]\nport = 8000\ncommand = '" HEARSAY_SOURCE_DIR
         "/examples/pusher.py'\nenv = { LISTEN = '{address}:8000', PEERS = '{peer}:8000' }\nlogs = 'logs'\n"
         "write = { http = 'PUT /items', body = '[{version}]' }\nread.log = 'stored (\\d+)'\n" +
