@@ -314,6 +314,17 @@ TEST(Traffic, HasEachMessageWithAnyBytes) {
                                                  [12, 2, 1, 0, 1, 2, 0, 0, 0, "", [3]]])"));
 }
 
+TEST(Traffic, MasksASecretThatABodyWrapsOverTwoLines) {
+  Shown shown("cluster.nodes = 2\n");
+  shown.scenario.programs.command = "API_TOKEN=Zk3mQ9xTb7LwP2vRc8Nd serve";
+  shown.outcome.programs.emplace().run_log = std::make_shared<metrics::RunLog>(
+      metrics::RunLog{.messages = {{.from = "n0", .to = "n1", .body = "is Zk3mQ9xT\n  b7LwP2vRc8Nd."}}});
+  engine::Observer nobody;
+  const report::Result result = {shown.scenario, shown.outcome, {}};
+  const Json recording = Json::parse(recording_of(result, shown.outcome, Recorder(nobody, 2), {}));
+  EXPECT_EQ(recording["traffic"]["messages"][0][9], "is ***.");
+}
+
 TEST(Traffic, CutsOnlyTheLongestBodies) {
   const Json messages =
       traffic_with("cluster.nodes = 2\n",

@@ -157,7 +157,7 @@ std::string as_characters(std::string_view bytes) {
   std::string text;
   for (const char letter : bytes) {
     unsigned point = static_cast<unsigned char>(letter);
-    if (point < ' ') point += 0x100;
+    if (point < ' ' && point != '\n') point += 0x100;
     if (point >= 0x80) text += static_cast<char>(0xC0 | point >> 6);
     text += static_cast<char>(point >= 0x80 ? 0x80 | (point & 0x3F) : point);
   }
