@@ -111,6 +111,13 @@ test('bodies, types and logs are text, and bytes are a dump', async () => {
   assert.equal(await page.locator('img').count(), 0);
 });
 
+test('a whole body that ends like half a character is a dump', async () => {
+  const said = [{ at: 1, from: 0, to: 1, type: 'ping', body: 'seq\xe9' }];
+  const crash = finding({ figure: 'crashes', story: 'moment', text: 'n1 crashed', at_us: 2000 });
+  const page = await openReport(talk(said, { findings: [crash] }));
+  await says(page, '#detail pre', /^73 65 71 e9 +seq·$/);
+});
+
 test('servers show who believes what, and lead to the messages of that time', async () => {
   const mistaken = finding({ figure: 'mistaken', story: 'members', version: 0, at_us: 120_000 });
   const page = await openReport(talk(SAID, { findings: [mistaken], beliefs: [[120_000, 1, 0, 0]] }));

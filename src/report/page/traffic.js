@@ -54,7 +54,7 @@ export function entryOf(given) {
   };
 }
 
-/** The recording has U+0100 to U+011F in the place of the bytes below 0x20. @param {string} recorded */
+/** The recording has U+0100 to U+011F in the place of control bytes. @param {string} recorded */
 function bytesIn(recorded) {
   return recorded.replace(/[\u0100-\u011f]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) - 0x100));
 }
@@ -143,20 +143,24 @@ export const someNodes = (nodes) =>
 /** @param {Entry} message */
 export const isLost = ({ end }) => end === 'dropped' || end === 'failed';
 
-/** The bytes of a body as text, or null if they are none. @param {string} body a character for each byte */
-function textIn(body) {
+/**
+ * The bytes of a body as text, or null if they are none.
+ * @param {string} body a character for each byte
+ * @param {boolean} isCut then it may end within a character
+ */
+function textIn(body, isCut) {
   const bytes = Uint8Array.from(body, (letter) => letter.charCodeAt(0));
   if (bytes.some((byte) => byte < 32 && byte !== 9 && byte !== 10 && byte !== 13)) return null;
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: true });
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: isCut });
   } catch {
     return null;
   }
 }
 
 /** The body for reading: text, or a hex dump. JSON stays as it was sent, with all digits. @param {Entry} entry */
-export function bodyOf({ kind, body }) {
-  const text = kind === 'message' ? textIn(body) : body;
+export function bodyOf({ kind, body, size }) {
+  const text = kind === 'message' ? textIn(body, body.length < size) : body;
   if (text !== null) return text;
   const rows = body.match(/[^]{1,8}/g) ?? [];
   /** @param {string} row */
@@ -167,7 +171,7 @@ export function bodyOf({ kind, body }) {
 /** What a label says of a body: `data: [0], seq: 1`, or its size. @param {Journal} journal @param {Entry} message */
 export function briefOf({ servers }, { body, size }) {
   if (servers) return size ? `${size} B` : '';
-  return (textIn(body.slice(0, MOST_BRIEF)) ?? '')
+  return (textIn(body.slice(0, MOST_BRIEF), true) ?? '')
     .replace(/"(type|msg_id|in_reply_to)":("[^"]*"|\d+),?/g, '')
     .replace(/^\{|,?\}$/g, '')
     .replace(/"(\w+)":/g, '$1: ')
