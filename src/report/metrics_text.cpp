@@ -123,21 +123,23 @@ std::string further_messages(const Result& result, const Summary& summary, bool 
     return rounded_number(static_cast<double>(messages.sent) / seconds / outcome.nodes) +
            " per second and node";
   }
-  std::string text =
-      fmt::format("{} per {}", rounded_number(summary.per_version), noun_for_versions(result.scenario));
+  std::vector<std::string> parts;
+  if (summary.published > 0)
+    parts.push_back(
+        fmt::format("{} per {}", rounded_number(summary.per_version), noun_for_versions(result.scenario)));
   // Nobody knows for sure which versions the message of a program tells.
   if (!outcome.programs && has_details)
-    text += fmt::format(", redundancy {} (redundant copies for each useful one)",
-                        rounded_number(summary.redundancy));
+    parts.push_back(fmt::format("redundancy {} (redundant copies for each useful one)",
+                                rounded_number(summary.redundancy)));
   const auto add = [&](std::uint64_t count, std::string_view what) {
-    if (count > 0) text += fmt::format(", {} {}", count, what);
+    if (count > 0) parts.push_back(fmt::format("{} {}", count, what));
   };
   add(messages.duplicated, "duplicated");
   add(messages.delayed, "delayed");
   add(messages.rejected, "rejected");
   if (outcome.programs) add(outcome.programs->service_messages, "more to and from services");
   add(messages.foreign, "external requests");
-  return text;
+  return fmt::format("{}", fmt::join(parts, ", "));
 }
 
 /// Only staleness can last to the end.
@@ -253,9 +255,10 @@ Table metrics_of(const Result& result, bool has_details) {
   const std::string further = further_messages(result, summary, has_details);
   if (has_details) {
     table.add({"Messages", balance(outcome.messages)});
-    table.add({"", further});
+    if (!further.empty()) table.add({"", further});
   } else {
-    table.add({"Messages", fmt::format("{} sent, {}", outcome.messages.sent, further)});
+    table.add({"Messages",
+               fmt::format("{} sent{}{}", outcome.messages.sent, further.empty() ? "" : ", ", further)});
   }
   const metrics::Losses losses = losses_of(result);
   if (const std::string loss = loss_in_words(losses, loss_legend({}, {}, losses).units); !loss.empty())

@@ -55,6 +55,13 @@ Messages        0 sent, 0 per version
 )");
 }
 
+TEST(Text, HasNoMessagesPerVersionWithoutAVersion) {
+  Result result = unsettled();
+  result.outcome.versions.clear();
+  result.outcome.messages.sent = 14;
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr(" 14 sent\n"));
+}
+
 TEST(Text, ShowsMergedRuns) {
   Result result = lossy();
   result.outcome.runs = 3;
