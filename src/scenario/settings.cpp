@@ -1,6 +1,7 @@
 #include "scenario/settings.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -97,6 +98,10 @@ Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Lo
   if (path.size() == 3 && path[0] == "fault") return fault_named(tree, path[1]);
   if (path.size() == 2 && path[0] != "fault") return section(tree, path[0], where);
   if (path.size() == 3 && path[0] == "nodes") return section(section(tree, path[0], where), path[1], where);
+  if (path.size() > 3 && path[0] == "nodes")
+    throw Misplaced{
+        fmt::format("a key has at most three parts; set the whole table, as in nodes.{}.{}={{ {} = ... }}",
+                    path[1], path[2], fmt::join(path.begin() + 3, path.end(), "."))};
   throw Misplaced{std::string(kForm)};
 }
 

@@ -118,6 +118,12 @@ TEST(Setting, WithoutAPlaceSaysHowItIsWritten) {
             std::string("--set seed.x=1: \"seed\" is not a table; ") + kForm);
 }
 
+TEST(Setting, DeepInTheNodesNamesTheTableToSet) {
+  EXPECT_EQ(refusal("nodes.invariants.ok.run=false"),
+            "--set nodes.invariants.ok.run=false: a key has at most three parts; set the whole table, as in "
+            "nodes.invariants.ok={ run = ... }");
+}
+
 TEST(Setting, CannotExtend) {
   EXPECT_EQ(refusal("extends=x.toml"), "--set extends=x.toml: \"extends\" cannot be set");
 }
