@@ -146,7 +146,7 @@ export const isLost = ({ end }) => end === 'dropped' || end === 'failed';
 /**
  * The bytes of a body as text, or null if they are none.
  * @param {string} body a character for each byte
- * @param {boolean} isCut then it may end within a character
+ * @param {boolean} isCut A body that was cut may end within a character.
  */
 function textIn(body, isCut) {
   const bytes = Uint8Array.from(body, (letter) => letter.charCodeAt(0));
