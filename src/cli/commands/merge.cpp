@@ -66,6 +66,18 @@ std::vector<record::NightHistory> histories_in(const record::Nights& nights, con
   return histories;
 }
 
+/// Gives each scenario of the search its command from the histories. The search's own command names a folder
+/// or a part, which this machine may lack.
+void take_commands(record::SearchRecord& search, const std::vector<record::NightHistory>& histories) {
+  for (const record::NightHistory& history : histories)
+    for (const record::Trend& trend : history.trends) {
+      const record::Reproducer& saved = trend.reproducer;
+      const auto own = search.examples.find({trend.standing, saved.signature});
+      if (own != search.examples.end() && !saved.scenario.empty() && own->second.scenario == saved.scenario)
+        own->second.repeat = saved.repeat;
+    }
+}
+
 void print_nights(const record::Nights& nights, const std::vector<record::NightHistory>& histories,
                   const MergeOptions& options) {
   std::uint64_t runs = 0;
@@ -115,7 +127,8 @@ int merge_search(const MergeOptions& options) {
   int exit_code = kPass;
   report::SearchResult last;
   report::Conclusion conclusion;
-  for (const record::Night& search : searches) {
+  for (record::Night& search : searches) {
+    take_commands(search.record, histories);
     last = {record::summarize(search.record), search.record};
     conclusion = report::conclude(last.summary);
     const record::SearchIdentity& identity = search.record.identity;

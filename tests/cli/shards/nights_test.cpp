@@ -45,7 +45,9 @@ TEST_F(FileOfNights, ABugComesInTheSecondNightAndIsMendedInTheThird) {
 
   const std::string page = text_of(folder_.path("nights.html"));
   EXPECT_THAT(page, Not(HasSubstr("href=")));
-  EXPECT_EQ(here({"run", page.substr(page.find("nights.json#"), sizeof "nights.json#1234567")}).exit_code, 1);
+  const std::string name = page.substr(page.find("nights.json#"), sizeof "nights.json#1234567");
+  EXPECT_EQ(here({"run", name}).exit_code, 1);
+  EXPECT_THAT(second.out, AllOf(HasSubstr(name), Not(HasSubstr("run hearsay-failure/"))));
 }
 
 TEST_F(FileOfNights, ADamagedOrForeignFileStaysAsItIs) {
