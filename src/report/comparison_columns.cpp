@@ -145,7 +145,7 @@ class ColumnList {
       return rate(row).value() ? interval_cell(rate(row).interval()) : "-";
     });
     add({"reached no node", Align::right, any_never_entered(comparison_) ? 0 : 9},
-        [&](const VariantResult& row) { return per_run(summary(row).never_entered, row); });
+        [&](const VariantResult& row) { return per_run(summary(row).never_entered, row) + " per run"; });
     add({"theory", Align::right, 6}, [](const VariantResult& row) { return share_cell(row.theory); });
     add_latency("p50", 0.5, 2);
     add_latency("p90", 0.9, 8);

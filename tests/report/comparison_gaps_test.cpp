@@ -44,6 +44,11 @@ TEST_F(ComparisonGaps, TextAndMarkdownHaveTheLagOfAMachineThatStoodStill) {
     EXPECT_THAT(text, ::testing::HasSubstr("47s"));
 }
 
+TEST_F(ComparisonGaps, VersionsThatReachedNoNodeHaveAUnit) {
+  comparison_.rows[1].result.outcome.versions = {lost(1, 0), lost(2, 0), lost(3, 49)};
+  EXPECT_THAT(on_terminal(comparison_, {.width = 200}), ::testing::HasSubstr(" 2 per run "));
+}
+
 TEST_F(ComparisonGaps, ANarrowTableKeepsTheQuantileThatIsWorse) {
   RelativeResult& standing = comparison_.rows[1].relative.value();
   standing.is = RelativeResult::Status::worse;
