@@ -118,6 +118,14 @@ test('a whole body that ends like half a character is a dump', async () => {
   await says(page, '#detail pre', /^73 65 71 e9 +seq·$/);
 });
 
+test('the size of a masked body is that of the message', async () => {
+  /** @type {Sending[]} */
+  const messages = [[1000, 0, 0, 1, 0, 1, -1, 0, 18, 'key ***', []]];
+  const crash = finding({ figure: 'crashes', story: 'moment', text: 'n1 crashed', at_us: 2000 });
+  const page = await openReport(talk([], { types: ['ping'], messages, findings: [crash] }));
+  await says(page, '#detail .note', /^Some of the 18 bytes are cut off or masked\./);
+});
+
 test('servers show who believes what, and lead to the messages of that time', async () => {
   const mistaken = finding({ figure: 'mistaken', story: 'members', version: 0, at_us: 120_000 });
   const page = await openReport(talk(SAID, { findings: [mistaken], beliefs: [[120_000, 1, 0, 0]] }));

@@ -82,7 +82,7 @@ function detailOf(entry) {
     body && entry.kind !== 'note' ? [make('pre', { tabindex: 0 }, bodyOf({ ...entry, body }))] : [];
   if (entry.kind !== 'message') return [...head, ...text];
   const cut =
-    body.length < entry.size ? `These are ${digits(body.length)} of ${digits(entry.size)} bytes. ` : '';
+    body.length < entry.size ? `Some of the ${digits(entry.size)} bytes are cut off or masked. ` : '';
   const stop = [make('code', {}, `--stop-at ${entry.number}`), ' stops the run here for a debugger.'];
   return [
     ...head,
