@@ -124,7 +124,9 @@ void Store::resume(SweepPlan plan) {
                     "sweep started with",
                     database_.path(), *why));
   if (schema_ != Schema::present) migrate(stored);
+  // The file keeps these two, and its checksum covers them. The new scenario may spell a secret otherwise.
   plan.program = stored.plan.program;
+  plan.scenario = stored.plan.scenario;
   write_names(database_, plan);
   if (stored.plan.rows != plan.rows) write_rows(database_, plan, stored);
   transaction.commit();

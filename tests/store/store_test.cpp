@@ -102,6 +102,18 @@ TEST_F(Stores, GetRoomForMoreRows) {
   EXPECT_EQ(Store(path()).plan().rows, plan.rows);
 }
 
+TEST_F(Stores, StillOpenAfterMoreRowsWithASecretThatIsSpelledOtherwise) {
+  SweepPlan first = three_rows();
+  first.scenario += "token = \"made-up-value\"\n";
+  Store(path(), first).keep(1, all_kinds());
+  SweepPlan second = three_rows();
+  second.scenario += "token = \"<secret:API_TOKEN>\"\n";
+  second.rows.push_back(fanout("5"));
+  Store(path(), second).keep(3, all_kinds());
+  EXPECT_EQ(Store(path()).finished(), 2);
+  EXPECT_EQ(Store(path()).plan().scenario, first.scenario);
+}
+
 TEST_F(Stores, GoOnUnderAnotherProgram) {
   fill();
   SweepPlan plan = three_rows();
