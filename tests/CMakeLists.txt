@@ -171,6 +171,11 @@ target_compile_features(example_node PRIVATE cxx_std_20)
 target_compile_definitions(${cli_tests} PRIVATE HEARSAY_EXAMPLE_NODE="$<TARGET_FILE:example_node>")
 add_dependencies(${cli_tests} hearsay example_node beacon)
 
+add_executable(truthful programs/truthful.cpp)
+target_compile_options(truthful PRIVATE -O0)
+target_compile_definitions(${cli_tests} PRIVATE HEARSAY_TRUTHFUL="$<TARGET_FILE:truthful>")
+add_dependencies(${cli_tests} truthful)
+
 # tools/test builds only these.
 add_custom_target(quick_test_programs)
 add_dependencies(quick_test_programs hearsay ${base_tests} ${runner_tests} ${quick_tests})

@@ -323,7 +323,7 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
     found.measure(kUnnoticedLongPause) += unnoticed_long_pauses_;
   }
   found.measure(kReturns).add(returns_);
-  if (has_early_return_) found.redefined.emplace(kReturns);
+  if (has_early_return_) found.redefined.emplace(kReturns, metrics::MeasurementMethod::fifth);
   if (!could_return_ && returns_ == 0)
     found.inapplicable.emplace(
         kReturns, are_partial_ ? "the views are partial" : "no node was marked dead while it was down");

@@ -46,6 +46,8 @@ class Changes final : public Check {
     if (!history.excuses().has(Cause::outsider) && !history.excuses().has(Cause::failed_join))
       found.inapplicable.emplace(kOutsiders, "no node had to rejoin");
     if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
+    if (!history.excuses().has(Cause::lost_memory))
+      found.inapplicable.emplace(kUnrelayed, "no node went down with durable = false");
     bool has_newcomer = false;
     for (NodeId node = 0; node < history.nodes(); ++node)
       has_newcomer |= history.lifecycles().of(node).entered != kNever;
@@ -92,7 +94,11 @@ Kind changes() {
                   mends(wished(kUnsynced, "lost writes and failed starts that only a power loss causes",
                                "data survives a power loss", "A power loss destroys needed data")),
                   mends(wished(kDamaged, "failures after a node received a corrupt datagram",
-                               "corrupt packets do no harm", "A node accepts a corrupt datagram"))},
+                               "corrupt packets do no harm", "A node accepts a corrupt datagram")),
+                  mends(wished(kUnrelayed,
+                               "with durable = false: writes that a node lacks although it stayed up, but "
+                               "only if another node goes down",
+                               "writes spread past a dead node", "Node {node} lacks a write after a death"))},
       .applies = changes_cluster,
       .make = make<Changes>};
 }

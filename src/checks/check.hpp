@@ -38,6 +38,10 @@ class Check : public history::Observer {
   /// it is still in doubt when the run is over, it has judged nothing.
   virtual bool is_in_doubt() const { return false; }
 
+  /// After the end: whether it needs to know what the cluster does without faults, even if the run cannot go
+  /// on.
+  virtual bool needs_reference() const { return false; }
+
   /// Adds what it has learned after the end. Every run calls it last.
   virtual void finish(metrics::ProgramResult& /*found*/) const {}
 };

@@ -72,7 +72,7 @@ bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& found) const {
   const std::string error = history_.filter_errors().open_error(kind.request);
   if (error.empty()) return false;
   for (const MetricSpec& metric : kind.metrics) found.cannot_judge(metric.name, error);
-  found.filter_error = error;
+  found.description_error = error;
   return true;
 }
 
@@ -87,6 +87,8 @@ void Checks::conclude(metrics::ProgramResult& found) const {
     if (const MetricSpec* const metric = metric_named(finding.metric);
         metric != nullptr && metric->is_symptom)
       finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
+    if (finding.scope.predates != metrics::FindingScope::Predates::nothing)
+      finding.set_former_signature("", metrics::MeasurementMethod::sixth);
   }
   limit_repairs(scenario_, history_.excuses().all(), found.findings);
 }
@@ -168,6 +170,10 @@ Tick Checks::watch_until() const {
 
 bool Checks::are_in_doubt() const {
   return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_in_doubt(); });
+}
+
+bool Checks::need_reference() const {
+  return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->needs_reference(); });
 }
 
 void Checks::judge_nothing(const Kind& kind, const std::string& why) {

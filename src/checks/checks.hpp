@@ -74,6 +74,7 @@ class Checks {
   Tick watch_until() const;
 
   bool are_in_doubt() const;
+  bool need_reference() const;
 
   /// Call this after the last record. `why_broken_off` is empty if the run has done all that it should.
   void finish(const std::string& why_broken_off);

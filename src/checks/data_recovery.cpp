@@ -50,10 +50,15 @@ class DataRecovery final : public Check {
     if (observed_.acknowledged() == 0 || observed_.write(0).asked >= fault_free_since())
       return found.cannot_judge(kDataRecovery, "no node acknowledged a write before the faults ended");
     const auto wrong = std::ranges::find_if(found.findings, [](const metrics::Finding& each) {
-      return each.metric == kGone || each.metric == kMissing || each.metric == kOrphans ||
-             each.metric == kDiverged || each.metric == kUndone;
+      return (each.metric == kGone || each.metric == kMissing || each.metric == kOrphans ||
+              each.metric == kDiverged || each.metric == kUndone) &&
+             each.scope.predates != metrics::FindingScope::Predates::end;
     });
     const bool stays_wrong = wrong != found.findings.end();
+    // Release 0.11 measured a finite time beside an empty disk, or beside a key with several values.
+    if (stays_wrong && (wrong->is_new_to(metrics::MeasurementMethod::sixth) ||
+                        wrong->scope.predates == metrics::FindingScope::Predates::wipe))
+      found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::sixth);
     if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
       found.cannot_judge(kSlowData, "some data is still wrong at the end");
     found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
@@ -113,7 +118,7 @@ class DataRecovery final : public Check {
           lacking.push_back(version_index);
         if (const auto& trail = observed_.trail(version_index, node);
             !holder.shows_all && trail.changed > trail.seen)
-          found.redefined.emplace(kDataRecovery);
+          found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::fifth);
       }
       found.measure(kNotRefilled).add(lacking.empty() ? 0 : 1);
       if (!lacking.empty())

@@ -2,13 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "base/formatting.hpp"
 #include "checks/blame.hpp"
 #include "checks/check.hpp"
+#include "checks/delivery_gaps.hpp"
 #include "checks/finding_kinds.hpp"
 #include "workload/kinds.hpp"
 
@@ -20,18 +24,20 @@ class Delivery final : public Check {
   explicit Delivery(const Context& context)
       : context_(context), observed_(context.history.observed_versions()) {}
 
-  /// While faults may act, a node may still show what it need not show.
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* own = std::get_if<history::OwnNumber>(&record); own != nullptr && !own_number_)
+      own_number_ = *own;
+  }
+
+  /// While faults may act, a node may still show what it need not show. Only the recovery period waits for
+  /// the versions that the rates do not count.
   Tick settles() const override {
     const history::History& history = context_.history;
-    if (observed_.acknowledged() == 0) return kNever;
-    for (NodeId node = 0; node < history.nodes(); ++node) {
-      const Tick blind_until = observed_.holder(node).blind_until;
-      const Tick since = history.is_waiting() ? blind_until : 0;
-      if (history.serves_versions(node) &&
-          (blind_until == kNever || history.required_writes().lacks_any(node, since)))
-        return kNever;
-    }
-    return 0;
+    const Tick last_gap = history.lifecycles().last_gap();
+    if (observed_.acknowledged() == 0 || lacks_any(last_gap)) return kNever;
+    if (last_gap == 0 || !history.is_waiting() || !lacks_any(0)) return 0;
+    has_waited_longer_ = true;
+    return kNever;
   }
 
   void conclude(metrics::ProgramResult& found) const override {
@@ -41,31 +47,34 @@ class Delivery final : public Check {
     const std::vector<NodeId> witnesses = context_.history.witnesses();
     std::vector<NodeId> blind;                          // one for each version that is not judged
     std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
-    VersionIndex judged = 0;
+    DeliveryGaps gaps(context_);
+    bool has_judged = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::LackingNodes lack = required_writes.of(index, witnesses);
+      const std::vector<NodeId>& lacking = lack.sure.empty() && !is_sum ? lack.to_refill : lack.sure;
+      gaps.add(index, !lacking.empty());
       if (lack.sure.empty() && lack.unsure) blind.push_back(*lack.unsure);
-      const bool has_expired =
-          context_.scenario.programs.expires && required_writes.has_reached(index, witnesses);
-      judged += !lack.sure.empty() ||
-                        (!lack.unsure && (lack.is_owed || has_expired || required_writes.is_orphan(index)))
-                    ? 1U
-                    : 0U;
+      has_judged = has_judged || !lacking.empty() || (!lack.unsure && is_judged(index, lack, witnesses));
       if (!lack.behind.empty() && !is_sum) older[lack.newcomer].push_back(index);
-      if (lack.sure.empty() || is_sum) continue;
+      if (lacking.empty() || is_sum) continue;
       const bool is_held = lack.is_held || lack.unsure;
-      metrics::Finding finding = is_held ? blame.why_missing(index, lack.sure) : blame.why_gone(index);
-      finding.scope = required_writes.scope_of(index, lack.sure);
-      finding.lacking = lack.sure.size();
-      if (lack.unnoticed == lack.sure)
-        finding.set_former_signature(has_only_restarted(lack.sure.front()) ? "" : kNoCatchUp.name);
-      if (!lack.unnoticed.empty()) found.redefined.emplace(kMissing);
+      metrics::Finding finding = is_held ? blame.why_missing(index, lacking) : blame.why_gone(index);
+      finding.scope = required_writes.scope_of(index, lacking);
+      finding.lacking = lacking.size();
+      const auto by_belief = [&](NodeId node) { return required_writes.is_owed_by_belief(index, node); };
+      if (std::ranges::all_of(lacking, by_belief))
+        finding.set_former_signature(has_only_restarted(lacking.front()) ? "" : kNoCatchUp.name);
+      if (std::ranges::any_of(lacking, by_belief))
+        found.redefined.emplace(kMissing, metrics::MeasurementMethod::fifth);
       found.add(is_held ? kMissing : kGone, std::move(finding));
     }
+    gaps.report(found);
+    if (has_waited_longer_) found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::sixth);
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
     for (const auto& [node, indices] : older) add_behind(node, indices, found);
-    if (judged > 0) return;
+    if (own_number_ && !context_.scenario.faults.empty()) return note_own_number(*own_number_, found);
+    if (has_judged) return;
     const char* const why =
         observed_.acknowledged() == 0 ? "no node acknowledged a write"
         : !blind.empty() ? "the read cannot show the writes of a node that restarted or lost its subscription"
@@ -74,6 +83,39 @@ class Delivery final : public Check {
   }
 
  private:
+  bool lacks_any(Tick since) const {
+    const history::History& history = context_.history;
+    for (NodeId node = 0; node < history.nodes(); ++node)
+      if (const Tick blind_until = observed_.holder(node).blind_until;
+          history.serves_versions(node) &&
+          (blind_until == kNever || history.required_writes().lacks_any(
+                                        node, std::max(since, history.is_waiting() ? blind_until : 0))))
+        return true;
+    return false;
+  }
+
+  /// Whether a version without a finding shows that delivery works.
+  bool is_judged(VersionIndex index, const history::LackingNodes& lack,
+                 const std::vector<NodeId>& witnesses) const {
+    const history::RequiredWrites required_writes = context_.history.required_writes();
+    return lack.is_counted || required_writes.is_orphan(index) ||
+           (context_.scenario.programs.expires && required_writes.has_reached(index, witnesses)) ||
+           required_writes.bound_among(index, witnesses).size() > 1;
+  }
+
+  static void note_own_number(const history::OwnNumber& own, metrics::ProgramResult& found) {
+    found.description_error = fmt::format(
+        "node {} showed the number {}, which no client had written. If the program makes such numbers "
+        "itself, "
+        "they hide lost writes. To tell them apart, send 9000{{version}} in \"write\", and give \"read\" "
+        "match = '\\b9000(\\d+)'",
+        own.node, own.number);
+    for (const std::string_view metric : {kGone, kMissing}) {
+      found.cannot_judge(metric, "the program's own numbers may pass for writes");
+      found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
+    }
+  }
+
   bool has_only_restarted(NodeId node) const {
     return !context_.scenario.programs.durable && !context_.history.lifecycles().of(node).needs_join;
   }
@@ -113,6 +155,8 @@ class Delivery final : public Check {
 
   Context context_;
   const history::ObservedVersions& observed_;
+  std::optional<history::OwnNumber> own_number_;
+  mutable bool has_waited_longer_ = false;  // Release 0.11 would not have waited for some version.
 };
 
 }  // namespace
@@ -129,6 +173,8 @@ Kind delivery() {
                    .is_loss = true,
                    .timeline = MetricSpec::TimelineKind::version,
                    .title = "Version {version} is lost",
+                   .breach = "the cluster has lost",
+                   .item = "write",
                    .is_symptom = true,
                    .state = MetricSpec::State::seen},
                   {.name = kMissing,
@@ -140,6 +186,8 @@ Kind delivery() {
                    .is_loss = true,
                    .timeline = MetricSpec::TimelineKind::version,
                    .title = "Node {node} lacks version {version}",
+                   .breach = "a node lacks",
+                   .item = "write",
                    .is_symptom = true,
                    .state = MetricSpec::State::seen}},
       .applies =

@@ -75,7 +75,7 @@ class DurableOwners final : public Check {
     if (write.key != 0 && history_.entries().keys().at(write.key).writes.back() != index) return false;
     const history::NodeChange& end = history_.lifecycles().last_end(write.node);
     return observed_.is_acknowledged(index) && end.goes_down() && end.at >= write.asked &&
-           write.asked >= history_.lifecycles().owed_from() &&
+           write.asked >= history_.lifecycles().expired_before() &&
            (!wiped_.contains(write.node) || wiped_.at(write.node) < write.asked) &&
            history_.serves_versions(write.node) && observed_.holder(write.node).blind_until != kNever;
   }

@@ -34,6 +34,8 @@ std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Excuse
       return {kOutsiders, &kGivesUpJoining};
     case Excuse::Cause::damage:
       return {kDamaged, &kTrustsBytes};
+    case Excuse::Cause::lost_memory:
+      return {kUnrelayed, &kNotRelayed};
     case Excuse::Cause::wrong_clock:
       return {kMisordered, &kTrustsClock};
     case Excuse::Cause::death:
@@ -45,7 +47,12 @@ std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Excuse
 }
 
 bool reaches(const Excuse& excuse, const Finding& finding) {
-  if (excuse.cause == Excuse::Cause::lost_data && finding.scope.is_repairable) return false;
+  using Predates = metrics::FindingScope::Predates;
+  const bool predates_wipe = finding.scope.predates == Predates::wipe;
+  if (excuse.cause == Excuse::Cause::lost_memory) return finding.scope.predates == Predates::end;
+  if (excuse.cause == Excuse::Cause::lost_data && (finding.scope.is_repairable || predates_wipe))
+    return false;
+  if (excuse.has_rejoined && predates_wipe) return false;
   const Tick until = finding.scope.until == kNever ? finding.at : finding.scope.until;
   return excuse.from <= until && std::min(finding.scope.since, until) <= excuse.until &&
          std::ranges::any_of(finding.scope.symptoms,

@@ -16,6 +16,7 @@ inline constexpr std::string_view kRefused = "refused";
 inline constexpr std::string_view kBehind = "behind";
 inline constexpr std::string_view kOutsiders = "outside";
 inline constexpr std::string_view kUnsynced = "unsynced";
+inline constexpr std::string_view kUnrelayed = "unrelayed";
 inline constexpr std::string_view kDamaged = "damaged";
 inline constexpr std::string_view kFewerWriters = "fewer_writers";
 inline constexpr std::string_view kViolations = "violations";
@@ -45,6 +46,9 @@ inline constexpr std::string_view kStormPackets =
     "storm_packets";  ///< Nodes had sent them when a storm ended the run.
 inline constexpr std::string_view kShortenedWait =
     "shortened_wait";  ///< The run ended so long after its faults.
+
+/// The gaps of the rates and the latencies have this name.
+inline constexpr std::string_view kCommits = "commits";
 
 /// The name of the worst case among the writes of a run.
 inline constexpr std::string_view kSlowestWrite = "commit_latency";
@@ -165,6 +169,8 @@ inline const metrics::FindingKind kStaysOutside = {"stays-outside",
                                                    "a node should rejoin after a new address or a wipe"};
 inline const metrics::FindingKind kNotSynced = {
     "not-synced", "a node should sync a file, and its directory, before it relies on it"};
+inline const metrics::FindingKind kNotRelayed = {
+    "not-relayed", "the nodes that stay up should exchange the writes that a dead node did not pass on"};
 inline const metrics::FindingKind kEndlessExchange = {"endless-exchange",
                                                       "a node should not answer each answer"};
 inline const metrics::FindingKind kTrafficStorm = {"traffic-storm",

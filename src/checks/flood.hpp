@@ -4,8 +4,8 @@
 // packets count that arrive.
 
 #include <cstdint>
-#include <deque>
 #include <optional>
+#include <vector>
 
 #include "history/history.hpp"
 
@@ -20,18 +20,19 @@ class FloodMeter final : public history::Observer {
 
   void observe(const history::HistoryEvent& record) override;
 
-  /// Whether so many packets have just arrived that a run without faults should serve as a yardstick.
-  bool is_high(Tick now) const { return exceeds(0, now); }
+  /// Whether so many packets have arrived that a run without faults should serve as a yardstick.
+  bool is_high(Tick now) const { return last_flood(0, now).has_value(); }
 
-  /// Returns nothing unless far more packets have just arrived than in that run.
+  /// Returns nothing unless far more packets have arrived than in that run.
   std::optional<metrics::Finding> flood_beside(const history::FaultFreeReference& fault_free, Tick now) const;
 
  private:
-  std::uint64_t arrivals_after(Tick at) const;
-  bool exceeds(std::uint64_t usual, Tick now) const;
+  std::uint64_t arrivals_in(std::int64_t second) const;
+  std::uint64_t arrivals_up_to(std::int64_t second) const;
+  std::optional<std::int64_t> last_flood(std::uint64_t usual, Tick now) const;
 
   const history::History& history_;
-  std::deque<Tick> arrivals_;  // These lie within FaultFreeReference::kWindow of the last one.
+  std::vector<std::uint64_t> arrivals_;  // by second of the run
 };
 
 }  // namespace hearsay::checks

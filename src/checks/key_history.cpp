@@ -116,25 +116,28 @@ std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write, std::se
   return kept + again + what_hit(first, written, blamed);
 }
 
-metrics::Finding KeyHistory::came_back(VersionIndex value, VersionIndex write) const {
+metrics::Finding KeyHistory::came_back(std::vector<VersionIndex> values, VersionIndex value,
+                                       VersionIndex write) const {
+  for (VersionIndex& each : values) ++each;
   const history::ObservedVersions::Write& later = observed_.write(write);
   std::set<FaultId> blamed;
-  return {.text = fmt::format(
-              "{} comes back: at the end, key {} is {} on all nodes. {}. Node {} served that at "
-              "{}, and {} at {}. {}",
-              later.deletes ? "a deleted key" : "an old value", name_, value + 1, capitalized(deed(value)),
-              later.node, format_time(history_.entries().shown_before(value, write)),
-              later.deletes ? "deleted the key" : fmt::format("wrote {}", write + 1),
-              format_time(later.asked), who_kept(value, write, blamed)),
-          .kind = later.deletes
-                      ? metrics::FindingKind{"key-comes-back",
-                                             "a node should remember a delete until all nodes have it"}
-                      : metrics::FindingKind{"value-comes-back",
-                                             "a write should win over each value that its node has served"},
-          .version = Version{write} + 1,
-          .node = later.node,
-          .at = later.asked,
-          .blamed = blamed};
+  return {
+      .text = fmt::format("{} comes back: at the end, key {} is {} on all nodes. {}. Node {} served that at "
+                          "{}, and {} at {}. {}",
+                          later.deletes ? "a deleted key" : "an old value", name_, fmt::join(values, " and "),
+                          capitalized(deed(value)), later.node,
+                          format_time(history_.entries().shown_before(value, write)),
+                          later.deletes ? "deleted the key" : fmt::format("wrote {}", write + 1),
+                          format_time(later.asked), who_kept(value, write, blamed)),
+      .kind = later.deletes
+                  ? metrics::FindingKind{"key-comes-back",
+                                         "a node should remember a delete until all nodes have it"}
+                  : metrics::FindingKind{"value-comes-back",
+                                         "a write should win over each value that its node has served"},
+      .version = Version{write} + 1,
+      .node = later.node,
+      .at = later.asked,
+      .blamed = blamed};
 }
 
 metrics::Finding KeyHistory::ignored(const std::vector<VersionIndex>& values, VersionIndex write) const {

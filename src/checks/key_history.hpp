@@ -28,8 +28,8 @@ class KeyHistory {
   metrics::Finding unlike_owner(
       const std::map<std::vector<VersionIndex>, std::vector<NodeId>>& by_values) const;
 
-  /// All serve `value`, though `write` replaced it.
-  metrics::Finding came_back(VersionIndex value, VersionIndex write) const;
+  /// All serve `values`, though `write` replaced `value`, which is one of them.
+  metrics::Finding came_back(std::vector<VersionIndex> values, VersionIndex value, VersionIndex write) const;
 
   /// All serve these values, though their owner has acknowledged `write` after them.
   metrics::Finding ignored(const std::vector<VersionIndex>& values, VersionIndex write) const;

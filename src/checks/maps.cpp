@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -14,7 +15,9 @@
 #include "base/text.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 #include "checks/key_history.hpp"
+#include "history/newcomers.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -30,7 +33,8 @@ class Maps final : public Check {
   void observe(const history::HistoryEvent& record) override {
     if (std::holds_alternative<history::Sample>(record) ||
         std::holds_alternative<history::NodeChange>(record) ||
-        std::holds_alternative<history::Operation>(record))
+        std::holds_alternative<history::Operation>(record) ||
+        std::exchange(was_waiting_, history_.is_waiting()) != history_.is_waiting())
       is_right_.reset();
   }
 
@@ -42,24 +46,26 @@ class Maps final : public Check {
   void conclude(metrics::ProgramResult& found) const override {
     const std::vector<NodeId> nodes = history_.witnesses();
     bool has_judged = false;
+    GapCount differing(kDiverged, GapCount::Kind::tolerated);
+    GapCount undoing(kUndone, GapCount::Kind::tolerated);
+    GapCount maybe_undoing(kUndone, GapCount::Kind::unchecked);
     for (const auto& [name, key] : entries_.keys()) {
-      const std::optional<VersionIndex> last = nodes.empty() ? std::nullopt : last_write(key, nodes);
-      has_judged |= last || (context_.scenario.programs.expires &&
-                             history_.required_writes().has_reached(key.writes.back(), nodes));
-      if (!last) continue;
-      const KeyHistory key_history(history_, name);
+      has_judged |= context_.scenario.programs.expires && required_.has_reached(key.writes.back(), nodes);
+      std::string_view broken;
+      if (const std::optional<VersionIndex> last = last_write(key, nodes)) {
+        const std::vector<NodeId> bound = bound_to(*last, nodes);
+        has_judged |= bound.size() > (required_.predates_end(*last) ? 1U : 0U);
+        if (!bound.empty()) broken = judge(name, *last, bound, found);
+      }
       const ByValues served = by_values(key, nodes);
-      if (served.size() > 1 && has_owners())
-        add_unlike_owner(key_history, key, served, found);
-      else if (served.size() > 1)
-        add_diverged(key_history.diverged(served), *last, served, found);
-      else if (const std::vector<VersionIndex>& values = served.begin()->first;
-               const std::optional<VersionIndex> write = undone(key, values))
-        found.add(kUndone,
-                  with_scope_of(*write, values.empty() ? key_history.lost(*write)
-                                        : has_owners() ? key_history.ignored(values, *write)
-                                                       : key_history.came_back(values.front(), *write)));
+      const auto differs = [name = name] { return fmt::format("nodes differ in key {}", name); };
+      if (served.size() > 1 && broken != kDiverged) differing.add(differs);
+      if (served.size() > 1 && broken != kUndone) maybe_undoing.add(differs);
+      if (served.size() == 1 && broken.empty() && undone(key, served.begin()->first, Writes::acknowledged))
+        undoing.add([name = name] { return fmt::format("key {} lacks its last write", name); });
     }
+    for (const GapCount* each : {&differing, &undoing, &maybe_undoing}) each->report(found);
+    if (has_waited_longer_) found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::sixth);
     if (has_judged) return;
     for (const std::string_view metric : {kDiverged, kUndone, kMisordered})
       found.cannot_judge(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
@@ -70,13 +76,53 @@ class Maps final : public Check {
   using Key = history::Entries::Key;
   using ByValues = std::map<std::vector<VersionIndex>, std::vector<NodeId>>;
 
+  /// Which writes must not be undone.
+  enum class Writes : std::uint8_t { owed, acknowledged };
+
+  /// A later write, and the value that it should have replaced. A lost write has no such value.
+  struct Undoing {
+    VersionIndex write;
+    std::optional<VersionIndex> value = {};
+  };
+
+  /// Adds what is wrong with a key among these nodes. Returns the metric that fails, or "".
+  std::string_view judge(std::uint32_t name, VersionIndex last, const std::vector<NodeId>& nodes,
+                         metrics::ProgramResult& found) const {
+    const Key& key = entries_.keys().at(name);
+    const KeyHistory key_history(history_, name);
+    const ByValues served = by_values(key, nodes);
+    if (served.size() > 1 && has_owners()) {
+      add_unlike_owner(key_history, key, served, found);
+      return kDiverged;
+    }
+    if (served.size() > 1)
+      return add_diverged(key_history.diverged(served), last, served, found) ? kDiverged : "";
+    const std::vector<VersionIndex>& values = served.begin()->first;
+    const std::optional<Undoing> undoing = undone(key, values, Writes::owed);
+    if (!undoing) return "";
+    metrics::Finding finding = !undoing->value ? key_history.lost(undoing->write)
+                               : has_owners()
+                                   ? key_history.ignored(values, undoing->write)
+                                   : key_history.came_back(values, *undoing->value, undoing->write);
+    finding.scope = required_.scope_of(undoing->write, nodes);
+    finding.scope.symptoms = {metrics::Symptom::order};
+    finding.scope.is_repairable = false;
+    if (values.size() > 1) finding.set_former_signature("", metrics::MeasurementMethod::sixth);
+    found.add(kUndone, std::move(finding));
+    return kUndone;
+  }
+
+  std::vector<NodeId> bound_to(VersionIndex last, const std::vector<NodeId>& nodes) const {
+    return required_.predates_end(last) ? required_.bound_among(last, nodes) : nodes;
+  }
+
   bool has_owners() const { return history_.lifecycles().are_owners(); }
   NodeId owner_of(const Key& key) const { return observed_.write(key.writes.front()).node; }
 
   /// This leaves out a node that serves an orphan, since the check "owners" reports that.
   ByValues by_values(const Key& key, const std::vector<NodeId>& nodes) const {
     const auto is_orphan = [this](VersionIndex value) {
-      return observed_.is_acknowledged(value) && history_.required_writes().is_orphan(value);
+      return observed_.is_acknowledged(value) && required_.is_orphan(value);
     };
     ByValues all;
     for (const NodeId node : nodes)
@@ -91,101 +137,92 @@ class Maps final : public Check {
     const auto is_current = [this](NodeId node) { return entries_.is_current(node); };
     if (observed_.acknowledged() == 0 || nodes.empty() || !std::ranges::all_of(nodes, is_current))
       return false;
-    return std::ranges::all_of(entries_.keys(), [&](const auto& each) {
-      const ByValues served = by_values(each.second, nodes);
-      return !last_write(each.second, nodes) ||
-             (served.size() == 1 && !undone(each.second, served.begin()->first));
-    });
+    bool are_earlier_right = true;
+    for (const auto& [name, key] : entries_.keys()) {
+      const std::optional<VersionIndex> last = last_write(key, nodes);
+      if (!last) continue;
+      const ByValues served = by_values(key, bound_to(*last, nodes));
+      if (served.empty() || (served.size() == 1 && !undone(key, served.begin()->first, Writes::owed)))
+        continue;
+      if (!required_.predates_end(*last)) return false;
+      are_earlier_right = false;
+    }
+    // Only the recovery period waits for the writes that the rates do not count.
+    if (are_earlier_right || !history_.is_waiting()) return true;
+    has_waited_longer_ = true;
+    return false;
   }
 
-  /// The last one that is known to have happened. Nothing if nobody owes it: the key is then not judged.
-  /// A key with an owner is judged as long as that node can be read.
+  /// The last one that is known to have happened, and that did not end with a node that is not durable.
+  /// Nothing if nobody owes it: the key is then not judged. A key with an owner is judged as long as that
+  /// node can be read.
   std::optional<VersionIndex> last_write(const Key& key, const std::vector<NodeId>& nodes) const {
     if (has_owners())
       return std::ranges::count(nodes, owner_of(key)) > 0 &&
-                     observed_.write(key.writes.back()).asked >= history_.lifecycles().owed_from()
+                     observed_.write(key.writes.back()).asked >= history_.lifecycles().expired_before()
                  ? std::optional(key.writes.back())
                  : std::nullopt;
-    for (auto write = key.writes.rbegin(); write != key.writes.rend(); ++write)
-      if (observed_.is_acknowledged(*write) ||
-          std::ranges::any_of(nodes, [&](NodeId node) { return observed_.trail(*write, node).held; }))
-        return history_.required_writes().is_owed(*write) ? std::optional(*write) : std::nullopt;
+    for (const VersionIndex write : std::views::reverse(key.writes)) {
+      if (!observed_.is_acknowledged(write) &&
+          std::ranges::none_of(nodes, [&](NodeId node) { return observed_.trail(write, node).held; }))
+        continue;
+      if (required_.is_owed(write)) return write;
+      if (!required_.predates_end(write)) break;
+    }
     return {};
   }
 
-  bool counts(VersionIndex write) const {
-    return observed_.is_acknowledged(write) && history_.required_writes().is_owed(write);
+  bool counts(VersionIndex write, Writes writes) const {
+    return observed_.is_acknowledged(write) && (writes == Writes::acknowledged || required_.is_owed(write));
   }
 
-  /// A write or delete after which the key must not have only these values.
-  std::optional<VersionIndex> undone(const Key& key, const std::vector<VersionIndex>& values) const {
-    if (has_owners()) return undone_by_owner(key, values);
-    if (values.size() > 1) return {};
-    if (values.empty()) return lost(key);
-    for (auto write = key.writes.rbegin(); *write != values.front(); ++write)
-      if (counts(*write) && entries_.shown_before(values.front(), *write) != kNever) return *write;
+  /// Judges each value by itself, so only the values of concurrent writes may stay side by side.
+  std::optional<Undoing> undone(const Key& key, const std::vector<VersionIndex>& values,
+                                Writes writes) const {
+    if (values.empty()) {
+      const std::optional<VersionIndex> write =
+          has_owners() ? undone_by_owner(key, {}, writes) : lost(key, writes);
+      return write ? std::optional(Undoing{*write}) : std::nullopt;
+    }
+    for (const VersionIndex value : values)
+      if (const std::optional<VersionIndex> write =
+              has_owners() ? undone_by_owner(key, value, writes) : replaced(key, value, writes))
+        return Undoing{*write, value};
+    return {};
+  }
+
+  /// Returns a later write whose node had shown the value.
+  std::optional<VersionIndex> replaced(const Key& key, VersionIndex value, Writes writes) const {
+    for (auto write = key.writes.rbegin(); *write != value; ++write)
+      if (counts(*write, writes) && entries_.shown_before(value, *write) != kNever) return *write;
     return {};
   }
 
   /// The acknowledged writes of one owner have a sure order. One without an answer may take effect later.
-  std::optional<VersionIndex> undone_by_owner(const Key& key, const std::vector<VersionIndex>& values) const {
-    if (!std::ranges::all_of(values, [this](VersionIndex value) { return observed_.is_acknowledged(value); }))
-      return {};
-    for (auto write = key.writes.rbegin(); write != key.writes.rend(); ++write) {
-      if (observed_.write(*write).deletes ? values.empty() : std::ranges::binary_search(values, *write))
-        break;
-      if (observed_.is_acknowledged(*write)) return counts(*write) ? std::optional(*write) : std::nullopt;
+  std::optional<VersionIndex> undone_by_owner(const Key& key, std::optional<VersionIndex> value,
+                                              Writes writes) const {
+    if (value && !observed_.is_acknowledged(*value)) return {};
+    for (const VersionIndex write : std::views::reverse(key.writes)) {
+      if (observed_.write(write).deletes ? !value : value == write) break;
+      if (observed_.is_acknowledged(write))
+        return counts(write, writes) ? std::optional(write) : std::nullopt;
     }
     return {};
   }
 
   /// Any delete may explain that a key is absent, unless its own node has taken a write since.
-  std::optional<VersionIndex> lost(const Key& key) const {
+  std::optional<VersionIndex> lost(const Key& key, Writes writes) const {
     std::map<NodeId, VersionIndex> last;  // write of each node
     std::optional<VersionIndex> latest;
     for (auto write = key.writes.rbegin(); write != key.writes.rend(); ++write) {
       const history::ObservedVersions::Write& own = observed_.write(*write);
       const auto later = last.find(own.node);
       if (own.deletes && (later == last.end() || !entries_.took_before(*write, later->second))) return {};
-      if (own.deletes || !counts(*write)) continue;
+      if (own.deletes || !counts(*write, writes)) continue;
       last.try_emplace(own.node, *write);
       latest = latest.value_or(*write);
     }
     return latest;
-  }
-
-  /// Nobody tells when a newcomer has become a member.
-  bool is_new_at(NodeId node, VersionIndex write) const {
-    constexpr Duration kToBeTakenIn = 10 * kSecond;
-    const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(node);
-    const Tick asked = observed_.write(write).asked;
-    return incarnation.entered != kNever && asked < incarnation.entered + kToBeTakenIn &&
-           (incarnation.lacks_past || asked >= incarnation.started);
-  }
-
-  /// Whether the older members differ only in what they have of a newcomer's writes. One that keeps a value
-  /// which an older member has overwritten differs by its own fault.
-  bool only_lack(VersionIndex last, const ByValues& served) const {
-    const history::ObservedVersions::Write& write = observed_.write(last);
-    if (!is_new_at(write.node, last)) return false;
-    return std::ranges::none_of(served, [&](const auto& each) {
-      return std::ranges::any_of(each.second, [&](NodeId node) { return !is_new_at(node, last); }) &&
-             std::ranges::binary_search(each.first, last);
-    });
-  }
-
-  /// Whether a node that differs from the writer was believed alive by it, and so needed no catch-up.
-  bool has_known_reader(VersionIndex last, const ByValues& served) const {
-    const history::ObservedVersions::Write& write = observed_.write(last);
-    const history::NodeLifecycles& lifecycles = history_.lifecycles();
-    const auto was_known = [&](NodeId node) {
-      return lifecycles.of(node).entered <= write.asked && !lifecycles.of(node).may_stay_outside &&
-             (lifecycles.knows_since(write.node, node) <= write.asked ||
-              lifecycles.has_missed_restart(write.node, node, write.asked));
-    };
-    return std::ranges::any_of(served, [&](const auto& each) {
-      return std::ranges::count(each.second, write.node) == 0 && std::ranges::any_of(each.second, was_known);
-    });
   }
 
   void add_unlike_owner(const KeyHistory& key_history, const Key& key, const ByValues& served,
@@ -195,54 +232,66 @@ class Maps final : public Check {
     for (const auto& [values, nodes] : served)
       if (std::ranges::count(nodes, owner_of(key)) == 0)
         others.insert(others.end(), nodes.begin(), nodes.end());
-    finding.scope = {
-        .symptoms = {metrics::Symptom::lack}, .sides = {{owner_of(key)}, others}, .is_repairable = true};
+    finding.scope = {.symptoms = {metrics::Symptom::lack},
+                     .sides = {{owner_of(key)}, others},
+                     .is_repairable = true,
+                     .predates = required_.predates(key.writes.back(), others)};
     found.add(kDiverged, std::move(finding));
   }
 
-  void add_diverged(metrics::Finding finding, VersionIndex last, const ByValues& served,
+  /// A difference fails if it is left among the nodes that must have the last write. Returns whether it does.
+  bool add_diverged(metrics::Finding finding, VersionIndex last, const ByValues& served,
                     metrics::ProgramResult& found) const {
-    NodeId newcomer = kInitiator;  // none
-    std::size_t of_members = 0;    // how many different values the others serve
-    for (const auto& [values, nodes] : served) {
-      if (std::ranges::all_of(nodes, [&](NodeId node) { return is_new_at(node, last); }))
-        newcomer = nodes.front();
-      else
-        ++of_members;
-    }
-
-    if (const history::ObservedVersions::Write& write = observed_.write(last);
-        is_new_at(write.node, last) && write.asked >= history_.lifecycles().of(write.node).started)
-      newcomer = write.node;
-    if (of_members > 1 && !only_lack(last, served)) newcomer = kInitiator;
-    if (newcomer != kInitiator && newcomer != observed_.write(last).node && has_known_reader(last, served)) {
-      newcomer = kInitiator;
-      finding.set_former_signature(kNoCatchUp.name);
-    }
-    finding.scope = {.symptoms = {metrics::Symptom::lack}, .is_repairable = newcomer == kInitiator};
+    using history::Duty;
+    const auto differ_among = [&served](auto is_among) {
+      return std::ranges::count_if(
+                 served, [&](const auto& each) { return std::ranges::any_of(each.second, is_among); }) > 1;
+    };
+    const auto must_have = [&](NodeId node) { return required_.duty_of(last, node) == Duty::have; };
+    finding.scope = {.symptoms = {metrics::Symptom::lack}, .predates = required_.predates(last, {})};
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
-    if (newcomer != kInitiator) {
-      finding.text = fmt::format("node {} {}, and a key from before it was a member never spreads: {}",
-                                 newcomer, history_.lifecycles().of(newcomer).novelty, finding.text);
-      finding.kind = kNoCatchUp;
-      found.add(kBehind, std::move(finding));
-    } else {
+    if (differ_among(must_have)) {
+      if (!differ_among(
+              [&](NodeId node) { return must_have(node) && !required_.is_owed_by_belief(last, node); }))
+        finding.set_former_signature(kNoCatchUp.name);
+      finding.scope.is_repairable = true;
       found.add(kDiverged, std::move(finding));
+      return true;
     }
+    const NodeId newcomer = newcomer_in(last, served);
+    metrics::Finding behind = finding;
+    behind.text = fmt::format("node {} {}, and a key from before it was a member never spreads: {}", newcomer,
+                              history_.lifecycles().of(newcomer).novelty, finding.text);
+    behind.kind = kNoCatchUp;
+    found.add(kBehind, std::move(behind));
+    if (!differ_among([&](NodeId node) { return required_.duty_of(last, node) != Duty::catch_up; }))
+      return false;
+    finding.scope.predates = metrics::FindingScope::Predates::wipe;
+    finding.node = newcomer;
+    found.add(kDiverged, std::move(finding));
+    return true;
   }
 
-  metrics::Finding with_scope_of(VersionIndex write, metrics::Finding finding) const {
-    finding.scope = history_.required_writes().scope_of(write, history_.witnesses());
-    finding.scope.symptoms = {metrics::Symptom::order};
-    finding.scope.is_repairable = false;
-    return finding;
+  /// Returns the writer if it was new, or else a new node that differs from all members.
+  NodeId newcomer_in(VersionIndex last, const ByValues& served) const {
+    const history::Newcomers newcomers(observed_, history_.lifecycles());
+    NodeId newcomer = observed_.write(last).node;
+    for (const auto& [values, nodes] : served) {
+      if (newcomers.has_new_writer(last, nodes.front())) return observed_.write(last).node;
+      if (std::ranges::all_of(nodes, [&](NodeId node) { return newcomers.is_new_reader(last, node); }))
+        newcomer = nodes.front();
+    }
+    return newcomer;
   }
 
   Context context_;
   const history::History& history_;
   const history::ObservedVersions& observed_;
   const history::Entries& entries_;
-  mutable std::optional<bool> is_right_;  // nothing: something has changed
+  history::RequiredWrites required_ = history_.required_writes();
+  bool was_waiting_ = false;
+  mutable bool has_waited_longer_ = false;  // Release 0.11 would not have waited for some key.
+  mutable std::optional<bool> is_right_;    // nothing: something has changed
 };
 
 }  // namespace
@@ -258,6 +307,8 @@ Kind maps() {
             .may_mend = true,
             .timeline = MetricSpec::TimelineKind::version,
             .title = "Nodes serve different values",
+            .breach = "nodes differ in",
+            .item = "key",
             .word = "converged",
             .is_symptom = true,
             .state = MetricSpec::State::seen},
@@ -268,7 +319,9 @@ Kind maps() {
             .gravity = 2,
             .may_mend = true,
             .timeline = MetricSpec::TimelineKind::version,
-            .title = "A write or a delete is undone"},
+            .title = "A write or a delete is undone",
+            .breach = "a write is undone in",
+            .item = "key"},
            {.name = kMisordered,
             .meaning = "the same as \"undone\", after a fault has skewed a clock",
             .plain = "clock skew undoes no write",

@@ -179,8 +179,15 @@ std::set<NodeId> nodes_to_await(const Context& context) {
   }
   // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.
   using Cause = history::Excuse::Cause;
+  // New writes show whether a node with an empty disk has rejoined, if nothing else has.
+  const auto is_in_doubt = [&context](const history::Excuse& excuse) {
+    return excuse.cause == Cause::outsider && !excuse.has_rejoined &&
+           std::ranges::any_of(context.found.findings, [&excuse](const metrics::Finding& each) {
+             return each.scope.predates == metrics::FindingScope::Predates::wipe && each.node == excuse.node;
+           });
+  };
   for (const history::Excuse& excuse : history.excuses().all())
-    if (excuse.until == kNever && excuse.cause != Cause::damage &&
+    if (excuse.until == kNever && excuse.cause != Cause::damage && !is_in_doubt(excuse) &&
         (excuse.cause != Cause::lost_data || !promises_delivery(context.scenario)) &&
         excuse.explains(symptoms_of_a_miss(context.scenario).back())) {
       if (!excuse.node) return {};

@@ -1,6 +1,9 @@
 // After the faults, the traffic of servers returns to what it is without them. Each window of three minutes
 // must be far busier than the busiest one of a fault-free run, so a periodic exchange is no storm. Most runs
 // need no fault-free run: they end as quiet as they were before their first fault.
+//
+// A correct node may keep calling a peer that is down or has moved. So only the packets among the other nodes
+// count.
 
 #include <fmt/format.h>
 
@@ -8,8 +11,11 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -35,20 +41,15 @@ class Rest final : public Check {
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record)) fault_free_ = *fault_free;
-    if (const auto* change = std::get_if<history::PhaseChange>(&record);
-        change != nullptr && change->phase == history::Phase::end) {
-      end_ = *change;
-      why_not_ = why_not_judged();
-      has_rested_ =
-          sent_.size() <= before_ + before_ / 2 && expectation_on(kRestless, context_.scenario) == nullptr;
-    }
+    if (history::enters(record, history::Phase::end)) note_end();
     if (const auto* message = std::get_if<history::Message>(&record);
         message != nullptr && message->what == history::Message::Type::sent)
-      sent_.push_back({message->at, message->from, message->to});
+      counted_ += counts(sent_.emplace_back(Sent{message->at, message->from, message->to})) ? 1U : 0U;
     const auto* step = std::get_if<history::InstantEnd>(&record);
     if (step == nullptr) return;
     now_ = step->at;
     while (!sent_.empty() && sent_.front().at <= step->at - kWindow) {
+      counted_ -= counts(sent_.front()) ? 1U : 0U;
       earlier_.push_back(sent_.front());
       sent_.pop_front();
     }
@@ -57,7 +58,8 @@ class Rest final : public Check {
       before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
     if (history_.phase().phase != history::Phase::rest) return;
     has_rested_ |= !is_loud();
-    if (is_in_doubt() && fault_free_.has_writes && step->at >= end_.at + kToRest) storm_ = storm(step->at);
+    if (is_in_doubt() && fault_free_ && fault_free_->has_writes && step->at >= end_.at + kToRest)
+      storm_ = storm(step->at);
   }
 
   void conclude(metrics::ProgramResult& found) const override {
@@ -67,10 +69,16 @@ class Rest final : public Check {
 
   bool is_in_doubt() const override { return why_not_.empty() && !has_rested_ && !storm_ && is_loud(); }
 
+  bool needs_reference() const override { return exchange_ && !fault_free_; }
+
+  /// A run that fails or spends its budget is not watched for minutes. It still names two nodes that alone
+  /// send more than the whole cluster does without faults.
   void finish(metrics::ProgramResult& found) const override {
     if (!why_not_.empty()) found.cannot_judge(kRestless, why_not_);
     if (storm_) found.add(kRestless, *storm_);
-    if (!fault_free_.has_writes && (found.cut_short || !mistakes_in(found).empty())) note_exchange(found);
+    if (exchange_ && is_in_doubt() && fault_free_ && exchange_->each_way > fault_free_->packets &&
+        (found.cut_short || !mistakes_in(found).empty()))
+      found.add(kWarning, finding_of(*exchange_));
   }
 
  private:
@@ -83,16 +91,38 @@ class Rest final : public Check {
     NodeId to;
   };
 
-  /// No run without faults is a yardstick for these clusters.
+  /// Two nodes that have sent each other so many packets in each window since the faults.
+  struct Exchange {
+    std::pair<NodeId, NodeId> nodes;
+    std::size_t each_way;
+    std::size_t in_last_window;
+  };
+
+  void note_end() {
+    end_ = history_.phase();
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(node);
+          (!history_.is_up(node) && !lifecycle.has_finished) || lifecycle.may_stay_outside)
+        absent_.insert(node);
+    counted_ = static_cast<std::size_t>(std::ranges::count_if(sent_, std::bind_front(&Rest::counts, this)));
+    why_not_ = why_not_judged();
+    has_rested_ =
+        counted_ <= before_ + before_ / 2 && expectation_on(kRestless, context_.scenario) == nullptr;
+    if (is_in_doubt()) exchange_ = busiest_exchange();
+  }
+
+  bool counts(const Sent& packet) const {
+    return absent_.empty() || (!absent_.contains(packet.from) && !absent_.contains(packet.to));
+  }
+
+  /// Returns why the traffic cannot be compared, or "".
   std::string why_not_judged() const {
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     if (faults.empty()) return "the run has no faults";
     if (std::ranges::any_of(faults, [](const scenario::Fault& fault) { return fault.has("command"); }))
       return "another release may send more by design";
-    for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(node);
-          (!history_.is_up(node) && !incarnation.has_finished) || incarnation.may_stay_outside)
-        return fmt::format("node {} is down or has changed, so others may keep contacting it", node);
+    if (!absent_.empty() && absent_.size() + 2 > history_.nodes())
+      return "fewer than two nodes are up and have kept their place";
     return "";
   }
 
@@ -110,51 +140,68 @@ class Rest final : public Check {
     return packets;
   }
 
-  bool is_loud() const { return sent_.size() > fault_free_.packets + fault_free_.packets / 2 + 2; }
+  std::uint64_t usual() const { return fault_free_ ? fault_free_->packets : 0; }
+  bool is_loud() const { return counted_ > usual() + usual() / 2 + 2; }
 
   metrics::Finding storm(Tick now) const {
     std::map<std::pair<NodeId, NodeId>, std::size_t> by_link;
-    for (const Sent& each : sent_) ++by_link[{each.from, each.to}];
+    for (const Sent& each : sent_)
+      if (counts(each)) ++by_link[{each.from, each.to}];
     const auto [link, max] =
         *std::ranges::max_element(by_link, {}, [](const auto& each) { return each.second; });
-    return {.text = fmt::format(
-                "a traffic storm: {} after the faults, nodes still send {} in {}, {} of them "
-                "{}to node {}. Without faults they send {}",
-                format_time((now - end_.fault_free_since) / kSecond * kSecond),
-                format_count(sent_.size(), "packet"), format_time(kWindow), max,
-                link.first == kInitiator ? "" : fmt::format("from node {} ", link.first), link.second,
-                fault_free_.packets == 0 ? "none" : fmt::format("at most {}", fault_free_.packets)),
-            .kind = {"storm", "a node should stop sending what all others have"},
-            .node = link.first,
-            .at = end_.at};
+    metrics::Finding finding = {
+        .text = fmt::format("a traffic storm: {} after the faults, {} still send {} in {}, {} of them "
+                            "{}to node {}. Without faults {} send {}",
+                            format_time((now - end_.fault_free_since) / kSecond * kSecond),
+                            absent_.empty() ? "nodes" : "the remaining nodes",
+                            format_count(counted_, "packet"), format_time(kWindow), max,
+                            link.first == kInitiator ? "" : fmt::format("from node {} ", link.first),
+                            link.second, absent_.empty() ? "they" : "all nodes",
+                            usual() == 0 ? "none" : fmt::format("at most {}", usual())),
+        .kind = {"storm", "a node should stop sending what all others have"},
+        .node = link.first,
+        .at = end_.at};
+    if (!absent_.empty()) finding.set_former_signature("", metrics::MeasurementMethod::sixth);
+    return finding;
   }
 
-  /// A run that fails or spends its budget is not compared with a fault-free one. It still names two nodes
-  /// that alone send far more than the whole cluster did before the faults.
-  void note_exchange(metrics::ProgramResult& found) const {
+  /// Only the quietest window counts, so a slow timer is no exchange.
+  std::optional<Exchange> busiest_exchange() const {
     constexpr std::size_t kMinEachWay = 100;
     const Tick fault_free_since = history_.disturbances().fault_free_since();
-    if (first_fault_ < kSecond) return;  // Nothing shows the usual rate.
-    if (!why_not_judged().empty() || !history_.is_waiting() || fault_free_since > now_ - kWindow) return;
-    std::map<std::pair<NodeId, NodeId>, std::array<std::size_t, 2>> by_pair;
-    for (const Sent& each : sent_) ++by_pair[std::minmax(each.from, each.to)][each.from < each.to ? 0 : 1];
-    const auto answered = [](const auto& each) { return std::ranges::min(each.second); };
-    const auto busiest = std::ranges::max_element(by_pair, {}, answered);
-    if (busiest == by_pair.end() || answered(*busiest) < std::max(kMinEachWay, before_)) return;
-    found.add(kWarning,
-              {.text = fmt::format("nodes {} and {} still exchange {} packets a second, {} after the faults",
-                                   busiest->first.first, busiest->first.second,
-                                   (busiest->second[0] + busiest->second[1]) / (kWindow / kSecond),
-                                   format_time((now_ - fault_free_since) / kSecond * kSecond)),
-               .kind = kEndlessExchange,
-               .node = busiest->first.first});
+    if (fault_free_since > now_ - kWindow) return {};
+    const auto windows = static_cast<std::size_t>(std::min<Duration>((now_ - fault_free_since) / kWindow, 3));
+    std::map<std::pair<NodeId, NodeId>, std::array<std::size_t, 6>> by_pair;  // by window and direction
+    for (const std::deque<Sent>* packets : {&sent_, &earlier_})
+      for (const Sent& each : *packets)
+        if (const auto window = static_cast<std::size_t>(std::max<Duration>(now_ - each.at, 0) / kWindow);
+            window < windows && counts(each))
+          ++by_pair[std::minmax(each.from, each.to)].at(2 * window + (each.from < each.to ? 0 : 1));
+    std::optional<Exchange> busiest;
+    for (const auto& [nodes, packets] : by_pair)
+      if (const std::size_t each_way = std::ranges::min(std::span(packets).first(2 * windows));
+          each_way >= (busiest ? busiest->each_way + 1 : kMinEachWay))
+        busiest = {nodes, each_way, packets[0] + packets[1]};
+    return busiest;
+  }
+
+  metrics::Finding finding_of(const Exchange& exchange) const {
+    const Duration after = end_.at - std::min(end_.at, history_.disturbances().fault_free_since());
+    return {.text = fmt::format("nodes {} and {} still exchange {} packets a second, {} after the faults",
+                                exchange.nodes.first, exchange.nodes.second,
+                                exchange.in_last_window / (kWindow / kSecond),
+                                format_time(after / kSecond * kSecond)),
+            .kind = kEndlessExchange,
+            .node = exchange.nodes.first};
   }
 
   Context context_;
   const history::History& history_;
   std::deque<Sent> sent_;     // in the last window
   std::deque<Sent> earlier_;  // in the two windows before it
-  history::FaultFreeReference fault_free_ = {false};
+  std::set<NodeId> absent_;   // These are down at the end, or may be outside.
+  std::size_t counted_ = 0;   // the packets of `sent_` among the other nodes
+  std::optional<history::FaultFreeReference> fault_free_;
   history::PhaseChange end_ = {0, history::Phase::end};
   Tick now_ = 0;
   Tick first_fault_ = kNever;
@@ -162,6 +209,7 @@ class Rest final : public Check {
   std::string why_not_;
   bool has_rested_ = false;
   std::optional<metrics::Finding> storm_;
+  std::optional<Exchange> exchange_;
 };
 
 }  // namespace

@@ -1,11 +1,28 @@
 #include "checks/same_failure.hpp"
 
+#include <algorithm>
+
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
 #include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
+namespace {
+
+/// Best-effort gossip loses some write in any run. So a run without the ends of nodes must lose the same
+/// write at the same node, and must have no end of its own that explains it.
+bool is_same_lack(const metrics::Finding& finding, const metrics::Finding& other) {
+  if (!is_same_symptom(finding, other) || other.version != finding.version ||
+      other.scope.predates == metrics::FindingScope::Predates::end)
+    return false;
+  return !metric_named(finding.metric)->is_loss ||
+         std::ranges::any_of(finding.scope.sides.back(), [&other](NodeId node) {
+           return std::ranges::count(other.scope.sides.back(), node) > 0;
+         });
+}
+
+}  // namespace
 
 bool is_same_event(const metrics::Finding& one, const metrics::Finding& other) {
   return one.node == other.node && one.kind.name == other.kind.name &&
@@ -45,7 +62,11 @@ const metrics::Finding* ControlResult::counterpart_of(const metrics::Finding& fi
 }
 
 ControlResult::Answer ControlResult::answer_on(const metrics::Finding& finding) const {
-  if (counterpart_of(finding) != nullptr) return Answer::same_failure;
+  const bool is_repeated =
+      finding.scope.predates == metrics::FindingScope::Predates::end
+          ? std::ranges::any_of(findings, [&](const auto& other) { return is_same_lack(finding, other); })
+          : counterpart_of(finding) != nullptr;
+  if (is_repeated) return Answer::same_failure;
   return has_run ? Answer::failure_gone : Answer::unknown;
 }
 

@@ -22,7 +22,7 @@ class SlowestWrite final : public Check {
     const std::vector<NodeId> nodes = history.witnesses();
     std::optional<std::tuple<Duration, VersionIndex, NodeId>> slowest;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
-      if (!observed_.is_acknowledged(index) || !history.required_writes().is_owed(index)) continue;
+      if (!observed_.is_acknowledged(index) || !history.required_writes().is_counted(index)) continue;
       // A map need not show a value that a later one has replaced.
       const std::vector<NodeId> lacking = scenario::is_map(context_.scenario)
                                               ? std::vector<NodeId>()

@@ -15,6 +15,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 #include "workload/kinds.hpp"
 #include "workload/sums.hpp"
 
@@ -42,9 +43,17 @@ class Sums final : public Check {
     std::erase_if(nodes, [this](NodeId node) { return !sums_.contains(node); });
     const Totals all = workload::totals_of(observed_);
     std::map<NodeId, metrics::Finding> wrong;
+    bool is_unchecked = false;
     for (const NodeId node : nodes) {
       if (!history_.required_writes().lacks_any(node, 0)) continue;
-      if (!is_distinct_ && !is_all_owed()) continue;  // nobody knows which adds it lacks
+      if (!is_distinct_ && !is_all_owed()) {
+        if (std::exchange(is_unchecked, true)) continue;
+        GapCount unchecked(kMissing, GapCount::Kind::unchecked);
+        unchecked.add([node] { return fmt::format("a sum does not show which adds node {} lacks", node); },
+                      observed_.acknowledged() - observed_.holder(node).acknowledged);
+        unchecked.report(found);
+        continue;
+      }
       constexpr double kMaxCounted = 0x1p40;
       const double distance = std::abs(sums_.at(node).value - static_cast<double>(all.acknowledged));
       wrong[node] = wrong_sum(node, all);
@@ -83,7 +92,8 @@ class Sums final : public Check {
     const VersionIndex all = observed_.versions();
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.lifecycles().of(node).is_given_up) return false;
-    return all == 0 || observed_.write(0).asked >= history_.lifecycles().owed_from();
+    return all == 0 || observed_.write(0).asked >=
+                           std::max(history_.lifecycles().last_gap(), history_.lifecycles().expired_before());
   }
 
   void warn(const std::string& text, const metrics::FindingKind& finding_kind,

@@ -18,14 +18,21 @@ void AfterTheRead::rest() {
     return;
   for (const bool has_writes : {false, true}) {
     const std::optional<history::FaultFreeReference> fault_free =
-        goes_on() && world_.checks().are_in_doubt() ? second_runs_.fault_free(nodes_up(), has_writes, now())
-                                                    : std::nullopt;
+        goes_on() && world_.checks().are_in_doubt()
+            ? second_runs_.fault_free(nodes_joined(), has_writes, now())
+            : std::nullopt;
     if (!fault_free) return;
     world_.history().add(*fault_free);
     world_.history().add(history::PhaseChange{now(), history::Phase::rest});
     step_until(now() + (has_writes ? kMax : 2 * history::FaultFreeReference::kWindow),
                [this] { return world_.checks().are_in_doubt() ? now() + kSecond : 0; });
   }
+}
+
+void AfterTheRead::add_last_reference() {
+  if (interrupted_ || scenario_.programs.is_second_run || !world_.checks().need_reference()) return;
+  if (const auto fault_free = second_runs_.fault_free(nodes_joined(), false, now()))
+    world_.history().add(*fault_free);
 }
 
 /// Without faults, no yardstick tells a flood from a program that is busy by design.
@@ -47,7 +54,14 @@ void AfterTheRead::look_for_flood() {
   has_failed_ = true;
 }
 
-/// Returns the size of a cluster without faults that can serve as a yardstick.
+/// The survivors of a death may take over the traffic of the dead. So their yardstick has all nodes.
+NodeId AfterTheRead::nodes_joined() {
+  NodeId joined = 0;
+  for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
+    joined += world_.history().lifecycles().of(node).has_joined ? 1U : 0U;
+  return std::max<NodeId>(joined, 1);
+}
+
 NodeId AfterTheRead::nodes_up() {
   NodeId up = 0;
   for (NodeId node = 0; node < scenario_.cluster.nodes; ++node) up += world_.history().is_up(node) ? 1U : 0U;

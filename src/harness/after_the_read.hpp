@@ -22,6 +22,9 @@ class AfterTheRead : protected Stepper {
   void rest();
   void write_again();
 
+  /// Tells the checks what the cluster does without faults, if they still need that.
+  void add_last_reference();
+
   /// Adds a failure if a flood has spent the budget of the run.
   void look_for_flood();
 
@@ -35,6 +38,7 @@ class AfterTheRead : protected Stepper {
 
  private:
   bool may_flood() const;
+  NodeId nodes_joined();
   NodeId nodes_up();
   bool has_new_failure();
   bool needs_last_writes();

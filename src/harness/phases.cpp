@@ -126,6 +126,7 @@ class Phases : private AfterTheRead {
     const metrics::ProgramResult& found = world_.found();
     if (!world_.has_lost_a_node() && !found.busy && why_blind.empty())
       run_phases({&Phases::watch, &Phases::rest, &Phases::write_again});
+    add_last_reference();
     // The description is not to blame if nodes have crashed, or if containers do not serve.
     const bool is_explained = found.count_of(checks::kCrashes) > 0 ||
                               (scenario::has_containers(scenario_.programs) &&

@@ -6,6 +6,7 @@
 #include "base/formatting.hpp"
 #include "checks/excusing.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 #include "checks/judge.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
@@ -310,6 +311,10 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
   outcome.world =
       std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
   found_.precision = outcome.programs.value().precision;
+  checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
+  if (is_whole)
+    uncounted.add([] { return ""; }, history_.observed_versions().acknowledged() - outcome.versions.size());
+  uncounted.report(found_);
   transport_->complete(outcome);
   return outcome;
 }

@@ -91,10 +91,13 @@ void Timeline::take(const history::NodeChange& change) {
 /// The commit rate leaves out a version that no node lacks without a reason.
 bool Timeline::is_judged(VersionIndex index, const std::vector<NodeId>& witnesses) const {
   const history::LackingNodes lack = history_.required_writes().of(index, witnesses);
-  if (lack.sure.empty()) return !lack.unsure && lack.is_owed && lack.behind.empty();
+  if (!lack.is_counted) return false;
+  if (lack.sure.empty()) return !lack.unsure && lack.behind.empty();
   metrics::Finding finding = {.at = history_.phase().at,
                               .scope = history_.required_writes().scope_of(index, lack.sure)};
-  finding.scope.is_repairable = false;  // The finding tells that.
+  // The finding tells these two.
+  finding.scope.is_repairable = false;
+  finding.scope.predates = metrics::FindingScope::Predates::nothing;
   return checks::excuses_for(finding, history_.excuses().all()).empty();
 }
 
@@ -107,7 +110,7 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
   const std::vector<NodeId> witnesses = history_.witnesses();
   for (VersionIndex index = 0; index < observed.versions(); ++index) {
     spread.acknowledged.push_back(observed.is_acknowledged(index));
-    spread.is_unseen.push_back(scenario::is_map(scenario_) ? !history_.required_writes().is_owed(index)
+    spread.is_unseen.push_back(scenario::is_map(scenario_) ? !history_.required_writes().is_counted(index)
                                                            : !is_judged(index, witnesses));
     spread.entries.push_back(observed.write(index).node);
   }

@@ -28,6 +28,7 @@ class Arrivals {
   void observe(const HistoryEvent& record);
 
   bool has(Version version) const { return writes_.contains(version); }
+  NodeId writer_of(Version version) const { return writes_.at(version).writer; }
   const std::optional<ArrivalWait>& wait() const { return wait_; }
 
   /// Returns how many last writes a node was sent, and how many it acknowledged.

@@ -37,6 +37,8 @@ bool Excuse::explains(metrics::Symptom symptom) const {
       return !is_among({crash, exit, failed_start});
     case Cause::wrong_clock:
       return symptom == order;
+    case Cause::lost_memory:
+      return is_among({lack, order});
     case Cause::failure:
       return is_among({lack, order, refusal, silence});
     case Cause::deadlock:
@@ -67,6 +69,11 @@ bool Excuses::may_end() const { return std::ranges::any_of(all_, awaits_its_end)
 void Excuses::observe(const HistoryEvent& record) {
   if (const auto* message = std::get_if<Message>(&record)) return take(*message);
   if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
+  if (std::holds_alternative<Sample>(record) || std::holds_alternative<Belief>(record) ||
+      std::holds_alternative<Arrival>(record))
+    for (Excuse& each : all_)
+      if (each.cause == Excuse::Cause::outsider)
+        each.has_rejoined |= lifecycles_.of(each.node.value()).has_rejoined;
   if (const auto* cue = std::get_if<FaultOpened>(&record)) return take(*cue);
   if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
     return add_dead_seeds(*hint);
@@ -112,6 +119,14 @@ void Excuses::take(const NodeChange& change) {
   if (change.what == Type::paused) ++paused_;
   if (change.what == Type::resumed && paused_ > 0) --paused_;
   if (change.what == Type::starts) add_start(change.node, change.at);
+  if (change.goes_down() && lifecycles_.is_volatile())
+    all_.push_back({Excuse::Cause::lost_memory,
+                    {change.by},
+                    {},
+                    fmt::format("node {} went down at {}, and may have lost a write before it passed it on. ",
+                                change.node, format_time(change.at)),
+                    change.at,
+                    change.at});
   if (change.removes && lifecycles_.runs(*change.removes))
     add_outsider(*change.removes, change.by, change.at, "after its removal");
   if (const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(change.node);

@@ -22,11 +22,12 @@ struct Excuse {
     failed_join,  ///< faults took the packets of a node that was joining
     damage,       ///< a damaged datagram has arrived
     wrong_clock,
-    death,      ///< a node is down for good
-    no_quorum,  ///< in the end, half of the nodes are outsiders or down for good
-    failure,    ///< a failure has taken a node out of the cluster. Only the judge makes these
-    deadlock,   ///< A node is blocked. This only finds the symptoms of a deadlock, and excuses nothing.
-    dead_seed,  ///< A node has started when all peers that it names were down for good.
+    death,        ///< a node is down for good
+    no_quorum,    ///< in the end, half of the nodes are outsiders or down for good
+    failure,      ///< a failure has taken a node out of the cluster. Only the judge makes these
+    deadlock,     ///< A node is blocked. This only finds the symptoms of a deadlock, and excuses nothing.
+    dead_seed,    ///< A node has started when all peers that it names were down for good.
+    lost_memory,  ///< A node of a program that is not durable went down, maybe before it passed a write on.
   };
 
   Cause cause;
@@ -35,7 +36,8 @@ struct Excuse {
   std::string text;            ///< the words before those of a finding
   Tick from;
   Tick until = kNever;
-  std::string mark = {};  ///< for the signature of its warnings
+  std::string mark = {};      ///< for the signature of its warnings
+  bool has_rejoined = false;  ///< The outsider has got in touch with the cluster again.
 
   bool explains(metrics::Symptom symptom) const;
 };

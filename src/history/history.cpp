@@ -16,7 +16,7 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       beliefs_(std::size_t{nodes()} * nodes()),
       observed_(nodes()),
       outages_(nodes(), scenario::names(scenario.faults)),
-      lifecycles_(scenario, observed_, outages_, std::bind_front(&History::believes_alive, this)),
+      lifecycles_(scenario, observed_, arrivals_, outages_, std::bind_front(&History::believes_alive, this)),
       excuses_(scenario, lifecycles_, outages_),
       quotes_(nodes()) {
   for (NodeId node = 0; node < nodes(); ++node)

@@ -131,13 +131,13 @@ class History {
   std::size_t tellers_ = 0;
   ObservedVersions observed_;
   Entries entries_{observed_};
+  Arrivals arrivals_{nodes(), duties_};
   Outages outages_;
   NodeLifecycles lifecycles_;
   Excuses excuses_;
   QuotedLines quotes_;
   std::vector<LastLines> last_lines_{states_.size(), LastLines(crash_within())};
   std::vector<Hint> hints_;
-  Arrivals arrivals_{nodes(), duties_};
   Disturbances disturbances_;
   FilterErrors filter_errors_;
   bool has_fault_free_actions_ = false;

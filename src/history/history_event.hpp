@@ -94,6 +94,13 @@ struct FilterError {
   std::string error;    ///< Empty: a later request has ended without such an error.
 };
 
+/// A read that takes any number has shown one that nobody had written, and that continues the numbers of the
+/// clients. So the program may make numbers that pass for writes.
+struct OwnNumber {
+  NodeId node;
+  Version number;
+};
+
 /// A node has changed its mind about another one. What a node believes is unknown until a read shows it.
 struct Belief {
   Tick at;
@@ -386,7 +393,7 @@ using HistoryEvent =
                  Hint, PhaseChange, InstantEnd, metrics::Finding, AgreementReply, Assertion,
                  metrics::ResourceUsage, FaultFreeReference, ClusterRecovered, Round, InvariantReply,
                  FaultOpened, SelfBelief, BoundAction, PrintedLine, OpenFaults, Arrival, ArrivalWait,
-                 FaultFreeWrites, Identified, GhostBelief, FilterError>;
+                 FaultFreeWrites, Identified, GhostBelief, FilterError, OwnNumber>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const HistoryEvent& record, Phase phase) {

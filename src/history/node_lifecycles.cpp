@@ -11,8 +11,9 @@
 namespace hearsay::history {
 
 NodeLifecycles::NodeLifecycles(const scenario::Scenario& scenario, const ObservedVersions& observed,
-                               const Outages& outages, BelievesAlive believes_alive)
+                               const Arrivals& arrivals, const Outages& outages, BelievesAlive believes_alive)
     : observed_(observed),
+      arrivals_(arrivals),
       outages_(outages),
       believes_alive_(std::move(believes_alive)),
       period_of_members_(scenario::period_of_members(scenario)),
@@ -31,6 +32,8 @@ void NodeLifecycles::observe(const HistoryEvent& record) {
   if (const auto* change = std::get_if<PhaseChange>(&record)) has_begun_ = change->phase >= Phase::load;
   if (const auto* sample = std::get_if<Sample>(&record); sample != nullptr && has_changes_) take(*sample);
   if (const auto* belief = std::get_if<Belief>(&record); belief != nullptr && has_begun_) take(*belief);
+  if (const auto* arrival = std::get_if<Arrival>(&record))
+    note_touch(arrival->node, arrivals_.writer_of(arrival->version));
 }
 
 /// A node may have changed its mind at any time since the previous poll. If the other one has a new identity,
@@ -43,6 +46,9 @@ void NodeLifecycles::take(const Belief& belief) {
   } else if (runs_[belief.about]) {
     known.since = std::min(known.since, belief.at);
     trace(belief.node, belief.about);
+    if (!believes_alive_(belief.about, belief.node)) return;
+    note_touch(belief.node, belief.about);
+    note_touch(belief.about, belief.node);
   }
 }
 
@@ -58,8 +64,10 @@ void NodeLifecycles::take(const Sample& sample) {
   const Lifecycle& reader = lives_[sample.node];
   for (const VersionIndex index : sample.versions)
     if (const ObservedVersions::Write& write = observed_.write(index);
-        write.node != sample.node && write.asked >= std::max(reader.started, lives_[write.node].started))
+        write.node != sample.node && write.asked >= std::max(reader.started, lives_[write.node].started)) {
       trace(sample.node, write.node);
+      note_touch(sample.node, write.node);
+    }
 }
 
 void NodeLifecycles::take(const NodeChange& change) {
@@ -87,10 +95,11 @@ void NodeLifecycles::take(const NodeChange& change) {
     removed.entered = change.at;
     removed.novelty = fmt::format("was removed at {} while it ran", format_time(change.at));
     removed.may_stay_outside = has_changes_ = true;
+    removed.owes_past = false;
   }
   const bool is_back = change.what == NodeChange::Type::ready && ends_[change.node].is_killed();
-  if (!is_durable_ && !are_owners_ && (is_back || change.goes_down())) {
-    owed_from_ = change.at;
+  if (is_volatile() && (is_back || change.goes_down())) {
+    last_gap_ = change.at;
     has_changes_ = true;
   }
   if (!change.goes_down()) return;
@@ -117,7 +126,7 @@ void NodeLifecycles::start(NodeId node, Tick now) {
   is_removed_[node] = false;
   lifecycle.needs_join = is_late || is_wiped || was_removed || std::exchange(lifecycle.has_given_in, false);
   lifecycle.started = now;
-  lifecycle.is_given_up = lifecycle.has_trace = false;
+  lifecycle.is_given_up = lifecycle.has_trace = lifecycle.has_rejoined = false;
   const bool keeps_its_place =
       !is_late && !is_emptied && !end.moves && !was_removed && !lifecycle.may_stay_outside;
   for (NodeId other = 0; other < lives_.size(); ++other) {
@@ -138,7 +147,9 @@ void NodeLifecycles::start(NodeId node, Tick now) {
   if (!novelty.empty() && (!lifecycle.may_stay_outside || end.moves || is_emptied))
     lifecycle.novelty = fmt::format("{} at {}", novelty, format_time(now));
   lifecycle.entered = now;
-  lifecycle.lacks_past |= is_late || is_emptied || was_removed || !is_durable_;
+  const bool is_new_member = is_late || was_removed || !is_durable_;
+  lifecycle.owes_past = !is_new_member && (lifecycle.owes_past || (is_emptied && !lifecycle.lacks_past));
+  lifecycle.lacks_past |= is_new_member || is_emptied;
   lifecycle.may_stay_outside |= end.moves || is_emptied;
   has_changes_ = true;
 }

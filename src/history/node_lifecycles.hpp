@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "history/arrivals.hpp"
 #include "history/history_event.hpp"
 #include "history/observed_versions.hpp"
 #include "history/outages.hpp"
@@ -31,9 +32,11 @@ class NodeLifecycles {
     Tick emptied = -1;  ///< when it last lost its folder, by other means than a plain kill
 
     // Of a newcomer: a node that the others must take in anew.
-    Tick entered = kNever;          ///< when it was ready, and its join was done; kNever: it is no newcomer
-    std::string novelty = {};       ///< "joined at 5s"
-    bool lacks_past = false;        ///< it need not have what was written before
+    Tick entered = kNever;      ///< when it was ready, and its join was done; kNever: it is no newcomer
+    std::string novelty = {};   ///< "joined at 5s"
+    bool lacks_past = false;    ///< it need not have what was written before
+    bool owes_past = false;     ///< It lacks the past only because it has lost its disk, and is durable.
+    bool has_rejoined = false;  ///< Since it started, it has been in touch with a node that kept its place.
     bool may_stay_outside = false;  ///< it has been moved, emptied, or removed while it ran
     bool has_trace = false;         ///< a belief or a version has passed between it and another node
     bool has_given_in = false;      ///< it exited without a trace, while faults took its packets
@@ -41,9 +44,9 @@ class NodeLifecycles {
 
   using BelievesAlive = std::function<bool(NodeId node, NodeId about)>;
 
-  /// `observed_versions` and `outages` must outlive this object, and hear each record before it.
-  NodeLifecycles(const scenario::Scenario& scenario, const ObservedVersions& observed, const Outages& outages,
-                 BelievesAlive believes_alive);
+  /// `observed`, `arrivals` and `outages` must outlive this object, and hear each record before it.
+  NodeLifecycles(const scenario::Scenario& scenario, const ObservedVersions& observed,
+                 const Arrivals& arrivals, const Outages& outages, BelievesAlive believes_alive);
 
   void observe(const HistoryEvent& record);
 
@@ -59,9 +62,14 @@ class NodeLifecycles {
   bool are_owners() const { return are_owners_; }
   bool runs(NodeId node) const { return runs_[node]; }
 
-  /// No node needs a version that was written before this. That is 0, unless the data expires, or is neither
-  /// durable nor owned.
-  Tick owed_from() const { return expires_ ? std::max(owed_from_, now_ - *expires_) : owed_from_; }
+  /// The versions from before this time have expired.
+  Tick expired_before() const { return expires_ ? now_ - *expires_ : 0; }
+
+  /// When a node last went down or came back, if the data is neither durable nor owned. Otherwise 0.
+  Tick last_gap() const { return last_gap_; }
+
+  /// Whether the program may lose its data whenever a node goes down.
+  bool is_volatile() const { return !is_durable_ && !are_owners_; }
 
   /// Since when a node has believed another one alive, in the present lives of both; kNever: it has not.
   Tick knows_since(NodeId node, NodeId about) const { return knows_[index_of(node, about)].since; }
@@ -82,9 +90,11 @@ class NodeLifecycles {
   void take(const NodeChange& change);
   void start(NodeId node, Tick now);
   void take(const Sample& sample);
+  void note_touch(NodeId node, NodeId peer) { lives_[node].has_rejoined |= !lives_[peer].may_stay_outside; }
   void trace(NodeId one, NodeId other) { lives_[one].has_trace = lives_[other].has_trace = true; }
 
   const ObservedVersions& observed_;
+  const Arrivals& arrivals_;
   const Outages& outages_;
   BelievesAlive believes_alive_;
   Duration period_of_members_;
@@ -94,7 +104,7 @@ class NodeLifecycles {
   bool are_owners_;
   bool has_changes_ = expires_.has_value() || are_owners_;
   Tick now_ = 0;
-  Tick owed_from_ = 0;
+  Tick last_gap_ = 0;
   std::vector<Lifecycle> lives_;
   std::vector<NodeChange> ends_;  // by node: how it last went down
   std::vector<bool> is_removed_;  // since it last started

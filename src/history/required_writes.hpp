@@ -1,7 +1,10 @@
 #pragma once
 
-// Which versions a node owes in a cluster that changes. It owes those that a survivor has, and that were
-// written while it was a member.
+// The one rule that says which node must have which write.
+//
+// Each running node must have each acknowledged write, as long as some node is its keeper. A keeper has had
+// the write, and no fault was allowed to take it there. A new member need not have what was written before
+// the writer knew it. With durable = false, a node that went down after a write neither keeps nor owes it.
 
 #include <cstdint>
 #include <optional>
@@ -12,17 +15,23 @@
 
 namespace hearsay::history {
 
+/// What the rule asks of one node for one write.
+enum class Duty : std::uint8_t {
+  have,
+  refill,    ///< The node has lost its disk. It must get the write again once it has rejoined.
+  catch_up,  ///< The write was made before the node and the writer knew each other. Its lack only warns.
+  none,
+};
+
 /// Which of some nodes lack a version. `sure` has only those that must have it.
 struct LackingNodes : ObservedVersions::Lack {
-  bool is_owed = true;  ///< false: all that had it are gone, it has expired, it is an orphan, or the program
-                        ///< is not durable
+  bool is_counted = true;  ///< It is false if some node lacks a version that the rates do not count.
 
   /// These lack it because it was written before they and its writer knew each other.
   std::vector<NodeId> behind = {};
   NodeId newcomer = kInitiator;  ///< the one of them, or the writer, that came later
 
-  /// These are in `sure` only because the writer has not noticed their restart.
-  std::vector<NodeId> unnoticed = {};
+  std::vector<NodeId> to_refill = {};  ///< Those of `behind` that must have it once they have rejoined.
 };
 
 class RequiredWrites {
@@ -31,16 +40,35 @@ class RequiredWrites {
   RequiredWrites(const ObservedVersions& observed, const NodeLifecycles& lifecycles)
       : observed_(observed), lifecycles_(lifecycles) {}
 
-  /// Whether any node owes the version.
+  Duty duty_of(VersionIndex index, NodeId node) const;
+
+  /// Whether the version has a keeper, and has not expired.
   bool is_owed(VersionIndex index) const;
+
+  /// Whether a node of a program that is not durable went down or came back after the write. That node may
+  /// have been a relay, so only a control run can show that a lack is a bug.
+  bool predates_end(VersionIndex index) const {
+    return observed_.write(index).asked < lifecycles_.last_gap();
+  }
+
+  /// Whether the rates and the latencies count the version.
+  bool is_counted(VersionIndex index) const { return !predates_end(index) && is_owed(index); }
 
   /// Whether the version is owned, and its owner went down after the write and has not served it since.
   bool is_orphan(VersionIndex index) const;
 
-  /// Whether the node lacks an acknowledged version that is owed, and was written at `since` or later.
+  /// Whether the node owes the version only because the writer has known it, or has missed its restart.
+  /// Release 0.10 tolerated that lack.
+  bool is_owed_by_belief(VersionIndex index, NodeId node) const;
+
+  /// Whether the node lacks an acknowledged version that it should get, and that was written at `since` or
+  /// later.
   bool lacks_any(NodeId node, Tick since) const;
 
   LackingNodes of(VersionIndex index, const std::vector<NodeId>& among) const;
+
+  /// Returns those of the nodes that have some duty for the version.
+  std::vector<NodeId> bound_among(VersionIndex index, std::vector<NodeId> nodes) const;
 
   /// Whether each of these nodes has shown the version at some time.
   bool has_reached(VersionIndex index, const std::vector<NodeId>& nodes) const;
@@ -51,10 +79,13 @@ class RequiredWrites {
   /// The scope of the finding that some nodes lack a version. The other side are those that have had it.
   metrics::FindingScope scope_of(VersionIndex index, std::vector<NodeId> lacking) const;
 
+  /// Returns what a finding predates if these nodes lack the version.
+  metrics::FindingScope::Predates predates(VersionIndex index, const std::vector<NodeId>& lacking) const;
+
  private:
-  bool is_older(VersionIndex index, NodeId reader, NodeId newcomer) const;
-  bool is_shut_out(NodeId newcomer, bool as_reader) const;
-  bool shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const;
+  bool is_keeper(VersionIndex index, NodeId node) const;
+  bool has_stayed_up(NodeId node, Tick since) const;
+  bool must_refill(VersionIndex index, NodeId node) const;
 
   const ObservedVersions& observed_;
   const NodeLifecycles& lifecycles_;

@@ -14,6 +14,7 @@
 #include "base/message_batch.hpp"
 #include "base/process_exit.hpp"
 #include "base/time.hpp"
+#include "metrics/method.hpp"
 
 namespace hearsay::metrics {
 
@@ -50,6 +51,13 @@ struct FindingScope {
 
   /// A running peer has the data that a node lacks. So no loss of power explains it.
   bool is_repairable = false;
+
+  /// What came after the write that the finding is about.
+  enum class Predates : std::uint8_t {
+    nothing,
+    end,   ///< A node of a program that is not durable went down or came back.
+    wipe,  ///< Each node that lacks the write came back with an empty disk.
+  } predates = Predates::nothing;
 };
 
 /// Something that a program of the user did wrong.
@@ -94,9 +102,10 @@ struct Finding {
   /// Other signatures whose entries accept it, since an earlier release named it or its parts so.
   std::set<std::string> old_signatures = {};
 
-  /// Release 0.10 tolerated this finding, or named it otherwise. This is the signature that it gave instead.
-  /// It is empty if that release reported nothing.
+  /// The releases up to `former_method` tolerated this finding, or named it otherwise. This is the signature
+  /// that they gave instead. It is empty if they reported nothing.
   std::optional<std::string> former_signature = {};
+  MeasurementMethod former_method = MeasurementMethod::fifth;
 
   std::optional<bool> needs_a_fault = {};  ///< of a symptom
 
@@ -121,8 +130,13 @@ struct Finding {
 
   bool lacks_frame() const { return exit && !frame; }
 
-  void set_former_signature(const std::string& signature) {
+  /// Whether a release with this method would have reported the finding otherwise, or not at all.
+  bool is_new_to(MeasurementMethod method) const { return former_signature && method <= former_method; }
+
+  void set_former_signature(const std::string& signature,
+                            MeasurementMethod method = MeasurementMethod::fifth) {
     former_signature = signature;
+    former_method = method;
     if (!signature.empty()) old_signatures.insert(signature);
   }
 };

@@ -11,7 +11,9 @@ enum class MeasurementMethod {
   fourth = 4,  ///< live latencies held the lag of the machine; a run ended before restarted nodes caught up
   fifth = 5,   ///< a restarted node owed fewer writes, and a write that it logged again was no repair; over
                ///< HTTP, a paused node resumed in another order
-  present = 6,
+  sixth = 6,   ///< with durable = false, earlier writes were not checked; a node with an empty disk owed no
+               ///< older write; a key with several values, and a storm beside a dead node, were not checked
+  present = 7,
 };
 
 }  // namespace hearsay::metrics

@@ -24,7 +24,7 @@ void merge(ProgramResult& into, ProgramResult&& next, std::uint32_t run) {
   into.lacking += next.lacking;
   into.cut_short |= next.cut_short;
   into.has_fallen |= next.has_fallen;
-  if (into.filter_error.empty()) into.filter_error = next.filter_error;
+  if (into.description_error.empty()) into.description_error = next.description_error;
   into.unjudged_steps = std::max(into.unjudged_steps, next.unjudged_steps);
   into.work += next.work;
   into.effort += next.effort;

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/build.hpp"
@@ -91,8 +92,9 @@ struct ProgramResult {
   };
   std::vector<WorstCase> worst_cases = {};
 
-  /// Release 0.10 would have given these metrics another value in some run. Stores do not keep this.
-  std::set<std::string, std::less<>> redefined = {};
+  /// The releases up to a method would have given a metric another value in some run. Stores do not keep
+  /// this.
+  std::set<std::pair<std::string, MeasurementMethod>> redefined = {};
 
   /// What a container did until the end of a run.
   struct Service {
@@ -125,9 +127,9 @@ struct ProgramResult {
   /// failed before.
   std::size_t unjudged_steps = 0;
 
-  /// The error of a jq filter that has kept a check from judging the end of a run. It is empty if there is
-  /// none.
-  std::string filter_error = {};
+  /// A mistake of the description that has kept a check from judging the end of a run, such as the error of a
+  /// jq filter. It is empty if there is none.
+  std::string description_error = {};
 
   /// When Hearsay ended all faults for good, in the first run.
   Tick healed = kNever;

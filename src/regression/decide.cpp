@@ -239,7 +239,8 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Com
     std::vector<ComparedMetric> metrics =
         metrics_of(before, samples, nodes, same_node_faults(terms.old_keys, now.scenario));
     add_alarms(before, samples, now, terms, metrics);
-    if (before.has_earlier_rules && outcome.programs) leave_out_redefined(before, *outcome.programs, metrics);
+    if (before.rules != metrics::MeasurementMethod::present && outcome.programs)
+      leave_out_redefined(before, *outcome.programs, metrics);
     return Scales(before, samples, nodes, terms).weigh(std::move(metrics));
   };
   const bool is_exact = !verdict::in_doubt(now.outcome) || has_only_slack(now.outcome);

@@ -7,7 +7,9 @@
 #include <string_view>
 
 #include "checks/finding_kinds.hpp"
+#include "checks/kinds.hpp"
 #include "checks/signature.hpp"
+#include "regression/amounts.hpp"
 
 namespace hearsay::regression {
 namespace {
@@ -22,10 +24,10 @@ bool is_about(std::string_view that, std::initializer_list<std::string_view> met
 
 void keep_comparable(Samples& samples, const MeasurementContext& measuring) {
   const bool is_third = measuring.method == metrics::MeasurementMethod::third;
-  samples.has_earlier_rules = measuring.of_programs && measuring.method < metrics::MeasurementMethod::present;
+  if (measuring.of_programs) samples.rules = measuring.method;
   // Paused nodes resumed in another order, so that the others sent fewer messages.
   if (measuring.pauses_live && !measuring.of_programs &&
-      measuring.method < metrics::MeasurementMethod::present) {
+      measuring.method <= metrics::MeasurementMethod::fifth) {
     samples.sent.clear();
     std::erase_if(samples.held_bounds, [](const auto& fact) { return is_about(fact.first, {"messages"}); });
     samples.has_earlier_method = true;
@@ -41,7 +43,7 @@ void keep_comparable(Samples& samples, const MeasurementContext& measuring) {
                .named = is_third ? samples.named : decltype(samples.named)(),
                .paired = false,
                .has_commits = !is_third || !measuring.kills,
-               .has_earlier_rules = true};
+               .rules = measuring.method};
     std::erase_if(samples.held_bounds, [&](const auto& fact) {
       return is_third ? is_about(fact.first, {"commit", "coverage", "recovery", "messages"}) ||
                             (measuring.kills && is_about(fact.first, {"lost"}))
@@ -56,34 +58,55 @@ void keep_comparable(Samples& samples, const MeasurementContext& measuring) {
 
 void leave_out_redefined(const Samples& before, const metrics::ProgramResult& now,
                          std::vector<ComparedMetric>& metrics) {
-  std::set<std::string, std::less<>> subjects = now.redefined;
+  std::set<std::string, std::less<>> subjects;
+  for (const auto& [metric_name, method] : now.redefined)
+    if (before.rules <= method) subjects.insert(metric_name);
+  std::set<std::string, std::less<>> by_old_rules;
   for (const metrics::Finding& finding : now.findings) {
-    const std::optional<std::string>& former = finding.former_signature;
+    const std::string former = finding.former_signature.value_or("");
     // If the baseline could have shown the finding and did not, the program has changed.
-    if (!former || (!former->empty() && before.findings && !before.findings->contains(*former))) continue;
-    subjects.insert({checks::signature_of(finding), *former, finding.metric});
+    if (!finding.is_new_to(before.rules) ||
+        (!former.empty() && before.findings && !before.findings->contains(former)))
+      by_old_rules.insert({checks::signature_of(finding), finding.metric});
+    else
+      subjects.insert({checks::signature_of(finding), former, finding.metric});
   }
   const std::array of_data = {checks::kMissing,     checks::kGone,   checks::kDiverged, checks::kOrphans,
                               checks::kUndelivered, checks::kBehind, checks::kUnsynced};
-  const bool has_other_data = std::ranges::any_of(
-      of_data, [&](std::string_view metric_name) { return subjects.contains(metric_name); });
+  // Up to this method, the rules for data also decided which writes count in the rates.
+  const bool has_other_data =
+      before.rules <= metrics::MeasurementMethod::fifth &&
+      std::ranges::any_of(of_data, [&](std::string_view name) { return subjects.contains(name); });
   if (has_other_data) {
     for (const std::string_view metric_name : of_data) subjects.emplace(metric_name);
     subjects.emplace(checks::kDataRecovery);
   }
+  // A longer wait for the data moves the end of the run.
+  if (now.redefined.contains({std::string(checks::kDataRecovery), metrics::MeasurementMethod::sixth}))
+    for (const checks::MetricSpec* spec : checks::metric_specs())
+      if (spec->grows_with_run || spec->harmless == checks::MetricSpec::Cause::timer_phase ||
+          spec->name == checks::kNotRefilled)
+        subjects.emplace(spec->name);
   for (ComparedMetric& metric : metrics) {
     const bool is_of_commits = metric.of_check == nullptr && metric.kind != Kind::signature &&
                                !metric.is_traffic() && metric.name != "acknowledged";
-    const bool is_redefined = subjects.contains(metric.name) || (has_other_data && is_of_commits) ||
-                              (metric.kind == Kind::bound && metric.of_check != nullptr &&
-                               subjects.contains(metric.of_check->name));
-    if (!is_redefined || metric.alarm == Reason::storm) continue;
+    const std::string_view subject =
+        metric.kind == Kind::bound && metric.of_check != nullptr ? metric.of_check->name : metric.name;
+    const bool is_worse_by_old_rules =
+        !has_other_data && by_old_rules.contains(subject) && sum_of_runs(measured(metric.old_runs)) == 0;
+    const bool is_redefined = subjects.contains(subject) || (has_other_data && is_of_commits);
+    if (!is_redefined || is_worse_by_old_rules || metric.alarm == Reason::storm) continue;
     metric.gap = Reason::other_method;
     metric.alarm.reset();
   }
   // Nothing can have got worse in a count of 0, so its lack in the baseline is not worth a word.
-  std::erase_if(
-      metrics, [](const ComparedMetric& each) { return each.name == checks::kNotRefilled && each.now == 0; });
+  std::erase_if(metrics, [&before](const ComparedMetric& each) {
+    const bool is_newer = each.name == checks::kNotRefilled
+                              ? before.rules <= metrics::MeasurementMethod::fifth
+                              : (each.name == checks::kUnrelayed || each.name == checks::kRestless) &&
+                                    !before.named.contains(each.name);
+    return is_newer && each.now == 0;
+  });
 }
 
 }  // namespace hearsay::regression

@@ -20,8 +20,8 @@ struct MeasurementContext {
 /// Removes the rows that had another meaning than today.
 void keep_comparable(Samples& samples, const MeasurementContext& measuring);
 
-/// `before` has the rules of release 0.10. This marks the metrics as not compared to which these rules would
-/// have given other values in the new runs.
+/// `before` has the rules of an earlier release. This marks the metrics as not compared to which these rules
+/// would have given other values in the new runs.
 void leave_out_redefined(const Samples& before, const metrics::ProgramResult& now,
                          std::vector<ComparedMetric>& metrics);
 

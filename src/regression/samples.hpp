@@ -70,7 +70,9 @@ struct Samples {
   bool paired = true;       ///< a seed gives the same faults and choices today as it did for these runs
   bool has_commits = true;  ///< `committed` means the same today
   bool has_earlier_method = false;  ///< Rows that had another meaning are left out.
-  bool has_earlier_rules = false;   ///< Release 0.10 or an earlier one has judged these runs of programs.
+
+  /// The method by which these runs of programs were judged.
+  metrics::MeasurementMethod rules = metrics::MeasurementMethod::present;
 
   /// For each time of the newer side: how many of its values are only lower bounds.
   std::map<std::string, std::size_t> lower_bounds = {};

@@ -111,6 +111,8 @@ Json expectation_object(const verdict::ExpectationResult& judged) {
   shown["alpha"] = nullptr;  // released keys stay
   shown["sequential_test"] = nullptr;
   shown["why"] = judged.why;
+  shown["in_full"] = judged.verdict == verdict::Verdict::pass && !judged.is_waived && !judged.has_gaps &&
+                     !judged.fails_in_added_runs;
   return shown;
 }
 

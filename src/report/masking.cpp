@@ -42,7 +42,7 @@ void SecretMasker::mask(metrics::Finding& finding) const {
 
 void SecretMasker::mask(metrics::ProgramResult& programs) const {
   mask_all(programs.findings, programs.repeats, programs.unjudged, programs.inapplicable, programs.bounds,
-           programs.filter_error);
+           programs.description_error);
 }
 
 void SecretMasker::mask(verdict::ExpectationResult& judged) const {

@@ -39,6 +39,11 @@ Notes notes_of_expectations(const Result& result) {
     const verdict::ExpectationResult& judged = result.judgement.expectations[i];
     const scenario::MetricSpec* const metric = metric_of(result, i);
     if (judged.is_waived) skipped.push_back(metric != nullptr ? quote(metric->plain) : judged.that);
+    if (judged.fails_in_added_runs)
+      all.push_back({.level = Level::warning,
+                     .text = fmt::format("{} does not hold in every run: {}", in_full(judged), judged.why),
+                     .topic = in_full(judged) + '!',
+                     .has_case = true});
     if (judged.verdict == verdict::Verdict::pass) continue;
     const bool fails = judged.verdict == verdict::Verdict::fail;
     std::vector<std::string> metrics =

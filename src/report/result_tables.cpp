@@ -93,7 +93,9 @@ std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
 /// A warning does not fail, whatever it finds.
 std::string mark_of(const verdict::ExpectationResult& judged, const TextStyle& style) {
   if (judged.is_waived) return "–";
-  const bool warns = judged.severity == scenario::Severity::warn && judged.verdict == verdict::Verdict::fail;
+  if (judged.has_gaps) return coloured(judged.verdict, "(✓)", style);
+  const bool warns = judged.fails_in_added_runs || (judged.severity == scenario::Severity::warn &&
+                                                    judged.verdict == verdict::Verdict::fail);
   return warns ? coloured(verdict::Verdict::inconclusive, "!", style)
                : coloured(judged.verdict, word_for(judged.verdict, "✓", "✗", "?"), style);
 }

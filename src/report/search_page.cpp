@@ -148,7 +148,8 @@ class PageOfHistory {
     return html + "</table>\n";
   }
 
-  /// A failure that an old release has recorded names no check, so no property is then said to hold.
+  /// Some runs of a search may have tolerated a finding, so no property gets a tick. A failure that an old
+  /// release has recorded names no check.
   std::pair<const char*, const char*> class_and_result_of(const std::string& check) const {
     const auto has = [&](bool is_new, const std::string& of) {
       return std::ranges::any_of(last_.bugs, [&](const record::Bug& bug) {
@@ -157,7 +158,7 @@ class PageOfHistory {
     };
     if (has(true, check)) return {"fails", "✗ failed"};
     if (has(false, check)) return {"warns", "! warned"};
-    return {"", has(true, "") ? "checked" : "✓ held"};
+    return {"", has(true, "") ? "checked" : "no failure"};
   }
 
   std::string properties() const {

@@ -81,7 +81,7 @@ bool is_plain_pass(const Result& result, std::size_t index) {
   const verdict::ExpectationResult& judged = result.judgement.expectations[index];
   const checks::MetricSpec* const metric = metric_of(result, index);
   return metric != nullptr && metric->counts_findings() && judged.verdict == Verdict::pass &&
-         judged.observed == 0;
+         judged.observed == 0 && !judged.has_gaps;
 }
 
 /// Each line has a mark, a plain name, the expectation, and what was measured. A long text gets lines of its
@@ -109,7 +109,8 @@ std::string expectations(const Result& result, const TextStyle& style) {
   for (const std::size_t i : listed) {
     const std::string head = head_of(i);
     const std::string why = is_plain_pass(result, i) ? "" : all[i].why;
-    text += fmt::format("  {}  {}", mark_of(all[i], style), wrapped(head, 5, style.width));
+    const std::string_view margin = all[i].has_gaps ? " " : "  ";  // Its mark is wider.
+    text += fmt::format("{0}{1}{0}{2}", margin, mark_of(all[i], style), wrapped(head, 5, style.width));
     if (!why.empty())
       text += 5 + width_of_heads + 2 + width(why) <= style.width
                   ? std::string(width_of_heads - width(head) + 2, ' ') + why

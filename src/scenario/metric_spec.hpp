@@ -47,6 +47,10 @@ struct MetricSpec {
   TimelineKind timeline = TimelineKind::moment;
   std::string_view title = {};  ///< of a finding; {node} and {version} stand for its own
 
+  /// These two say what is tolerated, with its count between them: "a node lacks 3 writes".
+  std::string_view breach = "it has";
+  std::string_view item = "violation";
+
   // Of a metric that is not always 0.
   std::string_view label = {};  ///< The heading of its column. Without one, only JSON and changes show it.
   std::string_view in_test_row = {};  ///< in a row of `try`: what took the time, or one of what is counted

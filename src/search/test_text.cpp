@@ -13,6 +13,7 @@
 #include "base/units.hpp"
 #include "checks/beliefs.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 #include "checks/kinds.hpp"
 #include "checks/signature.hpp"
 #include "faults/kinds.hpp"
@@ -72,13 +73,14 @@ std::string of_versions(const Test& test, const metrics::Outcome& outcome) {
                        format_rounded(kUsualDeadline + test.quiet()),
                        test.test.steps.empty() ? "last write" : "faults");
   if (has_wrong_keys(programs)) return fmt::format("some keys are wrong after {} writes", summary.published);
-  const bool has_excuses = programs.count_of(checks::kBehind) + programs.count_of(checks::kOutsiders) +
-                               programs.count_of(checks::kUnsynced) + programs.count_of(checks::kDamaged) >
-                           0;
-  if (!test.test.is_durable || has_excuses) return "all nodes have the later writes";
+  for (const std::string_view metric : {checks::kGone, checks::kMissing, checks::kDiverged, checks::kUndone})
+    if (std::string gaps = checks::gaps_in_words(*checks::metric_named(metric), programs, false);
+        !gaps.empty())
+      return gaps;
+  const std::uint64_t writes = summary.published + checks::gaps_of(checks::kCommits, programs).unchecked;
   std::string text = programs.stats_of(checks::kDiverged)
-                         ? fmt::format("all nodes serve the same values after {} writes", summary.published)
-                         : fmt::format("all {} writes reached all nodes", summary.published);
+                         ? fmt::format("all nodes serve the same values after {} writes", writes)
+                         : fmt::format("all {} writes reached all nodes", writes);
   const auto median = metrics::latency(summary, 0.5);
   if (!test.test.is_timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;

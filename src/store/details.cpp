@@ -87,7 +87,7 @@ struct Declared<metrics::ProgramResult> {
   static constexpr std::tuple kFields = {store::detail("unjudged", &T::unjudged),
                                          store::detail("inapplicable", &T::inapplicable),
                                          store::detail("unjudged_steps", &T::unjudged_steps),
-                                         store::detail("filter_error", &T::filter_error),
+                                         store::detail("filter_error", &T::description_error),
                                          store::detail("healed", &T::healed),
                                          store::detail("has_fallen", &T::has_fallen),
                                          store::detail("bounds", &T::bounds)};

@@ -6,6 +6,8 @@
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
 #include "base/units.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 #include "verdict/caveats.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/during.hpp"
@@ -52,6 +54,23 @@ void judge_rate(const Scenario& scenario, const Condition& condition, const Outc
   judged.why += explain(demanded, wrong_fail, scenario, outcome, judged.verdict);
 }
 
+/// Says how much a pass has tolerated or has not checked.
+void add_gaps(const Condition& condition, const metrics::ProgramResult& found, ExpectationResult& judged) {
+  const bool counts_findings = condition.spec != nullptr && condition.spec->counts_findings();
+  const bool counts_writes = condition.metric == MetricId::commit_rate ||
+                             condition.metric == MetricId::commit_latency ||
+                             condition.metric == MetricId::lost || condition.metric == MetricId::coverage;
+  const std::uint64_t uncounted = counts_writes ? checks::gaps_of(checks::kCommits, found).unchecked : 0;
+  const std::string gaps = counts_findings ? checks::gaps_in_words(*condition.spec, found, true)
+                           : uncounted > 0
+                               ? fmt::format("that leaves out {}, which a node need not have or show",
+                                             format_count(uncounted, "write"))
+                               : "";
+  if (gaps.empty()) return;
+  judged.has_gaps = true;
+  judged.why = counts_findings && judged.observed == 0 ? gaps : fmt::format("{}; {}", judged.why, gaps);
+}
+
 ExpectationResult judge_one(const Scenario& scenario, std::size_t index, const Outcome& outcome,
                             std::size_t rates) {
   const Expectation& expectation = scenario.expectations[index];
@@ -72,6 +91,8 @@ ExpectationResult judge_one(const Scenario& scenario, std::size_t index, const O
     judge_rate(scenario, condition, part, wrong_fail, judged);
   else
     judged.why = nothing_during(judged.during);
+  if (outcome.programs && judged.verdict == Verdict::pass && !judged.is_waived)
+    add_gaps(condition, *outcome.programs, judged);
   return judged;
 }
 
@@ -118,8 +139,8 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
     judgement.reasons.push_back("nothing was checked: " + why_no_version(outcome));
   else if (outcome.programs && outcome.programs->cut_short)
     judgement.reasons.push_back("not everything was checked: " + why_no_version(outcome));
-  if (outcome.programs && !outcome.programs->filter_error.empty())
-    judgement.reasons.push_back("not everything was checked: " + outcome.programs->filter_error);
+  if (outcome.programs && !outcome.programs->description_error.empty())
+    judgement.reasons.push_back("not everything was checked: " + outcome.programs->description_error);
   if (std::string why = why_nothing_is_checked(scenario); !why.empty())
     judgement.reasons.push_back(std::move(why));
   const bool has_whole_run =

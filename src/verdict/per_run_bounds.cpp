@@ -173,8 +173,8 @@ std::string seen(const Condition& condition, const Worst& worst, const Outcome& 
                      in_words(condition, greatest, outcome));
 }
 
-/// Some runs are added only to decide rates. They do not make other expectations stricter. But an expectation
-/// fails if the added runs show that it fails in more than one run of 20.
+/// Runs of built-in nodes that are added to decide rates do not make other expectations stricter. But an
+/// expectation fails if the added runs show that it fails in more than one run of 20.
 void look_at_added_runs(const Condition& condition, std::span<const RunValue> added,
                         ExpectationResult& judged) {
   constexpr double kSeldom = 1.0 / 20;
@@ -185,6 +185,7 @@ void look_at_added_runs(const Condition& condition, std::span<const RunValue> ad
   judged.why +=
       fmt::format("; of the {} runs that were added to decide rates, {} fail this", added.size(), fails);
   if (binomial_at_least(fails, added.size(), kSeldom) <= kError) judged.verdict = Verdict::fail;
+  judged.fails_in_added_runs = judged.verdict == Verdict::pass;
 }
 
 /// A bound on `lost` may hold although the result has more lost versions. This says why they do not count.
@@ -196,7 +197,7 @@ std::string other_lost_versions(const Condition& condition, const Outcome& outco
       fmt::format("; {} {} lost in all, but ", format_count(lost, "version"), lost == 1 ? "was" : "were");
   if (!during.empty())
     return total + fmt::format("only those that a run published during {} count", quote(during));
-  if (outcome.added == 0) return total + "the bound is for each run alone";
+  if (outcome.added == 0 || outcome.programs) return total + "the bound is for each run alone";
   return total +
          fmt::format("only the first run must meet this bound. To apply it to each run, give --repeat {}",
                      outcome.runs);
@@ -320,11 +321,7 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
                          ExpectationResult& judged) {
   const Condition& condition = scenario.expectations[expectation].condition;
   const std::vector<RunValue> runs = by_run(scenario, expectation, outcome);
-  // What a check has found counts in every run.
-  const bool is_on_findings =
-      outcome.programs && (condition.metric == MetricId::signature ||
-                           (condition.spec != nullptr && condition.spec->counts_findings()));
-  const std::size_t asked = runs.size() - (is_on_findings ? 0 : outcome.added);
+  const std::size_t asked = runs.size() - (outcome.programs ? 0 : outcome.added);
   const Worst worst = worst_of(condition, std::span(runs).first(asked));
   const double value = worst.value.seen;
   if (std::isnan(value)) {

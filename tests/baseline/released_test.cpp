@@ -58,8 +58,8 @@ TEST(ReleasedBaseline, KeepsItsBlocksWhenOthersAreAdded) {
 }
 
 TEST(ReleasedBaseline, OfThePresentSchemaIsWrittenAsItWas) {
-  for (const char* name :
-       {"baseline-3.json", "baseline-5.json", "baseline-6.json", "baseline-7.json", "unnoticed-9.json"}) {
+  for (const char* name : {"baseline-3.json", "baseline-5.json", "baseline-6.json", "baseline-7.json",
+                           "unnoticed-9.json", "earlier-10.json"}) {
     const std::string text = released_text(name);
     EXPECT_EQ(to_text(read_text(text, "it.json")), text);
   }

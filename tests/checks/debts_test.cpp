@@ -88,11 +88,12 @@ TEST_F(Debts, APlainKillExcusesNothingEvenIfItWipes) {
   EXPECT_EQ(found_after(end(NodeChange::StopMode::stop), {1, 2, 3}), Figures{"missing"});
 }
 
-TEST_F(Debts, AnEmptiedNodeMayLackThePastOrStayOutside) {
+TEST_F(Debts, AnEmptiedNodeOwesThePastOnceItHasRejoined) {
   const NodeChange emptied = end(NodeChange::StopMode::stop, true);
   EXPECT_EQ(found_after(emptied, {0, 1, 2, 3}), Figures());
-  EXPECT_EQ(found_after(emptied, {2, 3}), Figures{"behind"});
+  EXPECT_EQ(found_after(emptied, {2, 3}), (Figures{"behind", "missing"}));
   EXPECT_EQ(found_after(emptied, {}), (Figures{"behind", "outside"}));
+  EXPECT_EQ(found_after(emptied, {2, 3}, false), Figures{"behind"});
 }
 
 TEST_F(Debts, AProgramThatIsNotDurableOwesWhatIsWrittenAfterwards) {
@@ -102,6 +103,24 @@ TEST_F(Debts, AProgramThatIsNotDurableOwesWhatIsWrittenAfterwards) {
       << "the others may need a moment to take it back";
   EXPECT_EQ(found_after(killed, {1, 3}, false), Figures{"missing"});
   EXPECT_EQ(found_after(killed, {}, false), Figures{"missing"});
+}
+
+TEST_F(Debts, AnEarlierWriteFailsOnlyIfTheSameNodeLacksItWithoutTheKill) {
+  const auto figure_beside = [this](Version version, NodeId lacking) {
+    run_ = std::make_unique<Written>(changing(false));
+    versions_ = 0;
+    write(1);
+    go_down(2, 2, end(NodeChange::StopMode::kill));
+    run_->read(50 * kSecond, 0, {0});
+    run_->read(50 * kSecond, 1, {});
+    run_->conclude();
+    const metrics::Finding control = {
+        .version = version, .metric = "missing", .scope = {.sides = {{0}, {lacking}}}};
+    return run_->finish("", {control}).findings.at(0).metric;
+  };
+  EXPECT_EQ(figure_beside(1, 1), "missing");
+  EXPECT_EQ(figure_beside(1, 2), "unrelayed");
+  EXPECT_EQ(figure_beside(2, 1), "unrelayed");
 }
 
 TEST_F(Debts, ALossOfPowerExcusesOnlyWhatItTook) {

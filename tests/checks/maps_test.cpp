@@ -59,9 +59,19 @@ TEST_F(WrittenMap, AWriteThatIsCloseOrUnansweredMayLose) {
   EXPECT_EQ(kinds_in(run_.end()), "");
 }
 
-TEST_F(WrittenMap, AnOldValueMayStayBesideANewOne) {
+TEST_F(WrittenMap, ADeletedValueMustNotReturnBesideANewOne) {
   const VersionIndex first = spread(run_);
-  const VersionIndex second = run_.write(8 * kSecond, 1, 1);
+  run_.write(5 * kSecond, 1, 1, true);
+  run_.read_all(6 * kSecond, {});
+  const VersionIndex third = run_.write(7 * kSecond, 2, 1);
+  run_.read_all(9 * kSecond, {first, third});
+  const metrics::ProgramResult found = run_.end();
+  EXPECT_THAT(found.findings_of(kUndone).at(0).text, ::testing::HasSubstr("key 1 is 1 and 3 on all nodes"));
+}
+
+TEST_F(WrittenMap, TheValuesOfConcurrentWritesMayBothStay) {
+  const VersionIndex first = spread(run_);
+  const VersionIndex second = run_.write(3 * kSecond, 1, 1);
   run_.read_all(9 * kSecond, {second, first});
   EXPECT_EQ(kinds_in(run_.end()), "");
 }

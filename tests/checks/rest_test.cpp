@@ -8,6 +8,7 @@
 #include <functional>
 #include <vector>
 
+#include "checks/flood.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -101,6 +102,66 @@ TEST(Rest, OnlyTrafficThatStaysFarAboveThatOfACalmRunIsAStorm) {
               HasSubstr("still send 10 packets in 10s, 10 of them from node 0 to node 1"));
   EXPECT_TRUE(after_traffic(3 * kMinute, 0).empty());
   EXPECT_TRUE(after_traffic(kNever, 7).empty());
+}
+
+TEST(Rest, OnlyPacketsAmongTheNodesThatAreUpMakeAStorm) {
+  for (const NodeId receiver : {1U, 2U}) {
+    scenario::Scenario scenario = written_server();
+    scenario.faults.emplace_back();
+    Written run(scenario);
+    run.add(history::NodeChange{0, 2, history::NodeChange::Type::killed});
+    for (Tick at = kSecond; at < 5 * kMinute; at += kSecond) {
+      run.add(history::Message{at, 0, receiver, history::Message::Type::sent});
+      connect_all(run, scenario, at);
+      run.add(history::InstantEnd{at});
+      if (at != kMinute) continue;
+      run.conclude(at);
+      run.add(history::FaultFreeReference{true, 0});
+      run.add(history::PhaseChange{at, history::Phase::rest});
+    }
+    EXPECT_EQ(run.finish().stats_of("restless").value().sum, receiver == 1 ? 1 : 0);
+  }
+}
+
+/// Nodes 0 and 1 send each other 20 packets in each second between two times. The run ends after a minute,
+/// and then spends its budget.
+bool has_endless_exchange(Tick from, Tick until, std::uint64_t without_faults) {
+  scenario::Scenario scenario = written_server();
+  scenario.faults.emplace_back().window.at = kSecond;
+  Written run(scenario);
+  run.add(history::OpenFaults{kSecond, {1}});
+  run.add(history::OpenFaults{2 * kSecond, {}});
+  for (Tick at = 2 * kSecond; at <= 2 * kMinute; at += kSecond) {
+    for (NodeId i = 0; i < 40 && at >= from && at <= until; ++i)
+      run.add(history::Message{at, i % 2, 1 - i % 2, history::Message::Type::sent});
+    run.add(history::InstantEnd{at});
+    if (at == kMinute) run.conclude(at);
+  }
+  if (run.checks().need_reference()) run.add(history::FaultFreeReference{false, without_faults});
+  run.found().cut_short = true;
+  return std::ranges::any_of(run.finish().findings, [](const metrics::Finding& each) {
+    return each.kind.name == kEndlessExchange.name;
+  });
+}
+
+TEST(Rest, AnEndlessExchangeIsNoTimerAndNoLastWrite) {
+  EXPECT_TRUE(has_endless_exchange(0, kNever, 0));
+  EXPECT_FALSE(has_endless_exchange(0, kNever, 400)) << "it also comes without faults";
+  EXPECT_FALSE(has_endless_exchange(50 * kSecond, kNever, 0)) << "a slow timer has just fired";
+  EXPECT_FALSE(has_endless_exchange(61 * kSecond, kNever, 0)) << "clients write again";
+}
+
+TEST(Floods, OneThatCutsInterruptCountsIfItHasMostPackets) {
+  const auto floods = [](int in_quiet_second) {
+    Written run(written_server());
+    FloodMeter meter(run.history());
+    for (Tick at = 0; at <= 200 * kSecond; at += kSecond)
+      for (int i = 0; i < (at >= 180 * kSecond && at < 188 * kSecond ? 1'000 : in_quiet_second); ++i)
+        meter.observe(history::Message{at, 0, 1, history::Message::Type::delivered});
+    return meter.is_high(200 * kSecond);
+  };
+  EXPECT_TRUE(floods(10));
+  EXPECT_FALSE(floods(100));
 }
 
 TEST(Rest, TrafficAsBeforeTheFaultsNeedsNoSecondRun) {

@@ -30,13 +30,14 @@ class UnseenIsNoPass : public ::testing::Test {
   scenario::Scenario scenario_ = written_server();
 };
 
-TEST_F(UnseenIsNoPass, TrafficBesideADeadNodeIsNotJudged) {
-  for (const bool dies : {false, true}) {
+TEST_F(UnseenIsNoPass, TheTrafficOfALoneSurvivorIsNotJudged) {
+  for (const bool is_alone : {false, true}) {
     Written run(scenario_);
-    if (dies) run.add(history::NodeChange{kSecond, 2, What::killed, 1, true});
+    run.add(history::NodeChange{kSecond, 2, What::killed, 1, true});
+    if (is_alone) run.add(history::NodeChange{kSecond, 1, What::killed, 1, true});
     const metrics::ProgramResult found = run.end();
-    EXPECT_EQ(found.stats_of(kRestless).has_value(), !dies);
-    EXPECT_EQ(found.unjudged.contains(kRestless), dies);
+    EXPECT_EQ(found.stats_of(kRestless).has_value(), !is_alone);
+    EXPECT_EQ(found.unjudged.contains(kRestless), is_alone);
   }
 }
 

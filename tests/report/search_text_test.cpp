@@ -107,7 +107,7 @@ TEST_F(TextOfASearch, ThePageLeadsWithFailuresAndPropertiesAndAdvisesNoMoreRuns)
   const record::Nights nights = {{{record_}}};
   const std::string page = to_html(nights, record::histories_of(nights), "page.html");
   EXPECT_LT(page.find("never-merges"), page.find("<code>one</code>"));
-  EXPECT_THAT(page, ::testing::AllOf(::testing::HasSubstr("✓ held<td>no node crashed or hung"),
+  EXPECT_THAT(page, ::testing::AllOf(::testing::HasSubstr("no failure<td>no node crashed or hung"),
                                      ::testing::HasSubstr("✗ failed<td>membership converges"),
                                      ::testing::Not(::testing::HasSubstr("more --runs"))));
 }

@@ -35,7 +35,7 @@ metrics::Outcome any_outcome_of(const scenario::Scenario& scenario) {
   for (int left = one_among<int>({0, 1, 3}); left > 0; --left)
     add_finding(outcome, one_among<const char*>({"", "crashes", "reports", "mistaken"}), any_finding());
   metrics::ProgramResult& programs = outcome.programs.value();
-  programs.filter_error = one_among<std::string>({"", "the filter failed"});
+  programs.description_error = one_among<std::string>({"", "the filter failed"});
   programs.unjudged_steps = one_among<std::size_t>({0, 2});
   programs.bounds["the time"] = one_among<std::string>({"", "it never began"});
   programs.inapplicable[one_among<std::string>({"reports", "violations"})] = "nothing reports";

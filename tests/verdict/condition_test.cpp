@@ -114,7 +114,7 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
        R"(x.toml:31:9: expected a metric: "commit_rate", "commit_latency", "lost", "coverage", "messages", )"
        R"("fault", "recovery", "converged", "staleness", "gone", "missing", "crashes", "detection", )"
        R"("merge", "false_deaths", "mistaken", "returns", "joining", "unnoticed_pause", "forbidden", "refused", "read_only", )"
-       R"("fewer_writers", "overdue", "behind", "outside", "unsynced", "damaged", "diverged", "undone", )"
+       R"("fewer_writers", "overdue", "behind", "outside", "unsynced", "damaged", \"unrelayed\", "diverged", "undone", )"
        R"("misordered", "disagreements", )"
        R"("violations", "objections", "traffic", "restless", "leaks", "bloat", "duplicates", "stalled", )"
        R"("broken", "breaches", "bystanders", "reports", "orphans", "late_actions", "slow_actions", )"

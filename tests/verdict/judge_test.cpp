@@ -285,6 +285,17 @@ TEST(Judge, RunsThatWereNotAskedForDecideNoFact) {
       judged.why,
       "it is 0 (seed 7); of the 2 runs that were added to decide rates, 1 fail this; 3 versions were lost "
       "in all, but only the first run must meet this bound. To apply it to each run, give --repeat 3");
+  EXPECT_TRUE(judged.fails_in_added_runs);
+}
+
+TEST(Judge, EachRunOfAProgramCounts) {
+  const scenario::Scenario scenario = expecting({"lost == 0"});
+  Outcome outcome = runs_that_lost({0, 3, 0}, scenario);
+  outcome.added = 2;
+  outcome.programs.emplace();
+  const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
+  EXPECT_EQ(judged.verdict, Verdict::fail);
+  EXPECT_EQ(judged.why, "it is 3 (seed 8, the worst of 3 runs)");
 }
 
 // The fact holds in the first run, and fails in a quarter of all runs. If it failed in one run of 20, that

@@ -107,6 +107,8 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
       lines.back() +=
           " If its servers restart, they owed fewer writes. If its built-in nodes pause over HTTP, they sent "
           "fewer messages.";
+    if (method == metrics::MeasurementMethod::sixth)
+      lines.back() += " If its servers go down or lose their disks, fewer of their writes were checked.";
   }
   return lines;
 }

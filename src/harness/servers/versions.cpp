@@ -170,9 +170,9 @@ void Versions::see(const Matches& matches) {
     else if (history_.arrivals().has(version))
       last_writes.insert(version);
     else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
-      note_stray(matches.node, key.empty()
-                                   ? shortened(text)
-                                   : fmt::format("{} under the key {}", shortened(text), quoted_output(key)));
+      note_stray(matches.node, version,
+                 key.empty() ? shortened(text)
+                             : fmt::format("{} under the key {}", shortened(text), quoted_output(key)));
   }
   for (const Version version : last_writes)
     history_.add(history::Arrival{matches.node, version, cluster_.run_time()});
@@ -194,12 +194,14 @@ bool Versions::was_written(Version version, std::string_view key) const {
 }
 
 /// A number that nobody wrote. Each counts once, wherever it spreads.
-void Versions::note_stray(NodeId node, const std::string& number) {
+void Versions::note_stray(NodeId node, Version value, const std::string& number) {
   const scenario::RequestSpec& read = watcher_.ask(node);
   const std::size_t max = read.takes_any_number ? 1 : 20;
-  if (!has_load() || history_.phase().phase >= history::Phase::end || strays_.size() == max ||
-      !strays_.insert(number).second)
-    return;
+  if (!has_load() || history_.phase().phase >= history::Phase::end) return;
+  if (read.takes_any_number && value > 0 && std::cmp_less_equal(value, scenario_.publish.versions + 1) &&
+      !history_.excuses().has(history::Excuse::Cause::damage))
+    history_.add(history::OwnNumber{node, value});
+  if (strays_.size() == max || !strays_.insert(number).second) return;
   if (read.takes_any_number && scenario::is_map(scenario_) &&
       !history_.excuses().has(history::Excuse::Cause::damage))
     throw CannotRun(fmt::format(

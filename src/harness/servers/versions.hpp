@@ -59,7 +59,7 @@ class Versions {
   void see(const Matches& matches);
   void note_subscription(NodeId node);
   bool was_written(Version version, std::string_view key) const;
-  void note_stray(NodeId node, const std::string& number);
+  void note_stray(NodeId node, Version value, const std::string& number);
   Duration gap_of_reads(Duration age) const;
   bool needs_first_read(NodeId node) const;
   bool wants_read(NodeId node) const;

@@ -80,9 +80,9 @@ struct NodesKeys : KeysOfTable {
            "virtual if the program allows it, else real"});
   TypedKey<std::string> logs =
       add("logs", plain_text("logs"), {"the folder that keeps the log of each node", "none"});
-  TypedKey<bool> durable = add("durable", yes_or_no(),
-                               {"false: only the writes after the last kill, stop or restart are checked",
-                                "true; for try, only with --crash"});
+  TypedKey<bool> durable =
+      add("durable", yes_or_no(),
+          {"false: a node may lose its writes when it goes down", "true; for try, only with --crash"});
   TypedKey<bool> build =
       add("build", yes_or_no(), {"whether Docker or Podman builds the services that have \"build\"", "true"});
   TypedKey<bool> pinned =

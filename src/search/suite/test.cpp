@@ -123,7 +123,7 @@ bool TestResult::is_grave() const {
 }
 
 bool TestResult::lacks_verdict() const {
-  return found().cut_short || found().unjudged_steps > 0 || !found().filter_error.empty() ||
+  return found().cut_short || found().unjudged_steps > 0 || !found().description_error.empty() ||
          std::ranges::any_of(checks::metric_specs(), [this](const checks::MetricSpec* metric) {
            return metric->state == checks::MetricSpec::State::asked &&
                   found().unjudged.contains(metric->name);

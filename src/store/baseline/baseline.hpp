@@ -50,7 +50,7 @@ namespace hearsay::baseline {
 inline constexpr std::string_view kSchema = "hearsay/baseline/3";
 inline constexpr std::string_view kSchemaPrefix = "hearsay/baseline/";
 inline constexpr int kSchemaWithRates = 8;
-inline constexpr int kNewestSchema = 9;
+inline constexpr int kNewestSchema = 10;
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.

@@ -37,6 +37,7 @@ int schema_of(const Object& object) {
 /// The number of a schema is that of the method that measured it, up to 3.
 MeasurementMethod method_of(int schema) {
   if (schema == kNewestSchema) return MeasurementMethod::present;
+  if (schema == 9) return MeasurementMethod::sixth;
   return schema > 4 ? MeasurementMethod::fifth : static_cast<MeasurementMethod>(std::min(schema, 3));
 }
 
@@ -132,7 +133,7 @@ BaselineEntry read_entry(const Object& object, MeasurementMethod method, std::ui
   if (method == MeasurementMethod::third && !object.has("time") && !object.has("acknowledged"))
     entry.method = MeasurementMethod::fifth;  // of a model
   if (object.has("time")) entry.time = one_of(object, "time", "virtual", "real");
-  if (entry.method == MeasurementMethod::fifth && entry.is_simulated())
+  if (entry.method >= MeasurementMethod::fifth && entry.is_simulated())
     entry.method = MeasurementMethod::present;
   entry.clock_waits = object.has("clock") && one_of(object, "clock", "waiting", "wall") == "waiting";
   entry.samples = {.seed = object.number("seed", 0, kAny),

@@ -65,7 +65,7 @@ Json object(const BaselineEntry& entry) {
 /// Returns the oldest schema that can hold the block.
 int schema_for(const BaselineEntry& entry) {
   if (!entry.earlier.empty())
-    return entry.method == metrics::MeasurementMethod::fifth ? entry.earlier_schema : kMinSchema;
+    return entry.method >= metrics::MeasurementMethod::fifth ? entry.earlier_schema : kMinSchema;
   if (!entry.is_simulated()) return kNewestSchema;
   return entry.samples.rates.empty() ? kMinSchema : kSchemaWithRates;
 }

@@ -1,0 +1,51 @@
+#include "checks/delivery_gaps.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+
+#include "base/formatting.hpp"
+
+namespace hearsay::checks {
+
+void DeliveryGaps::add(VersionIndex index, bool has_finding) {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  bool is_shown = false;
+  std::optional<NodeId> lacking;
+  std::optional<NodeId> unseen;
+  for (NodeId node = 0; node < history_.nodes(); ++node) {
+    if (!history_.serves_versions(node)) continue;
+    const Tick blind_until = observed.holder(node).blind_until;
+    if (blind_until != kNever && observed.is_shown_since_kill(index, node))
+      is_shown = true;
+    else if (observed.trail(index, node).held || observed.write(index).asked < blind_until)
+      unseen = unseen.value_or(node);
+    else
+      lacking = lacking.value_or(node);
+  }
+  if (!is_shown && !unseen) {
+    if (!has_finding) lost_.add([&] { return fmt::format("no running node has version {}", index + 1); });
+    return maybe_lacking_.add([&] { return fmt::format("version {} is lost", index + 1); });
+  }
+  if (!is_shown) maybe_lost_.add([&] { return why_unseen(*unseen); });
+  if (has_finding) return;
+  if (lacking)
+    lacking_.add([&] { return fmt::format("node {} lacks version {}", *lacking, index + 1); });
+  else if (unseen)
+    maybe_lacking_.add([&] { return why_unseen(*unseen); });
+}
+
+std::string DeliveryGaps::why_unseen(NodeId node) const {
+  const history::ObservedVersions::Holder& holder = history_.observed_versions().holder(node);
+  if (holder.blind_until == kNever) return fmt::format("node {} did not answer \"read\"", node);
+  const Tick started = history_.lifecycles().of(node).started;
+  return fmt::format("node {} {} at {}, and only a \"read\" with \"every\" shows what it had by then", node,
+                     started > 0 ? "started" : "lost its subscription",
+                     format_time(started > 0 ? started : holder.blind_until));
+}
+
+void DeliveryGaps::report(metrics::ProgramResult& found) const {
+  for (const GapCount* each : {&lost_, &maybe_lost_, &lacking_, &maybe_lacking_}) each->report(found);
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,61 @@
+#include "checks/gaps.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/formatting.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+std::string name_of_gap(std::string_view metric, GapCount::Kind kind) {
+  return fmt::format("{}.{}", kind == GapCount::Kind::tolerated ? "tolerated" : "unchecked", metric);
+}
+
+std::uint64_t sum_of_gaps(const std::string& name, const metrics::ProgramResult& found) {
+  std::uint64_t sum = 0;
+  for (const metrics::StatsByMetric& run : found.stats)
+    if (const auto gaps = run.find(name); gaps != run.end())
+      sum += static_cast<std::uint64_t>(gaps->second.sum);
+  return sum;
+}
+
+}  // namespace
+
+void GapCount::report(metrics::ProgramResult& found) const {
+  if (count_ == 0) return;
+  const std::string name = name_of_gap(metric_, kind_);
+  found.measure(name).add(static_cast<std::int64_t>(count_));
+  if (!example_.empty()) found.worst_cases.push_back({name, example_});
+}
+
+Gaps gaps_of(std::string_view metric, const metrics::ProgramResult& found) {
+  Gaps gaps = {sum_of_gaps(name_of_gap(metric, GapCount::Kind::tolerated), found),
+               sum_of_gaps(name_of_gap(metric, GapCount::Kind::unchecked), found)};
+  for (const metrics::Finding& each : found.findings)
+    gaps.tolerated += each.excused && !each.metric.empty() && each.excused->metric == metric ? 1U : 0U;
+  return gaps;
+}
+
+std::string gaps_in_words(const scenario::MetricSpec& metric, const metrics::ProgramResult& found,
+                          bool has_examples) {
+  const auto example = [&](GapCount::Kind kind) -> std::string {
+    const auto first = std::ranges::find(found.worst_cases, name_of_gap(metric.name, kind),
+                                         &metrics::ProgramResult::WorstCase::metric);
+    return !has_examples || first == found.worst_cases.end() ? "" : fmt::format(" ({})", first->text);
+  };
+  const std::string runs = found.stats.size() > 1 ? " in " + format_count(found.stats.size(), "run") : "";
+  const Gaps gaps = gaps_of(metric.name, found);
+  std::string text;
+  if (gaps.tolerated > 0)
+    text = fmt::format("{} {}{}, which is tolerated{}", metric.breach,
+                       format_count(gaps.tolerated, metric.item), runs, example(GapCount::Kind::tolerated));
+  if (gaps.unchecked > 0)
+    text += fmt::format("{}{}{} {} not checked{}", text.empty() ? "" : "; ",
+                        format_count(gaps.unchecked, metric.item), runs, gaps.unchecked == 1 ? "was" : "were",
+                        example(GapCount::Kind::unchecked));
+  return text;
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,208 @@
+// Holds the verdicts on writes against what the nodes of tests/programs/truthful.cpp really hold.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gmock/gmock.h>
+
+#include <filesystem>
+#include <random>
+#include <set>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class TrueTicks : public WithServers {
+ protected:
+  static constexpr int kWrites = 12;
+  static constexpr const char* kCut = "{ kind = 'partition', between = [1, '*'], at = '1s', for = '2s' }";
+  static constexpr const char* kRestart = "{ kind = 'kill', nodes = 3, at = '4.2s', restart_after = '2s' }";
+  static constexpr const char* kWipe =
+      "{ kind = 'power-off', nodes = 2, at = '8s', restart_after = '2s', state = 'wipe' }";
+
+  TrueTicks() { std::filesystem::create_symlink(HEARSAY_TRUTHFUL, folder_.path("truthful")); }
+
+  static std::string truthful(const std::string& kind, const std::vector<std::string>& faults,
+                              const std::string& more, bool follows_log = false) {
+    const bool is_map = kind == "map";
+    return fmt::format(
+        "cluster.nodes = 4\nclients.quiet = '24s'\npublish = {{ versions = {}, interval = '500ms' }}\n"
+        "fault = [{}]\n[nodes]\ncommand = './truthful {} {{address}} {{peer}}'\nport = 7000\nowned = {}\n"
+        "write = {{ send = \"put {{{}}} {{version}}\\n\", match = '^ok' }}\n{}read = {}\n{}",
+        kWrites, fmt::join(faults, ", "), kind, kind == "owners", is_map ? "key" : "version",
+        is_map ? "delete = { send = \"del {key} 0\\n\", match = '^ok' }\n" : "",
+        follows_log ? R"({ log = '^stored (\d+)' })"
+        : is_map    ? R"({ send = "all\n", match = '^k(\d+)=(\d+)', every = '2s' })"
+                    : R"({ send = "all\n", match = '^v(\d+)', every = '2s' })",
+        more);
+  }
+
+  Ended check_against(const std::string& baseline, const std::string& setting) const {
+    const std::string released = HEARSAY_SOURCE_DIR "/tests/support/released/";
+    return command("check", text_of(released + "earlier.toml"),
+                   {"--baseline=" + released + baseline, "--set=" + setting});
+  }
+};
+
+TEST_F(TrueTicks, AKillDoesNotHideWhatACutHasLost) {
+  const Ended ended = command("run", truthful("set", {kCut, kRestart}, "durable = false\n"));
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out,
+              HasSubstr("✗ every node has every write missing == 0 it is 4: node 0 lacks version 2"));
+  EXPECT_EQ(command("run", truthful("map", {kCut, kRestart}, "durable = false\n"), {"--set=publish.keys=12"})
+                .exit_code,
+            1);
+}
+
+TEST_F(TrueTicks, WhatADeadHubTookOnlyWarns) {
+  const nlohmann::json result = result_of(
+      truthful("set", {"{ kind = 'kill', nodes = 0, at = '6.2s' }"}, "durable = false\nenv.HUB = 1\n"));
+  EXPECT_EQ(result["verdict"], "pass");
+  EXPECT_EQ(result["programs"]["figures"]["missing"], 0);
+  EXPECT_EQ(result["programs"]["figures"]["unrelayed"], 6);
+}
+
+TEST_F(TrueTicks, ALineSaysWhatItHasToleratedOrNotChecked) {
+  const Ended polled = command("run", truthful("set", {kRestart}, "durable = false\n" + expect("lost == 0")));
+  EXPECT_EQ(polled.exit_code, 0);
+  EXPECT_THAT(polled.out,
+              AllOf(HasSubstr("(✓) every node has every write missing == 0 a node lacks 12 writes, which is "
+                              "tolerated (node 3 lacks version 1)"),
+                    HasSubstr("(✓) lost == 0 it is 0; that leaves out 4 writes"),
+                    HasSubstr(" ✓ no acknowledged write is lost")));
+  const Ended followed = command("run", truthful("set", {kRestart}, "durable = false\n", true));
+  EXPECT_THAT(followed.out, HasSubstr("missing == 0 12 writes were not checked (node 3 started at 6.2s"));
+  EXPECT_THAT(command("run", truthful("set", {kRestart}, "durable = false\nenv.REPAIR = 1\n", true)).out,
+              Not(HasSubstr("(✓)")));
+}
+
+/// The last write comes before the loss of power, so only the new writes show that node 2 has rejoined.
+TEST_F(TrueTicks, ALostDiskNeedsRepair) {
+  const Ended ended = command("run", truthful("set", {kWipe}, "env.SAVE = 1\n"));
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, HasSubstr("it is 12: node 2 lacks version 1"));
+  EXPECT_EQ(command("run", truthful("map", {kWipe}, "env.SAVE = 1\n")).exit_code, 1);
+  EXPECT_EQ(command("run", truthful("owners", {kWipe}, "env.SAVE = 1\n")).exit_code, 1);
+  EXPECT_EQ(command("run", truthful("set", {kWipe}, "env = { SAVE = 1, REPAIR = 1 }\n")).exit_code, 0);
+}
+
+TEST_F(TrueTicks, AProgramsOwnNumbersRepairNothing_AndTheAdviceTellsThemApart) {
+  const std::string scenario =
+      truthful("set", {"{ kind = 'drop', probability = '100%', for = '2s' }"}, "env.COUNTS = 1\n");
+  const std::vector<std::string> counts = {"--set=publish.versions=4", "--set=clients.quiet=60s"};
+  const auto run_with = [&](std::vector<std::string> options) {
+    options.insert(options.end(), counts.begin(), counts.end());
+    return command("run", scenario, options);
+  };
+  const Ended ambiguous = run_with({R"(--set=nodes.read.match=\d+)"});
+  EXPECT_EQ(ambiguous.exit_code, 2);
+  EXPECT_THAT(ambiguous.out, AllOf(HasSubstr("showed the number 5"), HasSubstr("send 9000{version}")));
+  EXPECT_EQ(run_with({R"(--set=nodes.read.match=9000(\d+))",
+                      R"(--set=nodes.write.send="put 9000{version} 9000{version}\n")"})
+                .exit_code,
+            1);
+}
+
+TEST_F(TrueTicks, WhatRelease011DidNotCheckIsNotNewToItsBaseline) {
+  const Ended unchanged = check_against("earlier-9.json", "nodes.env.OTHER=1");
+  EXPECT_EQ(unchanged.exit_code, 0) << unchanged.out;
+  EXPECT_THAT(unchanged.out, HasSubstr("not compared"));
+}
+
+/// The server of this baseline has REPAIR.
+TEST_F(TrueTicks, ANewBaselineGuardsTheEarlierWrites) {
+  EXPECT_EQ(check_against("earlier-10.json", "nodes.env.REPAIR=1").exit_code, 0);
+  EXPECT_EQ(check_against("earlier-10.json", "nodes.env.OTHER=1").exit_code, 1);
+}
+
+/// What one node served when clients began their last writes, and the writes that it took before.
+struct TrueState {
+  std::set<std::string> served;
+  std::set<std::string> taken;
+};
+
+class RandomTicks : public TrueTicks, public ::testing::WithParamInterface<const char*> {
+ protected:
+  TrueState true_state_of(int node) const {
+    TrueState state;
+    for (const std::string& line : lines_of(text_of(folder_.path(fmt::format("logs/n{}.log", node))))) {
+      std::istringstream words(line);
+      std::string word;
+      words >> word >> word;
+      if (int version = 0; (word == "took" || word == "stored") && words >> version) {
+        if (version > kWrites) break;
+        if (word == "took") state.taken.insert(fmt::format("v{}", version));
+      }
+      if (word == "truth") state.served = {std::istream_iterator<std::string>(words), {}};
+    }
+    return state;
+  }
+
+  static bool holds_in_full(const nlohmann::json& result, const std::string& that) {
+    return std::ranges::any_of(result["expectations"], [&](const nlohmann::json& each) {
+      return each["that"] == that && each["in_full"] == true;
+    });
+  }
+};
+
+TEST_P(RandomTicks, AgreeWithWhatTheNodesHold) {
+  const std::string kind = GetParam();
+  std::mt19937 random(static_cast<unsigned>(kind.size()));
+  const auto one_in = [&random](unsigned count) { return random() % count == 0; };
+  std::set<bool> ticks;
+  for (int draw = 0; draw < 12; ++draw) {
+    const bool repairs = one_in(2);
+    const bool is_durable = one_in(2);
+    const bool is_cut = !one_in(3);
+    const bool comes_back = !one_in(4);
+    const bool follows_log = kind == "set" && one_in(3);
+    const char* const end = std::array{"kill", "stop", "power-off"}.at(random() % 3);
+    const auto at = 3'200 + random() % 5'000;
+    std::vector<std::string> faults = {fmt::format("{{ kind = '{}', nodes = 3, at = '{}ms'{} }}", end, at,
+                                                   !comes_back ? ""
+                                                   : one_in(2) ? ", restart_after = '1s'"
+                                                               : ", restart_after = '3s', state = 'wipe'")};
+    if (is_cut) faults.emplace_back(kCut);
+    const std::string scenario =
+        truthful(kind, faults,
+                 fmt::format("logs = 'logs'\ndurable = {}\n{}{}", is_durable,
+                             repairs ? "env.REPAIR = 1\n" : "", is_durable ? "env.SAVE = 1\n" : ""),
+                 follows_log);
+    SCOPED_TRACE(scenario);
+    const nlohmann::json result = result_of(scenario, {"--repeat=1", fmt::format("--seed={}", draw)});
+
+    std::set<std::set<std::string>> states;
+    std::set<std::string> taken;
+    std::set<std::string> kept;
+    for (int node = 0; node < 4; ++node) {
+      const TrueState state = true_state_of(node);
+      taken.insert(state.taken.begin(), state.taken.end());
+      if (node == 3 && !comes_back) continue;
+      states.insert(state.served);
+      kept.insert(state.served.begin(), state.served.end());
+    }
+    const bool is_ticked = holds_in_full(result, kind == "map" ? "converged" : "missing == 0");
+    const bool has_all = kind == "map" || kept == taken;
+    const bool is_whole = states.size() == 1 && has_all;
+    ticks.insert(is_ticked);
+    EXPECT_TRUE(is_ticked ? is_whole : !is_whole || follows_log) << result["expectations"];
+    EXPECT_TRUE(has_all || !holds_in_full(result, "gone == 0"));
+    EXPECT_TRUE(!repairs || result["verdict"] == "pass") << result["expectations"];
+    // Node 1 has stayed up, and the cut has ended before node 3 went down.
+    EXPECT_TRUE(repairs || !is_cut || kind == "map" || result["verdict"] == "fail");
+  }
+  EXPECT_EQ(ticks.size(), 2U) << "the draws must have runs with a plain tick, and runs without";
+}
+
+INSTANTIATE_TEST_SUITE_P(All, RandomTicks, ::testing::Values("set", "map", "owners"));
+
+}  // namespace
+}  // namespace hearsay::cli
