@@ -29,15 +29,19 @@ class Delivery final : public Check {
       own_number_ = *own;
   }
 
-  /// While faults may act, a node may still show what it need not show. Only the recovery period waits for
-  /// the versions that the rates do not count.
+  /// While faults may act, a node may still show what it need not show.
   Tick settles() const override {
     const history::History& history = context_.history;
-    const Tick last_gap = history.lifecycles().last_gap();
-    if (observed_.acknowledged() == 0 || lacks_any(last_gap)) return kNever;
-    if (last_gap == 0 || !history.is_waiting() || !lacks_any(0)) return 0;
-    has_waited_longer_ = true;
-    return kNever;
+    if (observed_.acknowledged() == 0) return kNever;
+    const Tick first = history.awaits_earlier_writes() ? 0 : history.lifecycles().last_gap();
+    for (NodeId node = 0; node < history.nodes(); ++node) {
+      const Tick blind_until = observed_.holder(node).blind_until;
+      const Tick since = std::max(first, history.is_waiting() ? blind_until : 0);
+      if (history.serves_versions(node) &&
+          (blind_until == kNever || history.required_writes().lacks_any(node, since)))
+        return kNever;
+    }
+    return 0;
   }
 
   void conclude(metrics::ProgramResult& found) const override {
@@ -49,13 +53,16 @@ class Delivery final : public Check {
     std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
     DeliveryGaps gaps(context_);
     bool has_judged = false;
+    bool has_judged_earlier = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::LackingNodes lack = required_writes.of(index, witnesses);
       const std::vector<NodeId>& lacking = lack.sure.empty() && !is_sum ? lack.to_refill : lack.sure;
       gaps.add(index, !lacking.empty());
       if (lack.sure.empty() && lack.unsure) blind.push_back(*lack.unsure);
-      has_judged = has_judged || !lacking.empty() || (!lack.unsure && is_judged(index, lack, witnesses));
+      has_judged |=
+          (!lacking.empty() && lack.is_counted) || (!lack.unsure && shows_delivery(index, lack, witnesses));
+      has_judged_earlier |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
       if (!lack.behind.empty() && !is_sum) older[lack.newcomer].push_back(index);
       if (lacking.empty() || is_sum) continue;
       const bool is_held = lack.is_held || lack.unsure;
@@ -70,7 +77,6 @@ class Delivery final : public Check {
       found.add(is_held ? kMissing : kGone, std::move(finding));
     }
     gaps.report(found);
-    if (has_waited_longer_) found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::sixth);
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
     for (const auto& [node, indices] : older) add_behind(node, indices, found);
     if (own_number_ && !context_.scenario.faults.empty()) return note_own_number(*own_number_, found);
@@ -79,28 +85,20 @@ class Delivery final : public Check {
         observed_.acknowledged() == 0 ? "no node acknowledged a write"
         : !blind.empty() ? "the read cannot show the writes of a node that restarted or lost its subscription"
                          : "no node is required to keep any write";
-    for (const std::string_view metric : {kGone, kMissing}) found.cannot_judge(metric, why);
+    for (const std::string_view metric : {kGone, kMissing})
+      if (has_judged_earlier)
+        found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
+      else
+        found.cannot_judge(metric, why);
   }
 
  private:
-  bool lacks_any(Tick since) const {
-    const history::History& history = context_.history;
-    for (NodeId node = 0; node < history.nodes(); ++node)
-      if (const Tick blind_until = observed_.holder(node).blind_until;
-          history.serves_versions(node) &&
-          (blind_until == kNever || history.required_writes().lacks_any(
-                                        node, std::max(since, history.is_waiting() ? blind_until : 0))))
-        return true;
-    return false;
-  }
-
-  /// Whether a version without a finding shows that delivery works.
-  bool is_judged(VersionIndex index, const history::LackingNodes& lack,
-                 const std::vector<NodeId>& witnesses) const {
+  /// Whether a version without a finding shows that delivery works, since all nodes had to get it.
+  bool shows_delivery(VersionIndex index, const history::LackingNodes& lack,
+                      const std::vector<NodeId>& witnesses) const {
     const history::RequiredWrites required_writes = context_.history.required_writes();
     return lack.is_counted || required_writes.is_orphan(index) ||
-           (context_.scenario.programs.expires && required_writes.has_reached(index, witnesses)) ||
-           required_writes.bound_among(index, witnesses).size() > 1;
+           (context_.scenario.programs.expires && required_writes.has_reached(index, witnesses));
   }
 
   static void note_own_number(const history::OwnNumber& own, metrics::ProgramResult& found) {
@@ -133,7 +131,9 @@ class Delivery final : public Check {
         .text = fmt::format("node {} {}, and at {} {} not show {} from {}", node, lifecycle.novelty,
                             format_time(context_.history.phase().at), who,
                             format_count(indices.size(), has_only_restarted(node) ? "write" : "older write"),
-                            has_only_restarted(node) ? "soon after that" : "before it was a member"),
+                            has_only_restarted(node) ? "soon after that"
+                            : lifecycle.owes_past    ? "before that"
+                                                     : "before it was a member"),
         .kind = kNoCatchUp,
         .version = Version{indices.front()} + 1,
         .node = node,
@@ -156,7 +156,6 @@ class Delivery final : public Check {
   Context context_;
   const history::ObservedVersions& observed_;
   std::optional<history::OwnNumber> own_number_;
-  mutable bool has_waited_longer_ = false;  // Release 0.11 would not have waited for some version.
 };
 
 }  // namespace

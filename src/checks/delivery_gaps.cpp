@@ -16,7 +16,7 @@ void DeliveryGaps::add(VersionIndex index, bool has_finding) {
   for (NodeId node = 0; node < history_.nodes(); ++node) {
     if (!history_.serves_versions(node)) continue;
     const Tick blind_until = observed.holder(node).blind_until;
-    if (blind_until != kNever && observed.is_shown_since_kill(index, node))
+    if (observed.is_shown_since_kill(index, node))
       is_shown = true;
     else if (observed.trail(index, node).held || observed.write(index).asked < blind_until)
       unseen = unseen.value_or(node);
@@ -37,7 +37,7 @@ void DeliveryGaps::add(VersionIndex index, bool has_finding) {
 
 std::string DeliveryGaps::why_unseen(NodeId node) const {
   const history::ObservedVersions::Holder& holder = history_.observed_versions().holder(node);
-  if (holder.blind_until == kNever) return fmt::format("node {} did not answer \"read\"", node);
+  if (holder.blind_until == kNever) return fmt::format("node {} could not be read at the end", node);
   const Tick started = history_.lifecycles().of(node).started;
   return fmt::format("node {} {} at {}, and only a \"read\" with \"every\" shows what it had by then", node,
                      started > 0 ? "started" : "lost its subscription",

@@ -42,7 +42,8 @@ std::uint64_t FloodMeter::arrivals_up_to(std::int64_t second) const {
 ///
 /// A cluster may catch up on all writes at once. Each of them may then pass each link, and get an answer. A
 /// snapshot is a burst, too. So a flood must be huge, or have gone on for five seconds. A fault may interrupt
-/// it. So an earlier window counts, too, if the busy seconds had most packets of the run.
+/// it. So an earlier window counts, too, if the nodes are busy again, and such seconds had most packets of
+/// the run.
 std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now) const {
   constexpr std::uint64_t kMinPackets = 2'000;
   constexpr std::uint64_t kHuge = 50'000;
@@ -52,7 +53,8 @@ std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now
   const auto is_busy = [max](std::uint64_t in_second) { return in_second > max / kSecondsOfWindow; };
   std::array<std::uint64_t, 2> packets = {};  // in quiet seconds, and in busy ones
   for (const std::uint64_t each : arrivals_) packets.at(is_busy(each) ? 1 : 0) += each;
-  const std::int64_t first = packets[1] > packets[0] ? 0 : now / kSecond;
+  const bool goes_on = is_busy(arrivals_in(now / kSecond)) || is_busy(arrivals_in(now / kSecond - 1));
+  const std::int64_t first = goes_on && packets[1] > packets[0] ? 0 : now / kSecond;
   for (std::int64_t second = now / kSecond; second >= first; --second) {
     const std::uint64_t arrived = arrivals_up_to(second);
     bool lasts = true;

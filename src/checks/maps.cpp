@@ -34,7 +34,7 @@ class Maps final : public Check {
     if (std::holds_alternative<history::Sample>(record) ||
         std::holds_alternative<history::NodeChange>(record) ||
         std::holds_alternative<history::Operation>(record) ||
-        std::exchange(was_waiting_, history_.is_waiting()) != history_.is_waiting())
+        std::holds_alternative<history::EarlierWritesAwaited>(record))
       is_right_.reset();
   }
 
@@ -46,6 +46,7 @@ class Maps final : public Check {
   void conclude(metrics::ProgramResult& found) const override {
     const std::vector<NodeId> nodes = history_.witnesses();
     bool has_judged = false;
+    bool has_judged_earlier = false;
     GapCount differing(kDiverged, GapCount::Kind::tolerated);
     GapCount undoing(kUndone, GapCount::Kind::tolerated);
     GapCount maybe_undoing(kUndone, GapCount::Kind::unchecked);
@@ -54,7 +55,8 @@ class Maps final : public Check {
       std::string_view broken;
       if (const std::optional<VersionIndex> last = last_write(key, nodes)) {
         const std::vector<NodeId> bound = bound_to(*last, nodes);
-        has_judged |= bound.size() > (required_.predates_end(*last) ? 1U : 0U);
+        has_judged |= !required_.predates_end(*last) && !bound.empty();
+        has_judged_earlier |= bound.size() > 1;
         if (!bound.empty()) broken = judge(name, *last, bound, found);
       }
       const ByValues served = by_values(key, nodes);
@@ -65,11 +67,13 @@ class Maps final : public Check {
         undoing.add([name = name] { return fmt::format("key {} lacks its last write", name); });
     }
     for (const GapCount* each : {&differing, &undoing, &maybe_undoing}) each->report(found);
-    if (has_waited_longer_) found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::sixth);
     if (has_judged) return;
     for (const std::string_view metric : {kDiverged, kUndone, kMisordered})
-      found.cannot_judge(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
-                                                               : "no node is required to keep any key");
+      if (has_judged_earlier)
+        found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
+      else
+        found.cannot_judge(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
+                                                                 : "no node is required to keep any key");
   }
 
  private:
@@ -137,20 +141,13 @@ class Maps final : public Check {
     const auto is_current = [this](NodeId node) { return entries_.is_current(node); };
     if (observed_.acknowledged() == 0 || nodes.empty() || !std::ranges::all_of(nodes, is_current))
       return false;
-    bool are_earlier_right = true;
-    for (const auto& [name, key] : entries_.keys()) {
-      const std::optional<VersionIndex> last = last_write(key, nodes);
-      if (!last) continue;
-      const ByValues served = by_values(key, bound_to(*last, nodes));
-      if (served.empty() || (served.size() == 1 && !undone(key, served.begin()->first, Writes::owed)))
-        continue;
-      if (!required_.predates_end(*last)) return false;
-      are_earlier_right = false;
-    }
-    // Only the recovery period waits for the writes that the rates do not count.
-    if (are_earlier_right || !history_.is_waiting()) return true;
-    has_waited_longer_ = true;
-    return false;
+    return std::ranges::all_of(entries_.keys(), [&](const auto& each) {
+      const std::optional<VersionIndex> last = last_write(each.second, nodes);
+      if (!last || (required_.predates_end(*last) && !history_.awaits_earlier_writes())) return true;
+      const ByValues served = by_values(each.second, bound_to(*last, nodes));
+      return served.empty() ||
+             (served.size() == 1 && !undone(each.second, served.begin()->first, Writes::owed));
+    });
   }
 
   /// The last one that is known to have happened, and that did not end with a node that is not durable.
@@ -259,17 +256,18 @@ class Maps final : public Check {
       return true;
     }
     const NodeId newcomer = newcomer_in(last, served);
+    const bool needs_refill =
+        differ_among([&](NodeId node) { return required_.duty_of(last, node) != Duty::catch_up; });
+    if (needs_refill) finding.scope.predates = metrics::FindingScope::Predates::wipe;
     metrics::Finding behind = finding;
-    behind.text = fmt::format("node {} {}, and a key from before it was a member never spreads: {}", newcomer,
-                              history_.lifecycles().of(newcomer).novelty, finding.text);
+    behind.text = fmt::format("node {} {}, and a key from before {} never spreads: {}", newcomer,
+                              history_.lifecycles().of(newcomer).novelty,
+                              needs_refill ? "that" : "it was a member", finding.text);
     behind.kind = kNoCatchUp;
     found.add(kBehind, std::move(behind));
-    if (!differ_among([&](NodeId node) { return required_.duty_of(last, node) != Duty::catch_up; }))
-      return false;
-    finding.scope.predates = metrics::FindingScope::Predates::wipe;
     finding.node = newcomer;
-    found.add(kDiverged, std::move(finding));
-    return true;
+    if (needs_refill) found.add(kDiverged, std::move(finding));
+    return needs_refill;
   }
 
   /// Returns the writer if it was new, or else a new node that differs from all members.
@@ -289,9 +287,7 @@ class Maps final : public Check {
   const history::ObservedVersions& observed_;
   const history::Entries& entries_;
   history::RequiredWrites required_ = history_.required_writes();
-  bool was_waiting_ = false;
-  mutable bool has_waited_longer_ = false;  // Release 0.11 would not have waited for some key.
-  mutable std::optional<bool> is_right_;    // nothing: something has changed
+  mutable std::optional<bool> is_right_;  // nothing: something has changed
 };
 
 }  // namespace

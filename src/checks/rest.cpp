@@ -75,6 +75,10 @@ class Rest final : public Check {
   /// send more than the whole cluster does without faults.
   void finish(metrics::ProgramResult& found) const override {
     if (!why_not_.empty()) found.cannot_judge(kRestless, why_not_);
+    if (outsider_)
+      found.cannot_judge(
+          kRestless,
+          fmt::format("node {} has moved or stays outside, so others may keep contacting it", *outsider_));
     if (storm_) found.add(kRestless, *storm_);
     if (exchange_ && is_in_doubt() && fault_free_ && exchange_->each_way > fault_free_->packets &&
         (found.cut_short || !mistakes_in(found).empty()))
@@ -100,10 +104,15 @@ class Rest final : public Check {
 
   void note_end() {
     end_ = history_.phase();
-    for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(node);
-          (!history_.is_up(node) && !lifecycle.has_finished) || lifecycle.may_stay_outside)
-        absent_.insert(node);
+    for (NodeId node = 0; node < history_.nodes(); ++node) {
+      const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(node);
+      const bool is_down = !history_.is_up(node) && !lifecycle.has_finished;
+      const bool is_outside = lifecycle.may_stay_outside &&
+                              (!lifecycle.has_rejoined || history_.lifecycles().last_end(node).moves);
+      if (is_down || is_outside) absent_.insert(node);
+      if (is_outside && !is_down) outsider_ = node;
+      has_changed_ |= is_down || lifecycle.may_stay_outside;
+    }
     counted_ = static_cast<std::size_t>(std::ranges::count_if(sent_, std::bind_front(&Rest::counts, this)));
     why_not_ = why_not_judged();
     has_rested_ =
@@ -161,7 +170,7 @@ class Rest final : public Check {
         .kind = {"storm", "a node should stop sending what all others have"},
         .node = link.first,
         .at = end_.at};
-    if (!absent_.empty()) finding.set_former_signature("", metrics::MeasurementMethod::sixth);
+    if (has_changed_) finding.set_former_signature("", metrics::MeasurementMethod::sixth);
     return finding;
   }
 
@@ -197,10 +206,12 @@ class Rest final : public Check {
 
   Context context_;
   const history::History& history_;
-  std::deque<Sent> sent_;     // in the last window
-  std::deque<Sent> earlier_;  // in the two windows before it
-  std::set<NodeId> absent_;   // These are down at the end, or may be outside.
-  std::size_t counted_ = 0;   // the packets of `sent_` among the other nodes
+  std::deque<Sent> sent_;           // in the last window
+  std::deque<Sent> earlier_;        // in the two windows before it
+  std::set<NodeId> absent_;         // These are down at the end, or may be outside.
+  std::optional<NodeId> outsider_;  // one of them that is up
+  bool has_changed_ = false;        // Release 0.11 did not judge such a cluster.
+  std::size_t counted_ = 0;         // the packets of `sent_` among the other nodes
   std::optional<history::FaultFreeReference> fault_free_;
   history::PhaseChange end_ = {0, history::Phase::end};
   Tick now_ = 0;

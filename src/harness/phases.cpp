@@ -118,7 +118,8 @@ class Phases : private AfterTheRead {
 
   OneRun run_all() {
     run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read,
-                &Phases::look_again, &Phases::end_read, &Phases::complete_stretch});
+                &Phases::look_again, &Phases::await_earlier_writes, &Phases::end_read,
+                &Phases::complete_stretch});
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
 
@@ -338,6 +339,18 @@ class Phases : private AfterTheRead {
     has_ended_early_ = false;
     pace_.stays_right = stretch;
     watch_until_right(now() - wait_began_ + pace_.quiet);
+    if (goes_on()) read();
+  }
+
+  /// The writes from before the last end of a node get the rest of the quiet time. That comes last, so that
+  /// it adds no late write to the rates.
+  void await_earlier_writes() {
+    if (!pace_.is_watched || has_ended_early_ || !has_time_left_) return;
+    const bool was_right = world_.settles() != kNever;
+    world_.history().add(history::EarlierWritesAwaited{});
+    if (!was_right || world_.settles() != kNever) return;
+    world_.found().redefined.emplace(checks::kDataRecovery, metrics::MeasurementMethod::sixth);
+    watch_until_right(pace_.quiet);
     if (goes_on()) read();
   }
 

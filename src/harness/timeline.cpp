@@ -17,6 +17,11 @@ Timeline::Timeline(const scenario::Scenario& scenario, const history::History& h
 
 void Timeline::observe(const history::HistoryEvent& record) {
   if (!history_.has_begun()) return;
+  if (std::holds_alternative<history::EarlierWritesAwaited>(record)) {
+    const std::vector<NodeId> witnesses = history_.witnesses();
+    for (VersionIndex index = 0; index < history_.observed_versions().versions(); ++index)
+      if (!history_.required_writes().of(index, witnesses).is_counted) uncounted_.insert(index);
+  }
   if (const auto* sample = std::get_if<history::Sample>(&record);
       sample != nullptr && !sample->is_late && !scenario::is_map(scenario_))
     take(*sample);
@@ -91,7 +96,7 @@ void Timeline::take(const history::NodeChange& change) {
 /// The commit rate leaves out a version that no node lacks without a reason.
 bool Timeline::is_judged(VersionIndex index, const std::vector<NodeId>& witnesses) const {
   const history::LackingNodes lack = history_.required_writes().of(index, witnesses);
-  if (!lack.is_counted) return false;
+  if (!lack.is_counted || uncounted_.contains(index)) return false;
   if (lack.sure.empty()) return !lack.unsure && lack.behind.empty();
   metrics::Finding finding = {.at = history_.phase().at,
                               .scope = history_.required_writes().scope_of(index, lack.sure)};

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "base/write.hpp"
@@ -70,6 +71,7 @@ class Timeline final : public history::Observer {
   const scenario::Scenario& scenario_;
   const history::History& history_;
   std::vector<Node> nodes_;
+  std::set<VersionIndex> uncounted_;  // Some node lacked these when the run began to wait for them.
   std::vector<TimelineEvent> all_;
 };
 

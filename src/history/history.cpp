@@ -39,6 +39,7 @@ void History::add(const HistoryEvent& record) {
   }
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) phase_ = *change;
+  awaits_earlier_writes_ |= std::holds_alternative<EarlierWritesAwaited>(record);
   if (const auto* round = std::get_if<Round>(&record)) {
     is_settling_ = round->is_settling;
     phase_.at = round->at;

@@ -46,6 +46,8 @@ class History {
   /// Whether the faults have ended, for this round or for good.
   bool is_waiting() const { return is_settling_ || phase_.phase >= Phase::wait; }
 
+  bool awaits_earlier_writes() const { return awaits_earlier_writes_; }
+
   /// Whether some step has an action with "calm", and no fault acts now.
   bool watches_fault_free() const {
     return has_fault_free_actions_ && disturbances_.fault_free_since() != kNever;
@@ -122,6 +124,7 @@ class History {
   std::vector<Observer*> observers_;
   PhaseChange phase_ = {0, Phase::start};
   bool is_settling_ = false;
+  bool awaits_earlier_writes_ = false;
   std::uint64_t operations_ = 0;
   std::vector<State> states_;
   std::vector<scenario::NodeDuties> duties_;

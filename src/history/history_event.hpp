@@ -362,6 +362,10 @@ struct Round {
   Tick fault_free_since = 0;  ///< when the faults healed
 };
 
+/// The rates and the latencies have got their writes. From now on, the run also waits for the writes from
+/// before the last end of a node.
+struct EarlierWritesAwaited {};
+
 /// No check has had a complaint from `since` until `at`.
 struct ClusterRecovered {
   Tick at;
@@ -393,7 +397,7 @@ using HistoryEvent =
                  Hint, PhaseChange, InstantEnd, metrics::Finding, AgreementReply, Assertion,
                  metrics::ResourceUsage, FaultFreeReference, ClusterRecovered, Round, InvariantReply,
                  FaultOpened, SelfBelief, BoundAction, PrintedLine, OpenFaults, Arrival, ArrivalWait,
-                 FaultFreeWrites, Identified, GhostBelief, FilterError, OwnNumber>;
+                 FaultFreeWrites, Identified, GhostBelief, FilterError, OwnNumber, EarlierWritesAwaited>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const HistoryEvent& record, Phase phase) {

@@ -62,12 +62,14 @@ bool NodeLifecycles::has_missed_restart(NodeId node, NodeId about, Tick at) cons
 
 void NodeLifecycles::take(const Sample& sample) {
   const Lifecycle& reader = lives_[sample.node];
-  for (const VersionIndex index : sample.versions)
-    if (const ObservedVersions::Write& write = observed_.write(index);
-        write.node != sample.node && write.asked >= std::max(reader.started, lives_[write.node].started)) {
-      trace(sample.node, write.node);
-      note_touch(sample.node, write.node);
-    }
+  for (const VersionIndex index : sample.versions) {
+    const ObservedVersions::Write& write = observed_.write(index);
+    if (write.node == sample.node) continue;
+    const bool is_new = write.asked >= std::max(reader.started, lives_[write.node].started);
+    if (is_new) trace(sample.node, write.node);
+    // A node that starts with an empty disk can have an older write only from a peer.
+    if (is_new || reader.emptied == ends_[sample.node].at) note_touch(sample.node, write.node);
+  }
 }
 
 void NodeLifecycles::take(const NodeChange& change) {
@@ -95,7 +97,7 @@ void NodeLifecycles::take(const NodeChange& change) {
     removed.entered = change.at;
     removed.novelty = fmt::format("was removed at {} while it ran", format_time(change.at));
     removed.may_stay_outside = has_changes_ = true;
-    removed.owes_past = false;
+    removed.owes_past = removed.has_rejoined = false;
   }
   const bool is_back = change.what == NodeChange::Type::ready && ends_[change.node].is_killed();
   if (is_volatile() && (is_back || change.goes_down())) {
@@ -148,7 +150,8 @@ void NodeLifecycles::start(NodeId node, Tick now) {
     lifecycle.novelty = fmt::format("{} at {}", novelty, format_time(now));
   lifecycle.entered = now;
   const bool is_new_member = is_late || was_removed || !is_durable_;
-  lifecycle.owes_past = !is_new_member && (lifecycle.owes_past || (is_emptied && !lifecycle.lacks_past));
+  lifecycle.owes_past = !is_new_member && (lifecycle.owes_past || is_emptied);
+  if (is_new_member) lifecycle.member_since = now;
   lifecycle.lacks_past |= is_new_member || is_emptied;
   lifecycle.may_stay_outside |= end.moves || is_emptied;
   has_changes_ = true;

@@ -35,7 +35,8 @@ class NodeLifecycles {
     Tick entered = kNever;      ///< when it was ready, and its join was done; kNever: it is no newcomer
     std::string novelty = {};   ///< "joined at 5s"
     bool lacks_past = false;    ///< it need not have what was written before
-    bool owes_past = false;     ///< It lacks the past only because it has lost its disk, and is durable.
+    bool owes_past = false;     ///< It is durable, and has lost its disk since it became a member.
+    Tick member_since = 0;      ///< It last joined late, or after its removal, at this time.
     bool has_rejoined = false;  ///< Since it started, it has been in touch with a node that kept its place.
     bool may_stay_outside = false;  ///< it has been moved, emptied, or removed while it ran
     bool has_trace = false;         ///< a belief or a version has passed between it and another node

@@ -49,7 +49,8 @@ bool RequiredWrites::has_stayed_up(NodeId node, Tick since) const {
 bool RequiredWrites::must_refill(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(node);
-  return lifecycle.owes_past && write.asked >= observed_.holder(node).blind_until &&
+  return lifecycle.owes_past &&
+         write.asked >= std::max(lifecycle.member_since, observed_.holder(node).blind_until) &&
          (!lifecycles_.are_owners() || write.asked < lifecycle.entered) &&
          (write.key != 0 || !sources_of(index).empty());
 }
@@ -86,7 +87,7 @@ LackingNodes RequiredWrites::of(VersionIndex index, const std::vector<NodeId>& a
   if (!lack.is_counted) lack.is_held |= std::exchange(lack.unsure, {}).has_value();
   if (lifecycles_.are_owners() && lack.is_counted) return lack;
   const Newcomers newcomers(observed_, lifecycles_);
-  // A node with a new folder must have logged all that it has.
+  // A new member that has never logged an older write gets a warning.
   if (lack.unsure && !observed_.holder(*lack.unsure).shows_all && lifecycles_.of(*lack.unsure).needs_join &&
       newcomers.is_new_reader(index, *lack.unsure))
     lack.sure.push_back(*std::exchange(lack.unsure, {}));

@@ -60,7 +60,10 @@ void add_gaps(const Condition& condition, const metrics::ProgramResult& found, E
   const bool counts_writes = condition.metric == MetricId::commit_rate ||
                              condition.metric == MetricId::commit_latency ||
                              condition.metric == MetricId::lost || condition.metric == MetricId::coverage;
-  const std::uint64_t uncounted = counts_writes ? checks::gaps_of(checks::kCommits, found).unchecked : 0;
+  std::uint64_t uncounted = counts_writes ? checks::gaps_of(checks::kCommits, found).unchecked : 0;
+  if (condition.spec != nullptr && condition.spec->name == checks::kDataRecovery)
+    for (const std::string_view metric : {checks::kMissing, checks::kDiverged})
+      uncounted += checks::gaps_of(metric, found).tolerated + checks::gaps_of(metric, found).unchecked;
   const std::string gaps = counts_findings ? checks::gaps_in_words(*condition.spec, found, true)
                            : uncounted > 0
                                ? fmt::format("that leaves out {}, which a node need not have or show",
@@ -102,6 +105,12 @@ std::string interruption(const Summary& summary) {
                      summary.published);
 }
 
+/// The checks also judge writes that the rates leave out.
+bool has_checked_uncounted_writes(const Outcome& outcome) {
+  return outcome.programs && checks::gaps_of(checks::kCommits, *outcome.programs).has_any() &&
+         (outcome.programs->stats_of(checks::kMissing) || outcome.programs->stats_of(checks::kDiverged));
+}
+
 Verdict worst(const ScenarioResult& judgement) {
   const bool sound = judgement.reasons.empty() && judgement.bugs.empty();
   Verdict verdict = sound ? Verdict::pass : Verdict::inconclusive;
@@ -134,7 +143,7 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
     judgement.expectations.push_back(judge_one(scenario, i, outcome, rates));
   if (outcome.interrupted)
     judgement.reasons.push_back(interruption(metrics::summarize(outcome)));
-  else if (outcome.versions.empty() &&
+  else if (outcome.versions.empty() && !has_checked_uncounted_writes(outcome) &&
            (scenario.publish.versions > 0 || !outcome.programs || outcome.programs->cut_short))
     judgement.reasons.push_back("nothing was checked: " + why_no_version(outcome));
   else if (outcome.programs && outcome.programs->cut_short)

@@ -15,6 +15,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 #include "checks/invariants.hpp"
 #include "checks/kinds.hpp"
 #include "checks/same_failure.hpp"
@@ -308,6 +309,8 @@ std::string why_no_version(const Outcome& outcome) {
         return each.kind.name == checks::kUnseen.name;
       }))
     return "\"read\" cannot show the writes of a node that restarted or lost its subscription";
+  if (outcome.programs && checks::gaps_of(checks::kCommits, *outcome.programs).has_any())
+    return "no write counts, since some node need not have it";
   if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
   return outcome.versions.empty() ? "no node acknowledged a write"
                                   : "in some runs, no node acknowledged a write";

@@ -123,6 +123,22 @@ TEST(Rest, OnlyPacketsAmongTheNodesThatAreUpMakeAStorm) {
   }
 }
 
+TEST(Rest, ANodeWithAnEmptyDiskCountsOnceItHasRejoined) {
+  for (const bool rejoins : {false, true}) {
+    scenario::Scenario scenario = written_server();
+    scenario.faults.emplace_back();
+    Written run(scenario);
+    using Change = history::NodeChange;
+    run.add(Change{
+        .at = kSecond, .node = 2, .what = Change::Type::wiped, .by = 1, .stop_mode = Change::StopMode::stop});
+    for (const Change::Type what : {Change::Type::starts, Change::Type::ready})
+      run.add(Change{2 * kSecond, 2, what});
+    const VersionIndex write = run.write(3 * kSecond, 0);
+    if (rejoins) run.read(4 * kSecond, 2, {write});
+    EXPECT_EQ(run.end().unjudged.contains(kRestless), !rejoins);
+  }
+}
+
 /// Nodes 0 and 1 send each other 20 packets in each second between two times. The run ends after a minute,
 /// and then spends its budget.
 bool has_endless_exchange(Tick from, Tick until, std::uint64_t without_faults) {
@@ -152,16 +168,20 @@ TEST(Rest, AnEndlessExchangeIsNoTimerAndNoLastWrite) {
 }
 
 TEST(Floods, OneThatCutsInterruptCountsIfItHasMostPackets) {
-  const auto floods = [](int in_quiet_second) {
+  const auto floods = [](int in_quiet_second, bool goes_on) {
     Written run(written_server());
     FloodMeter meter(run.history());
     for (Tick at = 0; at <= 200 * kSecond; at += kSecond)
-      for (int i = 0; i < (at >= 180 * kSecond && at < 188 * kSecond ? 1'000 : in_quiet_second); ++i)
+      for (int i = 0; i < ((at >= 180 * kSecond && at < 188 * kSecond) || (goes_on && at == 200 * kSecond)
+                               ? 1'000
+                               : in_quiet_second);
+           ++i)
         meter.observe(history::Message{at, 0, 1, history::Message::Type::delivered});
     return meter.is_high(200 * kSecond);
   };
-  EXPECT_TRUE(floods(10));
-  EXPECT_FALSE(floods(100));
+  EXPECT_TRUE(floods(10, true));
+  EXPECT_FALSE(floods(100, true));
+  EXPECT_FALSE(floods(10, false)) << "a burst that has ended by itself is no flood";
 }
 
 TEST(Rest, TrafficAsBeforeTheFaultsNeedsNoSecondRun) {

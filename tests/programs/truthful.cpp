@@ -4,7 +4,7 @@
 // of a key wins. No description matches the lines "truth" and "took", which are for the tests.
 //
 // These variables change it:
-//   REPAIR   Every two seconds, it sends all that it has to all peers.
+//   REPAIR   From this second of its life on, it sends all that it has to all peers every two seconds.
 //   SAVE     It syncs each change to its data directory.
 //   HUB      It sends a write only to node 0, which passes it on to one peer every 300 ms.
 //   COUNTS   It also makes the versions 1, 2, 3 and so on itself, one every five seconds.
@@ -208,8 +208,11 @@ class Server {
       take(counted_, counted_);
     }
     if (ticks % (2 * in_second) != 1 % (2 * in_second)) return;
+    const char* const first_repair = std::getenv("REPAIR");
+    const bool repairs =
+        first_repair != nullptr && ticks >= in_second * std::strtol(first_repair, nullptr, 10);
     for (const std::string& peer : peers_) {
-      send(peer, is_set("REPAIR") ? state(kind_ == "owners") : "");
+      send(peer, repairs ? state(kind_ == "owners") : "");
       if (now_ms() - heard_[peer] > 7'000) drop_entries_of(peer);
     }
   }

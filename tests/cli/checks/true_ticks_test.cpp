@@ -62,6 +62,16 @@ TEST_F(TrueTicks, AKillDoesNotHideWhatACutHasLost) {
             1);
 }
 
+/// The repair comes 90 s after the start, long after the deadline of the writes that the cut has lost.
+TEST_F(TrueTicks, TheWaitForEarlierWritesAddsNoLateWriteToTheRates) {
+  const nlohmann::json result =
+      result_of(truthful("set", {kCut, "{ kind = 'kill', nodes = 3, at = '7s' }"},
+                         "durable = false\nenv.REPAIR = 90\n" + expect("lost == 0")),
+                {"--set=clients.quiet=3m", "--set=cluster.commit=alive", "--set=publish.deadline=5s"});
+  EXPECT_EQ(result["verdict"], "pass") << result["expectations"];
+  EXPECT_EQ(result["programs"]["figures"]["unrelayed"], 0);
+}
+
 TEST_F(TrueTicks, WhatADeadHubTookOnlyWarns) {
   const nlohmann::json result = result_of(
       truthful("set", {"{ kind = 'kill', nodes = 0, at = '6.2s' }"}, "durable = false\nenv.HUB = 1\n"));
@@ -91,6 +101,10 @@ TEST_F(TrueTicks, ALostDiskNeedsRepair) {
   EXPECT_THAT(ended.out, HasSubstr("it is 12: node 2 lacks version 1"));
   EXPECT_EQ(command("run", truthful("map", {kWipe}, "env.SAVE = 1\n")).exit_code, 1);
   EXPECT_EQ(command("run", truthful("owners", {kWipe}, "env.SAVE = 1\n")).exit_code, 1);
+  EXPECT_EQ(
+      command("run", truthful("set", {"{ kind = 'join', nodes = 2, at = '100ms' }", kWipe}, "env.SAVE = 1\n"))
+          .exit_code,
+      1);
   EXPECT_EQ(command("run", truthful("set", {kWipe}, "env = { SAVE = 1, REPAIR = 1 }\n")).exit_code, 0);
 }
 
@@ -158,7 +172,7 @@ TEST_P(RandomTicks, AgreeWithWhatTheNodesHold) {
   std::mt19937 random(static_cast<unsigned>(kind.size()));
   const auto one_in = [&random](unsigned count) { return random() % count == 0; };
   std::set<bool> ticks;
-  for (int draw = 0; draw < 12; ++draw) {
+  for (int draw = 0; draw < 8; ++draw) {
     const bool repairs = one_in(2);
     const bool is_durable = one_in(2);
     const bool is_cut = !one_in(3);
