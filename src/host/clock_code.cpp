@@ -4,12 +4,11 @@
 #include <sys/auxv.h>
 
 #include "host/arch/processor.hpp"
-#include "host/virtual_clock.hpp"
 
 namespace hearsay::host {
 
 /// The vDSO is the same in all programs, so the functions are looked up in this one.
-std::vector<VdsoPatch> clock_code(std::uint64_t address, std::int64_t date_of_boot) {
+std::vector<VdsoPatch> clock_code(std::uint64_t address, std::int64_t date_of_boot, std::int64_t to_read) {
   std::vector<VdsoPatch> all;
   // The kernel gives the address as a number. NOLINTNEXTLINE(performance-no-int-to-ptr)
   const auto* start = reinterpret_cast<const char*>(getauxval(AT_SYSINFO_EHDR));
@@ -22,9 +21,9 @@ std::vector<VdsoPatch> clock_code(std::uint64_t address, std::int64_t date_of_bo
     const char* names = start + sections[table.sh_link].sh_offset;
     const auto* symbols = reinterpret_cast<const Elf64_Sym*>(start + table.sh_offset);
     for (std::size_t i = 0; i < table.sh_size / sizeof(Elf64_Sym); ++i) {
-      const std::string code =
-          code_for_vdso(names + symbols[i].st_name, symbols[i].st_size,
-                        {address, (std::uint64_t{1} << kClockBits) + kToReadClock, date_of_boot});
+      const std::string code = code_for_vdso(
+          names + symbols[i].st_name, symbols[i].st_size,
+          {address, (std::uint64_t{1} << kClockBits) + static_cast<std::uint64_t>(to_read), date_of_boot});
       if (!code.empty()) all.push_back({symbols[i].st_value, code});
     }
   }

@@ -54,6 +54,16 @@ int wait_status_of(pid_t process) {
   return static_cast<int>(std::strtol(text.c_str() + (text.rfind(' ') + 1), nullptr, 10));
 }
 
+/// The name of the program is the second field, and may have blanks.
+std::uint64_t start_of_stack(pid_t process) {
+  constexpr int kField = 28;
+  const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
+  std::istringstream fields(text.substr(text.rfind(')') + 1));
+  std::string field;
+  for (int number = 3; number <= kField; ++number) fields >> field;
+  return std::strtoull(field.c_str(), nullptr, 10);
+}
+
 /// The file ends with the stack pointer and the program counter.
 std::uint64_t stack_pointer_of(pid_t thread) {
   std::ifstream file(fmt::format("/proc/{}/syscall", thread));

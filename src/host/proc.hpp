@@ -42,6 +42,10 @@ int wait_status_of(pid_t process);
 /// The stack pointer of a thread that is stopped, or whose call is trapped.
 std::uint64_t stack_pointer_of(pid_t thread);
 
+/// The address of the count of a program's arguments. Their pointers follow, and then those of its
+/// environment.
+std::uint64_t start_of_stack(pid_t process);
+
 /// The children of a process, except those whose end it has already waited for.
 std::vector<pid_t> children_of(pid_t process);
 

@@ -19,6 +19,7 @@
 
 #include "base/errors.hpp"
 #include "host/clock_code.hpp"
+#include "host/dotnet_runtime.hpp"
 #include "host/errors.hpp"
 #include "host/go_runtime.hpp"
 #include "host/proc.hpp"
@@ -91,7 +92,9 @@ bool Process::begin(Nanos date_of_boot) {
   while (const std::size_t size = text_at(address).size()) {
     address += size;
   }
-  const std::vector<VdsoPatch> code = clock_code(++address, date_of_boot);
+  const bool is_dotnet = runs_dotnet(id_);
+  to_read_clock_ = is_dotnet ? kToReadClockOfDotnet : kToReadClock;
+  const std::vector<VdsoPatch> code = clock_code(++address, date_of_boot, to_read_clock_);
   const std::uint64_t vdso = told[AT_SYSINFO_EHDR];
   if (vdso != 0 && !code.empty()) {
     std::string old(code[0].code.size(), ' ');
@@ -106,12 +109,13 @@ bool Process::begin(Nanos date_of_boot) {
   put(told[AT_RANDOM], draw());
   files.after_exec(id_);
   is_go = prepare_go(*this, told[AT_ENTRY]);
+  if (is_dotnet) prepare_dotnet(*this, vdso);
   return true;
 }
 
 void Process::set_date(Nanos date_of_boot) const {
   if (vdso_ == 0 || may_be_new_) return;
-  for (const auto& [offset, bytes] : clock_code(clock_address_, date_of_boot))
+  for (const auto& [offset, bytes] : clock_code(clock_address_, date_of_boot, to_read_clock_))
     if (!write(vdso_ + offset, bytes.data(), bytes.size()) && !has_ended())
       throw NotVirtual("this machine does not allow changing the clock of a program");
 }
@@ -130,8 +134,8 @@ bool Process::is_in_vdso(std::uint64_t address) const {
 
 bool Process::is_behind(Nanos time) {
   // After so many reads of its clock, a program makes a call in which we read the clock.
-  constexpr Nanos kMaxUnseen = kToReadClock * kReadsToYield;
-  return time > clock_ && (time - clock_ > kMaxUnseen || time > clock());
+  const Nanos max_unseen = to_read_clock_ * kReadsToYield;
+  return time > clock_ && (time - clock_ > max_unseen || time > clock());
 }
 
 void Process::resume_at(Nanos time) {

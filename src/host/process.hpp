@@ -113,6 +113,7 @@ class Process {
   RandomKey randomness_;
   std::uint32_t drawn_ = 0;
   std::uint64_t vdso_ = 0;
+  Nanos to_read_clock_ = kToReadClock;
   std::uint64_t clock_address_ = 0;
   Nanos clock_ = 0;            // what the clock showed when we last read or set it
   bool may_be_later_ = false;  // the process has run since then

@@ -1,0 +1,72 @@
+#include "host/dotnet_runtime.hpp"
+
+#include <elf.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <array>
+#include <map>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+#include "host/elf_file.hpp"
+#include "host/proc.hpp"
+#include "host/process.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// A launcher is small, and names the function by which it starts the runtime. A program that contains the
+/// runtime exports a symbol for debuggers.
+bool is_of_dotnet(const ElfFile& file) {
+  constexpr std::uint64_t kMaxOfLauncher = 64 << 10;
+  const Elf64_Shdr* const texts = file.section(".rodata");
+  return (texts != nullptr && texts->sh_size < kMaxOfLauncher &&
+          file.contents(".rodata").find("hostfxr_main") != std::string::npos) ||
+         file.contents(".dynstr").find("DotNetRuntime") != std::string::npos;
+}
+
+/// Returns the address of the null pointer that ends the environment. The auxiliary vector follows it.
+std::uint64_t end_of_environment(const Process& process) {
+  constexpr std::uint64_t kWord = sizeof(std::uint64_t);
+  const std::uint64_t stack = start_of_stack(process.id());
+  std::uint64_t at = stack + (process.at<std::uint64_t>(stack) + 2) * kWord;
+  while (process.at<std::uint64_t>(at) != 0) at += kWord;
+  return at;
+}
+
+}  // namespace
+
+/// Reads each file once.
+bool runs_dotnet(pid_t process) {
+  static std::mutex mutex;
+  static std::map<std::tuple<dev_t, ino_t, Nanos>, bool> known;
+  struct stat is = {};
+  if (stat(fmt::format("/proc/{}/exe", process).c_str(), &is) != 0) return false;
+  const std::scoped_lock lock(mutex);
+  const auto [found, is_new] = known.try_emplace({is.st_dev, is.st_ino, nanos(is.st_mtim)});
+  if (is_new) found->second = is_of_dotnet(ElfFile(process));
+  return found->second;
+}
+
+/// The environment grows by two pointers, over the first entry of the auxiliary vector. That entry replaces
+/// AT_FLAGS, which is always 0. The texts replace the section headers of the vDSO, which no program reads.
+void prepare_dotnet(Process& process, std::uint64_t vdso) {
+  using namespace std::string_view_literals;
+  constexpr std::string_view kVariables =
+      "DOTNET_EnableDiagnostics=0\0DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0\0"sv;
+  const std::uint64_t end = end_of_environment(process);
+  const std::uint64_t first = end + sizeof(std::uint64_t);
+  std::uint64_t flags = first;
+  for (std::uint64_t type = 0; (type = process.at<std::uint64_t>(flags)) != AT_FLAGS;
+       flags += sizeof(Elf64_auxv_t))
+    if (type == AT_NULL) return;
+  const std::uint64_t texts = vdso + process.at<Elf64_Ehdr>(vdso).e_shoff;
+  if (vdso == 0 || !process.write(texts, kVariables.data(), kVariables.size())) return;
+  process.put(flags, process.at<Elf64_auxv_t>(first));
+  process.put(end, std::array<std::uint64_t, 3>{texts, texts + kVariables.find('\0') + 1, 0});
+}
+
+}  // namespace hearsay::host
