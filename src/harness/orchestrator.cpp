@@ -73,7 +73,9 @@ bool Orchestrator::plan_restart(NodeId node, const ProcessExit& exit) {
   Backoff& backoff = backoffs_[node];
   backoff.pause = cluster_.now() >= backoff.started + kMax ? kMin : std::clamp(2 * backoff.pause, kMin, kMax);
   ++backoff.count;
-  backoff.started = cluster_.now() + backoff.pause;
+  // The node may have exited because Hearsay starts its peer later. That must not use up a limited policy.
+  const bool is_limited = cluster_.server(node).max_restarts > 0;
+  backoff.started = std::max(cluster_.now(), is_limited ? staggered_until_ : 0) + backoff.pause;
   restarts_[node] = {backoff.started, true};
   return true;
 }

@@ -3,6 +3,7 @@
 // Says when servers start without a fault: in the order that "after" gives, and again by their restart
 // policy. A node also waits for each identity that it needs to start. All times are those of the machines.
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -31,6 +32,9 @@ class Orchestrator {
 
   /// The program has had such an end. Returns whether it starts again.
   bool plan_restart(NodeId node, const ProcessExit& exit);
+
+  /// Hearsay has put off the first start of some node until this time.
+  void note_staggered_start(Tick at) { staggered_until_ = std::max(staggered_until_, at); }
 
   /// A fault has taken the node down. As after `docker start`, the limit of its policy counts anew.
   void forget_exits(NodeId node) { backoffs_[node].count = 0; }
@@ -72,6 +76,7 @@ class Orchestrator {
     std::uint32_t count = 0;
   };
   std::map<NodeId, Backoff> backoffs_;
+  Tick staggered_until_ = 0;
 };
 
 }  // namespace hearsay::harness
