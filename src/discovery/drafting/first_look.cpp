@@ -25,6 +25,12 @@ namespace {
 using harness::FailureCauses;
 using host::net::Protocol;
 
+/// A line of a log may have that word, too.
+bool answers_init(std::string_view line) {
+  static const scenario::Pattern answer(R"(^\s*\{.*"type"\s*:\s*"init_ok")");
+  return answer.is_in(line) && line.find("\"body\"") != std::string_view::npos;
+}
+
 class Look final : ServerTrial {
  public:
   Look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted)
@@ -69,7 +75,7 @@ class Look final : ServerTrial {
  private:
   void logged(NodeId node, std::string_view line, bool) override {
     constexpr std::size_t kMaxLines = 200;
-    speaks_maelstrom_ |= line.find("init_ok") != std::string_view::npos;
+    speaks_maelstrom_ |= answers_init(line);
     if (node == 0 && seen_.log.size() < kMaxLines) seen_.log.emplace_back(line);
   }
 
