@@ -10,6 +10,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::checks {
 
@@ -23,16 +24,31 @@ Blame::Blame(const Context& context)
       hints_fit_(observed_.hints_fit()),
       forgets_all_(forgets_all()),
       expires_(context.scenario.programs.expires.has_value()),
+      has_initiator_(scenario::makes_messages(context.scenario) &&
+                     scenario::has_one_process(context.scenario)),
       can_have_owners_(context.scenario.programs.server && !context.scenario.programs.owned) {}
 
 /// Clients of some workloads write another number than that of the version.
 std::string Blame::name_of(VersionIndex index) const {
+  if (const std::string& name = observed_.write(index).name;
+      !name.empty() && name != std::to_string(index + 1))
+    return fmt::format("version {} ({})", index + 1, quoted_output(name));
   const std::int64_t value = observed_.write(index).value;
   return fmt::format("version {}{}", index + 1, value == index + 1 ? "" : fmt::format(" (value {})", value));
 }
 
+/// Returns "node 2 acknowledged". One log for all nodes does not show which of them made a message.
+std::string Blame::who_took(const ObservedVersions::Write& write) const {
+  return has_initiator_ ? "the program made"
+                        : fmt::format("node {} {}", write.node, write.name.empty() ? "acknowledged" : "made");
+}
+
 metrics::Finding Blame::why_gone(VersionIndex index) const {
   const ObservedVersions::Write& write = observed_.write(index);
+  if (has_initiator_ && !has_spread(index) && observed_.trail(index, write.node).seen == kNever)
+    return finding(fmt::format("the program made {} at {}, and it reached no node", name_of(index),
+                               format_time(write.asked)),
+                   {"", kNotReached, write.node, write.asked, write.asked}, index, write.node);
   Seen seen = what_was_seen(index, write.node);
   if (observed_.trail(index, write.node).lacked != kNever && has_spread(index) && !expires_)
     seen.text += ". If writes expire by design, set \"expires\" in [nodes]";
@@ -40,7 +56,7 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
     seen.text +=
         ". The others dropped it after that. If a write ends with the node that took it, set owned = true in "
         "[nodes]";
-  return finding(fmt::format("node {} acknowledged {} at {}, and at the end no node has it: {}", write.node,
+  return finding(fmt::format("{} {} at {}, and at the end no node has it: {}", who_took(write),
                              name_of(index), format_time(write.acknowledged), seen.text),
                  seen, index, write.node);
 }
@@ -107,6 +123,7 @@ Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
   if (const history::Hint* suspicion = history_.hint(node, history::Hint::About::versions))
     return {suspicion->text, suspicion->kind, write.node, write.asked, write.acknowledged};
+  if (has_initiator_) return unexplained(index, node);
   if (node == write.node && !history_.is_up(node))
     return {"that node is down", kCrash, node, write.asked, write.acknowledged};
   if (node == write.node)
@@ -123,9 +140,11 @@ Blame::Seen Blame::forgotten(VersionIndex index, NodeId node) const {
   const bool took_write = node == observed_.write(index).node;
   const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
   Seen seen = {"", kNotRecovered, node, own.had, own.killed};
-  seen.text =
-      fmt::format("{} {} {} after it {} the version", outages_.name_of(down.by, seen.blamed), down.deed("it"),
-                  format_time(own.killed - own.had), took_write ? "acknowledged" : "served");
+  seen.text = fmt::format("{} {} {} after it {} the version", outages_.name_of(down.by, seen.blamed),
+                          down.deed("it"), format_time(own.killed - own.had),
+                          !took_write                           ? "served"
+                          : observed_.write(index).name.empty() ? "acknowledged"
+                                                                : "made");
 
   if (!history_.is_up(node)) {
     seen.text += ", and is still down";
@@ -180,13 +199,13 @@ Blame::Seen Blame::never_told(VersionIndex index, NodeId node) const {
 /// Where no message is known to have had the version, a loss shows only what may have happened.
 Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
-  Seen seen = {fmt::format("node {} acknowledged it at {}", write.node, format_time(write.acknowledged)),
-               kNotReached, write.node, write.asked, write.acknowledged};
+  Seen seen = {fmt::format("{} it at {}", who_took(write), format_time(write.acknowledged)), kNotReached,
+               write.node, write.asked, write.acknowledged};
   const Outages::Absence* writer = has_spread(index) ? nullptr : outages_.absence(write.node, write.asked);
   const Outages::Absence* absent = outages_.absence(node, write.asked, true);
   std::set<FaultId> takers;
   const std::string losses = losses_of(index, node, takers);
-  const bool is_direct = observed_.are_all_direct();
+  const bool is_direct = observed_.are_all_direct() && !has_initiator_;
   if (writer != nullptr && (losses.empty() || writer->from < write.acknowledged + kSecond)) {
     seen.text += ", and " + outages_.text_of(*writer, "that node", seen.blamed);
   } else if (is_direct && observed_.holder(write.node).sent < write.asked) {

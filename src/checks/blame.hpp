@@ -44,6 +44,7 @@ class Blame {
   bool has_spread(VersionIndex index) const;
   bool may_be_owned(VersionIndex index) const;
   std::string losses_of(VersionIndex index, NodeId node, std::set<FaultId>& blamed) const;
+  std::string who_took(const history::ObservedVersions::Write& write) const;
   std::string name_of(VersionIndex index) const;
   metrics::Finding finding(const std::string& text, const Seen& seen, VersionIndex index, NodeId node) const;
 
@@ -53,6 +54,7 @@ class Blame {
   bool hints_fit_;
   bool forgets_all_;
   bool expires_;
+  bool has_initiator_;
   bool can_have_owners_;
 };
 

@@ -8,6 +8,7 @@
 #include "checks/excusing.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/flood.hpp"
+#include "checks/in_memory.hpp"
 #include "checks/same_failure.hpp"
 #include "checks/signature.hpp"
 
@@ -96,6 +97,7 @@ void Checks::conclude(metrics::ProgramResult& found) const {
 void Checks::conclude() {
   const auto earlier = std::ssize(found_.findings);
   conclude(found_);
+  advise_on_memory({scenario_, history_, found_}, found_.findings);
   has_concluded_ = true;
   if (!found_.waits.is_short) {
     for (auto each = found_.findings.begin() + earlier;

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -25,8 +25,9 @@ class Delivery final : public Check {
       : context_(context), observed_(context.history.observed_versions()) {}
 
   void observe(const history::HistoryEvent& record) override {
-    if (const auto* own = std::get_if<history::OwnNumber>(&record); own != nullptr && !own_number_)
-      own_number_ = *own;
+    if (const auto* ambiguity = std::get_if<history::Ambiguity>(&record);
+        ambiguity != nullptr && ambiguity_.empty())
+      ambiguity_ = ambiguity->text;
   }
 
   /// While faults may act, a node may still show what it need not show.
@@ -79,10 +80,12 @@ class Delivery final : public Check {
     gaps.report(found);
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
     for (const auto& [node, indices] : older) add_behind(node, indices, found);
-    if (own_number_ && !context_.scenario.faults.empty()) return note_own_number(*own_number_, found);
+    if (!ambiguity_.empty()) return note_ambiguity(found);
     if (has_judged) return;
     const char* const why =
-        observed_.acknowledged() == 0 ? "no node acknowledged a write"
+        observed_.acknowledged() == 0
+            ? (scenario::makes_messages(context_.scenario) ? "the program made no message"
+                                                           : "no node acknowledged a write")
         : !blind.empty() ? "the read cannot show the writes of a node that restarted or lost its subscription"
                          : "no node is required to keep any write";
     for (const std::string_view metric : {kGone, kMissing})
@@ -101,15 +104,10 @@ class Delivery final : public Check {
            (context_.scenario.programs.expires && required_writes.has_reached(index, witnesses));
   }
 
-  static void note_own_number(const history::OwnNumber& own, metrics::ProgramResult& found) {
-    found.description_error = fmt::format(
-        "node {} showed the number {}, which no client had written. If the program makes such numbers "
-        "itself, "
-        "they hide lost writes. To tell them apart, send 9000{{version}} in \"write\", and give \"read\" "
-        "match = '\\b9000(\\d+)'",
-        own.node, own.number);
+  void note_ambiguity(metrics::ProgramResult& found) const {
+    found.description_error = ambiguity_;
     for (const std::string_view metric : {kGone, kMissing}) {
-      found.cannot_judge(metric, "the program's own numbers may pass for writes");
+      found.cannot_judge(metric, "a read cannot tell the writes from what else the program makes");
       found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
     }
   }
@@ -155,7 +153,7 @@ class Delivery final : public Check {
 
   Context context_;
   const history::ObservedVersions& observed_;
-  std::optional<history::OwnNumber> own_number_;
+  std::string ambiguity_;
 };
 
 }  // namespace

@@ -193,6 +193,9 @@ inline const metrics::FindingKind kOwnUnseen = {"own-unseen",
                                                 "a read should also show what was written at its node"};
 inline const metrics::FindingKind kOfMachine = {"machine",
                                                 "a node should need only what its virtual machine has"};
+inline const metrics::FindingKind kSeeksLocalhost = {"seeks-localhost",
+                                                     "a node should seek its peers at their addresses"};
+inline const metrics::FindingKind kFewMessages = {"few-messages", "a program should keep making messages"};
 inline const metrics::FindingKind kOutside = {"outside", "a node should need nothing outside of its cluster"};
 inline const metrics::FindingKind kReadsGoBack = {
     "reads-go-back", "a read should show all that an earlier read of that node showed"};

@@ -117,6 +117,7 @@ void CheckedRuns::run_newer(std::uint32_t runs) {
 
 void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& lasting) {
   Side newer = {work_.scenario, &now_};
+  newer.scenario.programs.has_baseline = work_.before || work_.older;
   if (work_.before && regression::has_same_load(work_.before->keys, work_.keys)) {
     const regression::Samples& before = work_.before->samples;
     newer.scenario.programs.traffic_limit = regression::traffic_limit(before, work_.scenario);

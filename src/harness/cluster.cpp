@@ -72,6 +72,7 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
                                                        is_temporary_folder_private(programs_, nodes))),
       faults_(nodes),
       directory_(directory_of(programs_, options_.shares_machine ? 1 : nodes)) {
+  if (options_.randomness) name_server_.shuffle_by(options_.randomness->with("names"));
   const bool keeps_logs = !programs_.logs.empty();
   std::error_code error;
   if (keeps_logs) std::filesystem::create_directories(programs_.logs, error);
@@ -233,6 +234,18 @@ Tick Cluster::moment_of_start(Tick wanted) const {
   constexpr Duration kApart = 100;
   while (options_.has_network && std::ranges::count(all_, wanted, &Machine::starts) > 0) wanted += kApart;
   return wanted;
+}
+
+bool Cluster::has_own_files(NodeId node) const {
+  namespace fs = std::filesystem;
+  const Machine& machine = of(node);
+  std::error_code error;
+  for (fs::recursive_directory_iterator each(machine.folder, error), end; !error && each != end;
+       each.increment(error))
+    if (std::error_code unknown; each->is_regular_file(unknown) && each->file_size(unknown) != 0 &&
+                                 !machine.files.contains(each->path().lexically_relative(machine.folder)))
+      return true;
+  return static_cast<bool>(error);
 }
 
 /// A program may have changed one of its files, so each is written only if it is missing or has a new text.

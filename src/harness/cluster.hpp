@@ -126,6 +126,9 @@ class Cluster {
   /// The nodes that run on the machine of a node are those from it until this one.
   NodeId end_of_machine(NodeId first) const { return options_.shares_machine ? nodes_ : first + 1; }
 
+  /// Whether the data directory has a file with data that Hearsay did not put there.
+  bool has_own_files(NodeId node) const;
+
   /// On one host: the node that has a port.
   std::optional<NodeId> node_at(std::uint16_t port) const;
 

@@ -119,6 +119,7 @@ void Control::start(NodeId node, Duration after, std::string words) {
         .kind = checks::kKeepsUnsynced,
         .node = node,
         .at = now()});
+  orchestrator_.note_staggered_start(cluster_.now() + after);
   cluster_.start(node, after);
   tell(node, NodeChange::Type::starts, std::move(words));
 }
@@ -252,6 +253,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
                        .by = departure.by,
                        .was_up = is_up(node),
                        .moves = way.moves,
+                       .has_files = cluster_.has_own_files(node),
                        .comes_back = way.comes_back};
   if (way.how == Mode::kill) {
     cluster_.log(node).remark(cluster_.now(), way.wipe

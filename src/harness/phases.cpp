@@ -193,6 +193,8 @@ class Phases : private AfterTheRead {
     };
     const auto play_round = [&] {
       step_until(kNever, [&] {
+        follow_own_messages();
+        if (world_.generator().awaits_messages() && !world_.is_settling()) return kNever;
         const Tick end = may_end();
         return std::min(end, last_);
       });
@@ -214,6 +216,16 @@ class Phases : private AfterTheRead {
       for (Tick* time : {&last_, &writes_end_, &lasts_until_, &fault_free_since_, &expected_end_})
         if (*time > ended && *time != kNever) *time += pause;
     }
+  }
+
+  /// The last message of a program may come later than the scenario has planned its last write.
+  void follow_own_messages() {
+    if (!scenario::makes_messages(scenario_)) return;
+    writes_end_ = world_.generator().last_message();
+    const Tick last = std::max(last_, writes_end_ + scenario_.publish.deadline);
+    if (fault_free_since_ == last_) fault_free_since_ = last;
+    last_ = last;
+    expected_end_ = std::max(expected_end_, writes_end_ + pace_.stays_right);
   }
 
   /// Waits until the next round begins in the schedule that this run follows.

@@ -54,6 +54,7 @@ struct Operation {
   std::string error = {};  ///< if it failed: what the node said
   std::uint32_t key = 0;   ///< of a map, from 1
   bool deletes = false;    ///< this write takes its key away
+  std::string name = {};   ///< The program has made this write itself, and calls it so.
 
   bool writes() const { return function == Function::write; }
 };
@@ -94,11 +95,9 @@ struct FilterError {
   std::string error;    ///< Empty: a later request has ended without such an error.
 };
 
-/// A read that takes any number has shown one that nobody had written, and that continues the numbers of the
-/// clients. So the program may make numbers that pass for writes.
-struct OwnNumber {
-  NodeId node;
-  Version number;
+/// The program has made something that a read cannot tell from a write. So a lost write may go unnoticed.
+struct Ambiguity {
+  std::string text;  ///< It says what was seen, and how to mend the description.
 };
 
 /// A node has changed its mind about another one. What a node believes is unknown until a read shows it.
@@ -262,6 +261,7 @@ struct NodeChange {
 
   std::optional<NodeId> removes = {};  ///< of an action: the node that it is told to remove
   std::string words = {};              ///< for people, unless `what` says all: "is asked to leave"
+  bool has_files = true;               ///< It had written a file into its data directory.
   bool comes_back = false;             ///< The fault that took it down will start it again.
 
   bool is_killed() const { return what == Type::killed || what == Type::wiped; }
@@ -397,7 +397,7 @@ using HistoryEvent =
                  Hint, PhaseChange, InstantEnd, metrics::Finding, AgreementReply, Assertion,
                  metrics::ResourceUsage, FaultFreeReference, ClusterRecovered, Round, InvariantReply,
                  FaultOpened, SelfBelief, BoundAction, PrintedLine, OpenFaults, Arrival, ArrivalWait,
-                 FaultFreeWrites, Identified, GhostBelief, FilterError, OwnNumber, EarlierWritesAwaited>;
+                 FaultFreeWrites, Identified, GhostBelief, FilterError, Ambiguity, EarlierWritesAwaited>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const HistoryEvent& record, Phase phase) {

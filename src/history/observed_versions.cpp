@@ -30,7 +30,8 @@ void ObservedVersions::take(const Operation& operation) {
                        .value = operation.value,
                        .asked = operation.invoked,
                        .key = operation.key,
-                       .deletes = operation.deletes});
+                       .deletes = operation.deletes,
+                       .name = operation.name});
     shown_in_.push_back(0);
     trails_.resize(trails_.size() + nodes());
   }

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "history/history_event.hpp"
@@ -29,6 +30,7 @@ class ObservedVersions {
     bool sent = false;  ///< hint: some node sent the version to another one
     std::uint32_t key = 0;
     bool deletes = false;
+    std::string name = {};  ///< of a message that the program has made itself
   };
 
   /// One version at one node.

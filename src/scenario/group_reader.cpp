@@ -261,6 +261,10 @@ void complete_servers(ProgramConfig& programs, NodeId nodes, const Location& whe
       problems.push_back(
           {where, fmt::format("some nodes have \"{}\", so some must have \"{}\"",
                               whole.write ? "write" : "read", whole.write ? "read" : "write")});
+    else if (std::ranges::any_of(all, [&whole](const Server* each) {
+               return each->write && makes_messages(*each) != makes_messages(whole);
+             }))
+      problems.push_back({where, R"(either each "write" has "log", or none)"});
     else if (!whole.write && !has_other_checks(whole))
       problems.push_back(
           {where, R"(no node has "read", "members", "agree" or an invariant: nothing is checked)"});

@@ -112,7 +112,8 @@ struct ProgramConfig {
 
   // Only `check` sets these.
   std::optional<ShortWait> short_wait = {};
-  bool is_checked = false;  ///< The run also measures what explains a regression.
+  bool has_baseline = false;  ///< The description has worked before, so it is not blamed.
+  bool is_checked = false;    ///< The run also measures what explains a regression.
 
   // Commands set these for one run. No file does, and they change no verdict.
   std::optional<DebugStop> stop = {};

@@ -170,6 +170,8 @@ ClientConfig read_clients(Fields fields, const Scenario& scenario, Fields& top, 
   if (fields.read(keys.last_writes, clients.last_writes) &&
       !(scenario.programs.server && scenario.programs.server->write))
     fields.refuse(*fields.find("last_writes"), R"(needs a server with "write" and "read" in [nodes])");
+  else if (clients.last_writes && makes_messages(scenario))
+    fields.refuse(*fields.find("last_writes"), R"(needs a client, but "write" in [nodes] follows the log)");
   fields.read(keys.timed, clients.timed);
   fields.read(keys.precision, clients.precision);
   fields.read(keys.deltas, clients.deltas);

@@ -153,6 +153,7 @@ class RequestReader {
                   "cannot be combined with \"every\": a node that an answer lacks is gone");
     refuse_unless("own", request_.every == 0,
                   "cannot be combined with \"every\": each answer is all that a node has");
+    refuse_unless("on", is_asked(), "is not for \"log\": a group with write = false makes no messages");
     check_bound();
     if (is_effect_ && request_.every == 0)
       request_.every = (request_.form == RequestSpec::Form::run ? 500 : 100) * kMillisecond;

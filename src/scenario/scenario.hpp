@@ -311,9 +311,14 @@ Duration period_of_members(const Scenario& scenario);
 /// Whether the nodes are servers, and some fault has `every`.
 bool repeats_faults_on_servers(const Scenario& scenario);
 
+/// Whether the program makes its writes itself.
+inline bool makes_messages(const Scenario& scenario) {
+  return scenario.programs.server && makes_messages(*scenario.programs.server);
+}
+
 /// Whether clients write after the last read.
 inline bool has_last_writes(const Scenario& scenario) {
-  return scenario.publish.versions > 0 || scenario.clients.last_writes;
+  return !makes_messages(scenario) && (scenario.publish.versions > 0 || scenario.clients.last_writes);
 }
 
 /// Returns the actions that some step requests, of each group that has them.

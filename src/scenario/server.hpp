@@ -88,6 +88,9 @@ inline constexpr std::string_view kRemove = "remove";
 /// A group of this name in the patterns of `members` finds which life of a node a line is about.
 inline constexpr std::string_view kIncarnation = "life";
 
+/// Advice that names a key ends with this.
+inline constexpr std::string_view kOtherKindsOfProgram = "see docs/your-server.md#other-kinds-of-program";
+
 /// When a supervisor starts a server again that has exited.
 enum class RestartPolicy : std::uint8_t { never, on_failure, always };
 
@@ -156,6 +159,11 @@ inline bool is_at_or_below(std::string_view path, std::string_view folder) {
 inline bool is_private(const Server& server, std::string_view path) {
   return std::ranges::any_of(server.private_paths,
                              [path](const std::string& folder) { return is_at_or_below(path, folder); });
+}
+
+/// Whether no client writes, since "write" follows the log.
+inline bool makes_messages(const Server& server) {
+  return server.write && server.write->form == RequestSpec::Form::log;
 }
 
 inline bool is_job(const Server& server) {

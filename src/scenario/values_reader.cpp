@@ -232,7 +232,7 @@ void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
     }
     for (const auto& [name, role] : server->roles) check.look_at(role, "roles." + name);
     for (const auto& [name, invariant] : server->invariants) check.look_at(invariant, "invariants." + name);
-    if (server->write && !check.is_used("version") && problems.empty())
+    if (server->write && !makes_messages(*server) && !check.is_used("version") && problems.empty())
       problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
   }
   if (has_identities(programs) && programs.values.contains(kIdentity))

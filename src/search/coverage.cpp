@@ -125,8 +125,11 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
   add(has_machines && !program.has_members(), "who is believed alive", R"("members" in [nodes])");
   add(program.has_versions() && server.read && server.read->every == 0, "whether a node forgets a write",
       R"(the key "every" in "read", which repeats reads)", "whether a node forgets a version");
-  add(is_server && program.has_versions() && !program.is_map(), "values that replace others",
-      R"({key} in "write")");
+  const bool makes_messages = scenario::makes_messages(program.file);
+  add(makes_messages, "whether nodes take and spread new writes after the faults",
+      R"(a "write" that a client sends)");
+  add(is_server && program.has_versions() && !program.is_map() && !makes_messages,
+      "values that replace others", R"({key} in "write")");
   add(program.is_map() && !server.erase, "deleted keys that come back", R"("delete" in [nodes])");
   add(has_machines && !faults::GeneratorContext{program.file.programs, 0, 0, 0}.can_join(),
       "nodes that join later", R"("join" in [nodes])");

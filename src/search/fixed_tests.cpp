@@ -79,6 +79,7 @@ std::optional<std::vector<Test>> FixedTests::begin() {
   seen.most_named = tester_.traffic.most_named;
   seen.seeds = tester_.traffic.seeds;
   tests = fixed_tests(seen, tester_.plan.seed);
+  for (Test& test : tests) tester_.pace.fit(test.test);
   plan(tests);
   if (const auto death = std::ranges::find(tests, kDeadNode, &Test::name); death != tests.end())
     death_ = *death;
@@ -172,6 +173,7 @@ std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
   tester_.fault_free_work = fault_free.found().work;
   tester_.fault_free_phrases = fault_free.found().phrases;
   tester_.traffic = fault_free.found().traffic;
+  tester_.pace = MessagePace(fault_free.scenario, outcome);
   want_features_of(program_, fault_free.found().builds, trial_.has_virtual_time && tester_.plan.has(kSearch),
                    recorder_);
   recorder_.set_conditions(

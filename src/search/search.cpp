@@ -90,6 +90,7 @@ harness::RunEnding Search::ending_of(const Turn& turn) {
 Test Search::row_of(std::uint64_t round) const {
   Test test = generated_test(tester_.program, catalog_,
                              testgen::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
+  tester_.pace.fit(test.test);
   if (!tester_.program.server()) test.test.quiet = std::max(test.quiet(), tester_.confirmer.quiet());
 
   const std::uint64_t budget =

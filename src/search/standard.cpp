@@ -10,6 +10,7 @@
 #include "checks/beliefs.hpp"
 #include "search/confirm.hpp"
 #include "search/list.hpp"
+#include "search/message_pace.hpp"
 #include "search/timer_period.hpp"
 
 namespace hearsay::search {
@@ -81,6 +82,7 @@ class SuiteFitter {
     const metrics::Outcome undisturbed =
         run_measuring("running without faults", scenario_of(fault_free, program_));
     const Duration deadline = deadline_for(undisturbed);
+    const MessagePace pace(scenario_of(fault_free, program_), undisturbed);
     if (program_.server() && !undisturbed.lag && !program_.file.run.age) measure_timers(fault_free);
     for (Test& entry : entries) {
       entry.test.expectations.clear();  // `check` compares the traffic itself.
@@ -94,6 +96,7 @@ class SuiteFitter {
     for (Test& entry : entries) {
       if (program_.server()) fit_to_server(entry);
       spread_writes(entry.test);
+      pace.fit(entry.test);
       if (entry.meets_a_write) aim_at_write(entry.test);
       if (entry.ends_at_any_phase) entry.test.steps.back().longer_by = period_of_ages();
       entry.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;

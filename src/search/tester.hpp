@@ -9,6 +9,7 @@
 
 #include "runner/counting.hpp"
 #include "search/confirm.hpp"
+#include "search/message_pace.hpp"
 #include "search/recorder.hpp"
 #include "search/try.hpp"
 #include "testgen/fault_catalog.hpp"
@@ -29,6 +30,7 @@ struct Tester {
   std::uint64_t fault_free_work = 0;              ///< of the run without faults
   std::uint64_t work_of_second = 0;               ///< in that run
   testgen::FaultFreeTraffic traffic = {};         ///< in that run
+  MessagePace pace = {};                          ///< in that run
   std::set<std::string> fault_free_phrases = {};  ///< of its logs
   testgen::RareLines rare_lines = {};
   std::optional<Duration> detection = {};  ///< The nodes have needed about so long to detect a kill.

@@ -153,10 +153,13 @@ class BugReport {
     std::multimap<Tick, std::pair<std::string, std::string>> rows;
     for (const faults::Instruction& step : steps_) rows.insert({step.at, {step.text, step.name}});
     if (const scenario::PublishConfig& publish = scenario_.publish; publish.versions > 0)
-      rows.insert({publish.interval,
-                   {fmt::format("Make {}, one every {}.", format_count(publish.versions, "write"),
-                                format_duration(publish.interval)),
-                    ""}});
+      rows.insert(
+          {publish.interval,
+           {scenario::makes_messages(scenario_)
+                ? fmt::format("Watch the next {} of the program.", format_count(publish.versions, "message"))
+                : fmt::format("Make {}, one every {}.", format_count(publish.versions, "write"),
+                              format_duration(publish.interval)),
+            ""}});
     rows.insert({evidence_.shows, {"The failure shows.", ""}});
 
     for (const auto& [at, row] : rows)

@@ -309,6 +309,11 @@ std::string why_no_version(const Outcome& outcome) {
         return each.kind.name == checks::kUnseen.name;
       }))
     return "\"read\" cannot show the writes of a node that restarted or lost its subscription";
+  if (outcome.programs && outcome.versions.empty() &&
+      std::ranges::any_of(outcome.programs->findings, [](const metrics::Finding& each) {
+        return each.kind.name == checks::kFewMessages.name && each.version == 0;
+      }))
+    return "the program made no message under these faults";
   if (outcome.programs && checks::gaps_of(checks::kCommits, *outcome.programs).has_any())
     return "no write counts, since some node need not have it";
   if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";

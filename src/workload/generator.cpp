@@ -87,7 +87,8 @@ const Schedule::Write* Generator::scheduled() const {
 }
 
 Tick Generator::due() const {
-  if (!history_.has_begun() || is_stopped_ || is_paused_ || written_ == scenario_.publish.versions)
+  if (!history_.has_begun() || is_stopped_ || is_paused_ || makes_messages_ ||
+      written_ == scenario_.publish.versions)
     return kNever;
   constexpr std::uint32_t kMaxLag = 10 * kMillisecond;
   const Duration lag = races_next() ? key_.block(written_ + 1, 3, 0, 0)[1] % kMaxLag : 0;
@@ -106,7 +107,15 @@ std::optional<NodeId> Generator::free_place(NodeId first) const {
   return {};
 }
 
+/// Returns when the run stops waiting for a message of the program.
+Tick Generator::silent_at() const {
+  return awaits_messages() && history_.has_begun() && !is_paused_
+             ? last_message_ + wait_for_message(scenario_)
+             : kNever;
+}
+
 Tick Generator::next() const {
+  if (makes_messages_) return silent_at();
   const Tick gives_up = waiting_.empty() ? kNever : waiting_.begin()->second.invoked + kClientWaits;
   return std::min(gives_up, due() != kNever && free_place(0) ? due() : kNever);
 }
@@ -120,6 +129,7 @@ void Generator::give_up(Tick now) {
 }
 
 std::optional<Operation> Generator::take(Tick now) {
+  is_stopped_ |= silent_at() <= now;
   give_up(now);
   while (reads_next() && due() < now - kLatestRead) reads_.pop_back();
   if (due() > now) return {};
@@ -153,6 +163,10 @@ std::optional<Operation> Generator::take(Tick now) {
 
 void Generator::observe(const history::HistoryEvent& record) {
   const auto* operation = std::get_if<Operation>(&record);
+  if (operation != nullptr && makes_messages_ && operation->result == Operation::Result::ok) {
+    ++written_;
+    last_message_ = operation->completed;
+  }
   if (operation != nullptr && operation->result != Operation::Result::open &&
       waiting_.erase(operation->number) > 0)
     free_[operation->node].push_back(operation->client);

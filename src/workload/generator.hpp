@@ -3,6 +3,7 @@
 // When clients write and read, and which client does. As in Maelstrom, a client always asks the same node,
 // has one open request, and gives up on it after some time. A request waits until a client is free.
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -22,6 +23,11 @@ inline constexpr Duration kClientWaits = 5 * kSecond;
 /// How long Maelstrom waits, after its clients are done, before the last read.
 inline constexpr Duration kMaelstromWaits = 10 * kSecond;
 
+/// How long a run waits for the next message of a program that makes its own.
+inline Duration wait_for_message(const scenario::Scenario& scenario) {
+  return std::max(5 * kMinute, 2 * scenario.publish.interval);
+}
+
 class Generator final : public history::Observer {
  public:
   /// Both must outlive it.
@@ -39,13 +45,22 @@ class Generator final : public history::Observer {
   void stop() { is_stopped_ = true; }
 
   /// Whether clients have sent all their requests, and wait for no answer.
-  bool is_done() const { return due() == kNever && waiting_.empty(); }
+  bool is_done() const { return due() == kNever && waiting_.empty() && !awaits_messages(); }
+
+  /// Whether the program makes its own messages, and the run still waits for some.
+  bool awaits_messages() const {
+    return makes_messages_ && !is_stopped_ && written_ < scenario_.publish.versions;
+  }
+
+  /// When such a program last made one that counts.
+  Tick last_message() const { return last_message_; }
 
   /// Between two rounds, clients begin nothing. Afterwards all their times are later by that pause.
   void pause() { is_paused_ = true; }
   void resume(Duration pause) {
     is_paused_ = false;
     delay_ += pause;
+    last_message_ += pause;
   }
   bool is_idle() const { return is_paused_ ? waiting_.empty() : is_done(); }
 
@@ -56,6 +71,7 @@ class Generator final : public history::Observer {
   const Schedule::Write* scheduled() const;
   Tick due() const;
   std::optional<NodeId> free_place(NodeId first) const;
+  Tick silent_at() const;
   void give_up(Tick now);
 
   const scenario::Scenario& scenario_;
@@ -73,6 +89,8 @@ class Generator final : public history::Observer {
   bool is_stopped_ = false;
   bool is_paused_ = false;
   Duration delay_ = 0;
+  bool makes_messages_ = scenario::makes_messages(scenario_);
+  Tick last_message_ = 0;
 };
 
 /// How long clients wait after the cluster has formed. Else their writes would fall in step with the timers

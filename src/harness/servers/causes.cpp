@@ -86,7 +86,8 @@ std::string FailureCauses::only_localhost() const {
   return cluster_.nodes() > 1 && !server_.one_host && !server_.one_process &&
                  std::ranges::all_of(cluster_.stacks(), &host::net::Stack::serves_only_localhost)
              ? "each node listens only on 127.0.0.1, which its peers cannot reach. Let it listen on "
-               "{address} or 0.0.0.0"
+               "{address} or 0.0.0.0. Or set one_host = true in [nodes], so that all nodes share one "
+               "localhost"
              : "";
 }
 
@@ -130,17 +131,27 @@ std::string FailureCauses::busy_mount(const std::string& error) const {
   return "";
 }
 
-/// A port of the nodes, or one next to it, is probably that of a peer.
-std::string FailureCauses::other_localhost() const {
+/// A port on which a node listens, or one next to that of the description, is probably that of a peer. If all
+/// nodes have the same port, a node that seeks its peers on localhost calls itself.
+std::string FailureCauses::other_localhost(bool has_any_packet) const {
   constexpr int kNear = 20;
-  if (server_.one_host || server_.one_process || server_.container) return "";
-  for (const host::net::Stack* stack : cluster_.stacks())
-    for (const std::uint16_t port : stack->remarks.unheard)
-      if (std::abs(port - server_.port) <= kNear)
-        return fmt::format(
-            "node {} looks for a peer at port {} of localhost, but each node is a machine of its own. With "
-            "one_host = true in [nodes], they share one",
-            stack->machine(), port);
+  if (server_.one_host || server_.one_process || server_.container || cluster_.nodes() == 1) return "";
+  const std::vector<host::net::Stack*> stacks = cluster_.stacks();
+  const auto is_of_a_peer = [&](const host::net::Stack* caller, std::uint16_t port) {
+    return std::abs(port - server_.port) <= kNear ||
+           std::ranges::any_of(stacks, [&](const host::net::Stack* other) {
+             return other != caller && (other->had_listener().contains(port) ||
+                                        std::ranges::count(other->ports(host::net::Protocol::udp), port) > 0);
+           });
+  };
+  for (const auto ports : {&host::net::Remarks::unheard, &host::net::Remarks::called})
+    for (const host::net::Stack* stack : stacks)
+      for (const std::uint16_t port : stack->remarks.*ports)
+        if (is_of_a_peer(stack, port) && (!has_any_packet || stack->remarks.unheard.contains(port)))
+          return fmt::format(
+              "node {} looks for a peer at port {} of localhost, but each node is a machine of its own. With "
+              "one_host = true in [nodes], they share one, and node i has the port plus i; {}",
+              stack->machine(), port, scenario::kOtherKindsOfProgram);
   return "";
 }
 
@@ -175,10 +186,10 @@ std::string FailureCauses::wrong_date(const std::string& error) const {
       fmt::gmtime(cluster_.date() / kSecond));
 }
 
-std::string FailureCauses::explained(const std::string& error, bool have_talked) const {
+std::string FailureCauses::explained(const std::string& error, bool have_talked, bool has_any_packet) const {
   std::string text;
   for (const std::string& cause :
-       {have_talked ? "" : lacking(), wrong_date(error), collision(), other_localhost(),
+       {have_talked ? "" : lacking(), wrong_date(error), collision(), other_localhost(has_any_packet),
         address_of_host().empty() ? missing_name() : address_of_host(), no_private_address(error),
         busy_mount(error)})
     if (!cause.empty()) text += cause + ".\n";

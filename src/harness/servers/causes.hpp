@@ -23,12 +23,13 @@ class FailureCauses {
 
   /// The error of a run that could not be judged, with the causes that may explain it. If nodes
   /// `have_talked`, they probably work without what the machines lack, so that comes last.
-  std::string explained(const std::string& error, bool have_talked) const;
+  std::string explained(const std::string& error, bool have_talked, bool has_any_packet) const;
 
   /// Each of these is a sentence without its full stop, or empty.
   std::string lacking() const;
   std::string collision() const;
   std::string only_localhost() const;
+  std::string other_localhost(bool has_any_packet) const;
 
   /// The folders outside of the current one in which several nodes use one path.
   std::set<std::string> shared_folders() const;
@@ -46,7 +47,6 @@ class FailureCauses {
   std::string missing_name() const;
   std::string no_private_address(const std::string& error) const;
   std::string busy_mount(const std::string& error) const;
-  std::string other_localhost() const;
   std::string address_of_host() const;
   std::string wrong_date(const std::string& error) const;
 

@@ -64,6 +64,7 @@ void ServerClient::observe(const history::HistoryEvent& record) {
     if (change->phase == history::Phase::wait && statements_) statements_->watcher().ask_again();
     if (change->phase == history::Phase::wait)
       for (Invariant& invariant : invariants_) invariant.watcher().ask_again();
+    if (change->phase == history::Phase::done && own_messages() != nullptr) own_messages()->note_done();
     if (change->phase == history::Phase::end) add_hints();
   }
 
@@ -73,6 +74,7 @@ void ServerClient::observe(const history::HistoryEvent& record) {
     startup_.hear(node, line->text);
     requests_.hear_log(node, line->text);
   }
+  if (own_messages() != nullptr) own_messages()->hear(line->node, line->text);
   for (Watcher* watcher : watchers_) watcher->hear(scenario::RequestSpec::Form::log, line->node, line->text);
 }
 
@@ -121,6 +123,7 @@ std::uint64_t ServerClient::work() {
   operator_.repeat_joins();
   if (members_ && !history_.is_any_starting())  // The name may be that of a node that is starting.
     for (const std::string& name : members_->take_unknown_names()) startup_.identifier().look_up(name);
+  if (versions_ && own_messages() != nullptr) own_messages()->show_at_makers(versions_->watcher());
   bounds_.work();
   for (Invariant& invariant : invariants_) invariant.work();
   for (Watcher* watcher : watchers_) watcher->act();
@@ -362,7 +365,8 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
                              "have formed yet: \"ready\" or \"setup\" in [nodes] can make clients wait",
                              lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
          .kind = checks::kNotFormed});
-  if (found.lacking > 0 && server_.read.value().every == 0 && !shows_own_writes())
+  if (found.lacking > 0 && server_.read.value().every == 0 && !scenario::makes_messages(scenario_) &&
+      !shows_own_writes())
     found.add(checks::kWarning,
               {.text = "no node shows the writes that it took itself. If the program reports only those that "
                        "it gets from others, add own = false to \"read\" in [nodes]",

@@ -67,6 +67,7 @@ class ServerClient final : public workload::Client {
   bool do_writes_fail() const override;
 
  private:
+  OwnMessages* own_messages() { return versions_ ? versions_->own_messages() : nullptr; }
   bool has_load() const { return versions_ && versions_->has_load(); }
   void take(const history::NodeChange& change);
   void refuse_start(const history::NodeChange& crash) const;

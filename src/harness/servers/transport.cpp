@@ -14,6 +14,7 @@
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judge.hpp"
+#include "checks/kinds.hpp"
 #include "checks/signature.hpp"
 #include "harness/servers/causes.hpp"
 #include "harness/servers/client.hpp"
@@ -33,6 +34,7 @@ class Packets final : public Transport {
         observed_(parts.history.observed_versions()),
         lifecycles_(parts.history.lifecycles()),
         has_no_faults_(parts.scenario.faults.empty()),
+        has_baseline_(parts.scenario.programs.has_baseline),
         has_containers_(scenario::has_containers(parts.scenario.programs)),
         causes_(parts.scenario.programs.server.value(), parts.cluster),
         client_(parts.scenario, parts.cluster, parts.history, parts.inspector, parts.network.faults(),
@@ -116,14 +118,20 @@ class Packets final : public Transport {
     if (checks::mistakes_in(found).empty()) return;
     for (const std::string& cause : {causes_.lacking(), causes_.collision(), causes_.only_localhost()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
+    if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty()) {
+      metrics::Finding warning = {.text = cause, .kind = checks::kSeeksLocalhost};
+      warning.set_former_signature("", metrics::MeasurementMethod::sixth);
+      found.add(checks::kWarning, std::move(warning));
+    }
   }
   std::string explained(const std::string& error) const override {
     bool have_talked = true;
     for (NodeId node = 0; node < cluster_.nodes(); ++node) have_talked &= packet_network_.is_addressed(node);
-    return causes_.explained(error, have_talked);
+    return causes_.explained(error, have_talked, has_any_packet());
   }
   void stop_programs(const metrics::ProgramResult& found) override {
-    refuse_shared_data();
+    if (found.description_error.empty()) refuse_shared_data();  // Two messages of one name look alike.
+    refuse_peers_on_localhost(found);
     client_.stop_servers(found);
   }
 
@@ -139,6 +147,23 @@ class Packets final : public Transport {
   }
 
  private:
+  bool has_any_packet() const {
+    for (NodeId node = 0; node < cluster_.nodes(); ++node)
+      if (packet_network_.is_addressed(node)) return true;
+    return false;
+  }
+
+  /// A crash is a bug whatever the description lacks. Beside a baseline, the program has changed.
+  void refuse_peers_on_localhost(const metrics::ProgramResult& found) const {
+    const std::vector<metrics::Finding> mistakes = checks::mistakes_in(found);
+    const auto is_of_connection = [](const metrics::Finding& each) {
+      return checks::metric_named(each.metric)->may_mend;
+    };
+    if (!has_baseline_ && !mistakes.empty() && std::ranges::all_of(mistakes, is_of_connection) &&
+        !has_any_packet() && !causes_.other_localhost(false).empty())
+      throw CannotRun("no node has sent anything to another one, so there is no cluster to test");
+  }
+
   /// The first node of each group stands for all.
   void add_traffic(metrics::ProgramResult::Traffic& traffic) const {
     std::set<const scenario::Server*> seen;
@@ -227,6 +252,7 @@ class Packets final : public Transport {
   const history::ObservedVersions& observed_;
   const history::NodeLifecycles& lifecycles_;
   bool has_no_faults_;
+  bool has_baseline_;
   bool has_containers_;
   std::map<NodeId, std::map<std::string, std::string>> answers_;
   FailureCauses causes_;

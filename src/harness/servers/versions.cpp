@@ -27,13 +27,16 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
                 .wants = [this](NodeId node) { return wants_read(node); },
                 .follows = [this](NodeId node) { note_subscription(node); },
                 .keys = scenario.publish.keys}),
-      answered_(cluster.nodes(), -1) {}
+      answered_(cluster.nodes(), -1) {
+  if (scenario::makes_messages(scenario))
+    own_.emplace(scenario, cluster, requests, history, [this] { stir_all(); });
+}
 
 bool Versions::are_needed(const scenario::Scenario& scenario) {
   const auto subscribes = [](const scenario::Server* each) {
     return each->read && each->read->every == 0 && !each->read->text.empty();
   };
-  return scenario::has_last_writes(scenario) ||
+  return scenario.publish.versions > 0 || scenario::has_last_writes(scenario) ||
          (scenario.programs.server.value().read &&
           std::ranges::any_of(scenario::servers_in(scenario.programs), subscribes));
 }
@@ -147,6 +150,13 @@ void Versions::stir(NodeId node) {
   watcher_.stir(node, gap_of_reads(cluster_.run_time() - observed.write(youngest).asked));
 }
 
+/// The program has made a write. Its maker has just worked, and other nodes may have.
+void Versions::stir_all() {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (watcher_.is_stirred(node) || node == observed.write(observed.versions() - 1).node) stir(node);
+}
+
 /// The least time between two reads of a node that lacks a version of this age. A latency is then at most 3 %
 /// too long. A large run has fewer reads, since each answer lists all versions.
 Duration Versions::gap_of_reads(Duration age) const {
@@ -156,8 +166,19 @@ Duration Versions::gap_of_reads(Duration age) const {
                   scenario_.clients.precision.value_or(std::max(kMillisecond, size * kOfNodeAndVersion)));
 }
 
-void Versions::see(const Matches& matches) {
-  history::Sample sample = {cluster_.run_time(), matches.node, {}, matches.is_whole};
+std::vector<VersionIndex> Versions::names_in(const Matches& matches, OwnMessages& own) {
+  std::vector<VersionIndex> versions;
+  for (const std::string& name : matches.found)
+    if (const std::optional<VersionIndex> index = own.find(name))
+      versions.push_back(*index);
+    else if (!matches.is_whole)
+      own.note_early(matches.node, name);
+  return versions;
+}
+
+/// Also adds the last writes and the stray numbers to the history.
+std::vector<VersionIndex> Versions::numbers_in(const Matches& matches) {
+  std::vector<VersionIndex> versions;
   std::set<Version> last_writes;
   for (std::size_t i = 0; i < matches.found.size(); ++i) {
     const std::string& text = matches.found[i];
@@ -166,7 +187,7 @@ void Versions::see(const Matches& matches) {
     if (error == std::errc::invalid_argument || end != text.data() + text.size()) continue;
     const std::string key = i < matches.keys.size() ? matches.keys[i] : "";
     if (was_written(version, key))
-      sample.versions.push_back(static_cast<VersionIndex>(version - 1));
+      versions.push_back(static_cast<VersionIndex>(version - 1));
     else if (history_.arrivals().has(version))
       last_writes.insert(version);
     else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
@@ -176,6 +197,12 @@ void Versions::see(const Matches& matches) {
   }
   for (const Version version : last_writes)
     history_.add(history::Arrival{matches.node, version, cluster_.run_time()});
+  return versions;
+}
+
+void Versions::see(const Matches& matches) {
+  history::Sample sample = {cluster_.run_time(), matches.node,
+                            own_ ? names_in(matches, *own_) : numbers_in(matches), matches.is_whole};
   has_read_ |= !sample.versions.empty();
   if (matches.is_whole) {
     sample.asked = matches.asked - cluster_.began();
@@ -199,8 +226,13 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
   const std::size_t max = read.takes_any_number ? 1 : 20;
   if (!has_load() || history_.phase().phase >= history::Phase::end) return;
   if (read.takes_any_number && value > 0 && std::cmp_less_equal(value, scenario_.publish.versions + 1) &&
-      !history_.excuses().has(history::Excuse::Cause::damage))
-    history_.add(history::OwnNumber{node, value});
+      !scenario_.faults.empty() && !history_.excuses().has(history::Excuse::Cause::damage))
+    history_.add(history::Ambiguity{fmt::format(
+        "node {} showed the number {}, which no client had written. If the program makes such numbers "
+        "itself, "
+        "they hide lost writes. To tell them apart, send 9000{{version}} in \"write\", and give \"read\" "
+        "match = '\\b9000(\\d+)'. Or let \"write\" follow the log; {}",
+        node, value, scenario::kOtherKindsOfProgram)});
   if (strays_.size() == max || !strays_.insert(number).second) return;
   if (read.takes_any_number && scenario::is_map(scenario_) &&
       !history_.excuses().has(history::Excuse::Cause::damage))
@@ -247,11 +279,13 @@ std::vector<NodeId> Versions::mute() const {
 
 std::string Versions::why_nothing() const {
   const bool has_none = history_.observed_versions().acknowledged() == 0;
+  if (has_none && own_ && has_load()) return own_->why_none();
   if ((has_none || (!has_read_ && has_deletes_)) && !refusal_.empty())
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return "";
-  return "no read showed any write: " + watcher_.why_nothing("a version that was written");
+  return "no read showed any write: " +
+         watcher_.why_nothing(own_ ? "a name that \"write\" has found" : "a version that was written");
 }
 
 }  // namespace hearsay::harness

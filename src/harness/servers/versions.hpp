@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/servers/own_messages.hpp"
 #include "harness/servers/watcher.hpp"
 #include "history/history.hpp"
 
@@ -33,6 +34,9 @@ class Versions {
   /// kNever: some node is not followed yet.
   Tick may_begin() const;
 
+  /// It is null unless the program makes its own messages.
+  OwnMessages* own_messages() { return own_ ? &*own_ : nullptr; }
+
   void write(const history::Operation& operation);
   bool has_open_writes() const { return !open_.empty(); }
 
@@ -56,7 +60,10 @@ class Versions {
 
  private:
   void complete(std::uint64_t number, history::Operation::Result result, const std::string& error);
+  void stir_all();
   void see(const Matches& matches);
+  std::vector<VersionIndex> numbers_in(const Matches& matches);
+  std::vector<VersionIndex> names_in(const Matches& matches, OwnMessages& own);
   void note_subscription(NodeId node);
   bool was_written(Version version, std::string_view key) const;
   void note_stray(NodeId node, Version value, const std::string& number);
@@ -72,6 +79,7 @@ class Versions {
   Requests& requests_;
   history::History& history_;
   Watcher watcher_;
+  std::optional<OwnMessages> own_;
   std::map<std::uint64_t, history::Operation> open_;  // by number
   std::vector<Tick> answered_;                        // by node: when the last read was sent that it answered
   std::set<std::string> strays_;

@@ -190,6 +190,14 @@ NameServer::LookupEffect NameServer::effect_on(std::size_t machine, const std::s
   return effect;
 }
 
+void NameServer::shuffle(std::vector<std::string>& addresses, std::size_t machine, const std::string& name) {
+  if (addresses.size() < 2) return;
+  const RandomKey key = key_.with(name).with(machine);
+  const std::uint32_t answer = answers_[{machine, name}]++;
+  for (auto left = static_cast<std::uint32_t>(addresses.size()); left > 1; --left)
+    std::swap(addresses[left - 1], addresses[scaled(left, key.block(answer, left, 0, 0)[0])]);
+}
+
 NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool is_datagram,
                                      bool is_of_client) {
   ldns_pkt* read = nullptr;
@@ -228,8 +236,7 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
     ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NXDOMAIN);
   } else if (ldns_rr_get_type(question) == (is_reverse ? LDNS_RR_TYPE_PTR : LDNS_RR_TYPE_A)) {
     values.erase(std::unique(values.begin(), values.end()), values.end());  // on one host
-    const auto first = static_cast<std::ptrdiff_t>(answers_++ % values.size());
-    std::rotate(values.begin(), values.begin() + first, values.end());
+    shuffle(values, from.machine(), name);
     for (const std::string& value : values) add_answer(reply.get(), question, value);
   } else if (ldns_rr_get_type(question) == LDNS_RR_TYPE_AAAA && is_localhost && !is_reverse &&
              !from.shares_host()) {

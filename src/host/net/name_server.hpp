@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/name_fault.hpp"
+#include "base/random.hpp"
 #include "base/time.hpp"
 #include "host/net/directory.hpp"
 
@@ -25,6 +26,9 @@ class NameServer {
 
   /// `directory` must outlive it.
   explicit NameServer(const Directory& directory) : directory_(directory) {}
+
+  /// The addresses of a name come in an order that depends on this key, as they do in Docker.
+  void shuffle_by(RandomKey key) { key_ = key; }
 
   struct Reply {
     std::string bytes = {};  ///< empty: there is no answer
@@ -77,6 +81,7 @@ class NameServer {
   };
 
   bool is_open_for(const Open& open, std::size_t machine, const std::string& name) const;
+  void shuffle(std::vector<std::string>& addresses, std::size_t machine, const std::string& name);
   LookupEffect effect_on(std::size_t machine, const std::string& name);
 
   const Directory& directory_;
@@ -84,7 +89,8 @@ class NameServer {
   std::map<std::size_t, Hosts> hosts_;
   std::map<std::string, Hits> hits_;
   std::map<std::size_t, std::uint64_t> lookups_;
-  std::size_t answers_ = 0;  // the addresses of a name take turns at being the first
+  RandomKey key_{0, "names"};
+  std::map<std::pair<std::size_t, std::string>, std::uint32_t> answers_;  // by machine and name
 };
 
 }  // namespace hearsay::host::net

@@ -17,6 +17,7 @@ struct Remarks {
   std::set<std::string> written = {};    ///< paths outside of the node's folder that they opened to write
   std::set<std::string> bound = {};      ///< the same for Unix sockets
   std::set<std::uint16_t> unheard = {};  ///< ports of localhost that they tried, and where nobody listened
+  std::set<std::uint16_t> called = {};   ///< all ports of localhost that they tried
 
   template <typename T>
   static void add(std::set<T>& to, T what) {

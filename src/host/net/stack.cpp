@@ -307,8 +307,11 @@ bool Stack::is_for_name_server(const Packet& packet) {
 void Stack::take_in(const Packet& packet) {
   if (is_for_name_server(packet) && packet.protocol == Protocol::udp)
     return name_port_->take_datagram(packet, now_);
-  if (packet.protocol == Protocol::udp) return take_datagram(packet);
   const bool is_first = packet.syn && packet.acknowledged == 0;
+  if ((is_first || packet.protocol == Protocol::udp) && !packet.is_of_client && !packet.is_refusal &&
+      packet.from != NameServer::address() && !directory_.is_for_machines(packet.to))
+    Remarks::add(remarks.called, packet.to.port);
+  if (packet.protocol == Protocol::udp) return take_datagram(packet);
   if (const auto known = connections_.find({packet.to, packet.from}); known != connections_.end()) {
     const std::shared_ptr<Connection> connection = known->second;
     if (!is_first || !connection->is_over() || connection->tcp.began_with(packet)) {

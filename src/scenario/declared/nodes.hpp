@@ -120,7 +120,7 @@ struct NodesKeys : KeysOfTable {
            .is_of_servers = true,
            .may_differ = true});
   DeclaredKey write = add(
-      "write", "a table with run, http, send or stdin, such as { run = \"serf event v{version}\" }",
+      "write", "a table with run, http, send, stdin or log, such as { run = \"serf event v{version}\" }",
       {.meaning =
            "how to write to a server; {version} is the number of the write; with {key}, the server is a map",
        .fallback = "PUT /gossip; nothing if there is only \"members\"",

@@ -64,9 +64,10 @@ struct RequestKeys : KeysOfTable {
       add("stdin", any_text(R"("put {version}\n")"),
           {"a text for the standard input of the node; its log is the answer", "none"});
   TypedKey<std::string> log = add("log", regular_expression(),
-                                  {.meaning = "a pattern for lines that the node logs",
+                                  {.meaning = "a pattern for lines that the node logs; in write, it finds "
+                                              "the name of each message that the program makes itself",
                                    .fallback = "none",
-                                   .only_in = {"ready", "read", "members", "identity"}});
+                                   .only_in = {"ready", "write", "read", "members", "identity"}});
   TypedKey<std::string> wire =
       add("wire", regular_expression(),
           {.meaning = "a pattern for the datagrams and HTTP bodies that reach the node",

@@ -90,7 +90,8 @@ std::string toml_of(const Test& entry, const ProgramUnderTest& program) {
                              [&](const auto& each) { return each.condition.spec == own.condition.spec; }))
       test.expectations.push_back(own);
 
-  if (program.server() && program.has_versions() && test.versions == 0)
+  if (program.server() && program.has_versions() && test.versions == 0 &&
+      !scenario::makes_messages(program.file))
     test.set("clients", "last_writes", true);
   if (!program.server())
     test.deadline =

@@ -1,0 +1,131 @@
+#include "harness/servers/own_messages.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/formatting.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "checks/finding_kinds.hpp"
+#include "scenario/groups.hpp"
+#include "workload/generator.hpp"
+
+namespace hearsay::harness {
+
+OwnMessages::OwnMessages(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
+                         history::History& history, std::function<void()> on_write)
+    : scenario_(scenario),
+      cluster_(cluster),
+      history_(history),
+      on_write_(std::move(on_write)),
+      watcher_("write", Watcher::single(&scenario::Server::write), cluster, requests,
+               {.saw = [this](const Matches& matches) {
+                 for (const std::string& name : matches.found) take(matches.node, name);
+               }}) {}
+
+std::optional<VersionIndex> OwnMessages::find(const std::string& name) const {
+  const auto message = made_.find(name);
+  return message == made_.end() ? std::nullopt : message->second.index;
+}
+
+bool OwnMessages::wants_more() const {
+  return history_.phase().phase <= history::Phase::load &&
+         history_.observed_versions().versions() < scenario_.publish.versions;
+}
+
+/// A node may log one message several times, such as once for each peer.
+void OwnMessages::take(NodeId node, const std::string& name) {
+  const Tick incarnation = history_.lifecycles().of(node).started;
+  if (const auto known = made_.find(name); known != made_.end()) {
+    const auto& [maker, its_incarnation, index] = known->second;
+    if (index && (maker != node || its_incarnation != incarnation)) note_namesake(node, name, *index);
+    return;
+  }
+  if (!wants_more()) return;
+  Message& message = made_.emplace(name, Message{node, incarnation}).first->second;
+  if (history_.has_begun() && !history_.is_waiting()) adopt(node, name, message);
+  early_.erase(name);
+}
+
+void OwnMessages::adopt(NodeId node, const std::string& name, Message& message) {
+  const VersionIndex index = message.index.emplace(history_.observed_versions().versions());
+  const Tick now = cluster_.run_time();
+  history::Operation write = {.function = history::Operation::Function::write,
+                              .node = node,
+                              .client = cluster_.nodes() + node,
+                              .number = history_.operations() + 1,
+                              .version = Version{index} + 1,
+                              .value = Version{index} + 1,
+                              .invoked = now,
+                              .name = name};
+  history_.add(write);
+  write.completed = now;
+  write.result = history::Operation::Result::ok;
+  history_.add(write);
+  for (const NodeId reader : early_[name]) history_.add(history::Sample{now, reader, {index}, false});
+  on_write_();
+}
+
+/// A second message with the name of a write hides the loss of the first. It is harmless once that has
+/// spread.
+void OwnMessages::note_namesake(NodeId node, const std::string& name, VersionIndex index) {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  if (history_.phase().phase >= history::Phase::end ||
+      history_.required_writes().has_reached(index, history_.witnesses()))
+    return;
+  history_.add(history::Ambiguity{fmt::format(
+      "node {} made a message {} at {}, and node {} made another one of that name at {}. The pattern of "
+      "\"write\" in [nodes] must find a name that is unique in the cluster, also after a restart",
+      observed.write(index).node, quoted_output(name), format_time(observed.write(index).asked), node,
+      format_time(cluster_.run_time()))});
+}
+
+void OwnMessages::note_early(NodeId node, const std::string& name) {
+  constexpr std::size_t kMaxNames = 10'000;
+  if (!wants_more() || made_.contains(name)) return;
+  if (early_.size() == kMaxNames) early_.clear();
+  if (std::vector<NodeId>& readers = early_[name]; std::ranges::count(readers, node) == 0)
+    readers.push_back(node);
+}
+
+/// The initiator of a program with one process is none of its nodes.
+void OwnMessages::show_at_makers(const Watcher& read) {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  for (; shown_ < observed.versions() && !scenario::has_one_process(scenario_); ++shown_)
+    if (const NodeId maker = observed.write(shown_).node;
+        read.follows(maker) && observed.trail(shown_, maker).seen == kNever)
+      history_.add(history::Sample{cluster_.run_time(), maker, {shown_}, false});
+}
+
+void OwnMessages::note_done() {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  const VersionIndex made = observed.versions();
+  const Tick last = made == 0 ? 0 : observed.write(made - 1).asked;
+  if (made >= scenario_.publish.versions ||
+      cluster_.run_time() < last + workload::wait_for_message(scenario_))
+    return;
+  history_.add(metrics::Finding{
+      .text =
+          fmt::format("the program made {} of the {} that the run waits for. It was silent from {} to {}. {}",
+                      made == 0 ? "none" : fmt::format("only {}", made),
+                      format_count(scenario_.publish.versions, "message"), format_time(last),
+                      format_time(cluster_.run_time()),
+                      scenario_.faults.empty() ? "\"versions\" in [publish] sets that number"
+                                               : "If it makes more without faults, they have silenced it"),
+      .kind = checks::kFewMessages,
+      .version = made});
+}
+
+std::string OwnMessages::why_none() const {
+  const std::string wait = format_duration(workload::wait_for_message(scenario_));
+  if (made_.empty())
+    return fmt::format("the program made no message in {}: {}", wait, watcher_.why_nothing("a message"));
+  return fmt::format(
+      "the program made {} before the cluster had formed, and none in the {} after that. Only later messages "
+      "count, so let it make one every few seconds; {}",
+      format_count(made_.size(), "message"), wait, scenario::kOtherKindsOfProgram);
+}
+
+}  // namespace hearsay::harness

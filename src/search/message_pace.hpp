@@ -1,0 +1,29 @@
+#pragma once
+
+// A program that makes its own messages has its own pace. So a test must count as many of them as come while
+// its faults act.
+
+#include <cstdint>
+
+#include "metrics/outcome.hpp"
+#include "testgen/test_case.hpp"
+
+namespace hearsay::search {
+
+class MessagePace {
+ public:
+  /// It changes no test.
+  MessagePace() = default;
+
+  /// Measures the pace in a run without faults, if the program makes its own messages.
+  MessagePace(const scenario::Scenario& scenario, const metrics::Outcome& fault_free);
+
+  /// Sets the number of writes, so that they span the time for which the test has planned them.
+  void fit(testgen::TestCase& test) const;
+
+ private:
+  Duration period_ = 0;
+  std::uint64_t max_ = 500;
+};
+
+}  // namespace hearsay::search

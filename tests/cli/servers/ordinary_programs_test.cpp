@@ -1,0 +1,144 @@
+// Programs that were not written for Hearsay: for one laptop, in memory, or with messages of their own.
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include <filesystem>
+#include <string>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class OrdinaryProgram : public WithServers {
+ protected:
+  OrdinaryProgram() { std::filesystem::create_symlink(HEARSAY_TRUTHFUL, folder_.path("truthful")); }
+
+  /// `top` has keys of the scenario, and `more` continues [nodes].
+  static std::string with_client(const std::string& peers, const std::string& top = "",
+                                 const std::string& more = "") {
+    return fmt::format(
+        "cluster.nodes = 3\nclients.quiet = '8s'\n{}\n[nodes]\ncommand = './truthful set {}'\nport = 7000\n"
+        "write = {{ send = \"put {{version}} {{version}}\\n\", match = '^ok' }}\n"
+        "read = {{ send = \"all\\n\", match = '^v(\\d+)', every = '2s' }}\n{}",
+        top, peers, more);
+  }
+
+  /// Each node runs this script beside a socket on its port.
+  std::string with_script(const std::string& script, const std::string& top = "") const {
+    folder_.write("node.py",
+                  "import socket, sys, time\nname, *peers = sys.argv[1:]\n"
+                  "door = socket.socket(type=socket.SOCK_DGRAM)\ndoor.bind(('', 7000))\n"
+                  "door.settimeout(0.5)\nprint('up')\n"
+                  "def make(message):\n"
+                  "  print('made', message)\n"
+                  "  for peer in peers: door.sendto(message.encode(), (peer, 7000))\n"
+                  "def listen(seconds):\n"
+                  "  end = time.time() + seconds\n"
+                  "  while time.time() < end:\n"
+                  "    door.settimeout(max(end - time.time(), 0.001))\n"
+                  "    try: print('heard', door.recv(99).decode())\n"
+                  "    except OSError: pass\n" +
+                      script);
+    return "cluster.nodes = 3\nclients.quiet = '8s'\n" + top +
+           "\n[nodes]\ncommand = 'python3 -S node.py {name} {peer}'\nport = 7000\nready = { log = '^up' }\n"
+           "write = { log = '^made (\\S+)' }\nread = { log = '^heard (\\S+)' }\n";
+  }
+
+  static constexpr const char* kForEver = "for i in range(999):\n  listen(9)\n  make(f'{name}/{i}')\n";
+};
+
+TEST_F(OrdinaryProgram, PeersOnLocalhostAreNoVerdict) {
+  const Ended ended = command("run", with_client("0.0.0.0 127.0.0.1"));
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, AllOf(HasSubstr("one_host = true"), HasSubstr("no node has sent anything")));
+}
+
+TEST_F(OrdinaryProgram, PeersOnLocalhostAreARegressionBesideABaseline) {
+  const std::string shorter = "publish.versions = 3";
+  ASSERT_EQ(command("check", with_client("{address} {peer}", shorter), {"--update", "--repeat=12"}).exit_code,
+            0);
+  const Ended ended = command("check", with_client("0.0.0.0 127.0.0.1", shorter), {"--repeat=12"});
+  EXPECT_EQ(ended.exit_code, 1) << ended.out << ended.err;
+  EXPECT_EQ(command("check", with_client("0.0.0.0 127.0.0.1", shorter), {"--update"}).exit_code, 69);
+}
+
+TEST_F(OrdinaryProgram, AWriteThatEndsWithANodeWithoutFilesNamesDurable) {
+  const std::string kill =
+      "fault = [{ kind = 'kill', nodes = 2, at = '4s', restart_after = '1s', state = 'wipe' }]";
+  const Ended in_memory = command("run", with_client("{address} {peer}", kill));
+  EXPECT_EQ(in_memory.exit_code, 1);
+  EXPECT_THAT(in_memory.out, HasSubstr("set durable = false in [nodes]"));
+  EXPECT_THAT(command("run", with_client("{address} {peer}", kill, "env.SAVE = 1\n")).out,
+              AllOf(HasSubstr("verdict: fail"), Not(HasSubstr("durable"))));
+}
+
+/// The ten messages take far longer than ten writes of clients would.
+TEST_F(OrdinaryProgram, ItsOwnMessagesAreTheWrites) {
+  const nlohmann::json result = result_of(with_script(kForEver));
+  EXPECT_EQ(result["verdict"], "pass");
+  EXPECT_EQ(result["versions"]["committed"], 10);
+  const Ended lossy =
+      command("run", with_script(kForEver, "fault = [{ kind = 'drop', probability = '50%' }]"));
+  EXPECT_EQ(lossy.exit_code, 1);
+  EXPECT_THAT(lossy.out, ::testing::ContainsRegex(R"(lacks version [0-9]+ \(.n[0-9]/[0-9].\) at the end)"));
+}
+
+TEST_F(OrdinaryProgram, WithoutAMessageItCannotRun) {
+  const Ended ended = command("run", with_script("listen(9999)\n"));
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, HasSubstr("the program made no message in 5m"));
+}
+
+TEST_F(OrdinaryProgram, FaultsThatSilenceItAreNoPass) {
+  const Ended ended = command("run", with_script("listen(9)\nif name == 'n0': make('only')\nlisten(9999)\n",
+                                                 "fault = [{ kind = 'kill', nodes = 0, at = '1s' }]"));
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out, HasSubstr("the program made no message under these faults"));
+}
+
+TEST_F(OrdinaryProgram, TwoMessagesOfOneNameAreNoPass) {
+  const Ended ended = command(
+      "run",
+      with_script("peers = []\nfor i in range(999):\n  listen(2)\n  make(str(i))\n  print('heard', i)\n"));
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out, HasSubstr("must find a name that is unique in the cluster"));
+}
+
+TEST_F(OrdinaryProgram, EachNodeGetsTheAddressesOfANameInAnyOrder) {
+  const std::string scenario = with_script(
+      "listen(2)\nfirst = set()\nfor i in range(30):\n"
+      "  question = b'\\0\\1\\0\\0\\0\\1\\0\\0\\0\\0\\0\\0\\3all\\0\\0\\1\\0\\1'\n"
+      "  asker = socket.socket(type=socket.SOCK_DGRAM)\n  asker.sendto(question, ('127.0.0.53', 53))\n"
+      "  first.add(asker.recv(999)[-1])\n  listen(1)\n"
+      "print('orders', len(first))\nmake(name)\nlisten(9999)\n",
+      "publish.versions = 3");
+  EXPECT_EQ(command("run", scenario + "names.all = '*'\nforbid = 'orders [12]'\n").exit_code, 0);
+}
+
+TEST_F(OrdinaryProgram, AStaggeredStartUsesUpNoRestarts) {
+  folder_.write("start", "[ $1 = 127.0.1.1 ] && touch up\n[ -e up ] && exec ./truthful set \"$@\"\nexit 1\n");
+  std::string scenario =
+      with_client("{address} {peer}", "publish.versions = 1", "restart = 'on-failure:1'\n");
+  scenario.replace(scenario.find("./truthful set"), std::string("./truthful set").size(), "sh start");
+  for (const char* seed : {"--seed=1", "--seed=2", "--seed=3"}) {
+    std::filesystem::remove(folder_.path("up"));
+    EXPECT_EQ(command("run", scenario, {seed, "--repeat=1"}).exit_code, 0) << seed;
+  }
+}
+
+TEST_F(OrdinaryProgram, AWordInItsLogMakesNoMaelstromProgram) {
+  const Ended ended =
+      hearsay({"init", "--node", "echo store init_ok; exec ./truthful set {address} {first}", "draft.toml"},
+              {.folder = folder_.path("")});
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+  EXPECT_THAT(text_of(folder_.path("draft.toml")), ::testing::ContainsRegex("port *= *7000"));
+}
+
+}  // namespace
+}  // namespace hearsay::cli
