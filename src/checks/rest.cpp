@@ -111,7 +111,7 @@ class Rest final : public Check {
                               (!lifecycle.has_rejoined || history_.lifecycles().last_end(node).moves);
       if (is_down || is_outside) absent_.insert(node);
       if (is_outside && !is_down) outsider_ = node;
-      has_changed_ |= is_down || lifecycle.may_stay_outside;
+      changed_ += is_down || lifecycle.may_stay_outside ? 1U : 0U;
     }
     counted_ = static_cast<std::size_t>(std::ranges::count_if(sent_, std::bind_front(&Rest::counts, this)));
     why_not_ = why_not_judged();
@@ -130,7 +130,7 @@ class Rest final : public Check {
     if (faults.empty()) return "the run has no faults";
     if (std::ranges::any_of(faults, [](const scenario::Fault& fault) { return fault.has("command"); }))
       return "another release may send more by design";
-    if (!absent_.empty() && absent_.size() + 2 > history_.nodes())
+    if (changed_ > 0 && changed_ + 2 > history_.nodes())
       return "fewer than two nodes are up and have kept their place";
     return "";
   }
@@ -170,7 +170,7 @@ class Rest final : public Check {
         .kind = {"storm", "a node should stop sending what all others have"},
         .node = link.first,
         .at = end_.at};
-    if (has_changed_) finding.set_former_signature("", metrics::MeasurementMethod::sixth);
+    if (changed_ > 0) finding.set_former_signature("", metrics::MeasurementMethod::sixth);
     return finding;
   }
 
@@ -210,7 +210,7 @@ class Rest final : public Check {
   std::deque<Sent> earlier_;        // in the two windows before it
   std::set<NodeId> absent_;         // These are down at the end, or may be outside.
   std::optional<NodeId> outsider_;  // one of them that is up
-  bool has_changed_ = false;        // Release 0.11 did not judge such a cluster.
+  NodeId changed_ = 0;              // So many nodes are down, or have lost their place.
   std::size_t counted_ = 0;         // the packets of `sent_` among the other nodes
   std::optional<history::FaultFreeReference> fault_free_;
   history::PhaseChange end_ = {0, history::Phase::end};

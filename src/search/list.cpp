@@ -109,8 +109,9 @@ std::vector<ListedTest> listed_tests() {
   server.file.programs.transport = scenario::Transport::packets;
   server.file.cluster.nodes = kUsualNodes;
   server.file.programs.owned = true;
-  server.file.programs.server = {
-      .write = scenario::RequestSpec(), .read = scenario::RequestSpec(), .erase = scenario::RequestSpec()};
+  server.file.programs.server = {.write = scenario::RequestSpec{.form = scenario::RequestSpec::Form::http},
+                                 .read = scenario::RequestSpec(),
+                                 .erase = scenario::RequestSpec()};
   server.file.programs.server->members.emplace();
   server.file.programs.server->actions = {{"one",
                                            {.role = "any",

@@ -25,7 +25,8 @@ inline scenario::Scenario written_scenario(const std::string& workload = "broadc
 /// The same for a server. `change` completes its description.
 inline scenario::Scenario written_server(const std::string& workload, auto change) {
   scenario::Scenario scenario = written_scenario(workload);
-  scenario::Server server = {.write = scenario::RequestSpec{}, .read = scenario::RequestSpec{}};
+  scenario::Server server = {.write = scenario::RequestSpec{.form = scenario::RequestSpec::Form::http},
+                             .read = scenario::RequestSpec{}};
   change(server);
   scenario.programs.server = server;
   return scenario;

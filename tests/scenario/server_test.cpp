@@ -129,7 +129,7 @@ TEST(Server, ErrorsSayWhatIsAllowed) {
            {"read = { http = '/versions' }", "a method and a path"},
            {"read = { log = 'v', every = '1s' }", "followed all the time"},
            {"read = { run = 'get {version}' }", "only \"write\" has a version"},
-           {"write = { log = 'v' }", "unknown key \"log\""},
+           {"setup = { log = 'v' }", "unknown key \"log\""},
            {"write = { run = 'put' }", "must have the placeholder {version}"},
            {"write = { run = 'put {verison}' }", "did you mean {version}?"},
            {"members = { log = 'a' }", "needs \"gone\""},
