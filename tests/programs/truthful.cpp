@@ -50,6 +50,7 @@ sockaddr_in address_of(const std::string& text) {
 
 int bound_socket(int type, const std::string& own) {
   const int door = socket(AF_INET, type, 0);
+  if (door < 0) std::exit(1);
   const sockaddr_in address = address_of(own);
   if (bind(door, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) std::exit(1);
   return door;
@@ -112,6 +113,7 @@ class Server {
     const std::string text = state(kind_ == "owners");
     const int file = open((folder_ + "/held").c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
     const int folder = open(folder_.c_str(), O_RDONLY);
+    if (file < 0 || folder < 0) std::exit(1);
     if (write(file, text.data(), text.size()) < 0 || fsync(file) != 0 || fsync(folder) != 0) std::exit(1);
     close(file);
     close(folder);
@@ -184,6 +186,7 @@ class Server {
   }
 
   void serve(int client) {
+    if (client < 0) return;
     std::array<char, 64> bytes = {};
     std::string answer = "ok\n";
     if (read(client, bytes.data(), bytes.size() - 1) > 0) {
