@@ -6,7 +6,6 @@
 #include <map>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "base/formatting.hpp"
@@ -23,12 +22,6 @@ class Delivery final : public Check {
  public:
   explicit Delivery(const Context& context)
       : context_(context), observed_(context.history.observed_versions()) {}
-
-  void observe(const history::HistoryEvent& record) override {
-    if (const auto* ambiguity = std::get_if<history::Ambiguity>(&record);
-        ambiguity != nullptr && ambiguity_.empty())
-      ambiguity_ = ambiguity->text;
-  }
 
   /// While faults may act, a node may still show what it need not show.
   Tick settles() const override {
@@ -80,7 +73,7 @@ class Delivery final : public Check {
     gaps.report(found);
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
     for (const auto& [node, indices] : older) add_behind(node, indices, found);
-    if (!ambiguity_.empty()) return note_ambiguity(found);
+    if (!context_.history.ambiguity().empty()) return note_ambiguity(found);
     if (has_judged) return;
     const char* const why =
         observed_.acknowledged() == 0
@@ -105,7 +98,8 @@ class Delivery final : public Check {
   }
 
   void note_ambiguity(metrics::ProgramResult& found) const {
-    found.description_error = ambiguity_;
+    found.description_error = context_.history.ambiguity();
+    found.is_ambiguous = true;
     for (const std::string_view metric : {kGone, kMissing}) {
       found.cannot_judge(metric, "a read cannot tell the writes from what else the program makes");
       found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
@@ -153,7 +147,6 @@ class Delivery final : public Check {
 
   Context context_;
   const history::ObservedVersions& observed_;
-  std::string ambiguity_;
 };
 
 }  // namespace

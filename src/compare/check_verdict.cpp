@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "base/formatting.hpp"
 #include "base/units.hpp"
@@ -70,6 +72,10 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
                             .against = work.against ? terms.against : terms.baseline,
                             .notes = work.notes,
                             .gaps = work.gaps};
+  // The release that measured the baseline has accepted such a description.
+  if (std::optional<metrics::ProgramResult>& found = check.result.outcome.programs;
+      found && found->is_ambiguous && work.before->samples.rules != metrics::MeasurementMethod::present)
+    check.gaps.push_back(std::exchange(found->description_error, {}));
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
   const regression::Samples& before = work.before->samples;

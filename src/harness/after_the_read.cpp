@@ -10,6 +10,25 @@
 
 namespace hearsay::harness {
 
+/// A program that counts fast passes the last write during the run, and so needs no second one.
+void AfterTheRead::look_for_own_numbers() {
+  const history::ObservedVersions& observed = world_.history().observed_versions();
+  if (!scenario::reads_any_number(scenario_) || scenario_.faults.empty() ||
+      scenario_.programs.is_second_run || !world_.cluster().is_virtual() ||
+      !world_.history().ambiguity().empty())
+    return;
+  const Duration age = world_.cluster().began();
+  Tick latest = 0;
+  for (VersionIndex index = 0; index < observed.versions(); ++index)
+    for (NodeId node = 0; node < observed.nodes(); ++node)
+      if (const Tick seen = observed.trail(index, node).seen;
+          seen != kNever && seen > observed.write(index).asked + kSecond &&
+          (age + seen) / (index + 1) >= (age + now()) / (observed.versions() + 2))
+        latest = std::max(latest, seen);
+  if (const auto ambiguity = latest == 0 ? std::nullopt : second_runs_.own_numbers(latest))
+    world_.history().add(*ambiguity);
+}
+
 /// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
 /// worth a run with the same writes, and of the same age.
 void AfterTheRead::rest() {

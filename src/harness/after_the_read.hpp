@@ -19,6 +19,9 @@ class AfterTheRead : protected Stepper {
     if (may_flood()) world_.history().tell(flood_meter_);
   }
 
+  /// A late write may be a number that the program has made itself. A run without writes shows that.
+  void look_for_own_numbers();
+
   void rest();
   void write_again();
 

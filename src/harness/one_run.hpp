@@ -22,6 +22,7 @@ struct OneRun {
   std::optional<history::FaultFreeReference> fault_free = {};
   std::optional<NodeId> writers = {};
   std::optional<history::FaultFreeWrites> writes = {};
+  std::optional<history::Ambiguity> own_numbers = {};  ///< Its text is empty if the program has made none.
 };
 
 /// Runs a prepared scenario once. Throws CannotRun if its cluster does not form. Tests pass a script.

@@ -45,6 +45,7 @@ class Phases : private AfterTheRead {
     OneRun made = purpose == Purpose::calm_traffic   ? OneRun{.fault_free = measure_fault_free()}
                   : purpose == Purpose::calm_writers ? OneRun{.writers = count_writers()}
                   : purpose == Purpose::calm_writes  ? OneRun{.writes = measure_writes()}
+                  : purpose == Purpose::calm_numbers ? OneRun{.own_numbers = read_without_writes()}
                                                      : run_all();
     metrics::ProgramResult& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(name_of(purpose), {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
@@ -77,6 +78,13 @@ class Phases : private AfterTheRead {
     const history::Arrivals& arrivals = world_.history().arrivals();
     return history::FaultFreeWrites{arrivals.shares(), !arrivals.misses().empty(),
                                     arrivals.longest_delay().length()};
+  }
+
+  std::optional<history::Ambiguity> read_without_writes() {
+    run_phases({&Phases::start, &Phases::heal});
+    step_until(scenario_.run.length);
+    if (goes_on()) read();
+    return interrupted_ ? std::nullopt : std::optional(history::Ambiguity{world_.history().ambiguity()});
   }
 
   /// What the cluster does at rest.
@@ -119,7 +127,7 @@ class Phases : private AfterTheRead {
   OneRun run_all() {
     run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read,
                 &Phases::look_again, &Phases::await_earlier_writes, &Phases::end_read,
-                &Phases::complete_stretch});
+                &Phases::complete_stretch, &Phases::look_for_own_numbers});
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
 

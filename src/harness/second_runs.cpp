@@ -73,10 +73,10 @@ OneRun SecondRuns::run_shared(const Scenario& fault_free) {
   auto& [own, made] = all[identity];
   lock.unlock();
   const std::scoped_lock measuring(own);
-  if (!made.fault_free && !made.writers) made = run_(fault_free);
+  if (!made.fault_free && !made.writers && !made.own_numbers) made = run_(fault_free);
   effort_.add(name_of(fault_free.programs.purpose), made.outcome.programs.value().effort.total(),
               std::hash<std::string>()(identity) | 1);
-  return {.fault_free = made.fault_free, .writers = made.writers};
+  return {.fault_free = made.fault_free, .writers = made.writers, .own_numbers = made.own_numbers};
 }
 
 // ---- Yardsticks.
@@ -111,6 +111,16 @@ NodeId SecondRuns::writers() {
   fault_free.publish.versions = 1;
   fault_free.publish.interval = kSecond;
   return run_shared(fault_free).writers.value_or(0);
+}
+
+std::optional<history::Ambiguity> SecondRuns::own_numbers(Tick until) try {
+  Scenario unwritten = prepare(scenario_, {Purpose::calm_numbers});
+  unwritten.seed = 1;
+  unwritten.run.length = ((workload::idle_time(scenario_) + until) / kMinute + 1) * kMinute;
+  const std::optional<history::Ambiguity> answer = run_shared(unwritten).own_numbers;
+  return answer && !answer->text.empty() ? answer : std::nullopt;
+} catch (const CannotRun&) {
+  return {};
 }
 
 std::optional<history::FaultFreeWrites> SecondRuns::writes(Duration wait) try {

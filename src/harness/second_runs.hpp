@@ -29,7 +29,7 @@ class SecondRuns {
   /// Adds to the result of the first run what its control runs have needed.
   void report(metrics::ProgramResult& found) const;
 
-  // ---- Yardsticks. The first two do not depend on the seed, so all runs of a process share them.
+  // ---- Yardsticks. The first three do not depend on the seed, so all runs of a process share them.
 
   /// What a cluster of this size does without faults, on the same links. It has either no writes, or the same
   /// ones and at least the age that ours has at this time of its run. Nothing if such a cluster does not run,
@@ -39,6 +39,9 @@ class SecondRuns {
 
   /// How many nodes take a write without faults.
   NodeId writers();
+
+  /// Returns the ambiguity if a cluster without writes shows their numbers by this time of its run.
+  std::optional<history::Ambiguity> own_numbers(Tick until);
 
   /// Returns how well the last writes arrive without faults. It returns nothing if that run has no
   /// result.

@@ -39,6 +39,8 @@ void History::add(const HistoryEvent& record) {
   }
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) phase_ = *change;
+  if (const auto* ambiguity = std::get_if<Ambiguity>(&record); ambiguity != nullptr && ambiguity_.empty())
+    ambiguity_ = ambiguity->text;
   awaits_earlier_writes_ |= std::holds_alternative<EarlierWritesAwaited>(record);
   if (const auto* round = std::get_if<Round>(&record)) {
     is_settling_ = round->is_settling;

@@ -46,6 +46,9 @@ class History {
   /// Whether the faults have ended, for this round or for good.
   bool is_waiting() const { return is_settling_ || phase_.phase >= Phase::wait; }
 
+  /// Returns the text of the first Ambiguity, or "".
+  const std::string& ambiguity() const { return ambiguity_; }
+
   bool awaits_earlier_writes() const { return awaits_earlier_writes_; }
 
   /// Whether some step has an action with "calm", and no fault acts now.
@@ -125,6 +128,7 @@ class History {
   PhaseChange phase_ = {0, Phase::start};
   bool is_settling_ = false;
   bool awaits_earlier_writes_ = false;
+  std::string ambiguity_;
   std::uint64_t operations_ = 0;
   std::vector<State> states_;
   std::vector<scenario::NodeDuties> duties_;

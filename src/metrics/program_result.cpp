@@ -24,7 +24,10 @@ void merge(ProgramResult& into, ProgramResult&& next, std::uint32_t run) {
   into.lacking += next.lacking;
   into.cut_short |= next.cut_short;
   into.has_fallen |= next.has_fallen;
-  if (into.description_error.empty()) into.description_error = next.description_error;
+  if (into.description_error.empty()) {
+    into.description_error = next.description_error;
+    into.is_ambiguous = next.is_ambiguous;
+  }
   into.unjudged_steps = std::max(into.unjudged_steps, next.unjudged_steps);
   into.work += next.work;
   into.effort += next.effort;

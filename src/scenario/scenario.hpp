@@ -331,6 +331,13 @@ Duration quiet_for_bounds(const Scenario& scenario, Duration usual);
 /// Whether clients overwrite the keys of a server.
 inline bool is_map(const Scenario& scenario) { return scenario.programs.workload == kWorkloadOfMaps; }
 
+/// Whether the writes are a set of numbers, and "read" takes any number for one of them.
+inline bool reads_any_number(const Scenario& scenario) {
+  const std::optional<Server>& server = scenario.programs.server;
+  return server && server->read && server->read->takes_any_number && !makes_messages(scenario) &&
+         !is_map(scenario);
+}
+
 /// Whether one program holds all nodes, so that none can fail alone.
 bool has_one_process(const Scenario& scenario);
 bool has_one_host(const Scenario& scenario);

@@ -225,14 +225,16 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
   const scenario::RequestSpec& read = watcher_.ask(node);
   const std::size_t max = read.takes_any_number ? 1 : 20;
   if (!has_load() || history_.phase().phase >= history::Phase::end) return;
+  const bool may_hide_loss =
+      !scenario_.faults.empty() || scenario_.programs.purpose == scenario::Purpose::calm_numbers;
   if (read.takes_any_number && value > 0 && std::cmp_less_equal(value, scenario_.publish.versions + 1) &&
-      !scenario_.faults.empty() && !history_.excuses().has(history::Excuse::Cause::damage))
+      may_hide_loss && !history_.excuses().has(history::Excuse::Cause::damage))
     history_.add(history::Ambiguity{fmt::format(
-        "node {} showed the number {}, which no client had written. If the program makes such numbers "
-        "itself, "
-        "they hide lost writes. To tell them apart, send 9000{{version}} in \"write\", and give \"read\" "
-        "match = '\\b9000(\\d+)'. Or let \"write\" follow the log; {}",
-        node, value, scenario::kOtherKindsOfProgram)});
+        "{}node {} showed the number {}, which no client had written. If the program makes such numbers "
+        "itself, they hide lost writes. To tell them apart, send 9000{{version}} in \"write\", and give "
+        "\"read\" match = '\\b9000(\\d+)'. Or let \"write\" follow the log; {}",
+        scenario_.faults.empty() ? "in a run without writes, " : "", node, value,
+        scenario::kOtherKindsOfProgram)});
   if (strays_.size() == max || !strays_.insert(number).second) return;
   if (read.takes_any_number && scenario::is_map(scenario_) &&
       !history_.excuses().has(history::Excuse::Cause::damage))

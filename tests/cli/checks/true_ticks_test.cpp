@@ -125,6 +125,23 @@ TEST_F(TrueTicks, AProgramsOwnNumbersRepairNothing_AndTheAdviceTellsThemApart) {
             1);
 }
 
+/// The run ends before the program has counted to 21.
+TEST_F(TrueTicks, ARunWithoutWritesShowsTheNumbersOfASlowProgram) {
+  const std::string scenario = text_of(HEARSAY_SOURCE_DIR "/tests/support/released/counting.toml");
+  const Ended ambiguous = command("run", scenario);
+  EXPECT_EQ(ambiguous.exit_code, 2);
+  EXPECT_THAT(ambiguous.out, HasSubstr("in a run without writes, node 0 showed the number 1"));
+  EXPECT_EQ(command("run", scenario, {"--set=nodes.env={ REPAIR = 1 }"}).exit_code, 0);
+}
+
+TEST_F(TrueTicks, AProgramsOwnNumbersOnlyWarnBesideABaselineOfRelease011) {
+  const std::string released = HEARSAY_SOURCE_DIR "/tests/support/released/";
+  const Ended unchanged =
+      command("check", text_of(released + "counting.toml"), {"--baseline=" + released + "counting-9.json"});
+  EXPECT_EQ(unchanged.exit_code, 0) << unchanged.out;
+  EXPECT_THAT(unchanged.out, HasSubstr("they hide lost writes"));
+}
+
 TEST_F(TrueTicks, WhatRelease011DidNotCheckIsNotNewToItsBaseline) {
   const Ended unchanged = check_against("earlier-9.json", "nodes.env.OTHER=1");
   EXPECT_EQ(unchanged.exit_code, 0) << unchanged.out;
