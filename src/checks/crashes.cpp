@@ -151,6 +151,10 @@ metrics::Finding finding_of_end(const history::History& history, std::string_vie
       .metric = std::string(kCrashes),
       .scope = {{exit.is_crash() ? metrics::Symptom::crash : metrics::Symptom::exit}},
       .exit = exit};
+  if (exit.by == ProcessExit::Cause::hang && !history.has_begun())
+    finding.text +=
+        ". If a thread only waits in an empty loop, let it sleep, since virtual time stands still while a "
+        "node computes";
   if (!end.was_up || end.at < history.lifecycles().of(end.node).started + kToRead)
     finding.scope.symptoms.push_back(metrics::Symptom::failed_start);
   return finding;

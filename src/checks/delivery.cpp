@@ -101,7 +101,7 @@ class Delivery final : public Check {
     found.description_error = context_.history.ambiguity();
     found.is_ambiguous = true;
     for (const std::string_view metric : {kGone, kMissing}) {
-      found.cannot_judge(metric, "a read cannot tell the writes from what else the program makes");
+      found.cannot_judge(metric, "the description may hide a lost write");
       found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
     }
   }

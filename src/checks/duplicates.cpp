@@ -57,13 +57,13 @@ class Duplicates final : public Check {
       const std::string often = max.times / min == 2 ? "twice" : "more than once";
       return found.add(
           kDuplicates,
-          {.text = fmt::format(
-               "node {} delivers version {} {}: \"read\" shows it {} times {}, and others only {}", max.node,
-               max.index + 1, often, max.times,
-               max.first == max.last
-                   ? "at " + format_time(max.last)
-                   : fmt::format("from {} to {}", format_time(max.first), format_time(max.last)),
-               min == 1 ? "once" : fmt::format("{} times", min)),
+          {.text =
+               fmt::format("node {} delivers version {} {}: \"read\" shows it {} times {}, and some only {}",
+                           max.node, max.index + 1, often, max.times,
+                           max.first == max.last
+                               ? "at " + format_time(max.last)
+                               : fmt::format("from {} to {}", format_time(max.first), format_time(max.last)),
+                           min == 1 ? "once" : fmt::format("{} times", min)),
            .kind = {"delivers-twice", "a node should detect a duplicate write, however late it comes"},
            .version = Version{max.index} + 1,
            .node = max.node,

@@ -49,7 +49,7 @@ std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Excuse
 bool reaches(const Excuse& excuse, const Finding& finding) {
   using Predates = metrics::FindingScope::Predates;
   const bool predates_wipe = finding.scope.predates == Predates::wipe;
-  if (excuse.cause == Excuse::Cause::lost_memory) return finding.scope.predates == Predates::end;
+  if (excuse.cause == Excuse::Cause::lost_memory) return finding.scope.may_need_an_end();
   if (excuse.cause == Excuse::Cause::lost_data && (finding.scope.is_repairable || predates_wipe))
     return false;
   if (excuse.has_rejoined && predates_wipe) return false;
@@ -105,19 +105,22 @@ void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scen
     for (const FaultId fault : each->faults)
       if (fault != kNoFault) faults.insert(scenario.faults.at(fault - 1U).name);
   finding.excused = {finding.metric, finding.kind.name, {faults.begin(), faults.end()}};
-  const std::string& lead = used.front()->text;
+  const bool is_behind = finding.scope.predates == metrics::FindingScope::Predates::rejoin;
+  const std::string& lead = is_behind ? finding.scope.why_behind : used.front()->text;
   finding.text = lead + (lead.ends_with(". ") ? capitalized(finding.text) : finding.text);
-  const auto [metric, finding_kind] = warning_of(*used.front());
+  const auto [metric, finding_kind] = is_behind ? std::pair(kBehind, &kNoCatchUp) : warning_of(*used.front());
   finding.metric = metric;
   finding.counts_as.clear();
   finding.needs_a_fault.reset();
   finding.old_mark.reset();
   finding.old_signatures.clear();
   if (finding.former_signature) finding.former_signature = "";
+  if (is_behind) finding.former_signature.reset();
   finding.exit.reset();
   finding.frame.reset();
   finding.kind = *finding_kind;
-  finding.mark = used.front()->cause == Excuse::Cause::lost_data && finding.excused->metric == kCrashes
+  finding.mark = is_behind ? ""
+                 : used.front()->cause == Excuse::Cause::lost_data && finding.excused->metric == kCrashes
                      ? "no start"
                      : used.front()->mark;
 }

@@ -259,10 +259,21 @@ class Maps final : public Check {
     const bool needs_refill =
         differ_among([&](NodeId node) { return required_.duty_of(last, node) != Duty::catch_up; });
     if (needs_refill) finding.scope.predates = metrics::FindingScope::Predates::wipe;
+    const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(newcomer);
+    const std::string why_behind =
+        fmt::format("node {} {}, and a key from before {} never spreads: ", newcomer, lifecycle.novelty,
+                    needs_refill ? "that" : "it was a member");
+    // A map does not show when a restarted node was back among its peers. A control run decides.
+    if (history_.lifecycles().is_volatile() && !lifecycle.needs_join && !lifecycle.may_stay_outside &&
+        !required_.predates_end(last)) {
+      finding.scope.predates = metrics::FindingScope::Predates::rejoin;
+      finding.scope.why_behind = why_behind;
+      finding.set_former_signature(kNoCatchUp.name, metrics::MeasurementMethod::sixth);
+      found.add(kDiverged, std::move(finding));
+      return true;
+    }
     metrics::Finding behind = finding;
-    behind.text = fmt::format("node {} {}, and a key from before {} never spreads: {}", newcomer,
-                              history_.lifecycles().of(newcomer).novelty,
-                              needs_refill ? "that" : "it was a member", finding.text);
+    behind.text = why_behind + finding.text;
     behind.kind = kNoCatchUp;
     found.add(kBehind, std::move(behind));
     finding.node = newcomer;

@@ -13,8 +13,7 @@ namespace {
 /// Best-effort gossip loses some write in any run. So a run without the ends of nodes must lose the same
 /// write at the same node, and must have no end of its own that explains it.
 bool is_same_lack(const metrics::Finding& finding, const metrics::Finding& other) {
-  if (!is_same_symptom(finding, other) || other.version != finding.version ||
-      other.scope.predates == metrics::FindingScope::Predates::end)
+  if (!is_same_symptom(finding, other) || other.version != finding.version || other.scope.may_need_an_end())
     return false;
   return !metric_named(finding.metric)->is_loss ||
          std::ranges::any_of(finding.scope.sides.back(), [&other](NodeId node) {
@@ -63,7 +62,7 @@ const metrics::Finding* ControlResult::counterpart_of(const metrics::Finding& fi
 
 ControlResult::Answer ControlResult::answer_on(const metrics::Finding& finding) const {
   const bool is_repeated =
-      finding.scope.predates == metrics::FindingScope::Predates::end
+      finding.scope.may_need_an_end()
           ? std::ranges::any_of(findings, [&](const auto& other) { return is_same_lack(finding, other); })
           : counterpart_of(finding) != nullptr;
   if (is_repeated) return Answer::same_failure;

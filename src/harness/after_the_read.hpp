@@ -19,7 +19,7 @@ class AfterTheRead : protected Stepper {
     if (may_flood()) world_.history().tell(flood_meter_);
   }
 
-  /// A late write may be a number that the program has made itself. A run without writes shows that.
+  /// A late write may be a number that the program has made itself. A run with one write shows that.
   void look_for_own_numbers();
 
   void rest();

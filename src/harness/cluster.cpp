@@ -212,9 +212,11 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
                                      setup.command.container->environment.begin(),
                                      setup.command.container->environment.end());
     if (!is_client) setup.command.words = machine.container->words_for(setup.command.line);
-    if (is_client)
-      setup.process_of_server = [&machine](pid_t shown) { return machine.program->process_to_signal(shown); };
   }
+  if (is_client)
+    setup.process_of_server = [&machine](pid_t shown) {
+      return machine.program ? machine.program->process_to_signal(shown) : 0;
+    };
   if (!programs_.coverage.empty())
     std::ranges::copy(variables_for_coverage(folder_.path(), node, machine.started),
                       std::back_inserter(setup.command.environment));

@@ -45,7 +45,7 @@ class Phases : private AfterTheRead {
     OneRun made = purpose == Purpose::calm_traffic   ? OneRun{.fault_free = measure_fault_free()}
                   : purpose == Purpose::calm_writers ? OneRun{.writers = count_writers()}
                   : purpose == Purpose::calm_writes  ? OneRun{.writes = measure_writes()}
-                  : purpose == Purpose::calm_numbers ? OneRun{.own_numbers = read_without_writes()}
+                  : purpose == Purpose::calm_numbers ? OneRun{.own_numbers = read_own_numbers()}
                                                      : run_all();
     metrics::ProgramResult& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(name_of(purpose), {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
@@ -80,8 +80,8 @@ class Phases : private AfterTheRead {
                                     arrivals.longest_delay().length()};
   }
 
-  std::optional<history::Ambiguity> read_without_writes() {
-    run_phases({&Phases::start, &Phases::heal});
+  std::optional<history::Ambiguity> read_own_numbers() {
+    start();
     step_until(scenario_.run.length);
     if (goes_on()) read();
     return interrupted_ ? std::nullopt : std::optional(history::Ambiguity{world_.history().ambiguity()});

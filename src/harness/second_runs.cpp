@@ -114,10 +114,12 @@ NodeId SecondRuns::writers() {
 }
 
 std::optional<history::Ambiguity> SecondRuns::own_numbers(Tick until) try {
-  Scenario unwritten = prepare(scenario_, {Purpose::calm_numbers});
-  unwritten.seed = 1;
-  unwritten.run.length = ((workload::idle_time(scenario_) + until) / kMinute + 1) * kMinute;
-  const std::optional<history::Ambiguity> answer = run_shared(unwritten).own_numbers;
+  Scenario one_write = prepare(scenario_, {Purpose::calm_numbers});
+  one_write.seed = 1;
+  // Some programs count only once they have a write. Their 2 then comes twice as late as their 1.
+  one_write.publish.versions = 1;
+  one_write.run.length = (2 * (workload::idle_time(scenario_) + until) / kMinute + 1) * kMinute;
+  const std::optional<history::Ambiguity> answer = run_shared(one_write).own_numbers;
   return answer && !answer->text.empty() ? answer : std::nullopt;
 } catch (const CannotRun&) {
   return {};

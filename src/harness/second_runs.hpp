@@ -40,7 +40,7 @@ class SecondRuns {
   /// How many nodes take a write without faults.
   NodeId writers();
 
-  /// Returns the ambiguity if a cluster without writes shows their numbers by this time of its run.
+  /// Returns the ambiguity if a cluster with one write shows further numbers by this time of its run.
   std::optional<history::Ambiguity> own_numbers(Tick until);
 
   /// Returns how well the last writes arrive without faults. It returns nothing if that run has no

@@ -95,7 +95,7 @@ struct FilterError {
   std::string error;    ///< Empty: a later request has ended without such an error.
 };
 
-/// The program has made something that a read cannot tell from a write. So a lost write may go unnoticed.
+/// The description may hide a lost write, as when a read cannot tell a write from other messages.
 struct Ambiguity {
   std::string text;  ///< It says what was seen, and how to mend the description.
 };

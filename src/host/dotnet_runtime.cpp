@@ -28,13 +28,11 @@ bool is_of_dotnet(const ElfFile& file) {
          file.contents(".dynstr").find("DotNetRuntime") != std::string::npos;
 }
 
-/// Returns the address of the null pointer that ends the environment. The auxiliary vector follows it.
-std::uint64_t end_of_environment(const Process& process) {
-  constexpr std::uint64_t kWord = sizeof(std::uint64_t);
+/// Returns the address of the first pointer of the environment. A null pointer ends it, and the auxiliary
+/// vector follows.
+std::uint64_t start_of_environment(const Process& process) {
   const std::uint64_t stack = start_of_stack(process.id());
-  std::uint64_t at = stack + (process.at<std::uint64_t>(stack) + 2) * kWord;
-  while (process.at<std::uint64_t>(at) != 0) at += kWord;
-  return at;
+  return stack + (process.at<std::uint64_t>(stack) + 2) * sizeof(std::uint64_t);
 }
 
 }  // namespace
@@ -57,7 +55,9 @@ void prepare_dotnet(Process& process, std::uint64_t vdso) {
   using namespace std::string_view_literals;
   constexpr std::string_view kVariables =
       "DOTNET_EnableDiagnostics=0\0DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0\0"sv;
-  const std::uint64_t end = end_of_environment(process);
+  const std::uint64_t start = start_of_environment(process);
+  std::uint64_t end = start;
+  while (process.at<std::uint64_t>(end) != 0) end += sizeof(std::uint64_t);
   const std::uint64_t first = end + sizeof(std::uint64_t);
   std::uint64_t flags = first;
   for (std::uint64_t type = 0; (type = process.at<std::uint64_t>(flags)) != AT_FLAGS;
@@ -65,6 +65,9 @@ void prepare_dotnet(Process& process, std::uint64_t vdso) {
     if (type == AT_NULL) return;
   const std::uint64_t texts = vdso + process.at<Elf64_Ehdr>(vdso).e_shoff;
   if (vdso == 0 || !process.write(texts, kVariables.data(), kVariables.size())) return;
+  for (std::uint64_t each = start; each != end; each += sizeof(std::uint64_t))
+    if (process.text_at(process.at<std::uint64_t>(each)).starts_with("DOTNET_EnableDiagnostics="))
+      process.put(each, texts);
   process.put(flags, process.at<Elf64_auxv_t>(first));
   process.put(end, std::array<std::uint64_t, 3>{texts, texts + kVariables.find('\0') + 1, 0});
 }

@@ -24,7 +24,8 @@ inline constexpr Nanos kToReadClockOfDotnet = 1'100;
 /// Whether a process runs `dotnet`, or a program that starts the runtime by itself.
 bool runs_dotnet(pid_t process);
 
-/// Adds the variables to a program that has just begun. A variable of the user keeps its value.
+/// Adds the variables to a program that has just begun. The user's spin limit stays, but diagnostics cannot
+/// work.
 void prepare_dotnet(Process& process, std::uint64_t vdso);
 
 }  // namespace hearsay::host

@@ -74,8 +74,7 @@ struct NodeSetup {
   /// On a network: whether a line may begin a trace. With this, the host notes what each process writes.
   bool (*begins_trace)(std::string_view line) = nullptr;
 
-  /// A request in a container may signal the processes of its server. This gives the kernel's id for one, or
-  /// 0.
+  /// A request may signal the processes of its server. This gives the kernel's id for one, or 0.
   std::function<pid_t(pid_t)> process_of_server = {};
 
   /// In virtual time, the node adds its trapped calls to this count. A call before the program first rests

@@ -55,9 +55,14 @@ struct FindingScope {
   /// What came after the write that the finding is about.
   enum class Predates : std::uint8_t {
     nothing,
-    end,   ///< A node of a program that is not durable went down or came back.
-    wipe,  ///< Each node that lacks the write came back with an empty disk.
+    end,     ///< A node of a program that is not durable went down or came back.
+    rejoin,  ///< Such a node had just restarted, and may have met its peers only later.
+    wipe,    ///< Each node that lacks the write came back with an empty disk.
   } predates = Predates::nothing;
+  std::string why_behind = {};  ///< For `rejoin`: the words before those of the finding, if it only warns.
+
+  /// Whether only a run without the ends of nodes can show that the finding is a bug.
+  bool may_need_an_end() const { return predates == Predates::end || predates == Predates::rejoin; }
 };
 
 /// Something that a program of the user did wrong.

@@ -130,7 +130,7 @@ struct ProgramResult {
   /// A mistake of the description that has kept a check from judging the end of a run, such as the error of a
   /// jq filter. It is empty if there is none.
   std::string description_error = {};
-  bool is_ambiguous = false;  ///< That mistake is a read which cannot tell the writes from other messages.
+  bool is_ambiguous = false;  ///< That mistake may hide a lost write.
 
   /// When Hearsay ended all faults for good, in the first run.
   Tick healed = kNever;

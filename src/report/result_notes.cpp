@@ -140,6 +140,11 @@ Notes notes_of(const Result& result) {
          .topic = judgement.missed_faults.contains(i) ? topic_of_missed(judgement.missed_faults.at(i)) : ""});
   for (const std::string& bug : result.judgement.bugs) all.push_back({Level::failure, bug_report(bug)});
   add_notes_of_programs(result.outcome, all);
+  if (scenario::makes_messages(result.scenario) && !result.scenario.faults.empty())
+    all.push_back(
+        {.level = Level::not_checked,
+         .text = "not tested without a client: whether nodes take and spread new writes after the faults",
+         .gravity = -1});
   add_false_deaths_without_faults(result, all);
   add_clock_wait(result.outcome, all);
   add_measured_bounds(result.scenario, all);

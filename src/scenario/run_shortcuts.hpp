@@ -41,7 +41,7 @@ enum class Purpose : std::uint8_t {
   calm_writers,  ///< It has no faults, and counts the nodes that take writes.
   calm_writes,   ///< It has no faults, and measures where new writes arrive.
   calm_reads,    ///< It has no faults, and shows whether clients see anything.
-  calm_numbers,  ///< It has no faults and no writes, and shows whether the program makes numbers itself.
+  calm_numbers,  ///< It has no faults and one write, and shows whether the program makes numbers itself.
   without_excuse,
   without_blamed,
   stacks,

@@ -88,6 +88,9 @@ inline constexpr std::string_view kRemove = "remove";
 /// A group of this name in the patterns of `members` finds which life of a node a line is about.
 inline constexpr std::string_view kIncarnation = "life";
 
+/// With `one_process`, a group of this name in the log pattern of `read` finds the port of a line's node.
+inline constexpr std::string_view kPortGroup = "port";
+
 /// Advice that names a key ends with this.
 inline constexpr std::string_view kOtherKindsOfProgram = "see docs/your-server.md#other-kinds-of-program";
 

@@ -153,10 +153,11 @@ Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Inp
   if (server.members)
     nodes.refuse(*nodes.find("members"), "cannot be combined with \"one_process\": no node can fail alone");
   if (server.read && server.read->form == RequestSpec::Form::log && nodes.find("read") != nullptr &&
-      !server.read->match.empty())
+      problems.empty() && !server.read->match.empty() &&
+      (!server.read->list.empty() || !Pattern(server.read->match).group_named(kPortGroup)))
     nodes.refuse(
         *nodes.find("read"),
-        "cannot use \"log\" with \"one_process\": all nodes share one log; use \"http\" or \"wire\"");
+        R"(must find the node of each line, since all nodes share one log with "one_process". Find its port with a group, as in log = ':(?P<port>\d+) got (\d+)'; or use "http" or "wire")");
   return server;
 }
 

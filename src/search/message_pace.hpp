@@ -23,7 +23,7 @@ class MessagePace {
 
  private:
   Duration period_ = 0;
-  std::uint64_t max_ = 500;
+  std::uint64_t max_ = 5'000;
 };
 
 }  // namespace hearsay::search

@@ -94,6 +94,10 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
   if (kind.is_sum())
     return fmt::format("a client adds {} at {}", workload::value_of(kind, scenario_, event.version),
                        named(scenario_, {event.to}));
+  if (scenario::makes_messages(scenario_))
+    return fmt::format("{} makes version {}",
+                       scenario::has_one_process(scenario_) ? "the program" : named(scenario_, {event.to}),
+                       event.version);
   return fmt::format("{} gets version {} from a client", named(scenario_, {event.to}), event.version);
 }
 

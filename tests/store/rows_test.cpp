@@ -101,8 +101,8 @@ auto parts(const std::optional<metrics::ServedValues>& served) {
 auto parts(const std::optional<metrics::ProgramResult>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
                precision, maelstrom, unjudged, inapplicable, worst_cases, redefined, traffic, builds, phrases,
-               stack, filter_error, healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes,
-               journal, bounds] = programs.value_or(metrics::ProgramResult{});
+               stack, description_error, is_ambiguous, healed, has_fallen, effort, waits, upheld, refuted,
+               concluded, sometimes, journal, bounds] = programs.value_or(metrics::ProgramResult{});
   static_cast<void>(std::tie(unjudged, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "base/formatting.hpp"
 #include "base/text.hpp"
@@ -134,11 +135,10 @@ std::string FailureCauses::busy_mount(const std::string& error) const {
 /// A port on which a node listens, or one next to that of the description, is probably that of a peer. If all
 /// nodes have the same port, a node that seeks its peers on localhost calls itself.
 std::string FailureCauses::other_localhost(bool has_any_packet) const {
-  constexpr int kNear = 20;
   if (server_.one_host || server_.one_process || server_.container || cluster_.nodes() == 1) return "";
   const std::vector<host::net::Stack*> stacks = cluster_.stacks();
   const auto is_of_a_peer = [&](const host::net::Stack* caller, std::uint16_t port) {
-    return std::abs(port - server_.port) <= kNear ||
+    return std::cmp_less_equal(std::abs(port - server_.port), cluster_.nodes()) ||
            std::ranges::any_of(stacks, [&](const host::net::Stack* other) {
              return other != caller && (other->had_listener().contains(port) ||
                                         std::ranges::count(other->ports(host::net::Protocol::udp), port) > 0);
@@ -178,6 +178,16 @@ std::string FailureCauses::address_of_host() const {
   return "";
 }
 
+std::string FailureCauses::foreign_address() const {
+  for (const host::net::Stack* stack : cluster_.stacks())
+    if (!stack->remarks.foreign.empty())
+      return fmt::format(
+          "node {} tries to listen on {}, but its address is {}. Let it listen on {{address}} or 0.0.0.0",
+          stack->machine(), *stack->remarks.foreign.begin(),
+          cluster_.directory().address(stack->machine()).ip_text());
+  return "";
+}
+
 std::string FailureCauses::wrong_date(const std::string& error) const {
   if (!doubts_certificate_ && !is_about_dates(error)) return "";
   return fmt::format(
@@ -189,9 +199,9 @@ std::string FailureCauses::wrong_date(const std::string& error) const {
 std::string FailureCauses::explained(const std::string& error, bool have_talked, bool has_any_packet) const {
   std::string text;
   for (const std::string& cause :
-       {have_talked ? "" : lacking(), wrong_date(error), collision(), other_localhost(has_any_packet),
-        address_of_host().empty() ? missing_name() : address_of_host(), no_private_address(error),
-        busy_mount(error)})
+       {have_talked ? "" : lacking(), wrong_date(error), collision(), foreign_address(),
+        other_localhost(has_any_packet), address_of_host().empty() ? missing_name() : address_of_host(),
+        no_private_address(error), busy_mount(error)})
     if (!cause.empty()) text += cause + ".\n";
   text = text.empty() ? error : text + "That may be why " + error;
   return have_talked && !lacking().empty() ? fmt::format("{}\nThis may be unrelated: {}.", text, lacking())

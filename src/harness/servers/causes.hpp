@@ -48,6 +48,7 @@ class FailureCauses {
   std::string no_private_address(const std::string& error) const;
   std::string busy_mount(const std::string& error) const;
   std::string address_of_host() const;
+  std::string foreign_address() const;
   std::string wrong_date(const std::string& error) const;
 
   const scenario::Server& server_;

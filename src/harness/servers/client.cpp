@@ -212,8 +212,10 @@ std::string ServerClient::why_not_formed() const {
           "node {0} never started, since it waits for the {{identity}} of node {1}. {2}", node, *other,
           cluster_.server(*other).identity ? "That node waits, too" : "That node has no \"identity\"");
   if (!startup_.is_set_up())
-    return fmt::format("\"setup\" in [nodes] did not end within {}{}", within,
-                       cluster_.log(cluster_.first()).tail());
+    return fmt::format(
+        "\"setup\" in [nodes] did not end within {}. A command must exit, and \"send\" waits for its "
+        "\"match\", or until the server closes the connection{}",
+        within, cluster_.log(cluster_.first()).tail());
   if (members_ && !members_->has_formed())
     return fmt::format("the cluster did not form within {}: {}{}", within, members_->why_apart(),
                        command_of(cluster_.nodes() - 1));

@@ -186,9 +186,13 @@ std::string Members::why_apart() const {
     const std::string& failure = watcher_.failure(node);
     const std::string name = cluster_.in_words({node});
     return fmt::format(
-        "{} does not see {}{}{}{}", has_found_ || !failure.empty() ? name : name + " has no peers: it",
+        "{} does not see {}{}{}", has_found_ || !failure.empty() ? name : name + " has no peers: it",
         cluster_.in_words({unseen.begin(), unseen.end()}),
-        failure.empty() ? "" : "; \"members\" failed there: ", failure, cluster_.log(node).tail());
+        !failure.empty() ? "; \"members\" failed there: " + failure
+        : unseen.size() + 1 < cluster_.nodes()
+            ? R"(. If a node knows only some others by design, add view = "partial" to "members")"
+            : "",
+        cluster_.log(node).tail());
   }
   return "";
 }

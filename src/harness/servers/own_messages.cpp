@@ -39,8 +39,8 @@ bool OwnMessages::wants_more() const {
 void OwnMessages::take(NodeId node, const std::string& name) {
   const Tick incarnation = history_.lifecycles().of(node).started;
   if (const auto known = made_.find(name); known != made_.end()) {
-    const auto& [maker, its_incarnation, index] = known->second;
-    if (index && (maker != node || its_incarnation != incarnation)) note_namesake(node, name, *index);
+    if (known->second.maker != node || known->second.incarnation != incarnation)
+      note_namesake(node, name, known->second);
     return;
   }
   if (!wants_more()) return;
@@ -66,20 +66,44 @@ void OwnMessages::adopt(NodeId node, const std::string& name, Message& message) 
   history_.add(write);
   for (const NodeId reader : early_[name]) history_.add(history::Sample{now, reader, {index}, false});
   on_write_();
+  if (!wants_more()) note_missed_fault(now);
 }
 
-/// A second message with the name of a write hides the loss of the first. It is harmless once that has
-/// spread.
-void OwnMessages::note_namesake(NodeId node, const std::string& name, VersionIndex index) {
-  const history::ObservedVersions& observed = history_.observed_versions();
-  if (history_.phase().phase >= history::Phase::end ||
-      history_.required_writes().has_reached(index, history_.witnesses()))
-    return;
-  history_.add(history::Ambiguity{fmt::format(
-      "node {} made a message {} at {}, and node {} made another one of that name at {}. The pattern of "
-      "\"write\" in [nodes] must find a name that is unique in the cluster, also after a restart",
-      observed.write(index).node, quoted_output(name), format_time(observed.write(index).asked), node,
-      format_time(cluster_.run_time()))});
+/// A second message of one name cannot be followed, and may hide the loss of the first. Many programs count
+/// anew after a restart, so that only warns once the first has spread.
+void OwnMessages::note_namesake(NodeId node, const std::string& name, const Message& first) {
+  if (history_.phase().phase >= history::Phase::end) return;
+  const bool may_hide_loss =
+      first.index && !history_.required_writes().has_reached(*first.index, history_.witnesses());
+  const std::string text = fmt::format(
+      "node {} made a message {}, and node {} made another one of that name{}. The pattern of \"write\" in "
+      "[nodes] must find a name that is unique in the cluster, also after a restart",
+      first.maker, quoted_output(name), node,
+      history_.has_begun() ? " at " + format_time(cluster_.run_time()) : "");
+  if (may_hide_loss || (first.maker != node && wants_more()))
+    history_.add(history::Ambiguity{text});
+  else if (wants_more() && !std::exchange(has_warned_, true))
+    history_.add(metrics::Finding{
+        .text = text + ". Hearsay has not checked that message, and peers may drop it as a duplicate",
+        .kind = {"reused-name", "a node should not reuse the name of a message"},
+        .node = node});
+}
+
+/// A program may make its messages far faster than the scenario plans its writes.
+void OwnMessages::note_missed_fault(Tick last) {
+  const Duration planned = static_cast<Duration>(scenario_.publish.versions) * scenario_.publish.interval;
+  for (const scenario::Fault& fault : scenario_.faults)
+    if (2 * last < planned && last < fault.window.at && fault.window.at < planned)
+      return history_.add(history::Ambiguity{fmt::format(
+          "the program made its {} by {}, before {} began. To count messages for {}, set \"versions\" in "
+          "[publish] to about {}, and \"interval\" to \"{}\"",
+          format_count(scenario_.publish.versions, "message"), format_time(last), quote(fault.name),
+          format_duration(planned), planned / pace(last), format_duration(pace(last)))});
+}
+
+Duration OwnMessages::pace(Tick last) const {
+  return std::max<Duration>(last / static_cast<Duration>(scenario_.publish.versions) / kMillisecond, 1) *
+         kMillisecond;
 }
 
 void OwnMessages::note_early(NodeId node, const std::string& name) {
@@ -108,7 +132,8 @@ void OwnMessages::note_done() {
     return;
   history_.add(metrics::Finding{
       .text =
-          fmt::format("the program made {} of the {} that the run waits for. It was silent from {} to {}. {}",
+          fmt::format("after time 0, the program made {} of the {} that the run waits for. It was silent "
+                      "from {} to {}. {}",
                       made == 0 ? "none" : fmt::format("only {}", made),
                       format_count(scenario_.publish.versions, "message"), format_time(last),
                       format_time(cluster_.run_time()),
@@ -121,7 +146,9 @@ void OwnMessages::note_done() {
 std::string OwnMessages::why_none() const {
   const std::string wait = format_duration(workload::wait_for_message(scenario_));
   if (made_.empty())
-    return fmt::format("the program made no message in {}: {}", wait, watcher_.why_nothing("a message"));
+    return fmt::format(
+        "the program made no message in {}, which a longer \"interval\" in [publish] raises: {}", wait,
+        watcher_.why_nothing("a message"));
   return fmt::format(
       "the program made {} before the cluster had formed, and none in the {} after that. Only later messages "
       "count, so let it make one every few seconds; {}",

@@ -48,7 +48,9 @@ class OwnMessages {
 
   void take(NodeId node, const std::string& name);
   void adopt(NodeId node, const std::string& name, Message& message);
-  void note_namesake(NodeId node, const std::string& name, VersionIndex index);
+  void note_namesake(NodeId node, const std::string& name, const Message& first);
+  void note_missed_fault(Tick last);
+  Duration pace(Tick last) const;
   bool wants_more() const;
 
   const scenario::Scenario& scenario_;
@@ -58,6 +60,7 @@ class OwnMessages {
   Watcher watcher_;
   std::map<std::string, Message> made_;  // all that were made before the last write
   std::map<std::string, std::vector<NodeId>> early_;
+  bool has_warned_ = false;
   VersionIndex shown_ = 0;  // The makers of so many versions have shown them.
 };
 

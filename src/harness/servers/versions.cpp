@@ -233,7 +233,7 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
         "{}node {} showed the number {}, which no client had written. If the program makes such numbers "
         "itself, they hide lost writes. To tell them apart, send 9000{{version}} in \"write\", and give "
         "\"read\" match = '\\b9000(\\d+)'. Or let \"write\" follow the log; {}",
-        scenario_.faults.empty() ? "in a run without writes, " : "", node, value,
+        scenario_.faults.empty() ? "in a run with one write, " : "", node, value,
         scenario::kOtherKindsOfProgram)});
   if (strays_.size() == max || !strays_.insert(number).second) return;
   if (read.takes_any_number && scenario::is_map(scenario_) &&
@@ -286,7 +286,7 @@ std::string Versions::why_nothing() const {
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return "";
-  return "no read showed any write: " +
+  return "nothing was delivered, or no read showed any write: " +
          watcher_.why_nothing(own_ ? "a name that \"write\" has found" : "a version that was written");
 }
 

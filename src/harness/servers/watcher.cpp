@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "base/formatting.hpp"
@@ -19,19 +20,24 @@ bool needs_requests(const scenario::RequestSpec& request) {
          request.form != scenario::RequestSpec::Form::wire;
 }
 
-/// Returns what the pattern finds besides its group "life". What that group finds goes to `incarnation`.
-/// Unless the `other` pattern of the request has that group, too, it is an ordinary one.
+/// Returns what the pattern finds besides one group. What that group finds goes to `of_group`.
+std::vector<std::string_view> found_beside(std::size_t group, const scenario::Pattern& pattern,
+                                           std::string_view text, std::string& of_group) {
+  std::vector<std::string_view> found;
+  for (std::vector<std::string_view>& groups : pattern.groups_in(text)) {
+    of_group = std::exchange(groups[group], "").substr(0, kMaxFound);
+    if (const auto first = std::ranges::find(groups, false, &std::string_view::empty); first != groups.end())
+      found.push_back(*first);
+  }
+  return found;
+}
+
+/// Unless the `other` pattern of the request has the group "life", too, it is an ordinary one.
 std::vector<std::string_view> names_in(const scenario::Pattern& pattern, const scenario::Pattern& other,
                                        std::string_view text, std::string& incarnation) {
   const std::optional<std::size_t> index = pattern.group_named(scenario::kIncarnation);
-  if (!index || !other.group_named(scenario::kIncarnation)) return pattern.all_in(text);
-  std::vector<std::string_view> names;
-  for (std::vector<std::string_view>& groups : pattern.groups_in(text)) {
-    incarnation = std::exchange(groups[*index], "").substr(0, kMaxFound);
-    if (const auto name = std::ranges::find(groups, false, &std::string_view::empty); name != groups.end())
-      names.push_back(*name);
-  }
-  return names;
+  return index && other.group_named(scenario::kIncarnation) ? found_beside(*index, pattern, text, incarnation)
+                                                            : pattern.all_in(text);
 }
 
 }  // namespace
@@ -184,6 +190,9 @@ void Watcher::take_line(NodeId node, std::string_view line) {
     for (const std::vector<std::string_view>& groups : list->groups_in(text)) take_list(node, groups.front());
     return;
   }
+  if (cluster_.server(node).one_process && own.form == scenario::RequestSpec::Form::log && key_ == "read" &&
+      match.group_named(scenario::kPortGroup))
+    return take_shared_line(match, text);
   if (own.has_keys) {
     for (const std::vector<std::string_view>& groups : match.groups_in(text)) {
       nodes_[node].answer.keys.emplace_back(groups.front().substr(0, kMaxFound));
@@ -203,6 +212,19 @@ void Watcher::take_line(NodeId node, std::string_view line) {
   for (const std::string_view each : found)
     (follows(node) ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMaxFound));
   if (follows(node)) hooks_.saw(change);
+}
+
+/// All nodes of one process share its log.
+void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_view text) {
+  std::string port;
+  const std::vector<std::string_view> found =
+      found_beside(pattern.group_named(scenario::kPortGroup).value(), pattern, text, port);
+  const long node = std::strtol(port.c_str(), nullptr, 10) - cluster_.server(0).port;
+  if (found.empty() || node < 0 || node >= cluster_.nodes()) return;
+  Matches change = {.node = static_cast<NodeId>(node), .asked = cluster_.now()};
+  for (const std::string_view each : found)
+    last_found_ = change.found.emplace_back(each.substr(0, kMaxFound));
+  hooks_.saw(change);
 }
 
 /// A version that a later list lacks is not taken back, as in any other log.

@@ -130,6 +130,7 @@ class Watcher {
   void request_key(NodeId node, std::uint32_t key);
   void take_line(NodeId node, std::string_view line);
   void filter_line(NodeId node, std::string_view line);
+  void take_shared_line(const scenario::Pattern& pattern, std::string_view text);
   void take_list(NodeId node, std::string_view list);
   void ended(NodeId node, const std::string& failure);
 

@@ -18,6 +18,7 @@ struct Remarks {
   std::set<std::string> bound = {};      ///< the same for Unix sockets
   std::set<std::uint16_t> unheard = {};  ///< ports of localhost that they tried, and where nobody listened
   std::set<std::uint16_t> called = {};   ///< all ports of localhost that they tried
+  std::set<std::string> foreign = {};    ///< addresses of IPv4 that they tried to bind, but do not have
 
   template <typename T>
   static void add(std::set<T>& to, T what) {

@@ -58,7 +58,10 @@ bool Socket::takes(const Address& to) const {
 int Socket::bind(Address address) {
   if (is_bound_ || connection_) return -EINVAL;
   if (stack_.directory().is_broadcast(address)) address = stack_.meant(protocol_, address);
-  if (!address.is_any() && !stack_.is_own(address) && !address.is_for_many()) return -EADDRNOTAVAIL;
+  if (!address.is_any() && !stack_.is_own(address) && !address.is_for_many()) {
+    if (address.is_v4()) Remarks::add(stack_.remarks.foreign, address.ip_text());
+    return -EADDRNOTAVAIL;
+  }
   chose_port_ = address.port != 0;
   if (!chose_port_) address.port = stack_.free_port();
   const Address before = std::exchange(local_, address);

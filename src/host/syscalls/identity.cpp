@@ -76,6 +76,8 @@ void give_lasting_id(const Machine& machine, Process& process) {
     process.shown_id = kFirstLastingId + static_cast<pid_t>(process.draw()[0] % kIds);
 }
 
+bool is_lasting_id(pid_t id) { return id >= kFirstLastingId; }
+
 pid_t real_id(const Machine& machine, pid_t id) {
   for (const auto& process : machine.processes)
     if (process->shown_id == id || process->shown_id == -id) return id < 0 ? -process->id() : process->id();

@@ -15,6 +15,9 @@ namespace hearsay::host {
 /// knows it by.
 void give_lasting_id(const Machine& machine, Process& process);
 
+/// Whether the id is too large for the kernel.
+bool is_lasting_id(pid_t id);
+
 /// The kernel's id for a process id, and the kernel's path for a path that may name a process in /proc.
 pid_t real_id(const Machine& machine, pid_t id);
 std::string real_path(const Machine& machine, const std::string& path);

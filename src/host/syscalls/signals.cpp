@@ -29,7 +29,7 @@ bool is_outside_of_container(const Syscall& call, pid_t process) {
 SyscallResult on_kill(Syscall& call) {
   call.machine.signalled();
   const pid_t process = real_id(call.machine, call.integer(0));
-  if (is_outside_of_container(call, process)) {
+  if (is_outside_of_container(call, process) || is_lasting_id(process)) {
     const auto& of_server = call.machine.process_of_server;
     const pid_t other = of_server && call.number() == SYS_kill ? of_server(call.integer(0)) : 0;
     return other > 0 ? answer_of(kill(other, call.integer(1))) : SyscallResult::give(-ESRCH);

@@ -62,6 +62,19 @@ TEST_F(TrueTicks, AKillDoesNotHideWhatACutHasLost) {
             1);
 }
 
+/// Node 3 counts as a new member for ten seconds, but it misses the same keys without its restart.
+TEST_F(TrueTicks, ARestartExcusesNoKeyThatAlsoDiffersWithoutIt) {
+  const Ended ended =
+      command("run",
+              truthful("map",
+                       {"{ kind = 'kill', nodes = 3, at = '100ms', restart_after = '200ms' }",
+                        "{ kind = 'drop', probability = 1, to = 3, at = '7.2s', for = '2s' }"},
+                       "durable = false\n"),
+              {"--set=publish.versions=16", "--set=publish.keys=16"});
+  EXPECT_EQ(ended.exit_code, 1) << ended.out;
+  EXPECT_THAT(ended.out, HasSubstr("✗ all nodes serve the same values"));
+}
+
 /// The repair comes 90 s after the start, long after the deadline of the writes that the cut has lost.
 TEST_F(TrueTicks, TheWaitForEarlierWritesAddsNoLateWriteToTheRates) {
   const nlohmann::json result =
@@ -126,11 +139,11 @@ TEST_F(TrueTicks, AProgramsOwnNumbersRepairNothing_AndTheAdviceTellsThemApart) {
 }
 
 /// The run ends before the program has counted to 21.
-TEST_F(TrueTicks, ARunWithoutWritesShowsTheNumbersOfASlowProgram) {
+TEST_F(TrueTicks, ARunWithOneWriteShowsTheNumbersOfASlowProgram) {
   const std::string scenario = text_of(HEARSAY_SOURCE_DIR "/tests/support/released/counting.toml");
   const Ended ambiguous = command("run", scenario);
   EXPECT_EQ(ambiguous.exit_code, 2);
-  EXPECT_THAT(ambiguous.out, HasSubstr("in a run without writes, node 0 showed the number 1"));
+  EXPECT_THAT(ambiguous.out, HasSubstr("in a run with one write, node 0 showed the number 2"));
   EXPECT_EQ(command("run", scenario, {"--set=nodes.env={ REPAIR = 1 }"}).exit_code, 0);
 }
 

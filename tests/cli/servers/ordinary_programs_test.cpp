@@ -140,5 +140,77 @@ TEST_F(OrdinaryProgram, AWordInItsLogMakesNoMaelstromProgram) {
   EXPECT_THAT(text_of(folder_.path("draft.toml")), ::testing::ContainsRegex("port *= *7000"));
 }
 
+TEST_F(OrdinaryProgram, ARequestCanSignalItsNode) {
+  folder_.write("node.sh",
+                "echo $$ >$NODE_DIR/pid\ntrap 'echo has $(cat $NODE_DIR/next)' HUP\necho up\n"
+                "while :; do sleep 0.1; done\n");
+  const Ended ended =
+      command("run",
+              "cluster.nodes = 1\nclients.quiet = '1s'\npublish.versions = 2\n[nodes]\n"
+              "command = 'sh node.sh'\nport = 7000\nready.log = '^up'\nread.log = '^has (\\d+)'\n"
+              "write.run = 'echo {version} >{dir}/next; kill -HUP $(cat {dir}/pid)'\n");
+  EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("2 reached all nodes"));
+}
+
+/// The second node never gets a message.
+TEST_F(OrdinaryProgram, OneLogForAllNodesNamesTheirPorts) {
+  folder_.write("all.py",
+                "import socket, time\ndoors = [socket.create_server(('', 7000 + i)) for i in range(3)]\n"
+                "for i in range(99):\n  time.sleep(1)\n  print(f'made m{i}')\n"
+                "  for port in 7000, 7002, 80: print(f'[:{port}] got m{i}')\n");
+  const Ended ended = command("run",
+                              "cluster.nodes = 3\nclients.quiet = '1s'\npublish.versions = 2\n[nodes]\n"
+                              "command = 'python3 -S all.py'\nport = 7000\none_process = true\n"
+                              "write.log = '^made (\\S+)'\nread.log = ':(?P<port>\\d+)\\] got (\\S+)'\n");
+  EXPECT_EQ(ended.exit_code, 1) << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("it is 2: node 1 lacks version 1"));
+}
+
+TEST_F(OrdinaryProgram, AStarIsToldOfPartialViews) {
+  const Ended ended = command(
+      "run",
+      "cluster.nodes = 3\n[nodes]\nport = 7000\nready.log = '^sees'\nstart_within = '3s'\n"
+      "command = 'echo sees n0; sleep 99'\nmembers = { log = '^sees (n\\d)', gone = '^lost (n\\d)' }\n"
+      "[[nodes.group]]\nname = 'hub'\nnodes = 0\ncommand = 'echo sees n1; echo sees n2; sleep 99'\n");
+  EXPECT_THAT(ended.err, HasSubstr("add view = \"partial\" to \"members\""));
+}
+
+TEST_F(OrdinaryProgram, ANameThatComesAgainAfterARestartWarns) {
+  const Ended ended = command(
+      "run",
+      with_script(
+          "for i in range(999):\n  listen(3)\n  make(f'{name}/{i}')\n",
+          "publish = { versions = 12, interval = '1s' }\nfault = [{ kind = 'kill', nodes = 1, at = '4s', "
+          "restart_after = '100ms' }]") +
+          "durable = false\n");
+  EXPECT_EQ(ended.exit_code, 0);
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("and node 1 made another one of that name"),
+                               HasSubstr("not tested without a client")));
+}
+
+TEST_F(OrdinaryProgram, MessagesThatAllComeBeforeAFaultAreNoPass) {
+  const Ended ended = command(
+      "run",
+      with_script("for i in range(999):\n  listen(0.3)\n  make(f'{name}/{i}')\n",
+                  "publish = { versions = 10, interval = '1s' }\nfault = [{ name = 'cut', kind = 'drop', "
+                  "probability = 1, at = '3s', for = '1s' }]"));
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out, HasSubstr("before \"cut\" began. To count messages for 10s"));
+}
+
+TEST_F(OrdinaryProgram, ASidecarIsNoPeerOnLocalhost) {
+  const Ended ended = command(
+      "run", with_script("door.sendto(b'hello', ('127.0.0.1', 7010))\npeers = []\n" + std::string(kForEver)));
+  EXPECT_EQ(ended.exit_code, 1) << ended.err;
+  EXPECT_THAT(ended.out, Not(HasSubstr("one_host")));
+}
+
+TEST_F(OrdinaryProgram, AFixedAddressInItsSourceIsNamed) {
+  const Ended ended = command("run", with_client("192.168.1.2 {peer}"));
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, HasSubstr("tries to listen on 192.168.1.2, but its address is 127.0.1."));
+}
+
 }  // namespace
 }  // namespace hearsay::cli

@@ -156,11 +156,11 @@ TEST_F(AsItIs, InitWritesWhatItSees) {
   const auto today = [] { return fmt::format("\ndate = {:%F}", fmt::gmtime(std::time(nullptr))); };
   const std::string before = today();
   const std::string text = hearsay({"init", "--node", std::string(kCourse) + "7000 7001 7002", "-"}).out;
-  EXPECT_THAT(text, AllOf(HasSubstr("course.py {port} {peers( ):{port}}\""), HasSubstr("\none_host = true"),
-                          HasSubstr("three nodes talked"), HasSubstr("\n# write = { stdin = "),
-                          HasSubstr("did not work: no read showed any write"),
-                          HasSubstr("\nmembers = { log = 'view: "),
-                          ::testing::AnyOf(HasSubstr(before), HasSubstr(today())), HasSubstr("#   view: [")));
+  EXPECT_THAT(
+      text, AllOf(HasSubstr("course.py {port} {peers( ):{port}}\""), HasSubstr("\none_host = true"),
+                  HasSubstr("three nodes talked"), HasSubstr("\n# write = { stdin = "),
+                  HasSubstr("did not work: nothing was delivered"), HasSubstr("\nmembers = { log = 'view: "),
+                  ::testing::AnyOf(HasSubstr(before), HasSubstr(today())), HasSubstr("#   view: [")));
   EXPECT_EQ(command("run", text, {"--repeat", "1"}).exit_code, 0) << "the draft works as it is";
   EXPECT_THAT(hearsay({"init", "--node",
                        "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/server.py {address} {peers}", "-"})
