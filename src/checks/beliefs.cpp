@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/formatting.hpp"
 #include "history/views.hpp"
 
 namespace hearsay::checks {
@@ -81,6 +82,11 @@ void Beliefs::set_paused(NodeId node, bool is_paused, Tick now) {
 void Beliefs::end_unnoticed_pause(NodeId node, Tick now) {
   if (!std::exchange(nodes_[node].is_unnoticed, false) || are_partial_) return;
   const Duration time = now - nodes_[node].paused;
+  if (time >= unnoticed_pauses_.max)
+    longest_pause_ = nodes_[node].is_paused
+                         ? ""
+                         : fmt::format("no node noticed that node {} was paused from {} to {}", node,
+                                       format_time(nodes_[node].paused), format_time(now));
   unnoticed_pauses_.add(time);
   unnoticed_long_pauses_.add(nodes_[node].is_paused || time >= kGrace ? time : 0);
 }

@@ -211,6 +211,7 @@ class Beliefs {
   std::int64_t deaths_ = 0;
   metrics::MetricStats unnoticed_pauses_;
   metrics::MetricStats unnoticed_long_pauses_;
+  std::string longest_pause_;  // It is empty if some node has noticed that pause in the end.
   std::int64_t returns_ = 0;
   bool has_early_return_ = false;  // Release 0.10 did not count those.
   bool could_return_ = false;      // Some node has seen another one dead while that was down.

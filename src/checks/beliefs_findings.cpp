@@ -321,6 +321,7 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
   if (unnoticed_pauses_.count > 0) {
     found.measure(kUnnoticedPause) += unnoticed_pauses_;
     found.measure(kUnnoticedLongPause) += unnoticed_long_pauses_;
+    if (!longest_pause_.empty()) found.worst_cases.push_back({std::string(kUnnoticedPause), longest_pause_});
   }
   found.measure(kReturns).add(returns_);
   if (has_early_return_) found.redefined.emplace(kReturns, metrics::MeasurementMethod::fifth);

@@ -1,6 +1,7 @@
 #include "checks/blame.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -253,24 +254,25 @@ std::string Blame::losses_of(VersionIndex index, NodeId node, std::set<FaultId>&
   return "";
 }
 
-std::string arrival_in_words(const history::History& history, VersionIndex index, NodeId node, Tick at) {
+std::string arrival_in_words(const Context& context, VersionIndex index, NodeId node, Tick at) {
+  const history::History& history = context.history;
   const ObservedVersions::Write& write = history.observed_versions().write(index);
-  std::string text = fmt::format("node {} took version {} at {}, and node {} {}", write.node, index + 1,
-                                 format_time(write.asked), node,
-                                 at == kNever ? "never showed it"
-                                 : at > history.observed_versions().trail(index, node).seen
-                                     ? "showed it again only at " + format_time(at)
-                                     : "showed it only at " + format_time(at));
+  const std::string text = fmt::format("node {} took version {} at {}, and node {} {}", write.node, index + 1,
+                                       format_time(write.asked), node,
+                                       at == kNever ? "never showed it"
+                                       : at > history.observed_versions().trail(index, node).seen
+                                           ? "showed it again only at " + format_time(at)
+                                           : "showed it only at " + format_time(at));
   const Outages& outages = history.outages();
   std::set<FaultId> named;
-  if (const Outages::Absence* absence = outages.absence(node, write.asked, true);
-      absence != nullptr && absence->from < at)
-    return text + ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), named));
-  for (const auto& [end, way] :
-       {std::pair(node, Outages::Direction::to), {write.node, Outages::Direction::from}})
-    if (const std::string losses = outages.losses(end, way, write.asked, named, at); !losses.empty())
-      return fmt::format("{}. {}", text, losses);
-  return text;
+  std::vector<std::string> clauses = outages.all_that_hit(write.node, node, write.asked, at, named);
+  // The history does not show which nodes the other faults have touched.
+  for (const FaultId id : outages.open_within(write.asked, at))
+    if (const scenario::Fault& fault = context.scenario.faults.at(id - 1U);
+        !named.contains(id) && !fault.may_drop() && fault.effect != scenario::Effect::pauses &&
+        fault.effect != scenario::Effect::stops)
+      clauses.push_back(outages.name_of(id, named) + " was active");
+  return clauses.empty() ? text : fmt::format("{}. Meanwhile, {}", text, fmt::join(clauses, "; "));
 }
 
 }  // namespace hearsay::checks

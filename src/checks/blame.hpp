@@ -58,7 +58,8 @@ class Blame {
   bool can_have_owners_;
 };
 
-/// Tells when a node showed a version, and which fault had hit that node. With kNever, it never did.
-std::string arrival_in_words(const history::History& history, VersionIndex index, NodeId node, Tick at);
+/// Tells when a node showed a version, and names each fault that hit it or the writer meanwhile. With kNever,
+/// it never did.
+std::string arrival_in_words(const Context& context, VersionIndex index, NodeId node, Tick at);
 
 }  // namespace hearsay::checks

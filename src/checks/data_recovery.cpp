@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "base/formatting.hpp"
 #include "checks/blame.hpp"
@@ -21,7 +22,10 @@ constexpr std::string_view kSlowData = "slow_data";
 class DataRecovery final : public Check {
  public:
   explicit DataRecovery(const Context& context)
-      : scenario_(context.scenario), history_(context.history), observed_(history_.observed_versions()) {}
+      : context_(context),
+        scenario_(context.scenario),
+        history_(context.history),
+        observed_(history_.observed_versions()) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record);
@@ -52,7 +56,7 @@ class DataRecovery final : public Check {
     const auto wrong = std::ranges::find_if(found.findings, [](const metrics::Finding& each) {
       return (each.metric == kGone || each.metric == kMissing || each.metric == kOrphans ||
               each.metric == kDiverged || each.metric == kUndone) &&
-             each.scope.predates != metrics::FindingScope::Predates::end;
+             !each.scope.may_need_an_end();
     });
     const bool stays_wrong = wrong != found.findings.end();
     // Release 0.11 measured a finite time beside an empty disk, or beside a key with several values.
@@ -100,9 +104,15 @@ class DataRecovery final : public Check {
         .scope = {{metrics::Symptom::lack}, {{kInitiator}}, delay.from, delay.until}};
   }
 
+  /// A node that restarts with its files need not log their data again.
+  bool may_hide_its_data(NodeId node) const {
+    const history::NodeChange& end = history_.lifecycles().last_end(node);
+    return !observed_.holder(node).shows_all && end.what != history::NodeChange::Type::wiped &&
+           end.lost.empty() && end.has_files;
+  }
+
   /// A program that is not durable owes no older write. A comparison still shows if a restarted node no
-  /// longer gets them.
-  /// A run does not wait for them. A node that keeps them on disk, and does not log them again, counts too.
+  /// longer gets them. A run does not wait for them.
   void measure_refills(metrics::ProgramResult& found) const {
     const history::RequiredWrites required_writes = history_.required_writes();
     for (const NodeId node : history_.witnesses()) {
@@ -120,6 +130,8 @@ class DataRecovery final : public Check {
             !holder.shows_all && trail.changed > trail.seen)
           found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::fifth);
       }
+      if (may_hide_its_data(node) && !std::exchange(lacking, {}).empty())
+        found.redefined.emplace(kNotRefilled, metrics::MeasurementMethod::sixth);
       found.measure(kNotRefilled).add(lacking.empty() ? 0 : 1);
       if (!lacking.empty())
         found.worst_cases.push_back(
@@ -166,8 +178,9 @@ class DataRecovery final : public Check {
                     (scenario::is_map(scenario_) ? keys_agreed_ : last_repair().at) - fault_free_since());
   }
 
-  /// It is empty if nothing needed a repair after the last faults.
+  /// Returns "" if nothing needed a repair after the last faults, or if an earlier round needed longer.
   std::string last_repair_in_words() const {
+    if (longest_recovery() == longest_) return "";
     const std::string ended = ". The faults ended at " + format_time(fault_free_since());
     if (scenario::is_map(scenario_))
       return keys_agreed_ <= fault_free_since() ? ""
@@ -175,7 +188,7 @@ class DataRecovery final : public Check {
                                                               last_key_, format_time(keys_agreed_), ended);
     const auto [at, index, node] = last_repair();
     if (at <= fault_free_since()) return "";
-    if (observed_.trail(index, node).held) return arrival_in_words(history_, index, node, at) + ended;
+    if (observed_.trail(index, node).held) return arrival_in_words(context_, index, node, at) + ended;
     return fmt::format("node {} served version {} until {}, though its owner had gone down{}", node,
                        index + 1, format_time(at), ended);
   }
@@ -281,6 +294,7 @@ class DataRecovery final : public Check {
             .scope = {{metrics::Symptom::lack}, {{observed_.write(index).node}, {node}}, from, until}};
   }
 
+  Context context_;
   const scenario::Scenario& scenario_;
   const history::History& history_;
   const history::ObservedVersions& observed_;
@@ -322,7 +336,9 @@ Kind data_recovery() {
                    .none = kNone},
                   slow,
                   {.name = kNotRefilled,
-                   .meaning = "restarted nodes that have not shown again each older write that a peer has",
+                   .meaning =
+                       "restarted nodes that have not shown again each older write that a peer has; with a "
+                       "log, only those that have lost data or have no files",
                    .plain = "restarted nodes without their older data",
                    .zero = MetricSpec::Zero::never,
                    .none = "no node restarted"}},

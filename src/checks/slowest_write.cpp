@@ -37,7 +37,7 @@ class SlowestWrite final : public Check {
     if (!slowest) return;
     const auto [time, index, node] = *slowest;
     found.worst_cases.push_back({std::string(kSlowestWrite),
-                                 arrival_in_words(history, index, node, observed_.trail(index, node).seen)});
+                                 arrival_in_words(context_, index, node, observed_.trail(index, node).seen)});
   }
 
  private:

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "compare/check_sides.hpp"
@@ -196,23 +195,11 @@ class SuiteCheck {
                : Suspicion::lacks_runs;
   }
 
-  /// A new failure says most about its cause. Of scenarios that look alike, the one with the most runs is
-  /// decided soonest. Much traffic makes runs slow, so the scenario with the least of it comes first.
-  auto rank_of(std::size_t i) const {
-    const report::CheckResult& check = check_of(i);
-    const Suspicion suspicion = suspicion_of(i);
-    const metrics::Outcome& outcome = check.result.outcome;
-    return std::tuple(suspicion,
-                      suspicion == Suspicion::excessive_traffic
-                          ? -static_cast<std::int64_t>(outcome.messages.sent / outcome.runs)
-                          : 0,
-                      has_change(i,
-                                 [](const Change& each) {
-                                   return each.kind == regression::Kind::signature &&
-                                          each.status >= regression::Status::undecided;
-                                 }),
-                      check.result.outcome.runs,
-                      std::ranges::count_if(check.changes, &Change::wants_more_runs));
+  /// Of scenarios that look alike, the one with the cheapest runs comes first.
+  std::pair<Suspicion, std::int64_t> rank_of(std::size_t i) const {
+    const metrics::Outcome& outcome = check_of(i).result.outcome;
+    const std::uint64_t work = outcome.programs ? outcome.programs->work : outcome.messages.sent;
+    return {suspicion_of(i), -static_cast<std::int64_t>(work / outcome.runs)};
   }
 
   /// Once the job is red, more runs only serve to explain it. A frequent new failure may be the cause, unless

@@ -52,9 +52,13 @@ void add_doubts(const CheckJob& work, std::uint64_t min, std::uint32_t max, repo
   if (now.programs && now.runs < there && there >= min) runs = std::min<std::uint64_t>(runs, there);
   check.advised_runs = runs;
   check.needs_larger_baseline = runs > there && !work.against;
+  const bool lacks_old_runs = std::ranges::any_of(check.changes, [](const regression::Change& each) {
+    return each.is_undecided() && each.statistics.lacks_old_runs;
+  });
   const std::string what =
-      has_too_few ? format_count(std::min<std::size_t>(there, max), "run") + " cannot show a change"
-                  : "not statistically significant yet";
+      has_too_few      ? format_count(std::min<std::size_t>(there, max), "run") + " cannot show a change"
+      : lacks_old_runs ? "more new runs cannot decide this"
+                       : "not statistically significant yet";
   check.reasons.push_back(check.needs_larger_baseline
                               ? fmt::format("{}, and the baseline has only {}: go back to before the change, "
                                             "and measure with --update --repeat {}",
@@ -104,11 +108,10 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
                     "--world sim is exact",
                     format_duration(now.clock->slack)));
   const Verdict of_changes = regression::verdict_of(check.changes);
-  if (work.scenario.programs.server && work.before->program != terms.program && of_changes != Verdict::pass)
-    check.notes.emplace_back(
-        "the upgrade of Hearsay may be the cause, since a release may correct the network of servers. To "
-        "find out, check the code from before the change; if that fails too, renew the baseline with "
-        "--update");
+  if (!work.against && work.before->program != terms.program && of_changes != Verdict::pass)
+    check.notes.emplace(check.notes.begin(),
+                        "another release measured the baseline, so Hearsay itself may be the cause: if your "
+                        "earlier code fails too, renew it with --update");
   if (of_changes == Verdict::fail) {
     if (checks::storm_in(now) != nullptr) check.reasons.clear();
     check.verdict = Verdict::fail;

@@ -19,6 +19,7 @@ void Outages::observe(const HistoryEvent& record) {
     if (message->from != kInitiator)
       losses_[{message->from, Direction::from, message->by - 1U}].push_back(message->at);
   }
+  if (const auto* windows = std::get_if<OpenFaults>(&record)) windows_.push_back(*windows);
   if (enters(record, Phase::load))
     for (std::vector<Absence>& own : absences_)  // times begin anew
       std::erase_if(own, [](const Absence& each) { return each.has_exited; });
@@ -69,28 +70,63 @@ std::string Outages::text_of(const Absence& absence, const std::string& whom,
                      format_time(absence.from), absence.why == Type::wiped ? " and wiped its data" : "");
 }
 
+std::span<const Tick> Outages::lost_within(NodeId node, Direction way, std::size_t fault, Tick since,
+                                           Tick until) const {
+  const auto found = losses_.find({node, way, fault});
+  if (found == losses_.end()) return {};
+  return {std::ranges::lower_bound(found->second, since),
+          std::ranges::upper_bound(found->second, std::max(since, until))};
+}
+
+std::string Outages::text_of(std::span<const Tick> losses, NodeId node, Direction way, std::size_t fault,
+                             std::set<FaultId>& blamed) const {
+  const std::string first = format_time(losses.front());
+  const std::string last = format_time(losses.back());
+  return fmt::format("{} dropped {} {} node {} {}", name_of(static_cast<FaultId>(fault + 1), blamed),
+                     format_count(losses.size(), "message"), way == Direction::to ? "to" : "of", node,
+                     first == last ? "at " + first : fmt::format("from {} to {}", first, last));
+}
+
 std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<FaultId>& blamed,
                             Tick until) const {
   std::span<const Tick> most;
   std::size_t by = 0;
   int faults = 0;
   for (std::size_t fault = 0; fault < faults_.size(); ++fault) {
-    const auto found = losses_.find({node, way, fault});
-    if (found == losses_.end()) continue;
-    const std::span<const Tick> times(std::ranges::lower_bound(found->second, since),
-                                      std::ranges::upper_bound(found->second, std::max(since, until)));
+    const std::span<const Tick> times = lost_within(node, way, fault, since, until);
     faults += times.empty() ? 0 : 1;
     if (times.size() <= most.size()) continue;
     most = times;
     by = fault;
   }
   if (most.empty()) return "";
-  const std::string first = format_time(most.front());
-  const std::string last = format_time(most.back());
-  return fmt::format("{} dropped {} {} node {} {}{}", name_of(static_cast<FaultId>(by + 1), blamed),
-                     format_count(most.size(), "message"), way == Direction::to ? "to" : "of", node,
-                     first == last ? "at " + first : fmt::format("from {} to {}", first, last),
-                     faults > 1 ? ", and other faults dropped more" : "");
+  return text_of(most, node, way, by, blamed) + (faults > 1 ? ", and other faults dropped more" : "");
+}
+
+std::vector<std::string> Outages::all_that_hit(NodeId sender, NodeId receiver, Tick since, Tick until,
+                                               std::set<FaultId>& blamed) const {
+  std::vector<std::string> clauses;
+  for (const NodeId node : std::set{sender, receiver}) {
+    std::set<FaultId> of_node;
+    for (const Absence& absence : absences_[node])
+      if (absence.until > since && absence.from < until && of_node.insert(absence.by).second)
+        clauses.push_back(text_of(absence, fmt::format("node {}", node), blamed));
+  }
+  for (std::size_t fault = 0; fault < faults_.size(); ++fault)
+    for (const auto& [node, way] : {std::pair(receiver, Direction::to), {sender, Direction::from}})
+      if (const std::span<const Tick> times = lost_within(node, way, fault, since, until);
+          !times.empty() && !blamed.contains(static_cast<FaultId>(fault + 1)))
+        clauses.push_back(text_of(times, node, way, fault, blamed));
+  return clauses;
+}
+
+std::set<FaultId> Outages::open_within(Tick since, Tick until) const {
+  std::set<FaultId> open;
+  for (const OpenFaults& each : windows_) {
+    if (each.at <= since) open.clear();
+    if (each.at < until) open.insert(each.faults.begin(), each.faults.end());
+  }
+  return open;
 }
 
 }  // namespace hearsay::history

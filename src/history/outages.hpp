@@ -4,6 +4,7 @@
 
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -54,7 +55,21 @@ class Outages {
   /// The faults that have taken messages to or from a node in a span of time.
   std::vector<FaultId> faults_that_took(NodeId node, Tick since, Tick until = kNever) const;
 
+  /// Returns one clause for each fault that took down one of two nodes in a span of time, or took messages
+  /// from the sender or to the receiver.
+  std::vector<std::string> all_that_hit(NodeId sender, NodeId receiver, Tick since, Tick until,
+                                        std::set<FaultId>& blamed) const;
+
+  /// The lasting faults that were open at some time of a span.
+  std::set<FaultId> open_within(Tick since, Tick until) const;
+
  private:
+  std::span<const Tick> lost_within(NodeId node, Direction way, std::size_t fault, Tick since,
+                                    Tick until) const;
+  std::string text_of(std::span<const Tick> losses, NodeId node, Direction way, std::size_t fault,
+                      std::set<FaultId>& blamed) const;
+
+  std::vector<OpenFaults> windows_;
   std::vector<std::vector<Absence>> absences_;  // by node
   std::map<std::tuple<NodeId, Direction, std::size_t>, std::vector<Tick>>
       losses_;  // by fault, in order of time

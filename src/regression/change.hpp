@@ -87,8 +87,9 @@ enum class Strength : std::uint8_t {
 struct TestStatistics {
   Strength loss = Strength::none;
   Strength gain = Strength::none;
-  bool is_outsized = false;                        ///< The mean or the tail is several times worse.
-  std::uint64_t runs_to_decide = 0;                ///< An estimate, for a loss that is not significant yet.
+  bool is_outsized = false;          ///< The mean or the tail is several times worse.
+  std::uint64_t runs_to_decide = 0;  ///< An estimate, for a loss that is not significant yet.
+  bool lacks_old_runs = false;  ///< The baseline limits the evidence, so more new runs would change nothing.
   std::optional<verdict::Interval> interval = {};  ///< For the difference of two fractions.
   std::uint64_t pairs = 0;                         ///< The runs with the same seed on both sides.
   std::uint64_t worse_pairs = 0;
@@ -123,8 +124,9 @@ struct Change {
   bool is_of_program = false;
   bool is_lower_bound = false;           ///< The true value is greater than `now`.
   std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
-  double bound = NAN;   ///< For an amount: the baseline's worst run, if some new run is worse than that.
-  double pays_for = 0;  ///< If it is a gain, it excuses so many times the traffic.
+  double bound = NAN;  ///< With the first of `seeds`, the baseline meets this, and the new run does not.
+  double in_worst_run = NAN;    ///< For an amount: the new value with that seed.
+  double pays_for = 0;          ///< If it is a gain, it excuses so many times the traffic.
   std::string excused_in = {};  ///< The scenario of `excused_by`, if that is another one.
 
   bool is_worse() const { return status == Status::worse; }
@@ -138,9 +140,10 @@ struct Change {
     return kind == Kind::signature && status == Status::same && now == 0 && runs_now < runs_before &&
            before * static_cast<double>(runs_before) > kMinFailingRuns;
   }
-  bool wants_more_runs() const {
+  bool is_open() const {
     return statistics.loss > Strength::none || (is_undecided() && statistics.runs_to_decide > 0);
   }
+  bool wants_more_runs() const { return !statistics.lacks_old_runs && is_open(); }
 };
 
 }  // namespace hearsay::regression

@@ -1,7 +1,7 @@
 #include "regression/decide.hpp"
 
 #include <algorithm>
-#include <functional>
+#include <ranges>
 #include <tuple>
 
 #include "base/check.hpp"
@@ -64,11 +64,13 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Comp
 }
 
 /// Returns how many times the traffic may grow if a metric has gained, or 0. A bound, a signature and the
-/// slowest commit only restate other metrics, and no traffic speeds up a start.
+/// slowest commit only restate other metrics. No traffic speeds up a start, and a refill is no steady
+/// traffic.
 double traffic_excused_by(const ComparedMetric& metric) {
-  const bool counts = metric.kind == Kind::rate || metric.percentile ||
-                      (metric.kind == Kind::time && metric.name != checks::kStartup) ||
-                      (metric.kind == Kind::count && !metric.is_traffic());
+  const bool counts =
+      metric.kind == Kind::rate || metric.percentile ||
+      (metric.kind == Kind::time && metric.name != checks::kStartup) ||
+      (metric.kind == Kind::count && !metric.is_traffic() && metric.name != checks::kNotRefilled);
   if (!counts) return 0;
   return std::max<double>(
       kSeveralTimes,
@@ -89,6 +91,8 @@ class Scales {
         error_(terms.error),
         paid_(terms.paid),
         repeats_seeds_(before.paired),
+        repeats_latencies_(before.paired && !now.slowest.empty() &&
+                           std::ranges::mismatch(now.slowest, before.slowest).in1 == now.slowest.end()),
         unpaired_(terms.error, std::min(before.runs(), now.runs())) {}
 
   std::vector<Weighed> weigh(std::vector<ComparedMetric> metrics) const {
@@ -110,7 +114,7 @@ class Scales {
                                     ? paired_test(metric, error_, excused)
                                     : unpaired_.weigh(metric, excused, repeats_seeds_);
     if (metric.holds) statistics.loss = Strength::none;
-    if (metric.is_lower_bound) statistics.gain = Strength::none;
+    if (metric.is_lower_bound || (metric.percentile && repeats_latencies_)) statistics.gain = Strength::none;
     return statistics;
   }
 
@@ -153,23 +157,42 @@ class Scales {
   double error_;
   const PaidTraffic& paid_;
   bool repeats_seeds_;
+  bool repeats_latencies_;  // The new runs are the first old ones, which may be faster than all by chance.
   UnpairedTest unpaired_;
 };
+
+/// Returns a value that the old run with this seed meets, and the new one does not. NaN: there is none. The
+/// worst run of the whole baseline is better, since a fix may give the seed another run.
+double bound_between(const Weighed& weighed, std::size_t run) {
+  const ComparedMetric& metric = weighed.metric;
+  const RunValues& old_runs = metric.unscaled_old_runs.empty() ? metric.old_runs : metric.unscaled_old_runs;
+  if (run >= std::min(weighed.statistics.pairs, old_runs.size()) || !(metric.new_runs[run] > old_runs[run]))
+    return NAN;
+  const double was = old_runs[run];
+  const double is = metric.new_runs[run];
+  if (metric.percentile)
+    return was <= metric.percentile->tail && is > metric.percentile->tail ? metric.before : NAN;
+  if (!metric.is_amount()) return 1 - was;
+  const double worst = std::ranges::max(measured(old_runs));
+  return is > metric.margin * worst ? worst : is > metric.margin * was ? was : NAN;
+}
 
 /// Prefers the runs that are worse than the old run of their seed.
 std::vector<std::uint64_t> worst_seeds(const Weighed& weighed, std::uint64_t first_seed) {
   constexpr std::size_t kMaxSeeds = 3;
   const ComparedMetric& metric = weighed.metric;
-  RunValues losses = metric.new_runs;
-  for (std::size_t run = 0; run < weighed.statistics.pairs && weighed.statistics.worse_pairs > 0; ++run)
-    if (!metric.is_amount() || losses[run] <= metric.old_runs[run]) losses[run] -= metric.old_runs[run];
+  std::vector<std::tuple<bool, double, std::uint64_t>> runs;
+  for (std::size_t run = 0; run < metric.new_runs.size(); ++run) {
+    double loss = metric.new_runs[run];
+    if (run < weighed.statistics.pairs && weighed.statistics.worse_pairs > 0 &&
+        (!metric.is_amount() || loss <= metric.old_runs[run]))
+      loss -= metric.old_runs[run];
+    if (loss > 0) runs.emplace_back(std::isnan(bound_between(weighed, run)), -loss, first_seed + run);
+  }
+  std::ranges::sort(runs);
   std::vector<std::uint64_t> seeds;
-  for (std::size_t run = 0; run < losses.size(); ++run)
-    if (losses[run] > 0) seeds.push_back(first_seed + run);
-  std::ranges::stable_sort(seeds, std::greater(),
-                           [&](std::uint64_t seed) { return losses[seed - first_seed]; });
-  seeds.resize(std::clamp<std::size_t>(seeds.size(), 1, kMaxSeeds), first_seed);
-  return seeds;
+  for (const auto& [lacks_bound, gain, seed] : runs | std::views::take(kMaxSeeds)) seeds.push_back(seed);
+  return seeds.empty() ? std::vector{first_seed} : seeds;
 }
 
 /// A time whose median has not grown is shown by the runs in which it has.
@@ -219,10 +242,11 @@ Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& ter
   change.statistics.runs_to_decide =
       status == Status::undecided ? runs_to_decide(metric, reason, range.at_best) : 0;
   if (status >= Status::undecided) change.seeds = worst_seeds(weighed, first_seed);
-  if (const RunValues before = measured(metric.old_runs), now = measured(metric.new_runs);
-      metric.is_amount() && !before.empty() && !now.empty() &&
-      std::ranges::max(now) > std::ranges::max(before))
-    change.bound = std::ranges::max(before);
+  if (!change.seeds.empty() && !metric.new_runs.empty()) {
+    const std::size_t run = change.seeds.front() - first_seed;
+    change.bound = bound_between(weighed, run);
+    if (metric.is_amount()) change.in_worst_run = metric.new_runs[run];
+  }
   if (metric.is_amount() && (metric.kind == Kind::time || metric.kind == Kind::latency))
     show_slow_runs(metric, change);
   return change;

@@ -226,9 +226,11 @@ class MetricList {
   }
 
   /// Whether a slow timer fires at many different times in the runs of the baseline. Its mean traffic then
-  /// depends on no phase. The idle window has no bursts of its own.
+  /// depends on no phase. The idle window has no bursts of its own. No age shifts the timers of a node that
+  /// starts during the run, so such runs never sample all phases.
   bool samples_phases(const checks::MetricSpec& spec) const {
     constexpr std::size_t kMinPhases = 8;
+    if (row_in(now_.named, checks::kStartup) != nullptr) return false;
     const checks::BurstMetricNames names(spec.net.empty() ? spec.name : checks::kPacketsSinceFault);
     RunValues phases = measured(values_in(row_in(before_.named, names.phase)));
     if (std::set(phases.begin(), phases.end()).size() < kMinPhases) return false;
@@ -281,6 +283,7 @@ class MetricList {
       for (std::size_t run = 0; run < values.size(); ++run)
         if (const auto time = static_cast<double>(times[run]); time > usual) values[run] *= usual / time;
     };
+    metric.unscaled_old_runs = metric.old_runs;
     scale(metric.old_runs, *before);
     scale(metric.new_runs, *now);
     return metric.of_check->grows_with_run || std::ranges::count(*before, std::ranges::max(*now)) > 0;

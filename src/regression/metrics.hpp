@@ -36,7 +36,8 @@ struct ComparedMetric {
   double now = NAN;
   RunValues old_runs = {};
   RunValues new_runs = {};
-  double margin = 1;  ///< An amount must grow by this factor.
+  RunValues unscaled_old_runs = {};  ///< Traffic has these, since `old_runs` may be scaled down.
+  double margin = 1;                 ///< An amount must grow by this factor.
   std::optional<Percentile> percentile = {};
   std::optional<Net> net = {};
   bool is_per_run = false;  ///< A run meets this bound wholly, or not at all.

@@ -35,6 +35,11 @@ std::size_t count_above(const std::vector<double>& ascending, double threshold) 
   return static_cast<std::size_t>(ascending.end() - std::ranges::upper_bound(ascending, threshold));
 }
 
+std::size_t count_outliers(const RunValues& before, const RunValues& now, double margin) {
+  const double far = std::max<double>(kSeveralTimes, margin) * std::ranges::max(before);
+  return static_cast<std::size_t>(std::ranges::count_if(now, [far](double each) { return each > far; }));
+}
+
 /// If many writes have exactly the latency of a quantile, fewer than its share are later. This adds them
 /// again.
 RunValues raised_to(double mean, RunValues values, std::uint64_t versions) {
@@ -111,14 +116,32 @@ UnpairedTest::UnpairedTest(double error, std::size_t runs) {
 
 Strength UnpairedTest::loss_in(const RunValues& before, const RunValues& now, double margin) const {
   constexpr std::size_t kRunsPerOutlier = 25;
-  const double far = std::max<double>(kSeveralTimes, margin) * std::ranges::max(before);
-  const auto outliers =
-      static_cast<std::size_t>(std::ranges::count_if(now, [far](double each) { return each > far; }));
+  const std::size_t outliers = count_outliers(before, now, margin);
   const double score = score_of(before, now, margin);
   if (score <= fails_) return Strength::significant;
   if (score <= doubts_ || p_value(0, before.size(), outliers, now.size()) <= doubts_outliers_)
     return Strength::likely;
   return score <= suspects_ || outliers * kRunsPerOutlier >= now.size() ? Strength::hint : Strength::none;
+}
+
+/// With twice as many new runs, most of the doubt lies in the old ones. More new runs then help only if a
+/// limit is near: between today's score and that of the same runs four times over, give or take 30% of the
+/// logarithm. An alarm is undecided anyway, so only a failure can change its status.
+bool UnpairedTest::lacks_old_runs(const RunValues& before, const RunValues& now, double margin,
+                                  bool has_alarm) const {
+  constexpr double kLeeway = 1.3;
+  if (before.empty() || now.size() < 2 * before.size()) return false;
+  RunValues later;
+  for (int copy = 0; copy < 4; ++copy) later.insert(later.end(), now.begin(), now.end());
+  const auto is_near = [&](double limit, auto score) {
+    return std::pow(score(later), kLeeway) <= limit && limit <= std::pow(score(now), 1 / kLeeway);
+  };
+  const auto of_all = [&](const RunValues& runs) { return score_of(before, runs, margin); };
+  const auto of_outliers = [&](const RunValues& runs) {
+    return p_value(0, before.size(), count_outliers(before, runs, margin), runs.size());
+  };
+  return !is_near(fails_, of_all) &&
+         (has_alarm || !(is_near(doubts_, of_all) || is_near(doubts_outliers_, of_outliers)));
 }
 
 /// Runs that are no worse than the old runs of the same seeds show no loss. So an unchanged build passes.
@@ -144,6 +167,8 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric, double excused,
     statistics.loss =
         std::min({statistics.loss, growth_of_mean(before, now),
                   metric.new_runs.size() < kRunsToSeeGain ? Strength::likely : Strength::significant});
+  if (statistics.loss != Strength::significant && (statistics.loss > Strength::none || metric.alarm))
+    statistics.lacks_old_runs = lacks_old_runs(before, now, margin, metric.alarm.has_value());
   // A signature has only one threshold, so its score is a true p-value.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
     statistics.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;

@@ -40,6 +40,7 @@ class UnpairedTest {
 
  private:
   Strength loss_in(const RunValues& before, const RunValues& now, double margin) const;
+  bool lacks_old_runs(const RunValues& before, const RunValues& now, double margin, bool has_alarm) const;
 
   double fails_;
   double doubts_;

@@ -21,6 +21,28 @@ using regression::Status;
 
 bool is_signature(const Change& change) { return change.kind == regression::Kind::signature; }
 
+/// A fall of traffic in a scenario that has regressed may be the cause, so it is no gain.
+bool is_clue(const ChangeRow& row) {
+  const auto has_regressed = [](const CheckResult* check) {
+    return check->verdict == verdict::Verdict::fail;
+  };
+  return row.change->status == Status::better && row.change->is_any_traffic() &&
+         (has_regressed(row.check) || std::ranges::any_of(row.others, has_regressed));
+}
+
+verdict::Verdict colour_of(const ChangeRow& row) {
+  if (row.change->is_worse()) return verdict::Verdict::fail;
+  return row.change->status <= Status::better && !is_clue(row) ? verdict::Verdict::pass
+                                                               : verdict::Verdict::inconclusive;
+}
+
+/// Both tables mark a row alike.
+std::string mark_of(const ChangeRow& row, const TextStyle& style) {
+  constexpr std::array kMarks = {" ", "✓", "!", "–", "?", "✗"};
+  return coloured(colour_of(row),
+                  is_clue(row) ? "!" : kMarks.at(static_cast<std::size_t>(row.change->status)), style);
+}
+
 /// A note names all that is not compared. The table adds the values of what has grown.
 bool is_worth_a_row(const Change& change, const CheckResult& check) {
   if (change.status == Status::not_compared)
@@ -89,6 +111,7 @@ std::string status_cell(const ChangeRow& row) {
     case Status::excused:
       return "tolerated: " + explanation_of(change);
     case Status::better:
+      if (is_clue(row)) return "less, which may be the cause";
       // A new failure may hide an old one.
       return !is_signature(change) || change.now > 0 ? "better"
              : std::ranges::any_of(row.check->changes,
@@ -173,12 +196,7 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
 std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows) {
   std::erase_if(rows, [](const ChangeRow& row) {
     const Change& change = *row.change;
-    const auto has_regressed = [](const CheckResult* check) {
-      return check->verdict == verdict::Verdict::fail;
-    };
-    const bool is_clue = change.is_any_traffic() &&
-                         (has_regressed(row.check) || std::ranges::any_of(row.others, has_regressed));
-    return !change.is_worse() && !(change.status == Status::better && (is_clue || is_signature(change)));
+    return !change.is_worse() && !is_clue(row) && !(change.status == Status::better && is_signature(change));
   });
   fold_traffic(Status::worse, rows);
   return rows;
@@ -191,10 +209,7 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
   std::vector<std::vector<std::string>> lines = {{" ", "scenario", "metric", "baseline", "now", "change"}};
   for (const ChangeRow& row : rows) {
     const Change& change = *row.change;
-    lines.push_back({change.is_worse()      ? "✗"
-                     : is_signature(change) ? "✓"
-                                            : "!",
-                     printable(row.check->result.scenario.name),
+    lines.push_back({" ", printable(row.check->result.scenario.name),
                      printable(is_signature(change) ? change.name : plain_name(change, false)),
                      value_cell(change, change.before, change.runs_before), new_value_cell(change),
                      short_change_cell(row)});
@@ -225,8 +240,7 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
                {head[5], Align::right}});
   for (std::size_t i = 0; i < rows.size(); ++i) {
     std::vector<std::string>& cells = lines[i + 1];
-    cells[0] = coloured(rows[i].change->is_worse() ? verdict::Verdict::fail : verdict::Verdict::pass,
-                        cells[0], style);
+    cells[0] = mark_of(rows[i], style);
     cells[kMetricColumn] =
         cut_to(cells[kMetricColumn], std::max(style.width, others + kNarrowestName) - others);
     table.add(std::move(cells));
@@ -235,7 +249,6 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
 }
 
 Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, bool is_brief) {
-  constexpr std::array kMarks = {" ", "✓", "!", "–", "?", "✗"};
   Table table({{"", Align::left},
                {"scenario", Align::left},
                {"metric", Align::left},
@@ -245,13 +258,11 @@ Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, b
                {"", Align::left}});
   for (const ChangeRow& row : rows) {
     const Change& change = *row.change;
-    const verdict::Verdict colour = change.is_worse()                 ? verdict::Verdict::fail
-                                    : change.status <= Status::better ? verdict::Verdict::pass
-                                                                      : verdict::Verdict::inconclusive;
-    table.add({coloured(colour, kMarks.at(static_cast<std::size_t>(change.status)), style),
-               printable(scenario_cell(row, is_brief)), printable(metric_cell(row, style.has_details)),
+    table.add({mark_of(row, style), printable(scenario_cell(row, is_brief)),
+               printable(metric_cell(row, style.has_details)),
                value_cell(change, change.before, change.runs_before), new_value_cell(change),
-               is_signature(change) ? "" : size_of(change), coloured(colour, status_cell(row), style)});
+               is_signature(change) ? "" : size_of(change),
+               coloured(colour_of(row), status_cell(row), style)});
   }
   return table;
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <map>
 #include <tuple>
 
@@ -117,21 +118,18 @@ std::string expectation_of_baseline(const Change& change) {
                    (metric->zero == checks::MetricSpec::Zero::wished || metric->is_loss)
                ? metric->expectation()
                : "";
-  if (!change.has_values() || change.before >= static_cast<double>(kNever)) return "";
-  const bool has_bound = change.bound < static_cast<double>(kNever);
+  if (!(change.bound < static_cast<double>(kNever))) return "";
   if (change.kind == MetricKind::time || change.kind == MetricKind::latency) {
-    const auto time = static_cast<Duration>(has_bound ? change.bound : change.before);
-    return fmt::format("{} <= {}", change.name,
-                       format_duration(has_bound ? (time + kMillisecond - 1) / kMillisecond * kMillisecond
-                                                 : rounded_span(time)));
+    const auto time = static_cast<Duration>(change.bound);
+    const Duration unit = time < 10 * kMillisecond ? kMicrosecond : kMillisecond;
+    return fmt::format("{} <= {}", change.name, format_duration((time + unit - 1) / unit * unit));
   }
-  if (change.name == "acknowledged")
-    return fmt::format("{} <= {:.1f}%", checks::kRefused, 100 * (1 - change.before));
+  const double percent = std::floor(1000 * change.bound + 1e-6) / 10;
+  if (change.name == "acknowledged") return fmt::format("{} <= {:.1f}%", checks::kRefused, 100 - percent);
   if (change.kind == MetricKind::rate)
-    return fmt::format("{} >= {:.1f}%", change.name, std::min(100 * change.before, 99.9));
+    return fmt::format("{} >= {:.1f}%", change.name, std::min(percent, 99.9));
   if (metric != nullptr && metric->unit == checks::MetricSpec::Unit::share) return "";
-  return fmt::format("{} <= {}", change.name,
-                     static_cast<std::uint64_t>(has_bound ? change.bound : change.before));
+  return fmt::format("{} <= {}", change.name, static_cast<std::uint64_t>(change.bound));
 }
 
 }  // namespace
@@ -173,7 +171,7 @@ std::string command_for(const Change& change, const std::string& show) {
   const std::string that = expectation_of_baseline(change);
   if (!that.empty()) command += " --set " + shell_word("expect.that=" + that);
   const bool is_rate = change.kind == MetricKind::latency || change.name.starts_with("commit_");
-  if (is_rate) command += " --set run.bounds=measured";
+  if (is_rate && !that.empty()) command += " --set run.bounds=measured";
   return fmt::format("{} --seed {}", command, change.seeds.front());
 }
 

@@ -52,6 +52,12 @@ Notes remarks_on(const CheckResults& checks) {
       all.push_back({.text = "the baseline's latency percentiles come from all of its runs; the verdict "
                              "compares the same seeds"});
   }
+  // A red result shows only the first remarks, so those of the scenarios that do not pass come first.
+  std::ranges::stable_partition(parts, [&checks](const NotedPart& part) {
+    return std::ranges::any_of(checks.all, [&part](const CheckResult& check) {
+      return check.verdict == Verdict::fail && check.result.scenario.name == part.name;
+    });
+  });
   return merge_notes(parts);
 }
 
@@ -112,9 +118,9 @@ bool is_red(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
 }
 
 /// A fall of traffic beside a worse metric may show the mechanism that is gone.
-std::string first_sentence(const std::vector<ChangeRow>& rows) {
+std::string first_sentence(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   const CheckResult& check = *rows.front().check;
-  const std::string text = what_went_wrong(check, *rows.front().change);
+  const std::string text = change_of_most_scenarios(checks) + what_went_wrong(check, *rows.front().change);
   const Change* clue = nullptr;
   for (const Change& each : check.changes)
     if (each.is_any_traffic() && each.status == regression::Status::better && each.part &&
@@ -165,7 +171,7 @@ std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& r
                      const WriteContext& context) {
   constexpr std::ptrdiff_t kScreen = 34;
   const TextStyle& style = context.style;
-  std::string text = '\n' + marked_line(Verdict::fail, "✗", first_sentence(rows), style) + '\n';
+  std::string text = '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) + '\n';
   text += within_lines(red_rows(rows), kScreen / 3, "row",
                        [&](const std::vector<ChangeRow>& some) { return red_table(some, style); });
   Notes notes = notes_beside_table(context.conclusion);
@@ -219,7 +225,7 @@ std::string to_text(const CheckResults& checks, const WriteContext& context) {
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
   if (is_red(checks, rows) && !style.has_details) return red_text(checks, rows, context);
   std::string text =
-      is_red(checks, rows) ? '\n' + marked_line(Verdict::fail, "✗", first_sentence(rows), style) : "";
+      is_red(checks, rows) ? '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) : "";
   text += text_of_remarks(checks, PTRDIFF_MAX, style);
   const std::string table = (rows.empty() ? "" : change_table(rows, style, true).text("  ", style.width)) +
                             line_on_unchanged(checks, style);
@@ -234,7 +240,7 @@ std::string to_markdown(const CheckResults& checks, const WriteContext& context)
   const TextStyle style = {.has_details = context.style.has_details};
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
   std::string text = markdown_of(Conclusion{context.conclusion.verdict, context.conclusion.counts});
-  if (is_red(checks, rows)) text += "\n✗ " + markdown_text(first_sentence(rows)) + ".\n";
+  if (is_red(checks, rows)) text += "\n✗ " + markdown_text(first_sentence(checks, rows)) + ".\n";
   if (!rows.empty()) text += '\n' + change_table(rows, style, false).markdown();
   if (const std::string rest = sentence_on_unchanged(checks); !rest.empty())
     text += "\n✓ " + markdown_text(rest) + ".\n";

@@ -5,13 +5,16 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
 #include <set>
+#include <vector>
 
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/signature.hpp"
+#include "regression/amounts.hpp"
 #include "regression/samples.hpp"
 
 namespace hearsay::report {
@@ -108,6 +111,18 @@ std::string storm_in_words(const CheckResult& check, const Change& storm) {
   return shows_storm ? text + ". " + capitalized(moved_traffic_in_words(*sent, check.result.scenario)) : text;
 }
 
+/// The figure of a change is that of many runs. The story is that of one.
+std::string lead_to_worst_run(const Change& change) {
+  if (change.kind == regression::Kind::signature || change.reason == Reason::new_expectation ||
+      change.reason == Reason::no_longer_measured)
+    return ": ";
+  if (std::isnan(change.in_worst_run)) return ". In one run, ";
+  const std::string value = format_value(change, change.in_worst_run);
+  return value == format_value(change, change.now) || change.is_lower_bound
+             ? ": "
+             : fmt::format(". In one run, it was {}: ", value);
+}
+
 }  // namespace
 
 std::string moved_traffic_in_words(const Change& change, const scenario::Scenario& scenario) {
@@ -126,6 +141,33 @@ std::string moved_traffic_in_words(const Change& change, const scenario::Scenari
                      rounded_number(part.now), unit);
 }
 
+std::string change_of_most_scenarios(const CheckResults& checks) {
+  constexpr std::size_t kMinScenarios = 3;
+  std::map<std::string, std::vector<const Change*>> by_metric;
+  for (const CheckResult& check : checks.all)
+    for (const Change& each : check.changes)
+      if (each.status >= regression::Status::undecided && each.statistics.loss > regression::Strength::none &&
+          each.kind != regression::Kind::signature && each.kind != regression::Kind::bound &&
+          each.kind != regression::Kind::rate && each.now > each.before)
+        by_metric[each.name].push_back(&each);
+  const auto growth = [](const Change* each) { return each->now / regression::at_least_small(each->before); };
+  const Change* typical = nullptr;
+  std::size_t scenarios = 0;
+  for (auto& [name, changes] : by_metric) {
+    std::ranges::sort(changes, {}, growth);
+    const Change* const median = changes[changes.size() / 2];
+    if (changes.size() < kMinScenarios || 2 * changes.size() <= checks.all.size() ||
+        (typical != nullptr && growth(median) <= growth(typical)))
+      continue;
+    typical = median;
+    scenarios = changes.size();
+  }
+  if (typical == nullptr) return "";
+  return fmt::format("{} grew in {} of {} scenarios, typically from {} to {}. ",
+                     capitalized(plain_name(*typical, false)), scenarios, checks.all.size(),
+                     format_value(*typical, typical->before), format_new_value(*typical));
+}
+
 std::string what_went_wrong(const CheckResult& check, const Change& change) {
   const std::string where = fmt::format("In {}, ", quote(check.result.scenario.name));
   const std::string seed = fmt::format(" (seed {})", change.seeds.front());
@@ -137,7 +179,8 @@ std::string what_went_wrong(const CheckResult& check, const Change& change) {
   if (worst.empty()) return where + head;
   const bool is_of_one_run =
       !change.is_any_traffic() && (change.kind != regression::Kind::bound || change.spec != nullptr);
-  return where + head + ": " + worst + (is_of_one_run ? seed : "");
+  if (!is_of_one_run) return where + head + ": " + worst;
+  return where + head + lead_to_worst_run(change) + worst + seed;
 }
 
 }  // namespace hearsay::report

@@ -14,4 +14,8 @@ std::string what_went_wrong(const CheckResult& check, const regression::Change& 
 /// Returns "TCP port 7946 after the faults went from 3 to 0 packets a second", or "" if no part is known.
 std::string moved_traffic_in_words(const regression::Change& change, const scenario::Scenario& scenario);
 
+/// Returns a sentence and a blank if some metric has grown in most scenarios, or else "". Of several such
+/// metrics, it names the one that has grown most.
+std::string change_of_most_scenarios(const CheckResults& checks);
+
 }  // namespace hearsay::report

@@ -145,13 +145,21 @@ TEST_F(Repairs, AWriteThatARestartedNodeLogsAgainIsARepair) {
     Written run(with_members());
     const VersionIndex version = run.write(kSecond, 0);
     for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{2 * kSecond, node, {version}, false});
-    restart(run);
+    restart(run, "3 bytes");
     for (const Tick at : {24 * kSecond, 44 * kSecond})
       if (logs_again) run.add(history::Sample{at, 2, {version}, false});
     const metrics::ProgramResult found = run.end();
     EXPECT_EQ(found.stats_of(kDataRecovery).value().max, logs_again ? 20 * kSecond : 0);
     EXPECT_EQ(found.stats_of(kNotRefilled).value().sum, logs_again ? 0 : 1);
   }
+}
+
+TEST_F(Repairs, ANodeThatKeptItsFilesNeedNotLogThemAgain) {
+  Written run(with_members());
+  const VersionIndex version = run.write(kSecond, 0);
+  for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{2 * kSecond, node, {version}, false});
+  restart(run);
+  EXPECT_EQ(run.end().stats_of(kNotRefilled).value().sum, 0);
 }
 
 /// Node 2 owns key 1. It writes it at 1 s, and all nodes serve that at 2 s.

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "regression/decide.hpp"
+#include "regression/unpaired_test.hpp"
 #include "tests/regression/sides.hpp"
 
 namespace hearsay::regression {
@@ -84,6 +85,51 @@ TEST_F(MeanTraffic, OnlyASignificantGainPays) {
   gain.status = Status::better;
   add_paid_traffic({gain, traffic}, "loss", paid);
   EXPECT_EQ(paid.at("messages.sent").factor, 3);
+}
+
+TEST_F(MeanTraffic, NoRunsSampleThePhasesOfARestartedNode) {
+  const auto with_restart = [](std::int64_t bursts) {
+    return [=](metrics::ProgramResult& found, int run) {
+      with_bursts(bursts, true)(found, run);
+      found.measure("startup").add(kMillisecond);
+    };
+  };
+  EXPECT_EQ(change_of_packets(with_restart(2), with_restart(4)).reason, Reason::timer_phase);
+}
+
+TEST_F(MeanTraffic, ARefillPaysForNoTraffic) {
+  const auto with = [](std::int64_t packets, std::int64_t not_refilled) {
+    return [=](metrics::ProgramResult& found, int) {
+      found.measure("packets").add(packets);
+      found.measure("not_refilled").add(not_refilled);
+    };
+  };
+  EXPECT_EQ(change_of_packets(with(100, 1), with(200, 0)).status, Status::worse);
+}
+
+TEST_F(MeanTraffic, TheBoundOfTheWorstRunHoldsForItsSeedOfTheBaseline) {
+  const auto rising_from = [](std::int64_t packets) {
+    return [=](metrics::ProgramResult& found, int run) {
+      found.measure("packets").add(run == 0 && packets == 100 ? 900 : packets + run);
+    };
+  };
+  const Change change = change_of_packets(rising_from(100), rising_from(300));
+  EXPECT_EQ(change.in_worst_run, 349);
+  EXPECT_EQ(change.bound, 149);
+  EXPECT_EQ(change_of_packets(rising_from(100), rising_from(2000)).bound, 900);
+}
+
+/// In the new runs, every `period`th one has a failure that the 24 runs of the baseline lack.
+TEST(SmallBaseline, GetsMoreRunsOnlyIfTheyCanDecide) {
+  const auto wants_more_runs = [](std::size_t runs, std::size_t period) {
+    ComparedMetric metric = {.name = "failure", .kind = Kind::signature, .old_runs = RunValues(24)};
+    metric.alarm = Reason::new_failure;
+    for (std::size_t run = 0; run < runs; ++run) metric.new_runs.push_back(run % period == 0 ? 1 : 0);
+    return !UnpairedTest(kFalseAlarm / kPartsOfProgram, 24).weigh(metric, 0, true).lacks_old_runs;
+  };
+  EXPECT_TRUE(wants_more_runs(24, 12));
+  EXPECT_FALSE(wants_more_runs(48, 12));
+  EXPECT_TRUE(wants_more_runs(48, 2));
 }
 
 }  // namespace

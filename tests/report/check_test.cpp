@@ -30,7 +30,8 @@ CheckResults some_checks() {
        .status = regression::Status::worse,
        .reason = regression::Reason::significant,
        .statistics = {.interval = verdict::Interval{-0.03, -0.02}},
-       .seeds = {17}},
+       .seeds = {17},
+       .bound = 0.998},
       {.name = "commit_latency.p99",
        .kind = regression::Kind::latency,
        .before = 3e6,
@@ -97,6 +98,38 @@ TEST(CheckMarkdown, BeginsWithTheVerdict) {
       as_markdown(some_checks()),
       AllOf(::testing::StartsWith("**verdict: fail**. 1 of 2 scenarios regressed; 1 without a result."),
             HasSubstr("| worse |"), HasSubstr(kShowsRate)));
+}
+
+TEST(CheckMarkdown, DoesNotPraiseLessTrafficBesideARegression) {
+  CheckResults checks = some_checks();
+  checks.all[0].changes.back().status = regression::Status::better;
+  EXPECT_THAT(
+      as_markdown(checks),
+      ::testing::ContainsRegex(R"(\| ! \| [a-z ]+ \| messages per run .* less, which may be the cause)"));
+}
+
+TEST(CheckText, AWorstRunThatNoBoundSeparatesHasNone) {
+  CheckResults checks = some_checks();
+  checks.all[0].changes[0].bound = NAN;
+  EXPECT_THAT(on_terminal(checks, {}), HasSubstr("Worst run   hearsay run it.toml --seed 17\n"));
+}
+
+TEST(CheckText, BeginsWithAMetricThatGrewInMostScenarios) {
+  CheckResults checks = {std::vector(4, some_checks().all[0])};
+  for (std::size_t i = 1; i < checks.all.size(); ++i) {
+    checks.all[i].verdict = verdict::Verdict::inconclusive;
+    checks.all[i].changes = {{.name = "messages.sent",
+                              .kind = regression::Kind::messages,
+                              .before = 100,
+                              .now = 200 + static_cast<double>(i),
+                              .status = regression::Status::undecided,
+                              .statistics = {.loss = regression::Strength::hint},
+                              .seeds = {1}}};
+  }
+  EXPECT_THAT(as_markdown(checks),
+              HasSubstr("✗ Messages per run grew in 3 of 4 scenarios, typically from 100 to 202. In "));
+  checks.all[3].changes.clear();
+  EXPECT_THAT(as_markdown(checks), HasSubstr("✗ In "));
 }
 
 TEST(CheckJson, IsTheResultObjectWithItsCheck) {

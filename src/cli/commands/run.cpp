@@ -102,7 +102,7 @@ void add_run(CLI::App& app, int& exit_code) {
   options->overrides.add_loss_to(command);
   add_repeat(command, options->repeat,
              "Run each scenario exactly N times, with seed, seed + 1, …; default: once, and more often "
-             "if about a processor minute can decide the bounds on rates; live nodes get about 30s for that",
+             "if about a processor minute can decide its bounds on rates; live nodes get about 30s for that",
              &options->until_sure);
   add_jobs(command, options->jobs);
   command.add_flag(

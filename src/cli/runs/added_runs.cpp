@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <span>
 
 #include "base/formatting.hpp"
 #include "base/unicode.hpp"
@@ -14,10 +13,10 @@
 namespace hearsay::cli {
 namespace {
 
-// The budgets. The first two are for the whole command.
+// The budgets. The first is for the whole command, and the others are for each scenario.
 constexpr std::uint64_t kMessagesOfSimulations = 100'000'000;  // 10 to 40 s of one processor
 constexpr std::uint64_t kCallsOfPrograms = 1'200'000;          // about a processor minute
-constexpr Duration kTimeOfLiveRuns = 30 * kSecond;             // scenario time, for each scenario
+constexpr Duration kTimeOfLiveRuns = 30 * kSecond;             // scenario time
 
 constexpr std::uint32_t kMaxSimulatedRuns = 1'000'000;
 constexpr std::uint32_t kMaxOtherRuns = 10'000;  // This is also the only limit of --repeat auto.
@@ -25,10 +24,21 @@ constexpr std::uint32_t kStepOfPrograms = 4;
 
 bool is_program(const scenario::Scenario& scenario) { return !scenario.programs.command.empty(); }
 
+std::uint64_t affordable_runs(const metrics::Outcome& merged) {
+  if (!merged.programs)
+    return static_cast<std::uint64_t>(
+        1 + kTimeOfLiveRuns / std::max<Duration>(merged.duration / merged.runs, 100 * kMillisecond));
+  if (merged.lag) return 1;  // Real time has no measure of work.
+  const std::uint64_t own = merged.programs->effort.unshared().calls;
+  const std::uint64_t shared = merged.programs->effort.total().calls - own;
+  return (kCallsOfPrograms - std::min(kCallsOfPrograms, shared)) * merged.runs /
+         std::max<std::uint64_t>(own, 1);
+}
+
 }  // namespace
 
 AddedRuns::AddedRuns(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options)
-    : scenarios_(scenarios), options_(options), calls_left_(kCallsOfPrograms) {
+    : scenarios_(scenarios), options_(options) {
   for (const scenario::Scenario& scenario : scenarios) rates_ += verdict::count_rates(scenario);
 }
 
@@ -41,21 +51,6 @@ bool AddedRuns::may_add(const scenario::Scenario& scenario) const {
 
 bool AddedRuns::is_costly(const scenario::Scenario& scenario) const {
   return !options_.until_sure && !runner::world_named(scenario.world).deterministic;
-}
-
-/// A scenario of programs gets an equal part of what the earlier ones have left.
-std::uint64_t AddedRuns::affordable_runs(std::size_t index, const metrics::Outcome& merged) const {
-  if (!merged.programs)
-    return static_cast<std::uint64_t>(
-        1 + kTimeOfLiveRuns / std::max<Duration>(merged.duration / merged.runs, 100 * kMillisecond));
-  if (merged.lag) return 1;  // Real time has no measure of work.
-  const auto sharers = static_cast<std::uint64_t>(
-      std::ranges::count_if(std::span(scenarios_).subspan(index),
-                            [this](const auto& each) { return is_program(each) && may_add(each); }));
-  const std::uint64_t own = merged.programs->effort.unshared().calls;
-  const std::uint64_t shared = merged.programs->effort.total().calls - own;
-  const std::uint64_t budget = calls_left_ / std::max<std::uint64_t>(sharers, 1);
-  return (budget - std::min(budget, shared)) * merged.runs / std::max<std::uint64_t>(own, 1);
 }
 
 void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& plan) const {
@@ -81,7 +76,7 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
   job.enough = [this, &scenario, &plan, index, max,
                 expected = std::uint64_t{0}](metrics::Outcome merged) mutable {
     if (is_costly(scenario)) merged.sequential = merged.runs > 1;
-    const std::uint64_t limit = is_costly(scenario) ? affordable_runs(index, merged) : max;
+    const std::uint64_t limit = is_costly(scenario) ? affordable_runs(merged) : max;
     const std::uint64_t needed =
         verdict::runs_for_verdict(scenario, merged, rates_, std::min<std::uint64_t>(limit, max));
     // The estimate is a multiple of the runs so far. An earlier one is finer, as long as it agrees.
@@ -92,10 +87,8 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
   };
 }
 
-void AddedRuns::settle(const scenario::Scenario& scenario, metrics::Outcome& merged) {
-  if (!may_add(scenario) || !is_costly(scenario)) return;
-  merged.sequential = merged.runs > 1;
-  if (merged.programs) calls_left_ -= std::min(calls_left_, merged.programs->effort.total().calls);
+void AddedRuns::settle(const scenario::Scenario& scenario, metrics::Outcome& merged) const {
+  if (may_add(scenario) && is_costly(scenario)) merged.sequential = merged.runs > 1;
 }
 
 std::string cost_of_decision(const report::Result& result, Duration spent) {

@@ -1,6 +1,6 @@
 #pragma once
 
-// `run` adds runs until the bounds on rates are decided, within a budget for the whole command. The budget
+// `run` adds runs until the bounds on rates are decided, within a budget. The budget
 // counts work, and not time, so that every machine gives the same result.
 
 #include <cstddef>
@@ -28,20 +28,17 @@ class AddedRuns {
   /// Lets the job of the scenario with this index add runs, and keeps that part of the plan up to date.
   void allow(std::size_t index, runner::Job& job, runner::WorkPlan& plan) const;
 
-  /// Call this with the merged runs of each scenario. It takes their work from the budget.
-  void settle(const scenario::Scenario& scenario, metrics::Outcome& merged);
+  /// Call this with the merged runs of each scenario. It notes whether they were added one by one.
+  void settle(const scenario::Scenario& scenario, metrics::Outcome& merged) const;
 
  private:
   /// Whether the first run is judged as if it were the only one. Further runs then come only if the budget
   /// can give a verdict.
   bool is_costly(const scenario::Scenario& scenario) const;
 
-  std::uint64_t affordable_runs(std::size_t index, const metrics::Outcome& merged) const;
-
   const std::vector<scenario::Scenario>& scenarios_;
   const RunOptions& options_;
   std::size_t rates_ = 0;
-  std::uint64_t calls_left_;  // for programs
 };
 
 /// Says how long a program needs for the runs that would decide its rates. Its runs so far have `spent` this

@@ -68,7 +68,7 @@ std::string command_to_add(const CheckJob& work, CheckOptions options) {
 CheckOptions only_undecided(CheckOptions options, const report::CheckResults& checks) {
   const auto has_open_traffic = [](const report::CheckResult& check) {
     return std::ranges::any_of(check.changes, [](const regression::Change& each) {
-      return each.is_any_traffic() && each.wants_more_runs();
+      return each.is_any_traffic() && each.is_open();
     });
   };
   const bool needs_gains = std::ranges::any_of(checks.all, has_open_traffic);

@@ -103,6 +103,41 @@ TEST_F(RedCheck, ADeathThatNobodyNoticedIsCalledSo_AndHidesNoMeasuredTime) {
                     Not(HasSubstr("no longer checked"))));
 }
 
+TEST_F(RedCheck, APauseThatNobodyNoticedIsCalledSo) {
+  add("pause", "fault = [{ kind = 'pause', nodes = 2, at = '3s', for = '32s' }]");
+  measure_baseline({"--set=nodes.values.timeout=4000"});
+  EXPECT_THAT(on_one_line(check({"--set=nodes.values.timeout=60000"}).out),
+              HasSubstr("to 32s: no node noticed that node 2 was paused from 3s to 35s"));
+}
+
+TEST_F(RedCheck, TheStoryHasItsOwnFigureAndAllFaults_AndItsRunPassesWithTheOldBuild) {
+  add("three",
+      "fault = [{ name = 'loss', kind = 'drop', probability = '30%' }, { name = 'lag', kind = 'delay', delay "
+      "= "
+      "'20ms' },\n{ name = 'freeze', kind = 'pause', nodes = '*', at = '1.1s', for = '100ms' }]\n"
+      "nodes.values = { tries = 30, timeout = 60000 }");
+  measure_baseline({"--set=nodes.values.resend=100"});
+  const Ended red = check({"--set=nodes.values.resend=3000"});
+  EXPECT_THAT(
+      on_one_line(red.out),
+      ContainsRegex("In one run, it was [.0-9]+s: node . took version . .* Meanwhile, \"freeze\" paused "
+                    "node .*; \"loss\" dropped .*; \"lag\" was active"));
+  EXPECT_EQ(worst_run_of(red).exit_code, 1);
+  Ended taken_back = red;
+  taken_back.out = std::regex_replace(red.out, std::regex("resend=3000"), "resend=100");
+  EXPECT_EQ(worst_run_of(taken_back).exit_code, 0);
+}
+
+TEST_F(RedCheck, ABaselineOfAnotherReleaseMayBeTheCause) {
+  add("calm", "");
+  add("death", kDeath);
+  measure_baseline({"--set=nodes.values.timeout=4000"});
+  folder_.write("baseline.json", std::regex_replace(text_of(folder_.path("baseline.json")),
+                                                    std::regex("\"hearsay [^\"]*\""), "\"hearsay 0.1.0\""));
+  EXPECT_THAT(on_one_line(check({"--set=nodes.values.timeout=9000"}).out),
+              HasSubstr("another release measured the baseline, so Hearsay itself may be the cause"));
+}
+
 TEST_F(RedCheck, OnlyTheFirstRunsWaitInFullForANewFailure) {
   add("loss", kLoss + std::string("\nclients.quiet = '6m'\nexpect = [{ that = 'missing == 0' }]"));
   measure_baseline({"--set=nodes.values.tries=30"});

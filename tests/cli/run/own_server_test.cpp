@@ -36,6 +36,17 @@ TEST_F(OwnServer, GetsTheRunsThatDecideARate_WhateverTheJobs) {
   EXPECT_EQ(result_of(scenario, {"--set", "run.repeat=3"})["runs"], 3);
 }
 
+/// A hundredth of the budget would not pay for the runs of the first scenario.
+TEST_F(OwnServer, ItsBudgetDoesNotDependOnOtherScenarios) {
+  std::vector<std::string> words = {"run", "--fail-fast",
+                                    folder_.write("dear.toml", echo("for i in $(seq 500); do echo $i; done; ",
+                                                                    expect("commit_rate >= 90%")))};
+  for (int i = 0; i < 99; ++i)
+    words.push_back(
+        folder_.write(std::to_string(i) + ".toml", echo("exit 1; ", expect("commit_rate >= 10%"))));
+  EXPECT_THAT(hearsay(words).out, ContainsRegex("dear +pass|✓ +dear"));
+}
+
 TEST_F(OwnServer, FailsIfAnAddedRunCrashes) {
   const std::string rare = "[ $(od -An -N1 -tu1 /dev/urandom) -lt 12 ] && (sleep 2; kill -SEGV $$) & ";
   const std::string scenario = echo(rare, expect("commit_rate >= 95%"));
