@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cmath>
 #include <csignal>
@@ -88,12 +87,16 @@ double Heartbeat::share() const { return aside_.value_or(completion_.value().sha
 
 /// Returns "about 30 s left". It is empty if that time is unknown, or has passed.
 std::string Heartbeat::time_left() const {
-  constexpr std::array kWords = {"about", "at least", "at most"};
+  using enum runner::EstimateKind;
   const runner::Completion& completion = completion_.value();
   const Duration left = completion.left.value_or(0) - since_completion_.passed();
   if (aside_ || left < kSecond / 2) return "";
-  return fmt::format("{} {} left", kWords.at(static_cast<std::size_t>(completion.estimate)),
-                     runner::in_words(static_cast<double>(left) / kSecond));
+  return fmt::format("{} {} left{}",
+                     completion.estimate == at_least  ? "at least"
+                     : completion.estimate == at_most ? "at most"
+                                                      : "about",
+                     runner::in_words(static_cast<double>(left) / kSecond),
+                     completion.estimate == if_unchanged ? " if green" : "");
 }
 
 /// "[#####---------------]  25%  about 30 s left  trying loss"

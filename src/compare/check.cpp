@@ -1,12 +1,14 @@
 #include "compare/check.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "compare/check_sides.hpp"
 #include "compare/checked_runs.hpp"
+#include "compare/runs_ahead.hpp"
 #include "regression/amounts.hpp"
 #include "regression/decide.hpp"
 
@@ -42,10 +44,8 @@ class SuiteCheck {
     begin();
     for (const auto& [i, runs] : begun_) judge(i);
     share_gains();
-    for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());) {
-      extend(*next);
-      share_gains();
-    }
+    for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());)
+      if (!complete_together(*next)) extend(*next, {});
     for (const auto& [i, runs] : begun_)
       if (is_open(i) && (looks_worse(check_of(i)) || runs.lacks_first_runs()))
         judge(i, runner_.interrupted() ? "the command was interrupted" : "another scenario has regressed");
@@ -66,46 +66,92 @@ class SuiteCheck {
     expect_first_runs(all_, plan_);
     for (std::size_t i = 0; i < all_.size(); ++i)
       if (all_[i].lacks_baseline()) plan_.finish(i);
-    if (std::ranges::any_of(all_, &CheckJob::adds_runs)) plan_.set_estimate(runner::EstimateKind::at_least);
+    if (std::ranges::any_of(all_, &CheckJob::adds_runs))
+      plan_.set_estimate(runner::EstimateKind::if_unchanged);
   }
 
-  /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
+  bool scouts(std::size_t i) const { return all_.size() > 1 && all_[i].adds_runs && !all_[i].against; }
+
+  /// Whether the earlier scenarios of its program have left its first runs as they were planned.
+  bool scouts_as_planned(std::size_t i) {
+    const std::string& program = program_of(i);
+    return scouts(i) && !all_[i].lacks_baseline() && !storming_.contains(program) &&
+           !costly_.contains(program) && lasting_[program].empty();
+  }
+
   void begin() {
-    std::set<std::string> storming;
-    std::set<std::string> costly;  // Their later scenarios begin with one run.
-    std::map<std::string, LastingFindings> lasting;
-    for (std::size_t i = 0; i < all_.size() && !runner_.interrupted(); ++i) {
-      if (i > 0 && !begun_.contains(i - 1)) plan_.finish(i - 1);
-      const std::string& program = program_of(i);
-      if (all_[i].lacks_baseline() || storming.contains(program)) continue;
-      try {
-        CheckedRuns runs(runner_, all_, i, terms_, plan_);
-        if (costly.contains(program))
-          runs.scout(1, lasting[program]);
-        else if (all_.size() > 1 && all_[i].adds_runs && !all_[i].against)
-          runs.scout(scouting_runs(all_[i]), lasting[program]);
-        else
-          runs.begin();
-        if (!runs.has_both_sides()) continue;
-        if (runs.has_storm()) storming.insert(program);
-        if (runs.has_become_costly()) costly.insert(program);
-        lasting[program].insert(runs.lasting().begin(), runs.lasting().end());
-        parts_ += regression::parts_of_error(runs.work().before.value().samples, runs.outcome());
-        begun_.emplace(i, std::move(runs));
-      } catch (...) {
-        checked_[i].thrown = std::current_exception();
-      }
+    for (std::size_t next = 0; next < all_.size() && !runner_.interrupted();) {
+      std::vector<PlannedLook> looks;
+      for (std::size_t i = next; i < all_.size() && scouts_as_planned(i); ++i)
+        looks.push_back({i, 0, scouting_runs(all_[i])});
+      if (looks.empty())
+        begin(next++, {});
+      else
+        run_ahead(runner_, all_, looks, plan_, [&](std::size_t /*look*/, std::vector<runner::Runs> made) {
+          begin(next++, std::move(made));
+          return next < all_.size() && scouts_as_planned(next);
+        });
     }
   }
 
-  void extend(std::size_t i) try {
-    CheckedRuns& runs = begun_.at(i);
-    if (is_red() && runs.lacks_first_runs()) --suspects_left_;
-    runs.extend_to(runs.next_look(check_of(i), all_.size()));
-    judge(i);
-  } catch (...) {
-    checked_[i] = {.thrown = std::current_exception()};
-    begun_.erase(i);
+  /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
+  void begin(std::size_t i, std::vector<runner::Runs> made) {
+    const std::string& program = program_of(i);
+    if (all_[i].lacks_baseline() || storming_.contains(program)) return plan_.finish(i);
+    try {
+      CheckedRuns runs(runner_, all_, i, terms_, plan_);
+      runs.supply(std::move(made));
+      if (costly_.contains(program))
+        runs.scout(1, lasting_[program]);
+      else if (scouts(i))
+        runs.scout(scouting_runs(all_[i]), lasting_[program]);
+      else
+        runs.begin();
+      if (!runs.has_both_sides()) return plan_.finish(i);
+      if (runs.has_storm()) storming_.insert(program);
+      if (runs.has_become_costly()) costly_.insert(program);
+      lasting_[program].insert(runs.lasting().begin(), runs.lasting().end());
+      parts_ += regression::parts_of_error(runs.work().before.value().samples, runs.outcome());
+      begun_.emplace(i, std::move(runs));
+    } catch (...) {
+      checked_[i].thrown = std::current_exception();
+      plan_.finish(i);
+    }
+  }
+
+  /// Gives the scenarios the rest of their first runs, from `urgent` on, as long as they come in the order of
+  /// their ranks. Returns false if the runs of `urgent` cannot be made ahead.
+  bool complete_together(std::size_t urgent) {
+    const auto is_ready = [this](std::size_t i) {
+      return scouts(i) && begun_.at(i).lacks_first_runs() && begun_.at(i).waits_in_full();
+    };
+    if (!is_ready(urgent) || is_red()) return false;
+    std::vector<PlannedLook> looks;
+    for (const auto& [i, runs] : begun_)
+      if (is_ready(i)) looks.push_back({i, runs.outcome().runs, all_[i].runs});
+    std::ranges::stable_sort(looks, std::greater(),
+                             [this](const PlannedLook& each) { return rank_of(each.job); });
+    plan_.set_estimate(runner::EstimateKind::if_unchanged);
+    run_ahead(runner_, all_, looks, plan_, [&](std::size_t look, std::vector<runner::Runs> made) {
+      extend(looks[look].job, std::move(made));
+      return look + 1 < looks.size() && most_urgent() == looks[look + 1].job;
+    });
+    return true;
+  }
+
+  void extend(std::size_t i, std::vector<runner::Runs> made) {
+    try {
+      CheckedRuns& runs = begun_.at(i);
+      if (is_red() && runs.lacks_first_runs()) --suspects_left_;
+      if (is_red() || !runs.lacks_first_runs()) plan_.set_estimate(runner::EstimateKind::unknown);
+      runs.supply(std::move(made));
+      runs.extend_to(runs.next_look(check_of(i), all_.size()));
+      judge(i);
+    } catch (...) {
+      checked_[i] = {.thrown = std::current_exception()};
+      begun_.erase(i);
+    }
+    share_gains();
   }
 
   void judge(std::size_t i, const std::string& why_cut_short = "") {
@@ -234,6 +280,9 @@ class SuiteCheck {
   runner::WorkPlan plan_;
   std::vector<CheckJobResult> checked_;
   std::map<std::size_t, CheckedRuns> begun_;
+  std::set<std::string> storming_;  // These three have the commands of programs.
+  std::set<std::string> costly_;    // Their later scenarios begin with one run.
+  std::map<std::string, LastingFindings> lasting_;
   std::map<std::size_t, regression::PaidTraffic> paid_;
   std::size_t parts_ = 0;  // They share the chance of a false alarm.
   int suspects_left_ = 2;  // So many suspicious scenarios still get their first runs in a red job.

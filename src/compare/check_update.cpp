@@ -51,6 +51,21 @@ report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baselin
   return check;
 }
 
+std::string too_few_runs(std::uint64_t runs, std::uint64_t min) {
+  return fmt::format("no check can pass against only {}, since it needs {}; measure with --repeat {}",
+                     format_count(runs, "run"), min, std::max<std::uint64_t>(min, regression::kFirstRuns));
+}
+
+/// The runs of programs take long, so this comes before them.
+void warn_of_few_runs(const std::vector<CheckJob>& all, std::size_t scenarios, runner::Listener& listener) {
+  const std::uint64_t min = regression::min_runs(
+      regression::kFalseAlarm / static_cast<double>(scenarios * regression::kPartsOfProgram));
+  const auto few = std::ranges::find_if(all, [min](const CheckJob& work) {
+    return !work.scenario.programs.command.empty() && !work.adds_runs && work.runs < min;
+  });
+  if (few != all.end()) listener.notice("warning: " + too_few_runs(few->runs, min));
+}
+
 /// The baseline will have so many `scenarios`.
 NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, const CheckTerms& terms,
                         std::size_t scenarios) {
@@ -64,9 +79,7 @@ NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, 
   check.verdict = check.reasons.empty() ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
   check.visible_share = 0;
   if (const std::uint64_t min = regression::min_runs(error); samples.runs() < min)
-    check.warnings.push_back(fmt::format("no check can pass against only {}; measure with --repeat {}",
-                                         format_count(samples.runs(), "run"),
-                                         std::max<std::uint64_t>(min, regression::kFirstRuns)));
+    check.warnings.push_back(too_few_runs(samples.runs(), min));
   if (samples.pace.empty() && samples.versions > 0)
     check.warnings.emplace_back(
         "at least half of the versions are lost or late, so hearsay check will not compare the latency");
@@ -96,10 +109,11 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
   std::vector<NewBaseline> made(all.size());
   std::map<std::size_t, CheckedRuns> begun;
   std::size_t scenarios = old.size();
+  for (const CheckJob& work : all) scenarios += old.contains(work.scenario.name) ? 0 : 1;
+  warn_of_few_runs(all, scenarios, listener);
   runner::WorkPlan plan(listener, all.size());
   expect_first_runs(all, plan);
   for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
-    scenarios += old.contains(all[i].scenario.name) ? 0 : 1;
     try {
       CheckedRuns runs(runner, all, i, terms, plan);
       if (all[i].adds_runs && begun.empty()) plan.set_estimate(runner::EstimateKind::at_least);

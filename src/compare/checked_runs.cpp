@@ -40,7 +40,7 @@ CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<CheckJob>& al
                          const CheckTerms& terms, runner::WorkPlan& plan)
     : runner_(runner),
       work_(all[index]),
-      title_(work_.scenario.name + (all.size() > 1 ? fmt::format(" ({} of {})", index + 1, all.size()) : "")),
+      title_(title_of_job(all, index)),
       terms_(terms),
       plan_(plan),
       part_(index) {}
@@ -104,29 +104,36 @@ void CheckedRuns::run_programs(std::uint32_t runs) {
 void CheckedRuns::run_newer(std::uint32_t runs) {
   if (borrowed_ != nullptr) return run_with_limits(runs, *borrowed_);
   const std::uint32_t made = now_ ? now_->runs : 0;
-  const auto is_shortened = [](const metrics::StatsByMetric& run) {
-    return run.contains(checks::kShortenedWait);
-  };
-  const bool needs_proof =
-      made == 0 ||
-      (lasting_.empty() && std::ranges::any_of(now_.value().programs.value().stats, is_shortened));
+  const bool needs_proof = made == 0 || (lasting_.empty() && has_shortened_runs());
   if (needs_proof && work_.before && work_.scenario.programs.server)
     run_with_limits(std::min(runs, made + 2), {});
   if (!has_storm()) run_with_limits(runs, lasting_);
 }
 
+bool CheckedRuns::has_shortened_runs() const {
+  return now_ && std::ranges::any_of(now_->programs.value().stats, [](const metrics::StatsByMetric& run) {
+           return run.contains(checks::kShortenedWait);
+         });
+}
+
 void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& lasting) {
-  Side newer = {work_.scenario, &now_};
-  newer.scenario.programs.has_baseline = work_.before || work_.older;
-  if (work_.before && regression::has_same_load(work_.before->keys, work_.keys)) {
-    const regression::Samples& before = work_.before->samples;
-    newer.scenario.programs.traffic_limit = regression::traffic_limit(before, work_.scenario);
-    LastingFindings news = lasting;
-    std::erase_if(news, [&](const std::string& stem) { return may_have_stem(before, stem); });
-    if (!news.empty()) newer.scenario.programs.short_wait = {std::move(news), regression::short_wait(before)};
+  const Side newer = {scenario_to_check(work_, lasting), &now_};
+  bool goes_on = true;
+  for (runner::Runs& run : std::exchange(supplied_, {})) {
+    spent_ += run.spent;
+    goes_on = add_run(newer, std::move(run));
   }
-  run_in_turns({newer}, runs);
+  if (goes_on && (!now_ || now_->runs < runs)) run_in_turns({newer}, runs);
   note_lasting_findings();
+}
+
+/// Returns whether further runs may follow.
+bool CheckedRuns::add_run(const Side& side, runner::Runs run) {
+  if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
+  if (!run.outcome || run.outcome->interrupted) return false;
+  const bool is_storm = checks::storm_in(*run.outcome) != nullptr;
+  runner::merge_next(*side.runs, *std::move(run.outcome));
+  return !is_storm;
 }
 
 void CheckedRuns::note_lasting_findings() {
@@ -158,11 +165,7 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
         owners.push_back(&side);
       }
     const auto take = [&](std::size_t i, runner::Runs run) {
-      if (goes_on && run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
-      if (!goes_on || !run.outcome || run.outcome->interrupted) return goes_on = false;
-      goes_on = checks::storm_in(*run.outcome) == nullptr;
-      runner::merge_next(*owners[i]->runs, *std::move(run.outcome));
-      return goes_on;
+      return goes_on = goes_on && add_run(*owners[i], std::move(run));
     };
     runner::LaterBatch batch(progress, done);
     runner_.run_each(scenarios, take, batch);
@@ -196,6 +199,22 @@ std::uint32_t CheckedRuns::next_look(const report::CheckResult& check, std::size
   const auto seeds = static_cast<std::uint32_t>(work_.before.value().samples.runs());
   const std::uint32_t next = std::min({2 * made, max_runs(scenarios), made < seeds ? seeds : 2 * made});
   return is_open && next > made ? next : 0;
+}
+
+scenario::Scenario scenario_to_check(const CheckJob& work, const LastingFindings& lasting) {
+  scenario::Scenario scenario = work.scenario;
+  scenario.programs.has_baseline = work.before || work.older;
+  if (!work.before || !regression::has_same_load(work.before->keys, work.keys)) return scenario;
+  const regression::Samples& before = work.before->samples;
+  scenario.programs.traffic_limit = regression::traffic_limit(before, work.scenario);
+  LastingFindings news = lasting;
+  std::erase_if(news, [&](const std::string& stem) { return may_have_stem(before, stem); });
+  if (!news.empty()) scenario.programs.short_wait = {std::move(news), regression::short_wait(before)};
+  return scenario;
+}
+
+std::string title_of_job(const std::vector<CheckJob>& all, std::size_t index) {
+  return all[index].scenario.name + (all.size() > 1 ? fmt::format(" ({} of {})", index + 1, all.size()) : "");
 }
 
 std::uint32_t scouting_runs(const CheckJob& work) { return std::min(work.runs, std::max(work.runs / 8, 2U)); }

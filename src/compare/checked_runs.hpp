@@ -3,6 +3,8 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "compare/check.hpp"
 
@@ -24,6 +26,12 @@ class CheckedRuns {
 
   /// Makes only a few of them. These do not wait in full for what `lasting` has.
   bool scout(std::uint32_t runs, const LastingFindings& lasting);
+
+  /// Whether its next runs are those of `scenario_to_check` without lasting findings.
+  bool waits_in_full() const { return lasting_.empty() && !has_shortened_runs(); }
+
+  /// Takes its next runs, which were made ahead. The next function that runs uses them first.
+  void supply(std::vector<runner::Runs> runs) { supplied_ = std::move(runs); }
 
   /// No run follows a traffic storm.
   bool extend_to(std::uint32_t runs);
@@ -56,6 +64,8 @@ class CheckedRuns {
   void run_in_turns(const std::vector<Side>& sides, std::uint32_t runs);
   void run_newer(std::uint32_t runs);
   void run_with_limits(std::uint32_t runs, const LastingFindings& lasting);
+  bool add_run(const Side& side, runner::Runs run);
+  bool has_shortened_runs() const;
   void note_lasting_findings();
 
   runner::Runner& runner_;
@@ -66,10 +76,17 @@ class CheckedRuns {
   std::size_t part_;
   std::optional<metrics::Outcome> now_;
   std::optional<metrics::Outcome> older_;
+  std::vector<runner::Runs> supplied_;
   Duration spent_ = 0;
   LastingFindings lasting_;                    // Runs of this scenario have shown them.
   const LastingFindings* borrowed_ = nullptr;  // It stands in for those while it scouts.
 };
+
+/// Returns the scenario of the newer side, with the limits that its baseline gives.
+scenario::Scenario scenario_to_check(const CheckJob& work, const LastingFindings& lasting);
+
+/// Returns "loss (3 of 18)", for the line of progress.
+std::string title_of_job(const std::vector<CheckJob>& all, std::size_t index);
 
 /// So many runs of a program show whether it looks worse.
 std::uint32_t scouting_runs(const CheckJob& work);

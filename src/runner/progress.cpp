@@ -27,7 +27,7 @@ std::string state_of(const engine::Progress& progress) {
   using Stage = engine::Progress::Stage;
   if (progress.stage == Stage::none) return state_of_built_in_nodes(progress);
   if (progress.stage == Stage::start) return "starting the nodes";
-  constexpr std::array kStages = {"running", "waiting for recovery", "last checks", "control run"};
+  constexpr std::array kStages = {"running", "waiting for a repair", "last checks", "control run"};
   return fmt::format(
       "{} at {:.0f} s, {}, {}",
       kStages.at(static_cast<std::size_t>(progress.stage) - static_cast<std::size_t>(Stage::load)),
@@ -122,11 +122,15 @@ void Progress::progress(const engine::Progress& progress) {
     part_.done = std::clamp(seconds(progress.now) / seconds(progress.end), part_.done, kMaxOfRun);
     part_.spent = before_.spent + stopwatch_.passed();
   }
+  const bool is_program = progress.stage != engine::Progress::Stage::none;
+  is_overdue_ |= part_.expected == 1 && is_program &&
+                 (progress.now > progress.end || progress.stage == engine::Progress::Stage::control_run);
   tell(state_of(progress));
 }
 
 void Progress::count(std::uint64_t runs) {
   if (std::exchange(done_, runs) == runs) return;
+  is_overdue_ = false;
   part_.done = std::floor(before_.done) + static_cast<double>(runs);
   part_.spent = before_.spent + stopwatch_.passed();
   tell("");
@@ -141,10 +145,12 @@ void Progress::tell(const std::string& state) {
     facts.push_back(fmt::format("{} of {}{} runs done", done,
                                 plan_.estimate_ == EstimateKind::at_most ? "at most " : "",
                                 std::max(part_.expected, done)));
+  if (plan_.estimate_ == EstimateKind::unknown) facts.emplace_back("adding runs to decide a change");
   if (!state.empty()) facts.push_back(state);
   const std::string text =
       fmt::format("{}{}{}", what_, what_.empty() || facts.empty() ? "" : ": ", fmt::join(facts, "; "));
-  plan_.listener_.completed(plan_.completion());
+  const bool is_unknown = is_overdue_ || plan_.estimate_ == EstimateKind::unknown;
+  plan_.listener_.completed(is_unknown ? std::nullopt : std::optional(plan_.completion()));
   line_.say(text.empty() ? "running" : text);
 }
 

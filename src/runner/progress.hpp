@@ -46,7 +46,13 @@ class ProcessorClock {
 };
 
 /// How the true time relates to an estimate.
-enum class EstimateKind : std::uint8_t { about, at_least, at_most };
+enum class EstimateKind : std::uint8_t {
+  about,
+  at_least,
+  at_most,
+  if_unchanged,  ///< A check ends sooner or later if something got worse.
+  unknown,       ///< The work goes on until it has a decision.
+};
 
 /// How far a whole command has come.
 struct Completion {
@@ -63,7 +69,8 @@ class Listener {
   /// `line` replaces the line before it. An empty one says that this step of the work has ended.
   virtual void progress(const std::string& /*line*/) {}
 
-  /// The next lines of progress belong to a command that has come so far. It is empty when the work is over.
+  /// The next lines of progress belong to a command that has come so far. It is empty if that is unknown, or
+  /// when the work is over.
   virtual void completed(const std::optional<Completion>& /*completion*/) {}
 
   /// A line that stays, and that must not wait for the result.
@@ -171,6 +178,7 @@ class Progress final : public TimeLimit {
   WorkPlan::Part& part_;
   WorkPlan::Part before_;
   std::uint64_t done_ = 0;
+  bool is_overdue_ = false;  // The only run has passed its expected end.
   std::string what_;
   ProgressLine line_;
   Stopwatch stopwatch_;

@@ -71,4 +71,10 @@ SuiteCost SuiteCostMeter::cost_of(std::size_t scenarios) const {
   return cost;
 }
 
+std::optional<SuiteCost::Runs> quick_check(const SuiteCost& cost, std::uint64_t scenarios) {
+  const std::uint64_t runs = kRunsOfQuickCheck * scenarios;
+  if (cost.check.time <= 5 * kMinute || runs >= cost.check.count) return {};
+  return {{runs, cost.check.time / static_cast<Duration>(cost.check.count) * static_cast<Duration>(runs)}};
+}
+
 }  // namespace hearsay::search

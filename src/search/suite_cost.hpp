@@ -3,6 +3,7 @@
 // Measures what `check` will cost for a suite.
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,11 @@ struct SuiteCost {
   std::map<std::string, Duration> costly_polls =
       {};  ///< The periods of the requests, if those are most of the work.
 };
+
+inline constexpr std::uint64_t kRunsOfQuickCheck = 2;
+
+/// Returns the cost of a check with that many first runs, if the full one takes over five processor minutes.
+std::optional<SuiteCost::Runs> quick_check(const SuiteCost& cost, std::uint64_t scenarios);
 
 class SuiteCostMeter {
  public:

@@ -15,7 +15,9 @@ class Lines final : public Listener {
   void progress(const std::string& line) override {
     if (!line.empty()) last = line;
   }
+  void completed(const std::optional<Completion>& completion) override { has_share = completion.has_value(); }
   std::string last;
+  bool has_share = false;
 };
 
 void spend_a_moment() {
@@ -56,8 +58,19 @@ TEST(PlanOfWork, GivesAProgramNoLimitOfTimeAndNoCommits) {
                        .stage = engine::Progress::Stage::recovery});
     return lines.last != "running";
   });
-  EXPECT_EQ(lines.last, "waiting for recovery at 254 s, 10 writes, 99 messages");
-  EXPECT_LT(plan.completion().share, 1);
+  EXPECT_EQ(lines.last, "waiting for a repair at 254 s, 10 writes, 99 messages");
+  EXPECT_FALSE(lines.has_share);
+}
+
+TEST(PlanOfWork, NamesThePhaseIfTheRestIsUnknown) {
+  Lines lines;
+  WorkPlan plan(lines);
+  Progress(plan, 0, 6).done(6);
+  EXPECT_TRUE(lines.has_share);
+  plan.set_estimate(EstimateKind::unknown);
+  const Progress more(plan, 0, 6, "loss");
+  EXPECT_EQ(lines.last, "loss: 6 of 12 runs done; adding runs to decide a change");
+  EXPECT_FALSE(lines.has_share);
 }
 
 }  // namespace

@@ -29,5 +29,12 @@ TEST(CostOfASuite, CountsItsRuns_AndNamesPollsThatAreMostOfTheWork) {
   }
 }
 
+TEST(CostOfASuite, OnlyALongCheckGetsAQuickOne) {
+  EXPECT_FALSE(quick_check({.check = {108, 5 * kMinute}}, 18));
+  const SuiteCost::Runs quick = quick_check({.check = {108, 9 * kMinute}}, 18).value();
+  EXPECT_EQ(quick.count, 36U);
+  EXPECT_EQ(quick.time, 3 * kMinute);
+}
+
 }  // namespace
 }  // namespace hearsay::search

@@ -98,13 +98,16 @@ std::string sentences_on_cost(const search::SuiteCost& cost) {
   return report::wrapped(text, 0, columns_of(1)) + '\n';
 }
 
+std::string command_to_check(const std::filesystem::path& folder) {
+  return printable(fmt::format("{} check {} --baseline {}", program_name(), shell_file(folder),
+                               shell_file(folder / "baseline.json")));
+}
+
 std::string next_steps(std::uint64_t scenarios, const std::filesystem::path& folder) {
   return fmt::format(
       "created {0} in {1}. Measure the baseline, and commit the folder:\n  {2} --update\nThen "
       "check each change:\n  {2}\n",
-      format_count(scenarios, "scenario"), printable(folder.string()),
-      printable(fmt::format("{} check {} --baseline {}", program_name(), shell_file(folder),
-                            shell_file(folder / "baseline.json"))));
+      format_count(scenarios, "scenario"), printable(folder.string()), command_to_check(folder));
 }
 
 /// Removes the files and folders that it has made, unless they are kept.
@@ -207,6 +210,12 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
   print(sentences_on_cost(meter.cost_of(written)));
   print(next_steps(written, folder));
+  if (const std::optional<search::SuiteCost::Runs> quick =
+          search::quick_check(meter.cost_of(written), written))
+    print(fmt::format(
+        "For pull requests, this job takes about {}, but misses more of the rare regressions:\n  {} --set "
+        "run.first_runs={}\n",
+        time_of(*quick), command_to_check(folder), search::kRunsOfQuickCheck));
 }
 
 void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,

@@ -138,6 +138,27 @@ TEST_F(RedCheck, ABaselineOfAnotherReleaseMayBeTheCause) {
               HasSubstr("another release measured the baseline, so Hearsay itself may be the cause"));
 }
 
+/// With the barrier, no run goes on until eight have begun. Fewer workers would hang.
+TEST_F(RedCheck, EightWorkersShareTheFirstRuns_AndGiveTheResultOfOne) {
+  for (const char* name : {"a", "b", "c"}) add(name, "");
+  add("death", kDeath);
+  measure_baseline({"--set=nodes.values.timeout=4000"});
+  const Ended together = check({"--jobs=8", "--set=nodes.values.timeout=4000",
+                                "--set=nodes.command=if [ {id} = 0 ]; then echo >>begun; until [ $(wc -l "
+                                "<begun) -ge 8 ]; do :; done; fi; "
+                                "exec ./beacon {salt} {timeout} {tries} {resend} {address} {peer}"});
+  EXPECT_EQ(together.exit_code, 0) << together.out;
+  for (const std::string timeout : {"4000", "9000"})
+    EXPECT_EQ(check({"--jobs=8", "--set=nodes.values.timeout=" + timeout, "--json=-"}).out,
+              check({"--jobs=1", "--set=nodes.values.timeout=" + timeout, "--json=-"}).out);
+}
+
+TEST_F(RedCheck, AnUpdateWarnsOfTooFewRunsBeforeItMakesThem) {
+  add("calm", "");
+  EXPECT_THAT(check({"--update", "--repeat=2"}).err,
+              HasSubstr("no check can pass against only 2 runs, since it needs 17"));
+}
+
 TEST_F(RedCheck, OnlyTheFirstRunsWaitInFullForANewFailure) {
   add("loss", kLoss + std::string("\nclients.quiet = '6m'\nexpect = [{ that = 'missing == 0' }]"));
   measure_baseline({"--set=nodes.values.tries=30"});
