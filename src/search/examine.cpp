@@ -126,9 +126,9 @@ bool may_be_too_small(const testgen::TestCase& candidate, const Test& failed,
   const auto destroys = [](const testgen::TestStep& step) {
     return step.is_death() || (step.has("state") && step.is("state", "wipe"));
   };
-  return failed.only_warns || (candidate.nodes < failed.test.nodes &&
-                               (program.nodes || (program.server() && candidate.nodes < kMinServers) ||
-                                std::ranges::any_of(candidate.steps, destroys)));
+  return failed.only_warns() || (candidate.nodes < failed.test.nodes &&
+                                 (program.nodes || (program.server() && candidate.nodes < kMinServers) ||
+                                  std::ranges::any_of(candidate.steps, destroys)));
 }
 
 /// Runs a candidate as a test of its own, and notes the failures that it still shows.

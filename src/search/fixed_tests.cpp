@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <exception>
+#include <iterator>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,7 @@
 #include "search/list.hpp"
 #include "search/longer_fault.hpp"
 #include "search/releases.hpp"
+#include "search/standard.hpp"
 #include "search/suite/profile.hpp"
 #include "search/test_text.hpp"
 
@@ -80,11 +82,14 @@ std::optional<std::vector<Test>> FixedTests::begin() {
   seen.seeds = tester_.traffic.seeds;
   tests = fixed_tests(seen, tester_.plan.seed);
   for (Test& test : tests) tester_.pace.fit(test.test);
+  add_chosen(tests, seen);
   plan(tests);
+  const Test calm = tests.front();
   if (const auto death = std::ranges::find(tests, kDeadNode, &Test::name); death != tests.end())
     death_ = *death;
   slow_membership_.plan(tests);
   keep_chosen(tests);
+  check_pair(tests, calm, budget);
   if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_quiet(2 * kUsualDeadline);
   for (Test& test : tests) {
     test.test.budget =
@@ -140,10 +145,33 @@ void FixedTests::plan(const std::vector<Test>& tests) {
     if (!tester_.plan.has(name)) recorder_.leave_out(name);
 }
 
+/// Users may also choose the tests that only the standard suite has.
+void FixedTests::add_chosen(std::vector<Test>& tests, const ProgramUnderTest& seen) const {
+  for (const std::string& name : tester_.plan.only)
+    if (name != kSearch && std::ranges::count(tests, name, &Test::name) == 0) test_named(name, seen, 1);
+  std::ranges::move(
+      chosen_standard_tests(tester_.runner, program_, tester_.plan.seed, tester_.plan.only, tester_.listener),
+      std::back_inserter(tests));
+}
+
+/// A program may need more than two nodes. What two of them do then teaches the search nothing.
+void FixedTests::check_pair(std::vector<Test>& tests, Test calm, std::uint64_t budget) const {
+  const auto needs_pair = [](const Test& test) { return test.is_pair && test.why_not.empty(); };
+  if (std::ranges::none_of(tests, needs_pair)) return;
+  calm.test.nodes = 2;
+  calm.test.budget = budget;
+  try {
+    const std::optional<Confirmation> run =
+        Confirmer(tester_.runner, program_, runner::nobody(), false).test(calm, Purpose::calm_test);
+    if (run && run->result.bugs.empty() && run->result.has_judged_a_cluster()) return;
+  } catch (const InputError&) {  // NOLINT(bugprone-empty-catch): The description names a third node.
+  }
+  for (Test& test : tests)
+    if (needs_pair(test)) test.why_not = "two nodes do not pass without faults";
+}
+
 /// Takes out the first row, which has run, and those that the plan leaves out.
 void FixedTests::keep_chosen(std::vector<Test>& tests) const {
-  for (const std::string& name : tester_.plan.only)
-    if (name != kSearch) test_among(tests, name);
   tests.erase(tests.begin());
   std::erase_if(tests, [this](const Test& test) { return !tester_.plan.has(test.name); });
 }
@@ -290,10 +318,14 @@ record::TestRecord FixedTests::judge(Confirmation run) {
   if (!last.fails()) {
     test = judge_held(run);
   } else if (run.end == Confirmation::End::still_mending) {
-    test = {entry.only_warns ? TestEnd::untested : TestEnd::undecided,
+    test = {entry.only_warns() ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",
                         format_duration(run.waited.value().quiet))};
-  } else if (entry.only_warns && !last.is_grave()) {
+  } else if (entry.warns == Warns::always) {
+    const std::string why = ". This only warns, since a supervisor may restart a node that cannot join";
+    const verdict::Failure& bug = last.bugs.front();
+    tester_.warn(bug.signature(), run, what_failed(bug, last) + why, true, failure_in_brief(bug, last) + why);
+  } else if (entry.warns == Warns::if_too_large && !last.is_grave()) {
     tester_.warn(
         last.bugs.front().signature(), run,
         fmt::format("with {} nodes in all, {}", entry.test.nodes, what_failed(last.bugs.front(), last)),
@@ -322,7 +354,7 @@ record::TestRecord FixedTests::judge_held(const Confirmation& run) {
   tester_.note_bugs(run);
   if (!result.is_judged() || result.found().busy) {
     const bool decides =
-        !test.only_warns && (result.lacks_verdict() || (test.name != kMixed && !test.may_not_apply));
+        !test.only_warns() && (result.lacks_verdict() || (test.name != kMixed && !test.may_not_apply));
     return {decides ? TestEnd::undecided : TestEnd::untested,
             "not tested: " + why_untested(result.judgement) + refusals_in(result)};
   }

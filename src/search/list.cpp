@@ -53,10 +53,16 @@ std::vector<Test> tests_without(UsedBy other, const ProgramUnderTest& program, s
   return tests;
 }
 
+std::vector<Test> aimed(std::vector<Test> tests) {
+  for (Test& test : tests)
+    if (test.meets_a_write) aim_at_write(test.test);
+  return tests;
+}
+
 }  // namespace
 
 std::vector<Test> fixed_tests(const ProgramUnderTest& program, std::uint64_t seed) {
-  return tests_without(UsedBy::standard, program, seed);
+  return aimed(tests_without(UsedBy::standard, program, seed));
 }
 
 std::vector<Test> standard_tests(const ProgramUnderTest& program, std::uint64_t seed) {
@@ -100,7 +106,7 @@ Test generated_test(const ProgramUnderTest& program, const testgen::FaultCatalog
   return test;
 }
 
-/// The two made-up programs have all that some test needs.
+/// The made-up programs have all that some test needs.
 std::vector<ListedTest> listed_tests() {
   ProgramUnderTest maelstrom = {.command = "new", .workload = "broadcast", .crash = true, .from = "old"};
   ProgramUnderTest server = maelstrom;
@@ -121,9 +127,12 @@ std::vector<ListedTest> listed_tests() {
                                           {"other", {.within = kSecond, .only_warns = true}}};
   server.file.programs.server->roles = {{"any", {.match = "(.+)"}}};
   server.file.programs.server->invariants = {{"any", {.needs_any = scenario::Selector::of_nodes({1})}}};
+  ProgramUnderTest without_roles = server;
+  without_roles.file.programs.server->roles.clear();
+  without_roles.file.programs.server->actions.clear();
   std::vector<ListedTest> all;
   for (const TestEntry& entry : all_tests()) all.push_back({std::string(entry.name)});
-  for (const ProgramUnderTest& both : {server, maelstrom}) {
+  for (const ProgramUnderTest& both : {server, without_roles, maelstrom}) {
     ProgramUnderTest one_release = both;
     one_release.from.clear();
     for (const ProgramUnderTest& program : {one_release, both})
@@ -142,7 +151,7 @@ std::vector<ListedTest> listed_tests() {
 Test test_named(std::string_view name, ProgramUnderTest program, std::uint64_t seed) {
   if (name == kSearch) return generated_test(program, catalog_of(program), seed);
   program.crash |= name.starts_with("crash");
-  return test_among(fixed_tests(program, seed), name);
+  return test_among(aimed(tests_without(UsedBy::none, program, seed)), name);
 }
 
 Test test_among(const std::vector<Test>& tests, std::string_view name) {

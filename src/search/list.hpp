@@ -36,7 +36,8 @@ struct ListedTest {
 /// Returns all tests of the table.
 std::vector<ListedTest> listed_tests();
 
-/// The fixed row of this name, or a run of the search. Throws InputError if the program has no such test.
+/// The test of this name, or a run of the search. Throws InputError if the program has no such test. If only
+/// the standard suite has it, its times are not yet fitted to the program.
 Test test_named(std::string_view name, ProgramUnderTest program, std::uint64_t seed);
 
 /// Returns the row with this name. Throws InputError if there is none.

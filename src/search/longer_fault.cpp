@@ -46,8 +46,10 @@ Duration affordable_wait(const Tester& tester) {
 
 }  // namespace
 
-/// Most busy nodes that have not used a protocol never will. So only a cheap wait for it is worth a run.
+/// Most busy nodes that have not used a protocol never will. So only a cheap wait for it is worth a run, and
+/// only in the whole cluster.
 bool needs_longer_fault(const Confirmation& run, const Tester& tester) {
+  if (run.test.is_pair) return false;
   const bool is_worth_a_run =
       run.test.if_idle.empty() || is_quiet(run.result) || affordable_wait(tester) >= 3 * kMinute;
   return (misses(run.test, run.result) && is_worth_a_run) || is_too_short(run.test, run.result);

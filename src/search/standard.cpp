@@ -42,17 +42,6 @@ void spread_writes(testgen::TestCase& test) {
                              std::min(end, kMillisecond));
 }
 
-/// Moves all steps, so that the first one has a write in its middle. In a map, only an odd write is sure to
-/// have a time of its own.
-void aim_at_write(testgen::TestCase& test) {
-  if (test.versions == 0) return;
-  const testgen::TestStep& first = test.steps.front();
-  const Duration write = (std::max<Duration>(first.at() / test.interval - 1, 1) | 1) * test.interval;
-  const Duration half = first.length().value() / 2 / kMillisecond * kMillisecond;
-  const Duration shift = std::max(write - half, kMillisecond) - first.at();
-  for (testgen::TestStep& step : test.steps) step.set_at(step.at() + shift);
-}
-
 void drop_only_packets(Test& test) {
   for (testgen::TestStep& step : test.test.steps)
     if (step.drops_uniformly() && step.protocol.empty()) {
@@ -69,11 +58,15 @@ class SuiteFitter {
         plan_(listener, kParts),
         confirmer_(runner, program, listener, false) {}
 
-  /// An empty name stands for all tests.
-  StandardSuite fit(std::uint64_t seed, std::string_view only, const TakeFitted& take) && {
+  /// No name stands for all tests.
+  StandardSuite fit(std::uint64_t seed, const std::vector<std::string>& only, const TakeFitted& take) && {
     std::vector<Test> entries = standard_tests(program_, seed);
-    const auto applies = [](const Test& test) { return test.why_not.empty(); };
-    auto tests = static_cast<std::size_t>(only.empty() ? std::ranges::count_if(entries, applies) : 1);
+    for (const std::string& name : only) test_among(entries, name);
+    const auto is_left_out = [&only](const Test& test) {
+      return !only.empty() && std::ranges::count(only, test.name) == 0;
+    };
+    const auto applies = [&](const Test& test) { return test.why_not.empty() && !is_left_out(test); };
+    auto tests = static_cast<std::size_t>(std::ranges::count_if(entries, applies));
     plan_.expect(kMeasuring, (program_.server() ? 2 : 1) + (program_.has_members() ? kRunsOfDetection : 0));
     plan_.expect(kTrying, tests);
 
@@ -92,7 +85,7 @@ class SuiteFitter {
       if (entry.name == kDeadMachine && program_.has_members()) measure_detection(entry);
     }
     plan_.finish(kMeasuring);
-    if (!only.empty()) entries = {test_among(entries, only)};
+    std::erase_if(entries, is_left_out);
     for (Test& entry : entries) {
       if (program_.server()) fit_to_server(entry);
       spread_writes(entry.test);
@@ -200,12 +193,27 @@ class SuiteFitter {
 
 StandardSuite standard_suite(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                              runner::Listener& listener, const TakeFitted& take) {
-  return SuiteFitter(runner, program, listener).fit(seed, "", take);
+  return SuiteFitter(runner, program, listener).fit(seed, {}, take);
+}
+
+std::vector<Test> chosen_standard_tests(runner::Runner& runner, const ProgramUnderTest& program,
+                                        std::uint64_t seed, std::vector<std::string> names,
+                                        runner::Listener& listener) {
+  std::erase_if(names, [&](const std::string& name) {
+    return !program.server() || entry_of(name).servers != UsedBy::standard;
+  });
+  if (names.empty()) return {};
+  StandardSuite suite = SuiteFitter(runner, program, listener).fit(seed, names, {});
+  std::vector<Test> tests;
+  tests.reserve(suite.tests.size());
+  for (StandardTest& each : suite.tests) tests.push_back(std::move(each.test));
+  return tests;
 }
 
 Test standard_test(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                    std::string_view name, runner::Listener& listener) {
-  const StandardTest test = SuiteFitter(runner, program, listener).fit(seed, name, {}).tests.front();
+  const StandardTest test =
+      SuiteFitter(runner, program, listener).fit(seed, {std::string(name)}, {}).tests.front();
   if (!test.test.why_not.empty() && !runner.interrupted())
     throw InputError("the test " + quote(name) + " does not apply: " + test.test.why_not +
                      (test.error.empty() ? "" : ": " + test.error));

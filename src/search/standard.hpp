@@ -36,6 +36,12 @@ using TakeFitted = std::function<void(const Test& test, std::size_t tests)>;
 StandardSuite standard_suite(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                              runner::Listener& listener, const TakeFitted& take);
 
+/// Returns those of the named tests that only the standard suite has, as it has them. Each name must be
+/// that of a test.
+std::vector<Test> chosen_standard_tests(runner::Runner& runner, const ProgramUnderTest& program,
+                                        std::uint64_t seed, std::vector<std::string> names,
+                                        runner::Listener& listener);
+
 /// Returns one test as the standard suite has it. Throws InputError if it does not apply to the program.
 Test standard_test(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                    std::string_view name, runner::Listener& listener);

@@ -100,7 +100,7 @@ bool goes_unnoticed(const Test& test, const TestResult& result) {
            });
   };
   return deaths && deaths->sum == 0 && std::ranges::any_of(result.outcome.faults, may_hit_a_member) &&
-         test.name != kHalfAttached && std::ranges::any_of(test.test.steps, silences);
+         !test.may_go_unnoticed && std::ranges::any_of(test.test.steps, silences);
 }
 
 std::string refusals_in(const TestResult& result) {

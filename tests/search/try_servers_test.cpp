@@ -140,6 +140,7 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
       subject.from = variant > 1 && !is_one ? "old" : "";
       subject.nodes = variant == 3 ? std::optional<NodeId>(1) : std::nullopt;
       std::vector<search::Test> all = fixed_tests(subject, 7);
+      std::erase_if(all, [](const search::Test& row) { return !row.why_not.empty(); });
       const testgen::FaultCatalog menu = catalog_of(subject, {{80}, {80, 81}});
       for (std::uint64_t round = 0; round < 24; ++round)
         all.push_back(generated_test(subject, menu, testgen::seed_of_run(7, round)));
@@ -167,6 +168,63 @@ TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
   plan_.program = server_with("setup = { run = 'create', on = 'first' }\n");
   tried([](const Scenario& scenario) { return server_outcome(scenario); });
   EXPECT_THAT(lines_, Contains(StartsWith("- late join: does not apply: \"setup\" forms")));
+}
+
+TEST_F(TryServers, TwoNodesShowWhatAThirdOneHides) {
+  plan_.rounds = 0;
+  const Searched trial = tried([](const Scenario& scenario) {
+    return server_outcome(scenario, scenario.cluster.nodes == 2 && longest_of(scenario, "reset") > 0 ? 1 : 0);
+  });
+  ASSERT_EQ(trial.failures.size(), 1U);
+  EXPECT_EQ(trial.failures.front().test.name, "two-node resets");
+}
+
+TEST_F(TryServers, AProgramMayNeedMoreThanTwoNodes) {
+  plan_.rounds = 0;
+  for (const bool starts : {true, false}) {
+    const Searched trial = tried([starts](const Scenario& scenario) {
+      if (scenario.cluster.nodes == 2 && !starts) throw CannotRun("the cluster did not form");
+      return server_outcome(scenario, scenario.cluster.nodes == 2 ? 1 : 0);
+    });
+    EXPECT_TRUE(trial.failures.empty());
+    EXPECT_THAT(trial.summary.undecided, IsEmpty());
+    EXPECT_THAT(lines_, Contains("- two-node loss: does not apply: two nodes do not pass without faults"));
+  }
+}
+
+TEST_F(TryServers, GroupsRolesASetupOrAFixedSizeLeaveThePairOut) {
+  const auto has_pair = [](const ProgramUnderTest& program) {
+    return std::ranges::any_of(fixed_tests(program, 1), &search::Test::is_pair);
+  };
+  const std::string versions = kVersionsByLog;
+  EXPECT_TRUE(has_pair(server_with(versions + "[cluster]\nnodes = 3\n")));
+  EXPECT_FALSE(has_pair(server_with(versions + "setup = { run = 'create' }\n")));
+  EXPECT_FALSE(has_pair(server_with(versions + "roles.leader = { run = 'who', match = '(leader)' }\n")));
+  EXPECT_FALSE(has_pair(server_with(versions + "[[nodes.group]]\nnodes = 0\ncommand = 'seed'\n")));
+  plan_.program.has_fixed_size = true;
+  EXPECT_FALSE(has_pair(plan_.program));
+}
+
+TEST_F(TryServers, ANewNodeThatGivesUpOnlyWarns) {
+  plan_.rounds = 0;
+  const Searched trial = tried([](const Scenario& scenario) {
+    return server_outcome(scenario, scenario.name == "isolated join" ? 3 : 0);
+  });
+  EXPECT_TRUE(trial.failures.empty());
+  EXPECT_THAT(lines_, Contains(::testing::AllOf(StartsWith("! isolated join: "), HasSubstr("supervisor"))));
+}
+
+TEST_F(TryServers, OnlyTakesEachTestOfTheStandardSuite) {
+  for (const search::Test& test : standard_tests(plan_.program, 1)) {
+    plan_.only = {test.name};
+    tried([](const Scenario& scenario) { return server_outcome(scenario); });
+    EXPECT_THAT(lines_, Contains(StartsWith("+ " + test.name)));
+  }
+  plan_.only = {"missing route"};
+  const Searched trial = tried([](const Scenario& scenario) {
+    return server_outcome(scenario, scenario.name == "missing route" ? 3 : 0);
+  });
+  EXPECT_EQ(trial.failures.size(), 1U);
 }
 
 TEST_F(TryServers, AFixedListOfPeersOnlyWarns) {

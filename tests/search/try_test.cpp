@@ -296,7 +296,7 @@ ProgramUnderTest a_server() {
 }
 
 TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
-  plan_ = {.program = a_server(), .rounds = 90};
+  plan_ = {.program = a_server(), .rounds = 110};
   tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs->traffic.most_named = 0;
@@ -305,8 +305,8 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
   std::vector<std::string> names;
   for (const Scenario& scenario : started_)
     if (names.empty() || names.back() != scenario.name) names.push_back(scenario.name);
-  EXPECT_THAT(std::vector(names.begin(), names.begin() + 10),
-              ElementsAre("calm", "partition", "dead machine", "rolling restart", "loss", "leave",
+  EXPECT_THAT(std::vector(names.begin(), names.begin() + 11),
+              ElementsAre("calm", "partition", "dead machine", "rolling restart", "power blip", "loss", "leave",
                           "frozen node", "search", "seed restart", "search"));
   EXPECT_THAT(std::vector(names.end() - 6, names.end()),
               ElementsAre("search", "backlog", "new address", "empty folder", "flapping", "search"));

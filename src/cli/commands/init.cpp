@@ -169,6 +169,7 @@ DescriptionDraft text_for_program(const InitOptions& options) {
                                ? search::standard_test(runner, probed->program, seed, row, progress_line())
                                : search::test_named(row, probed->program, seed);
     if (runner::interrupted()) throw runner::Interrupted();
+    if (!written.why_not.empty()) search::scenario_of(written, probed->program);  // It may not even load.
     written.test.is_timed |= probed->program.is_polled();  // for check and compare
     if (options.row.empty()) return {search::toml_of(written, probed->program), ""};
     return {TestFiles(command, probed->program).text_of(written, place_of(options.name)), ""};

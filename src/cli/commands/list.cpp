@@ -206,15 +206,15 @@ void list_tests() {
     }
   }
   const Outputs out;
-  out.say(
-      table.text("", out.style().width) + '\n' +
-      report::wrapped("`init --with NAME` writes any test, and `init --with standard` the standard suite. "
-                      "`try` runs only the tests that fit a program. Some need four nodes, \"members\", "
-                      "roles or actions in "
-                      "[nodes]. The tests of two releases need --from, and the crashes of Maelstrom "
-                      "programs need --crash.",
-                      0, out.style().width) +
-      '\n');
+  out.say(table.text("", out.style().width) + '\n' +
+          report::wrapped("`try --only NAME` runs any test, and `init --with NAME` writes it. "
+                          "`init --with standard` writes the standard suite. `try` runs only the tests that "
+                          "fit a program. Some need four nodes, \"members\", "
+                          "roles or actions in "
+                          "[nodes]. The tests of two releases need --from, and the crashes of Maelstrom "
+                          "programs need --crash.",
+                          0, out.style().width) +
+          '\n');
 }
 
 /// What each command that writes results can write.

@@ -184,6 +184,7 @@ std::optional<ProbeResult> probe_program(const std::string& command, const Progr
     throw InputError("--crash cannot be combined with one_process: no node can fail alone");
   if (!options.workload.empty()) program.workload = options.workload;
   if (options.nodes) program.nodes = options.nodes;
+  program.has_fixed_size = options.nodes.has_value();
   program.crash |= options.crash;
   if (!options.from.empty() && !add_old_release(*probed, described.has_value(), options)) return {};
   return probed;

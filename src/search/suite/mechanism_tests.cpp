@@ -1,6 +1,6 @@
 // Tests in which one mechanism of gossip has to work, since the others cannot make up for it. A server that
-// lacks the mechanism may still be correct. So only a comparison with a baseline can judge them, and `try`
-// leaves them out.
+// lacks the mechanism may still be correct. So a plain `try` runs only `power blip`, which needs no more
+// than any restart does.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -140,7 +140,7 @@ class MechanismTests {
   void add_blip(std::string_view name, const char* about, std::size_t min_members,
                 std::vector<testgen::TestStep> steps, Duration after) {
     Test& test = add(name, about, min_members, std::move(steps), after);
-    test.precedes_detection = test.meets_a_write = true;
+    test.precedes_detection = test.meets_a_write = test.may_not_apply = true;
   }
 
   /// Clients write until so long `after` the last step.
@@ -149,6 +149,7 @@ class MechanismTests {
     const testgen::TestCase course = {.nodes = blank_.nodes, .steps = std::move(steps)};
     Test& test = tests_.emplace_back(
         server_test(program_, blank_, name, about, course.steps_end() + after, course.steps, 20));
+    test.may_go_unnoticed = true;
     if (course.has(scenario::Effect::stops)) test.test.is_durable &= program_.crash;
     if (program_.has_one_process()) test.why_not = "all nodes share one process";
     if (members_.size() < min_members)

@@ -31,6 +31,8 @@ struct ProgramUnderTest {
 
   std::vector<NodeId> seeds = {0};  ///< the nodes that the others name, as far as a run has shown
 
+  bool has_fixed_size = false;  ///< The command line asks for `nodes` in each test.
+
   bool is_known_server = false;  ///< Hearsay ships its description, or one that it was copied from.
 
   const TestProfile& profile() const;

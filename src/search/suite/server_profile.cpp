@@ -81,15 +81,21 @@ class ServerTests {
       add("backlog", "One node is cut off while clients make a thousand writes.", 2 * minute_,
           cut("alone", kSecond, 2 * minute_), 1'000)
           .is_extra = true;
-    if (program_.has_members() && members_.size() > 3 && !scenario::has_partial_views(program_.file))
-      add(kHalfAttached, "The last node reaches only the first one for {three minutes}.", 3 * kMinute,
-          {step_of("firewall", "partition",
-                   fmt::format("between = [{}, [{}]]", members_.back(),
-                               fmt::join(members_.begin() + 1, members_.end() - 1, ", ")),
-                   kSecond, 3 * kMinute)},
-          0)
-          .is_extra = true;
+    if (program_.has_members() && members_.size() > 3 && !scenario::has_partial_views(program_.file)) {
+      Test& test =
+          add("half attached", "The last node reaches only the first one for {three minutes}.", 3 * kMinute,
+              {step_of("firewall", "partition",
+                       fmt::format("between = [{}, [{}]]", members_.back(),
+                                   fmt::join(members_.begin() + 1, members_.end() - 1, ", ")),
+                       kSecond, 3 * kMinute)},
+              0);
+      test.is_extra = test.may_go_unnoticed = true;
+    }
     if (blank_.nodes > 1) add_repeats();
+    if (may_be_a_pair()) {
+      add_pair("resets");
+      add_pair("loss");
+    }
     std::ranges::move(mechanism_tests(program_, blank_, members_), std::back_inserter(tests_));
     for (Test& test : tests_)
       for (TestStep& step : test.test.steps) hit_further_clusters(step);
@@ -219,15 +225,54 @@ class ServerTests {
 
   void add_changes() {
     const std::string last = fmt::format("nodes = {}", members_.back());
-    change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kEarly))
-        .why_not =
+    const std::string why_no_join =
         can_join() ? ""
         : scenario::has_jobs(program_.file.programs)
             ? "a job may need all nodes from the start"
             : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
+    change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kEarly))
+        .why_not = why_no_join;
+    add_isolated_join().why_not = why_no_join;
     change("rolling restart", "One node after the other is stopped, and starts again.",
            drawn_step("rolling restart", blank_, program_, kEarly, 0),
            kEarly + 7 * kSecond * blank_.nodes + 20 * kSecond);
+  }
+
+  /// Its calls fail at once. In a silent cut, TCP would repeat a single call by itself. The cut may hit no
+  /// packet, since a UDP socket that cannot connect sends none.
+  Test& add_isolated_join() {
+    const NodeId last = members_.back();
+    Test& test = change(
+        "isolated join",
+        "The last node starts late, and reaches nobody for {ten seconds}. It must keep trying to join.",
+        step_of("no route", "partition",
+                fmt::format("between = [{}, \"*\"]\nhow = \"unreachable\"\noptional = true", last), kEarly,
+                10 * kSecond));
+    const bool is_listed = scenario::knows_only_listed_peers(program_.file.programs);
+    test.test.steps.push_back(step_of(
+        "join", "join", fmt::format("nodes = {}\n{}", last, is_listed ? "peers = \"all\"" : ""), kEarly));
+    test.test.is_durable = blank_.is_durable;
+    test.warns = Warns::always;
+    test.may_go_unnoticed = true;
+    return test;
+  }
+
+  /// Groups, roles and a setup count on certain nodes.
+  bool may_be_a_pair() const {
+    const scenario::Server& server = program_.server().value();
+    return blank_.nodes > 2 && !program_.has_fixed_size && program_.file.programs.groups.empty() &&
+           program_.file.cluster.groups.empty() && server.roles.empty() && !server.setup;
+  }
+
+  /// In a larger cluster, a third node supplies what one broken link has lost.
+  void add_pair(std::string_view name) {
+    Test test = *std::ranges::find(tests_, name, &Test::name);
+    test.name = "two-node " + test.name;
+    test.about += " The cluster has only two nodes, so no third one can supply what is lost.";
+    test.test.nodes = 2;
+    test.is_early = false;
+    test.is_pair = test.may_not_apply = true;
+    tests_.push_back(std::move(test));
   }
 
   bool can_join() const {
@@ -275,7 +320,8 @@ class ServerTests {
                  fmt::format("nodes = \"{}..{}\"\nevery = \"10s\"", first, first + kGuests - 1), kSecond)},
         0);
     test.test.nodes = first + kGuests;
-    test.is_extra = test.may_not_apply = test.only_warns = true;
+    test.is_extra = test.may_not_apply = true;
+    test.warns = Warns::if_too_large;
     for (NodeId guest = 0; guest < kGuests; ++guest)
       test.test.steps.push_back(step_of(fmt::format("leave {}", first + guest), "stop",
                                         fmt::format("nodes = {}", first + guest),

@@ -26,7 +26,7 @@ std::vector<Test> outage_tests(const ProgramUnderTest& program, const testgen::T
                                const std::vector<NodeId>& members);
 std::vector<Test> action_tests(const ProgramUnderTest& program, const testgen::TestCase& blank);
 
-/// Returns the tests that only the standard suite has. Those that do not fit the server say why.
+/// Returns the tests that need one mechanism of gossip. Those that do not fit the server say why.
 std::vector<Test> mechanism_tests(const ProgramUnderTest& program, const testgen::TestCase& blank,
                                   const std::vector<NodeId>& members);
 

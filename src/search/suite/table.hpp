@@ -8,7 +8,7 @@
 
 namespace hearsay::search {
 
-/// Whether `try` runs a test, the standard suite has it, or both.
+/// Whether a plain `try` runs a test, the standard suite has it, or both. Users may name any test.
 enum class UsedBy : std::uint8_t { none, of_try, standard, both };
 
 struct TestEntry {

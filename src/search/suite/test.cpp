@@ -72,6 +72,16 @@ testgen::TestStep drawn_step(std::string_view way, const testgen::TestCase& test
       random, {program.file.programs, test.nodes, focus, length, program.crash}, at);
 }
 
+/// In a map, only an odd write is sure to have a time of its own.
+void aim_at_write(testgen::TestCase& test) {
+  if (test.versions == 0) return;
+  const testgen::TestStep& first = test.steps.front();
+  const Duration write = (std::max<Duration>(first.at() / test.interval - 1, 1) | 1) * test.interval;
+  const Duration half = first.length().value() / 2 / kMillisecond * kMillisecond;
+  const Duration shift = std::max(write - half, kMillisecond) - first.at();
+  for (testgen::TestStep& step : test.steps) step.set_at(step.at() + shift);
+}
+
 Duration deadline_for(const metrics::Outcome& fault_free) {
   const auto slowest = metrics::latency(metrics::summarize(fault_free), 1);
   return std::clamp<Duration>(4 * slowest.value_or(0) / kSecond * kSecond, kUsualDeadline,

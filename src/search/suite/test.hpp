@@ -21,8 +21,6 @@ inline constexpr Duration kUsualDeadline = 10 * kSecond;
 inline constexpr Duration kUsualQuiet = 10 * kSecond;  ///< as in Maelstrom
 inline constexpr DurationModel kSlowLinks = {.low = 100 * kMillisecond, .high = 100 * kMillisecond};
 inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
-inline constexpr std::string_view kHalfAttached =
-    "half attached";  ///< a fixed row in which no node need be missed
 inline constexpr std::string_view kDeadNode =
     "dead node";  ///< This test measures how soon nodes detect a kill.
 inline constexpr std::string_view kDeadMachine = "dead machine";
@@ -37,6 +35,13 @@ inline constexpr std::string_view kSearch = record::kGenerated;
 inline constexpr std::string_view kShrinking =
     "shrinking";  ///< It names the candidates of the minimizer that fail in another way.
 
+/// Which failures of a test only warn, since a correct program may show them.
+enum class Warns : std::uint8_t {
+  never,
+  if_too_large,  ///< Its cluster may be larger than the program allows. A grave failure still counts.
+  always,        ///< A supervisor may be meant to start the node again.
+};
+
 struct Test {
   std::string name;
   std::string about;  ///< Words in braces tell the usual length of its first step.
@@ -48,8 +53,10 @@ struct Test {
   bool is_early = false;     ///< The search learns rare lines of the log from it, and so begins after it.
   bool is_extra = false;     ///< it costs as much as many others, so it comes last
   bool has_two_releases = false;
-  bool only_warns = false;     ///< its cluster may be larger than the program allows
-  bool may_not_apply = false;  ///< its cluster may not form, or it may judge nothing
+  Warns warns = Warns::never;
+  bool may_not_apply = false;     ///< its cluster may not form, or it may judge nothing
+  bool may_go_unnoticed = false;  ///< It shows what it should, even if no node is believed dead.
+  bool is_pair = false;           ///< It repeats another test on two nodes, which may be too few.
 
   bool races_detection =
       false;  ///< Its last step must come before the nodes detect the death in its first one.
@@ -67,6 +74,8 @@ struct Test {
   /// Whether it is one of the fixed tests. The search and the minimizer make the others.
   bool is_fixed() const { return name != kSearch && name != kShrinking; }
 
+  bool only_warns() const { return warns != Warns::never; }
+
   bool has_late_nodes() const { return test.has(scenario::Effect::joins); }
 
   /// About when the writes are over, and all faults have healed.
@@ -82,6 +91,9 @@ testgen::TestCase blank_test(const ProgramUnderTest& program, std::uint64_t seed
 /// A step of this way for a fixed row. The seed chooses its nodes.
 testgen::TestStep drawn_step(std::string_view way, const testgen::TestCase& test,
                              const ProgramUnderTest& program, Duration at, Duration length);
+
+/// Moves all steps, so that the first one has a write in its middle.
+void aim_at_write(testgen::TestCase& test);
 
 /// How long a version may take under faults. A program that gossips rarely needs longer.
 Duration deadline_for(const metrics::Outcome& fault_free);

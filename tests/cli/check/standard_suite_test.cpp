@@ -44,14 +44,18 @@ class StandardJob : public ::testing::Test {
 TEST_F(StandardJob, AWriteFallsIntoThePowerBlip) {
   folder_.write("forgetful.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/forgetful.py"));
   folder_.write("it.toml", text_of(HEARSAY_SOURCE_DIR "/tests/support/released/unnoticed.toml"));
-  ASSERT_EQ(here({"init", "--node=it.toml", "--with=power-blip", "blip.toml"}).exit_code, 0);
-  const std::string result = here({"run", "blip.toml", "--repeat=1", "--csv=writes.csv"}).out;
-  EXPECT_THAT(result, HasSubstr("At 4.73s: cut the power of node 2. Start again after 200ms"));
-  EXPECT_THAT(file("writes.csv"), ContainsRegex(",committed,48[0-9][0-9][.,]"));
+  const auto run = [this](const std::string& test) {
+    EXPECT_EQ(here({"init", "--node=it.toml", "--with=" + test, test + ".toml"}).exit_code, 0);
+    return here({"run", test + ".toml", "--repeat=1", "--csv=writes.csv"}).out;
+  };
+  EXPECT_THAT(run("power-blip"), HasSubstr("At 4.57s: cut the power of node 2. Start again after 100ms"));
+  EXPECT_THAT(file("writes.csv"), ContainsRegex(",committed,46[0-9][0-9][.,]"));
+  // The suite fits the times to the server.
+  EXPECT_THAT(run("one-link-blip"), HasSubstr("cut the power of node 2. Start again after 200ms"));
 }
 
 TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
-  EXPECT_THAT(init().out, AllOf(HasSubstr("created 18 scenarios"),
+  EXPECT_THAT(init().out, AllOf(HasSubstr("created 19 scenarios"),
                                 ContainsRegex("The baseline takes about .* of processor time"),
                                 Not(HasSubstr("Polling")), HasSubstr("left out: it needs at least 4 members"),
                                 HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
