@@ -254,6 +254,18 @@ std::string Blame::losses_of(VersionIndex index, NodeId node, std::set<FaultId>&
   return "";
 }
 
+namespace {
+
+bool may_touch(const scenario::Fault& fault, NodeId node) {
+  const auto may_have = [node](const scenario::Selector& each) {
+    return each.kind != scenario::Selector::Kind::ids || each.random() || scenario::selects(each, node);
+  };
+  if (fault.is_on_messages) return may_have(fault.from) || may_have(fault.to);
+  return !fault.has("nodes") || may_have(fault.get<scenario::Selector>("nodes"));
+}
+
+}  // namespace
+
 std::string arrival_in_words(const Context& context, VersionIndex index, NodeId node, Tick at) {
   const history::History& history = context.history;
   const ObservedVersions::Write& write = history.observed_versions().write(index);
@@ -270,7 +282,7 @@ std::string arrival_in_words(const Context& context, VersionIndex index, NodeId 
   for (const FaultId id : outages.open_within(write.asked, at))
     if (const scenario::Fault& fault = context.scenario.faults.at(id - 1U);
         !named.contains(id) && !fault.may_drop() && fault.effect != scenario::Effect::pauses &&
-        fault.effect != scenario::Effect::stops)
+        fault.effect != scenario::Effect::stops && (may_touch(fault, write.node) || may_touch(fault, node)))
       clauses.push_back(outages.name_of(id, named) + " was active");
   return clauses.empty() ? text : fmt::format("{}. Meanwhile, {}", text, fmt::join(clauses, "; "));
 }

@@ -130,8 +130,10 @@ class DataRecovery final : public Check {
             !holder.shows_all && trail.changed > trail.seen)
           found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::fifth);
       }
-      if (may_hide_its_data(node) && !std::exchange(lacking, {}).empty())
-        found.redefined.emplace(kNotRefilled, metrics::MeasurementMethod::sixth);
+      if (may_hide_its_data(node)) {
+        if (!lacking.empty()) found.redefined.emplace(kNotRefilled, metrics::MeasurementMethod::sixth);
+        continue;
+      }
       found.measure(kNotRefilled).add(lacking.empty() ? 0 : 1);
       if (!lacking.empty())
         found.worst_cases.push_back(
@@ -341,7 +343,7 @@ Kind data_recovery() {
                        "log, only those that have lost data or have no files",
                    .plain = "restarted nodes without their older data",
                    .zero = MetricSpec::Zero::never,
-                   .none = "no node restarted"}},
+                   .none = "no node restarted, or its log need not show its older data"}},
       .applies =
           [](const scenario::Scenario& scenario) {
             return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty();

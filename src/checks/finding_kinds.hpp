@@ -52,6 +52,7 @@ inline constexpr std::string_view kCommits = "commits";
 
 /// The name of the worst case among the writes of a run.
 inline constexpr std::string_view kSlowestWrite = "commit_latency";
+inline constexpr std::string_view kUnseenWrite = "coverage";
 
 /// The signatures of all lost versions begin with this, whatever their kind of finding.
 inline constexpr std::string_view kLostVersion = "lost-version";

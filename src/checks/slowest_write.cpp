@@ -1,10 +1,11 @@
-// Names the write of a run that took longest to reach a node. That explains a worse latency or commit rate.
+// Names the write of a run that took longest to commit, and one that a node never showed. They explain a
+// worse latency, commit rate or share of nodes reached.
 
-#include <fmt/format.h>
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
 
-#include <tuple>
-
-#include "base/formatting.hpp"
 #include "checks/blame.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
@@ -18,29 +19,60 @@ class SlowestWrite final : public Check {
       : context_(context), observed_(context.history.observed_versions()) {}
 
   void conclude(metrics::ProgramResult& found) const override {
-    const history::History& history = context_.history;
-    const std::vector<NodeId> nodes = history.witnesses();
-    std::optional<std::tuple<Duration, VersionIndex, NodeId>> slowest;
+    const std::vector<NodeId> nodes = context_.history.witnesses();
+    const bool is_map = scenario::is_map(context_.scenario);  // It need not show a replaced value.
+    std::optional<Arrival> slowest;
+    std::optional<Arrival> unseen;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
-      if (!observed_.is_acknowledged(index) || !history.required_writes().is_counted(index)) continue;
-      // A map need not show a value that a later one has replaced.
-      const std::vector<NodeId> lacking = scenario::is_map(context_.scenario)
-                                              ? std::vector<NodeId>()
-                                              : history.required_writes().of(index, nodes).sure;
-      for (const NodeId node : nodes) {
-        const Tick seen = observed_.trail(index, node).seen;
-        if (seen == kNever && std::ranges::count(lacking, node) == 0) continue;
-        const Duration time = seen == kNever ? kNever : seen - observed_.write(index).asked;
-        if (!slowest || time > std::get<0>(*slowest)) slowest = {time, index, node};
-      }
+      if (!observed_.is_acknowledged(index)) continue;
+      for (const NodeId node : nodes)
+        if (!unseen && !is_map && seen({index, node}) == kNever) unseen = {index, node};
+      const std::optional<Arrival> last = commit_of(index, nodes, is_map);
+      if (last && (!slowest || time_of(*last) > time_of(*slowest))) slowest = last;
     }
-    if (!slowest) return;
-    const auto [time, index, node] = *slowest;
-    found.worst_cases.push_back({std::string(kSlowestWrite),
-                                 arrival_in_words(context_, index, node, observed_.trail(index, node).seen)});
+    for (const auto& [metric, arrival] :
+         {std::pair(kSlowestWrite, slowest), {kUnseenWrite, unseen ? unseen : slowest}})
+      if (arrival)
+        found.worst_cases.push_back(
+            {std::string(metric), arrival_in_words(context_, arrival->index, arrival->node, seen(*arrival))});
   }
 
  private:
+  struct Arrival {
+    VersionIndex index;
+    NodeId node;
+  };
+
+  Tick seen(Arrival arrival) const { return observed_.trail(arrival.index, arrival.node).seen; }
+
+  Duration time_of(Arrival arrival) const {
+    return seen(arrival) == kNever ? kNever : seen(arrival) - observed_.write(arrival.index).asked;
+  }
+
+  /// Returns the last arrival that the commit had to wait for. It is empty if the write does not count.
+  std::optional<Arrival> commit_of(VersionIndex index, std::vector<NodeId> nodes, bool is_map) const {
+    const history::RequiredWrites required = context_.history.required_writes();
+    const history::LackingNodes lack = required.of(index, nodes);
+    if (is_map ? !required.is_counted(index) : !lack.is_counted) return {};
+    std::erase_if(nodes, [&](NodeId node) {
+      return seen({index, node}) == kNever && (is_map || std::ranges::count(lack.sure, node) == 0);
+    });
+    std::ranges::stable_sort(nodes, {}, [&](NodeId node) { return seen({index, node}); });
+    for (auto last = nodes.begin(); last != nodes.end(); ++last) {
+      const Tick at = seen({index, *last});
+      if (std::all_of(last + 1, nodes.end(),
+                      [&](NodeId node) { return at == kNever || is_spared(node, at); }))
+        return Arrival{index, *last};
+    }
+    return {};
+  }
+
+  bool is_spared(NodeId node, Tick at) const {
+    const history::Outages::Absence* const absence = context_.history.outages().absence(node, at);
+    return context_.scenario.cluster.commit == scenario::CommitRule::alive && absence != nullptr &&
+           absence->from <= at;
+  }
+
   Context context_;
   const history::ObservedVersions& observed_;
 };

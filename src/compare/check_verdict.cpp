@@ -111,7 +111,7 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
   if (!work.against && work.before->program != terms.program && of_changes != Verdict::pass)
     check.notes.emplace(check.notes.begin(),
                         "another release measured the baseline, so Hearsay itself may be the cause: if your "
-                        "earlier code fails too, renew it with --update");
+                        "earlier code fails too, renew the baseline with --update");
   if (of_changes == Verdict::fail) {
     if (checks::storm_in(now) != nullptr) check.reasons.clear();
     check.verdict = Verdict::fail;

@@ -113,7 +113,10 @@ std::vector<std::string> Outages::all_that_hit(NodeId sender, NodeId receiver, T
         clauses.push_back(text_of(absence, fmt::format("node {}", node), blamed));
   }
   for (std::size_t fault = 0; fault < faults_.size(); ++fault)
-    for (const auto& [node, way] : {std::pair(receiver, Direction::to), {sender, Direction::from}})
+    for (const auto& [node, way] : {std::pair(receiver, Direction::to),
+                                    {sender, Direction::from},
+                                    {receiver, Direction::from},
+                                    {sender, Direction::to}})
       if (const std::span<const Tick> times = lost_within(node, way, fault, since, until);
           !times.empty() && !blamed.contains(static_cast<FaultId>(fault + 1)))
         clauses.push_back(text_of(times, node, way, fault, blamed));

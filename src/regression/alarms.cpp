@@ -130,7 +130,8 @@ class Alarms {
     }
   }
 
-  /// A crash may have caused the detection that the baseline measured, so its fix may end that metric.
+  /// A crash may have caused the detection that the baseline measured, so its fix may end that metric. One
+  /// new file of a node ends `not_refilled`.
   void add_vanished_metrics() {
     const auto crashes = before_.named.find(std::string(checks::kCrashes));
     const bool had_crashes = crashes != before_.named.end() && std::ranges::max(crashes->second) > 0;
@@ -139,7 +140,8 @@ class Alarms {
       return;  // The new crash explains them, and is no pass.
     for (ComparedMetric& metric : all_)
       if (metric.is_amount() && metric.of_check != nullptr && is_never_measured(*metric.of_check) &&
-          !only_warns(*metric.of_check) && checks::why_not(*metric.of_check, now_.scenario).empty() &&
+          metric.name != checks::kNotRefilled && !only_warns(*metric.of_check) &&
+          checks::why_not(*metric.of_check, now_.scenario).empty() &&
           std::ranges::count(before_.named.at(metric.name), kNotJudged) == 0 &&
           (metric.of_check->counts_findings() || !had_crashes))
         metric.alarm = Reason::no_longer_measured;

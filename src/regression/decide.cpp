@@ -245,7 +245,7 @@ Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& ter
   if (!change.seeds.empty() && !metric.new_runs.empty()) {
     const std::size_t run = change.seeds.front() - first_seed;
     change.bound = bound_between(weighed, run);
-    if (metric.is_amount()) change.in_worst_run = metric.new_runs[run];
+    if (metric.is_amount() && !metric.has_lower_bounds) change.in_worst_run = metric.new_runs[run];
   }
   if (metric.is_amount() && (metric.kind == Kind::time || metric.kind == Kind::latency))
     show_slow_runs(metric, change);

@@ -193,12 +193,22 @@ class MetricList {
     summarize_runs(metric);
     if (!metric.gap && !spec.counts_findings()) leave_out_crashes(metric);
     if (!metric.gap) add_net_values(metric);
-    if (const auto bounds = now_.lower_bounds.find(metric.name); bounds != now_.lower_bounds.end())
+    if (const auto bounds = now_.lower_bounds.find(metric.name); bounds != now_.lower_bounds.end()) {
+      metric.has_lower_bounds = true;
       metric.is_lower_bound = 2 * bounds->second >= measured(metric.new_runs).size();
+    }
+    if (spec.name == checks::kDataRecovery && metric.now == 0 && metric.before > 0 && may_hide_repairs())
+      metric.is_lower_bound = true;
     if (spec.is_traffic)
       metric.part = part_that_moved(before_, now_, spec.counted, metric.now > metric.before);
     if (!metric.gap && spec.name == checks::kStartup) metric.margin = margin_of_start(metric.before);
     add(std::move(metric), unless(has_same_load));
+  }
+
+  /// A node has restarted, and its log need not show whether it has its older data.
+  bool may_hide_repairs() const {
+    return row_in(now_.named, checks::kStartup) != nullptr &&
+           row_in(now_.named, checks::kNotRefilled) == nullptr;
   }
 
   /// A baseline without net values has its gross ones instead, which are at least as great.

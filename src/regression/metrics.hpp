@@ -42,7 +42,8 @@ struct ComparedMetric {
   std::optional<Net> net = {};
   bool is_per_run = false;  ///< A run meets this bound wholly, or not at all.
   const scenario::MetricSpec* of_check = nullptr;
-  bool is_lower_bound = false;  ///< Most new runs ended before this time did.
+  bool is_lower_bound = false;    ///< Most new runs ended before this time did, or could not show its end.
+  bool has_lower_bounds = false;  ///< Some did.
   std::optional<TrafficPart> part = {};
 
   std::optional<Reason> gap = {};    ///< Why the values cannot be compared.

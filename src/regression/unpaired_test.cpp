@@ -126,11 +126,13 @@ Strength UnpairedTest::loss_in(const RunValues& before, const RunValues& now, do
 
 /// With twice as many new runs, most of the doubt lies in the old ones. More new runs then help only if a
 /// limit is near: between today's score and that of the same runs four times over, give or take 30% of the
-/// logarithm. An alarm is undecided anyway, so only a failure can change its status.
+/// logarithm. An alarm is undecided anyway, so only a failure can change its status. Beyond four times as
+/// many new runs, a score hardly moves.
 bool UnpairedTest::lacks_old_runs(const RunValues& before, const RunValues& now, double margin,
                                   bool has_alarm) const {
   constexpr double kLeeway = 1.3;
   if (before.empty() || now.size() < 2 * before.size()) return false;
+  if (now.size() >= 4 * before.size()) return true;
   RunValues later;
   for (int copy = 0; copy < 4; ++copy) later.insert(later.end(), now.begin(), now.end());
   const auto is_near = [&](double limit, auto score) {

@@ -98,6 +98,7 @@ std::string worst_case_in_words(const CheckResult& check, const Change& change) 
   if (change.reason == Reason::no_longer_measured && found.unjudged.contains(change.name))
     return found.unjudged.at(change.name);
   if (change.spec != nullptr) return found.worst_case_of(change.spec->name, run);
+  if (change.name == checks::kUnseenWrite) return found.worst_case_of(change.name, run);
   return found.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite, run);
 }
 

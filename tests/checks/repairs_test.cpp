@@ -159,7 +159,20 @@ TEST_F(Repairs, ANodeThatKeptItsFilesNeedNotLogThemAgain) {
   const VersionIndex version = run.write(kSecond, 0);
   for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{2 * kSecond, node, {version}, false});
   restart(run);
-  EXPECT_EQ(run.end().stats_of(kNotRefilled).value().sum, 0);
+  EXPECT_FALSE(run.end().stats_of(kNotRefilled).has_value());
+}
+
+TEST_F(Repairs, TheStoryOfNodesReachedIsAWriteThatANodeNeverShowed) {
+  scenario::Scenario scenario = with_members();
+  scenario.programs.is_checked = true;
+  Written run(scenario);
+  const VersionIndex version = run.write(kSecond, 0);
+  for (NodeId node = 0; node < 2; ++node) run.add(history::Sample{2 * kSecond, node, {version}, false});
+  restart(run);
+  const VersionIndex later = run.write(5 * kSecond, 0);
+  for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{6 * kSecond, node, {later}, false});
+  EXPECT_THAT(run.end().worst_case_of(kUnseenWrite, 0),
+              ::testing::StartsWith("node 0 took version 1 at 1s, and node 2 never showed it"));
 }
 
 /// Node 2 owns key 1. It writes it at 1 s, and all nodes serve that at 2 s.

@@ -107,6 +107,18 @@ TEST_F(MeanTraffic, ARefillPaysForNoTraffic) {
   EXPECT_EQ(change_of_packets(with(100, 1), with(200, 0)).status, Status::worse);
 }
 
+TEST_F(MeanTraffic, ARepairThatNoLogShowsPaysForNoTraffic) {
+  const auto with = [](std::int64_t packets, Duration repair) {
+    return [=](metrics::ProgramResult& found, int) {
+      found.measure("packets").add(packets);
+      found.measure("startup").add(kMillisecond);
+      found.measure("data_recovery").add(repair);
+    };
+  };
+  EXPECT_EQ(change_of_packets(with(100, 2 * kSecond), with(200, 0)).status, Status::worse);
+  EXPECT_NE(change_of_packets(with(100, 2 * kSecond), with(200, kSecond / 2)).status, Status::worse);
+}
+
 TEST_F(MeanTraffic, TheBoundOfTheWorstRunHoldsForItsSeedOfTheBaseline) {
   const auto rising_from = [](std::int64_t packets) {
     return [=](metrics::ProgramResult& found, int run) {
@@ -130,6 +142,7 @@ TEST(SmallBaseline, GetsMoreRunsOnlyIfTheyCanDecide) {
   EXPECT_TRUE(wants_more_runs(24, 12));
   EXPECT_FALSE(wants_more_runs(48, 12));
   EXPECT_TRUE(wants_more_runs(48, 2));
+  for (std::size_t period = 3; period < 12; ++period) EXPECT_FALSE(wants_more_runs(96, period));
 }
 
 }  // namespace

@@ -128,6 +128,18 @@ TEST_F(RedCheck, TheStoryHasItsOwnFigureAndAllFaults_AndItsRunPassesWithTheOldBu
   EXPECT_EQ(worst_run_of(taken_back).exit_code, 0);
 }
 
+TEST_F(RedCheck, TheStoryLeavesOutAFaultOnOtherNodes) {
+  add("far",
+      "cluster.nodes = 4\nnodes.values = { tries = 30, timeout = 60000 }\n"
+      "fault = [{ name = 'deaf', kind = 'drop', probability = '100%', to = 3, for = '2s' },\n"
+      "{ name = 'mute', kind = 'drop', probability = '100%', from = 3, for = '2s' },\n"
+      "{ name = 'lag', kind = 'delay', delay = '1ms', from = 2, to = 2, optional = true }]");
+  measure_baseline({"--set=nodes.values.resend=100"});
+  const std::string red = on_one_line(check({"--set=nodes.values.resend=6000"}).out);
+  EXPECT_THAT(red, AllOf(HasSubstr("\"deaf\" dropped"), HasSubstr("\"mute\" dropped"),
+                         Not(HasSubstr("\"lag\" was active"))));
+}
+
 TEST_F(RedCheck, ABaselineOfAnotherReleaseMayBeTheCause) {
   add("calm", "");
   add("death", kDeath);
