@@ -19,9 +19,11 @@
 #include "checks/bounds.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/signature.hpp"
+#include "faults/kinds.hpp"
 #include "search/coverage.hpp"
 #include "search/list.hpp"
 #include "search/longer_fault.hpp"
+#include "search/pair.hpp"
 #include "search/releases.hpp"
 #include "search/standard.hpp"
 #include "search/suite/profile.hpp"
@@ -89,7 +91,7 @@ std::optional<std::vector<Test>> FixedTests::begin() {
     death_ = *death;
   slow_membership_.plan(tests);
   keep_chosen(tests);
-  check_pair(tests, calm, budget);
+  check_pair(tests, calm);
   if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_quiet(2 * kUsualDeadline);
   for (Test& test : tests) {
     test.test.budget =
@@ -154,20 +156,13 @@ void FixedTests::add_chosen(std::vector<Test>& tests, const ProgramUnderTest& se
       std::back_inserter(tests));
 }
 
-/// A program may need more than two nodes. What two of them do then teaches the search nothing.
-void FixedTests::check_pair(std::vector<Test>& tests, Test calm, std::uint64_t budget) const {
-  const auto needs_pair = [](const Test& test) { return test.is_pair && test.why_not.empty(); };
-  if (std::ranges::none_of(tests, needs_pair)) return;
-  calm.test.nodes = 2;
-  calm.test.budget = budget;
-  try {
-    const std::optional<Confirmation> run =
-        Confirmer(tester_.runner, program_, runner::nobody(), false).test(calm, Purpose::calm_test);
-    if (run && run->result.bugs.empty() && run->result.has_judged_a_cluster()) return;
-  } catch (const InputError&) {  // NOLINT(bugprone-empty-catch): The description names a third node.
+void FixedTests::check_pair(std::vector<Test>& tests, const Test& calm) const {
+  std::optional<std::string> why_not;
+  for (Test& test : tests) {
+    if (!test.is_pair || !test.why_not.empty()) continue;
+    if (!why_not) why_not = why_no_pair(calm, tester_);
+    test.why_not = *why_not;
   }
-  for (Test& test : tests)
-    if (needs_pair(test)) test.why_not = "two nodes do not pass without faults";
 }
 
 /// Takes out the first row, which has run, and those that the plan leaves out.
@@ -309,7 +304,9 @@ record::TestRecord FixedTests::judge(Confirmation run) {
   if (trial_.has_virtual_time && !run.result.fails() && needs_longer_fault(run, tester_))
     if (std::optional<Confirmation> longer = run_with_longer_fault(run, tester_)) run = *std::move(longer);
   if (!run.result.fails()) slow_membership_.look_at(run);
+  const std::string why_not = run.test.is_pair && run.result.fails() ? why_no_pair(run, tester_) : "";
   if (tester_.runner.interrupted()) return {};  // more time might have mended it
+  if (!why_not.empty()) return {TestEnd::untested, "does not apply: " + why_not};
   const Test& entry = run.test;
   const TestResult& last = run.result;
   tester_.note_rare_lines(entry, last);
@@ -322,9 +319,10 @@ record::TestRecord FixedTests::judge(Confirmation run) {
             fmt::format("not tested: after {} without faults, nodes were still catching up",
                         format_duration(run.waited.value().quiet))};
   } else if (entry.warns == Warns::always) {
-    const std::string why = ". This only warns, since a supervisor may restart a node that cannot join";
+    const std::string why = ". This test only warns, since many programs leave a failed join to a supervisor";
     const verdict::Failure& bug = last.bugs.front();
     tester_.warn(bug.signature(), run, what_failed(bug, last) + why, true, failure_in_brief(bug, last) + why);
+    return test;
   } else if (entry.warns == Warns::if_too_large && !last.is_grave()) {
     tester_.warn(
         last.bugs.front().signature(), run,
@@ -338,7 +336,7 @@ record::TestRecord FixedTests::judge(Confirmation run) {
   } else {
     tester_.note_bugs(run);
   }
-  tester_.warn(run);
+  if (!entry.is_pair) tester_.warn(run);  // Two nodes may still call the others of a fixed list.
   if (test.end == TestEnd::undecided) test.stands_for = faults_to_survive(entry);
   return test;
 }
@@ -349,8 +347,11 @@ record::TestRecord FixedTests::judge_held(const Confirmation& run) {
   const TestResult& result = run.result;
   const bool is_late = run.waited.has_value();
   const std::vector<metrics::FaultHits>& faults = result.outcome.faults;
-  const bool has_hit =
-      std::ranges::any_of(faults, [](const metrics::FaultHits& fault) { return fault.hit > 0; });
+  // A join always happens, so it shows nothing of the fault beside it.
+  const bool has_hit = std::ranges::any_of(faults, [&faults](const metrics::FaultHits& fault) {
+    return fault.hit > 0 &&
+           (faults.size() != 2 || faults::kind_named(fault.kind).known.effect != scenario::Effect::joins);
+  });
   tester_.note_bugs(run);
   if (!result.is_judged() || result.found().busy) {
     const bool decides =

@@ -188,8 +188,16 @@ TEST_F(TryServers, AProgramMayNeedMoreThanTwoNodes) {
     });
     EXPECT_TRUE(trial.failures.empty());
     EXPECT_THAT(trial.summary.undecided, IsEmpty());
-    EXPECT_THAT(lines_, Contains("- two-node loss: does not apply: two nodes do not pass without faults"));
+    EXPECT_THAT(
+        lines_,
+        Contains(StartsWith("- two-node loss: does not apply: two nodes do not pass without faults: ")));
   }
+  const Searched trial = tried([](const Scenario& scenario) {
+    const bool gives_up = scenario.cluster.nodes == 2 && scenario.name != "calm";  // That test is short.
+    return server_outcome(scenario, gives_up ? 1 : 0);
+  });
+  EXPECT_TRUE(trial.failures.empty());
+  EXPECT_THAT(lines_, Contains(StartsWith("- two-node loss: does not apply: ")));
 }
 
 TEST_F(TryServers, GroupsRolesASetupOrAFixedSizeLeaveThePairOut) {
@@ -201,6 +209,7 @@ TEST_F(TryServers, GroupsRolesASetupOrAFixedSizeLeaveThePairOut) {
   EXPECT_FALSE(has_pair(server_with(versions + "setup = { run = 'create' }\n")));
   EXPECT_FALSE(has_pair(server_with(versions + "roles.leader = { run = 'who', match = '(leader)' }\n")));
   EXPECT_FALSE(has_pair(server_with(versions + "[[nodes.group]]\nnodes = 0\ncommand = 'seed'\n")));
+  EXPECT_FALSE(has_pair(server_with("one_process = true")));
   plan_.program.has_fixed_size = true;
   EXPECT_FALSE(has_pair(plan_.program));
 }
@@ -212,6 +221,16 @@ TEST_F(TryServers, ANewNodeThatGivesUpOnlyWarns) {
   });
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_, Contains(::testing::AllOf(StartsWith("! isolated join: "), HasSubstr("supervisor"))));
+}
+
+TEST_F(TryServers, ACutThatEndsBeforeTheFirstCallIsNoPass) {
+  plan_.rounds = 0;
+  tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    if (scenario.name == "isolated join") outcome.faults[0].hit = 0;
+    return outcome;
+  });
+  EXPECT_THAT(lines_, Contains("- isolated join: no node noticed the fault: it hit no message"));
 }
 
 TEST_F(TryServers, OnlyTakesEachTestOfTheStandardSuite) {

@@ -296,7 +296,7 @@ ProgramUnderTest a_server() {
 }
 
 TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
-  plan_ = {.program = a_server(), .rounds = 110};
+  plan_ = {.program = a_server(), .rounds = 90};
   tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs->traffic.most_named = 0;
@@ -306,10 +306,10 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
   for (const Scenario& scenario : started_)
     if (names.empty() || names.back() != scenario.name) names.push_back(scenario.name);
   EXPECT_THAT(std::vector(names.begin(), names.begin() + 11),
-              ElementsAre("calm", "partition", "dead machine", "rolling restart", "power blip", "loss", "leave",
-                          "frozen node", "search", "seed restart", "search"));
+              ElementsAre("calm", "partition", "dead machine", "rolling restart", "power blip", "loss",
+                          "leave", "frozen node", "search", "seed restart", "search"));
   EXPECT_THAT(std::vector(names.end() - 6, names.end()),
-              ElementsAre("search", "backlog", "new address", "empty folder", "flapping", "search"));
+              ElementsAre("copies", "backlog", "new address", "empty folder", "flapping", "search"));
 }
 
 TEST_F(Try, RunsAllCheapRowsFirstIfTheServerIsSlow) {

@@ -257,11 +257,12 @@ class ServerTests {
     return test;
   }
 
-  /// Groups, roles and a setup count on certain nodes.
+  /// Groups, roles and a setup count on certain nodes. One process may hold more nodes than Hearsay asks.
   bool may_be_a_pair() const {
     const scenario::Server& server = program_.server().value();
-    return blank_.nodes > 2 && !program_.has_fixed_size && program_.file.programs.groups.empty() &&
-           program_.file.cluster.groups.empty() && server.roles.empty() && !server.setup;
+    return blank_.nodes > 2 && !program_.has_fixed_size && !program_.has_one_process() &&
+           program_.file.programs.groups.empty() && program_.file.cluster.groups.empty() &&
+           server.roles.empty() && !server.setup;
   }
 
   /// In a larger cluster, a third node supplies what one broken link has lost.
