@@ -264,7 +264,8 @@ class Maps final : public Check {
         fmt::format("node {} {}, and a key from before {} never spreads: ", newcomer, lifecycle.novelty,
                     needs_refill ? "that" : "it was a member");
     // A map does not show when a restarted node was back among its peers. A control run decides.
-    if (history_.lifecycles().is_volatile() && !lifecycle.needs_join && !lifecycle.may_stay_outside &&
+    if (history_.lifecycles().is_volatile() &&
+        history_.observed_versions().holder(newcomer).killed != kNever && !lifecycle.may_stay_outside &&
         !required_.predates_end(last)) {
       finding.scope.predates = metrics::FindingScope::Predates::rejoin;
       finding.scope.why_behind = why_behind;

@@ -126,13 +126,11 @@ Strength UnpairedTest::loss_in(const RunValues& before, const RunValues& now, do
 
 /// With twice as many new runs, most of the doubt lies in the old ones. More new runs then help only if a
 /// limit is near: between today's score and that of the same runs four times over, give or take 30% of the
-/// logarithm. An alarm is undecided anyway, so only a failure can change its status. Beyond four times as
-/// many new runs, a score hardly moves.
+/// logarithm. An alarm is undecided anyway, so only a failure can change its status.
 bool UnpairedTest::lacks_old_runs(const RunValues& before, const RunValues& now, double margin,
                                   bool has_alarm) const {
   constexpr double kLeeway = 1.3;
   if (before.empty() || now.size() < 2 * before.size()) return false;
-  if (now.size() >= 4 * before.size()) return true;
   RunValues later;
   for (int copy = 0; copy < 4; ++copy) later.insert(later.end(), now.begin(), now.end());
   const auto is_near = [&](double limit, auto score) {
@@ -149,6 +147,7 @@ bool UnpairedTest::lacks_old_runs(const RunValues& before, const RunValues& now,
 /// Runs that are no worse than the old runs of the same seeds show no loss. So an unchanged build passes.
 TestStatistics UnpairedTest::weigh(const ComparedMetric& metric, double excused, bool repeats_seeds) const {
   constexpr double kScoreOfGain = 0.005;
+  constexpr std::size_t kMaxPerOldRun = 4;  // Beyond so many new runs, a score hardly moves.
   constexpr std::size_t kRunsToSeeGain = 16;
   const double margin = std::max(metric.margin, excused);
   const std::size_t runs = std::min(metric.old_runs.size(), metric.new_runs.size());
@@ -170,7 +169,10 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric, double excused,
         std::min({statistics.loss, growth_of_mean(before, now),
                   metric.new_runs.size() < kRunsToSeeGain ? Strength::likely : Strength::significant});
   if (statistics.loss != Strength::significant && (statistics.loss > Strength::none || metric.alarm))
-    statistics.lacks_old_runs = lacks_old_runs(before, now, margin, metric.alarm.has_value());
+    statistics.lacks_old_runs = (!before.empty() && now.size() >= kMaxPerOldRun * before.size()) ||
+                                // A stop at a mere hint would be a pass.
+                                ((statistics.loss == Strength::likely || metric.alarm) &&
+                                 lacks_old_runs(before, now, margin, metric.alarm.has_value()));
   // A signature has only one threshold, so its score is a true p-value.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
     statistics.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;

@@ -81,7 +81,8 @@ TEST_F(RedCheck, BeginsWithASentence_AndItsWorstRunFailsByThatMetric) {
   ASSERT_EQ(red.exit_code, 1) << red.out << red.err;
   EXPECT_THAT(on_one_line(red.out),
               ContainsRegex("baseline.json ✗ In \"death\", failure detection time grew from 3[.0-9]*s in the "
-                            "baseline to 8[.0-9]*s: .* node 2 off at 2s, and node . saw that last"));
+                            "baseline to 8[.0-9]*s. In one run, it was 9[.0-9]*s: .* node 2 off at 2s, and "
+                            "node . saw that last"));
   EXPECT_THAT(red.out, HasSubstr("1 of 2 scenarios regressed; 1 not finished"));
   EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("result.json")))[0]["runs"], 2);
 
@@ -110,18 +111,18 @@ TEST_F(RedCheck, APauseThatNobodyNoticedIsCalledSo) {
               HasSubstr("to 32s: no node noticed that node 2 was paused from 3s to 35s"));
 }
 
-TEST_F(RedCheck, TheStoryHasItsOwnFigureAndAllFaults_AndItsRunPassesWithTheOldBuild) {
+TEST_F(RedCheck, TheStoryHasAllFaults_AndItsRunPassesWithTheOldBuild) {
   add("three",
       "fault = [{ name = 'loss', kind = 'drop', probability = '30%' }, { name = 'lag', kind = 'delay', delay "
       "= "
-      "'20ms' },\n{ name = 'freeze', kind = 'pause', nodes = '*', at = '1.1s', for = '100ms' }]\n"
+      "'20ms' },\n{ name = 'freeze', kind = 'pause', nodes = '*', at = '1.1s', for = '100ms', every = '1s', "
+      "limit = 30 }]\n"
       "nodes.values = { tries = 30, timeout = 60000 }");
   measure_baseline({"--set=nodes.values.resend=100"});
   const Ended red = check({"--set=nodes.values.resend=3000"});
-  EXPECT_THAT(
-      on_one_line(red.out),
-      ContainsRegex("In one run, it was [.0-9]+s: node . took version . .* Meanwhile, \"freeze\" paused "
-                    "node .*; \"loss\" dropped .*; \"lag\" was active"));
+  EXPECT_THAT(on_one_line(red.out),
+              ContainsRegex("In one run, node . took version . .* Meanwhile, \"freeze\" paused "
+                            "node .*; \"loss\" dropped .*; \"lag\" was active"));
   EXPECT_EQ(worst_run_of(red).exit_code, 1);
   Ended taken_back = red;
   taken_back.out = std::regex_replace(red.out, std::regex("resend=3000"), "resend=100");
@@ -133,9 +134,9 @@ TEST_F(RedCheck, TheStoryLeavesOutAFaultOnOtherNodes) {
       "cluster.nodes = 4\nnodes.values = { tries = 30, timeout = 60000 }\n"
       "fault = [{ name = 'deaf', kind = 'drop', probability = '100%', to = 3, for = '2s' },\n"
       "{ name = 'mute', kind = 'drop', probability = '100%', from = 3, for = '2s' },\n"
-      "{ name = 'lag', kind = 'delay', delay = '1ms', from = 2, to = 2, optional = true }]");
-  measure_baseline({"--set=nodes.values.resend=100"});
-  const std::string red = on_one_line(check({"--set=nodes.values.resend=6000"}).out);
+      "{ name = 'lag', kind = 'delay', delay = '1ms', from = 1, to = 1, optional = true }]");
+  measure_baseline({"--set=publish.versions=1", "--set=nodes.values.resend=100"});
+  const std::string red = on_one_line(check({"--set=publish.versions=1", "--set=nodes.values.resend=6000"}).out);
   EXPECT_THAT(red, AllOf(HasSubstr("\"deaf\" dropped"), HasSubstr("\"mute\" dropped"),
                          Not(HasSubstr("\"lag\" was active"))));
 }
@@ -152,7 +153,8 @@ TEST_F(RedCheck, ABaselineOfAnotherReleaseMayBeTheCause) {
 
 /// With the barrier, no run goes on until eight have begun. Fewer workers would hang.
 TEST_F(RedCheck, EightWorkersShareTheFirstRuns_AndGiveTheResultOfOne) {
-  for (const char* name : {"a", "b", "c"}) add(name, "");
+  for (const std::string length : {"1s", "2s", "3s"})  // Equal runs would wait for each other's folder.
+    add(length, "run.length = '" + length + "'");
   add("death", kDeath);
   measure_baseline({"--set=nodes.values.timeout=4000"});
   const Ended together = check({"--jobs=8", "--set=nodes.values.timeout=4000",

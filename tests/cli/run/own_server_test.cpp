@@ -44,7 +44,7 @@ TEST_F(OwnServer, ItsBudgetDoesNotDependOnOtherScenarios) {
   for (int i = 0; i < 99; ++i)
     words.push_back(
         folder_.write(std::to_string(i) + ".toml", echo("exit 1; ", expect("commit_rate >= 10%"))));
-  EXPECT_THAT(hearsay(words).out, ContainsRegex("dear +pass|✓ +dear"));
+  EXPECT_THAT(hearsay(words).out, ContainsRegex("4 of 4 expectations passed|1 of 100 scenarios passed"));
 }
 
 TEST_F(OwnServer, FailsIfAnAddedRunCrashes) {

@@ -202,8 +202,8 @@ TEST_F(OrdinaryProgram, MessagesThatAllComeBeforeAFaultAreNoPass) {
 TEST_F(OrdinaryProgram, ASidecarIsNoPeerOnLocalhost) {
   const Ended ended = command(
       "run", with_script("door.sendto(b'hello', ('127.0.0.1', 7010))\npeers = []\n" + std::string(kForEver)));
-  EXPECT_EQ(ended.exit_code, 1) << ended.err;
-  EXPECT_THAT(ended.out, Not(HasSubstr("one_host")));
+  EXPECT_THAT(ended.err, HasSubstr("nothing was delivered"));
+  EXPECT_THAT(ended.out + ended.err, Not(HasSubstr("one_host")));
 }
 
 TEST_F(OrdinaryProgram, AFixedAddressInItsSourceIsNamed) {
