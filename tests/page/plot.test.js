@@ -7,7 +7,7 @@ import { plotOf } from '../../src/report/page/plot.js';
 import { runOf } from '../../src/report/page/recording.js';
 import { gist } from '../../src/report/page/text.js';
 import { journalOf } from '../../src/report/page/traffic.js';
-import { fault, finding, run, talk } from './made.js';
+import { fault, finding, run, talk, version } from './made.js';
 
 const WRITE = { at: 100, from: 4, to: 0, type: 'broadcast' };
 const NEWS = { at: 100, took: 5, from: 0, to: 1, type: 'news', versions: [1] };
@@ -31,6 +31,17 @@ test('if all tries are lost, the story is about the last one', () => {
   const lost = { ...NEWS, fault: 0 };
   const said = [WRITE, lost, { ...lost, at: 200 }, { ...lost, at: 300 }, { ...NEWS, at: 300, to: 2 }];
   assert.deepEqual(storyWith(said), [4, [1, 2, 4]]);
+});
+
+test('if a kill took the only copy, the story is about that kill', () => {
+  const lost = { ...NEWS, at: 900, from: 1, to: 0, fault: 0, versions: [] };
+  const made = talk([lost], { servers: true }, { versions: [version(1, [0, -1, -1, -1])] });
+  const shown = runOf({ ...made, node_events: [[102_000, 0, 'down']] }, false);
+  const journal = journalOf(shown, /** @type {Traffic} */ (shown.traffic));
+  const plotWith = (/** @type {number} */ at_us) => plotOf(journal, finding({ figure: 'gone', node: 0, at_us }));
+  assert.equal(plotWith(102_000).suspect?.body, 'n0 goes down');
+  assert.deepEqual(plotWith(102_000).ends, new Map([[0, 102_000]]));
+  assert.equal(plotWith(101_000).suspect?.number, 1, 'the node had lost it before');
 });
 
 test('if the version comes in vain, the story has the message that overtook it', () => {

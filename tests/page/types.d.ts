@@ -260,7 +260,11 @@ interface Entry {
 /** A fault was open, or a node was down or held. `node` -1: the network. */
 interface Band { from: number; to: number; node: number; look: number; what: string; sides?: number[][][] }
 /** The entries that matter, each with a sentence, and the one to look at first. */
-interface Plot { steps: Map<Entry, string>; suspect: Entry | null }
+interface Plot {
+  steps: Map<Entry, string>;
+  suspect: Entry | null;
+  ends?: Map<number, number>; // by node: when it went down with its copy of a lost version, in µs
+}
 /** One end of an entry. */
 interface Point { at: number; rank: number; entry: Entry; arrives: boolean; y: number }
 interface Rows {
