@@ -53,11 +53,13 @@ class ComparedRows {
       for (runner::Runs& row : merged_) row.outcome.value().sequential = row.outcome.value().runs > 1;
       if (!is_whole) break;
       const std::vector<std::uint32_t> made = wanted;
-      for (const std::size_t row : undecided_rows(plan)) wanted[row] = std::min(2 * wanted[row], max);
+      for (const auto& [row, reference] : undecided_rows(plan)) {
+        wanted[row] = std::max(wanted[row], std::min(2 * made[row], max));
+        wanted[reference] = std::max(wanted[reference], wanted[row]);
+      }
       if (wanted == made) break;
-      wanted[plan.reference] = std::ranges::max(wanted);
-      if (plan.goes_on && wanted[plan.reference] > made[plan.reference])
-        plan.goes_on(made[plan.reference], wanted[plan.reference]);
+      if (plan.goes_on && std::ranges::max(wanted) > std::ranges::max(made))
+        plan.goes_on(std::ranges::max(made), std::ranges::max(wanted));
     }
     return std::move(merged_);
   }
@@ -141,19 +143,24 @@ class ComparedRows {
     return merged == turns.size();
   }
 
-  std::vector<std::size_t> undecided_rows(const ComparePlan& plan) const {
+  /// Returns the rows that need more runs, each with its reference.
+  std::vector<std::pair<std::size_t, std::size_t>> undecided_rows(const ComparePlan& plan) const {
     report::ComparisonResult comparison = {.rows = {}, .looks = kLooks, .has_gate = plan.has_gate};
     for (std::size_t i = 0; i < variants_.size(); ++i) {
       const metrics::Outcome& outcome = merged_[i].outcome.value();
       comparison.rows.push_back(
-          {.result = {variants_[i].scenario, outcome, verdict::judge(variants_[i].scenario, outcome)}});
+          {.settings = variants_[i].settings,
+           .result = {variants_[i].scenario, outcome, verdict::judge(variants_[i].scenario, outcome)}});
     }
     set_against(comparison, plan.reference, plan.error);
-    std::vector<std::size_t> open;
-    for (std::size_t i = 0; i < variants_.size(); ++i)
-      if (needs_more_runs(comparison, comparison.rows[i], comparison.rows[plan.reference]) ||
-          (!plan.has_gate && has_open_bound(variants_[i], comparison.rows[i].result.judgement)))
-        open.push_back(i);
+    std::vector<std::pair<std::size_t, std::size_t>> open;
+    for (std::size_t i = 0; i < variants_.size(); ++i) {
+      const report::VariantResult& row = comparison.rows[i];
+      const report::VariantResult& reference = *report::reference_for(comparison, row);
+      if (needs_more_runs(comparison, row, reference) ||
+          (!plan.has_gate && has_open_bound(variants_[i], row.result.judgement)))
+        open.emplace_back(i, static_cast<std::size_t>(&reference - comparison.rows.data()));
+    }
     return open;
   }
 

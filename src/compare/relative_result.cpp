@@ -43,8 +43,9 @@ std::vector<regression::Change> changes_between(const report::VariantResult& one
 
 /// The chance of a false alarm for one row at one look.
 double error_of_row(const report::ComparisonResult& comparison, double error = regression::kFalseAlarm) {
+  const std::size_t rows = comparison.rows.size();
   return error /
-         static_cast<double>((comparison.rows.size() - 1) *
+         static_cast<double>((report::has_builds(comparison) ? (rows + 1) / 2 : rows - 1) *
                              (comparison.rows.front().result.outcome.programs ? 1 : comparison.looks));
 }
 
@@ -67,10 +68,13 @@ bool is_interrupted(const report::VariantResult& row) { return row.result.outcom
 
 void set_against(report::ComparisonResult& comparison, std::size_t reference, double error) {
   std::vector<report::VariantResult>& rows = comparison.rows;
-  rows[reference].reference = true;
   for (report::VariantResult& row : rows)
-    if (!row.reference && !is_interrupted(rows[reference]) && !is_interrupted(row))
-      row.relative = relative_result_of(row, rows[reference], error_of_row(comparison, error));
+    row.reference = report::has_builds(comparison) ? report::build_in(row.settings) == report::kOldBuild
+                                                   : &row == &rows[reference];
+  for (report::VariantResult& row : rows)
+    if (const report::VariantResult* const other = report::reference_for(comparison, row);
+        !row.reference && other != nullptr && !is_interrupted(*other) && !is_interrupted(row))
+      row.relative = relative_result_of(row, *other, error_of_row(comparison, error));
 }
 
 void compare_at_equal_loss(report::ComparisonResult& comparison, std::size_t reference) {
@@ -78,7 +82,7 @@ void compare_at_equal_loss(report::ComparisonResult& comparison, std::size_t ref
   const auto is_loss = [&](const Setting& each) {
     return report::is_loss_key(each.key, first.result.scenario);
   };
-  if (std::ranges::none_of(first.settings, is_loss)) return;
+  if (report::has_builds(comparison) || std::ranges::none_of(first.settings, is_loss)) return;
   std::map<std::vector<Setting>, const report::VariantResult*> peers;
   for (const report::VariantResult& row : comparison.rows)
     if (row.result.scenario.file == first.result.scenario.file && !is_interrupted(row))
@@ -110,11 +114,11 @@ void mark_winner(report::ComparisonResult& comparison) {
 }
 
 OpenComparisons find_undecided(const report::ComparisonResult& comparison) {
-  const auto reference = std::ranges::find_if(comparison.rows, &report::VariantResult::reference);
   OpenComparisons open;
   for (const report::VariantResult& row : comparison.rows) {
     if (!row.relative || row.relative->is == report::RelativeResult::Status::worse) continue;
     const metrics::Outcome& outcome = row.result.outcome;
+    const report::VariantResult* const reference = report::reference_for(comparison, row);
     const std::uint32_t before = reference->result.outcome.runs;
     const double error = error_of_row(comparison) / static_cast<double>(regression::parts_of_error(
                                                         comparable_samples(*reference, row), outcome));

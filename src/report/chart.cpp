@@ -7,11 +7,14 @@
 #include <cmath>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 
 #include "base/formatting.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "report/chart_changes.hpp"
 #include "report/chart_labels.hpp"
 #include "report/chart_panels.hpp"
 #include "report/check.hpp"
@@ -19,6 +22,7 @@
 #include "report/comparison_cells.hpp"
 #include "report/next_setting.hpp"
 #include "report/notes_text.hpp"
+#include "report/table.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -54,11 +58,12 @@ class Axis {
   bool numeric_ = true;
 };
 
-/// The key with the most values goes along the axis. Empty: rows differ by their files alone.
+/// The key with the most values goes along the axis. Empty: rows differ by their files or builds alone.
 std::string key_along(const ComparisonResult& comparison) {
   std::map<std::string, std::set<std::string>> values;
   for (const VariantResult& row : comparison.rows)
-    for (const Setting& setting : row.settings) values[setting.key].insert(setting.value);
+    for (const Setting& setting : row.settings)
+      if (setting.key != kBuildKey) values[setting.key].insert(setting.value);
   const auto max = std::ranges::max_element(values, {}, [](const auto& key) { return key.second.size(); });
   return max == values.end() ? "" : max->first;
 }
@@ -89,7 +94,9 @@ std::string line_of(const ComparisonResult& comparison, const VariantResult& row
                     const LabelsByKey* labels = nullptr) {
   std::string name = comparison.by_scenario && !key.empty() ? scenario_of(comparison, row) : "";
   for (const Setting& setting : row.settings)
-    if (setting.key != key)
+    if (setting.key == kBuildKey)
+      name += fmt::format("{}the {} build", name.empty() ? "" : ", ", setting.value);
+    else if (setting.key != key)
       name += fmt::format("{}{} {}", name.empty() ? "" : ", ", short_key(setting.key),
                           labels == nullptr ? setting.value : labels->at(setting.key).tick(setting.value));
   return name;
@@ -123,30 +130,10 @@ std::string with_measured_losses(const std::string& text, const Chart& chart) {
   return all;
 }
 
-/// "93% of versions reach all nodes at a loss of 0%; 42% do at 60%": the rates at both ends of the first
-/// line. If the values are words, the best and the worst rate.
-std::string ends_of(const std::vector<const VariantResult*>& rows, const std::string& key,
-                    const std::vector<std::string>& values, const AxisLabels& labels) {
-  std::vector<double> rates;
-  rates.reserve(rows.size());
-  for (const VariantResult* row : rows)
-    rates.push_back(verdict::CommitRate(row->result.outcome).value().value_or(0));
-  std::size_t one = 0;
-  std::size_t other = rows.size() - 1;
-  if (values.front().find_first_of("0123456789") != 0) {
-    const auto [worst, best] = std::ranges::minmax_element(rates);
-    one = static_cast<std::size_t>(best - rates.begin());
-    other = static_cast<std::size_t>(worst - rates.begin());
-  }
-  const Result& first = rows.front()->result;
-  std::string text = fmt::format(
-      "{} of {} reach all nodes{}", rounded_share(rates[one]), first.outcome.programs ? "writes" : "versions",
-      first.scenario.cluster.commit == scenario::CommitRule::all ? "" : " that are up");
-  if (rows.size() == 1) return text;
-  return text + fmt::format(" {0} {1}; {2} do {0} {3}", key.empty() ? "in" : "at",
-                            labels.place(values[one], losses_without_cuts(rows[one]->result)),
-                            rounded_share(rates[other]),
-                            labels.brief(values[other], losses_without_cuts(rows[other]->result)));
+/// Returns "writes reach all nodes".
+std::string counted_in(const Result& result) {
+  return fmt::format("{} reach all nodes{}", result.outcome.programs ? "writes" : "versions",
+                     result.scenario.cluster.commit == scenario::CommitRule::all ? "" : " that are up");
 }
 
 Chart::Point::Mark mark_of_row(const Choice& choice, std::size_t row) {
@@ -167,49 +154,67 @@ std::string program_of(const ComparisonResult& comparison) {
   return text;
 }
 
-/// The changes for which a row is worse than the reference.
-std::vector<regression::Change> regressions_of(const VariantResult& row) {
-  std::vector<regression::Change> all =
-      row.relative ? row.relative->changes : std::vector<regression::Change>();
-  std::erase_if(all, [](const regression::Change& each) { return !each.is_worse(); });
-  std::ranges::stable_partition(
-      all, [](const regression::Change& each) { return each.reason == regression::Reason::new_bug; });
-  return all;
+/// Returns the last row with a change that is worse and that `counts`, and that change.
+template <typename Counts>
+std::optional<std::pair<const PlacedRow*, const regression::Change*>> last_worse(
+    const ComparisonResult& comparison, const std::vector<PlacedRow>& rows, Counts counts) {
+  for (const PlacedRow& row : rows | std::views::reverse)
+    if (const std::optional<RelativeResult>& relative = comparison.rows[row.row].relative)
+      for (const regression::Change& change : relative->changes)
+        if (change.is_worse() && counts(change)) return std::pair(&row, &change);
+  return {};
 }
 
-/// Makes the last row that is worse the headline, preferably one of the first line. Returns whether there is
-/// one.
-bool headline_worse_row(const ComparisonResult& comparison, const std::string& key, const LabelsByKey& labels,
-                        Chart& chart) {
-  const VariantResult* worse = nullptr;
-  const auto is_first = [&](const VariantResult& row) {
-    return line_of(comparison, row, key) == line_of(comparison, comparison.rows.front(), key);
-  };
-  for (const VariantResult& row : comparison.rows)
-    if (!regressions_of(row).empty() && (worse == nullptr || is_first(row) || !is_first(*worse)))
-      worse = &row;
-  if (worse == nullptr) return false;
-  std::vector<std::string> losses;
-  for (const regression::Change& each : regressions_of(*worse))
-    losses.push_back(each.reason == regression::Reason::new_bug ? "a new failure"
-                     : each.reason == regression::Reason::new_expectation
-                         ? change_text(each)
-                         : fmt::format("{} from {} to {}", name(each), format_value(each, each.before),
-                                       format_value(each, each.now)));
-  const std::string value = value_in(comparison, *worse, key);
-  chart.headline =
-      fmt::format("Worse {} {}: {}", key.empty() ? "in" : "at",
-                  labels.at(key).place(value, losses_without_cuts(worse->result)), losses.front());
-  if (chart.lines.size() > 1)
-    chart.below = "The headline is about " + line_of(comparison, *worse, key, &labels) + ". ";
-  if (const auto rows = std::ranges::count_if(
-          comparison.rows, [](const VariantResult& row) { return !regressions_of(row).empty(); });
-      rows > 1)
-    chart.below += fmt::format("In all, {} rows are worse. ", rows);
-  losses.resize(std::min<std::size_t>(losses.size(), 5));
-  if (losses.size() > 1)
-    chart.below += fmt::format("Also: {}. ", fmt::join(losses.begin() + 1, losses.end(), "; "));
-  return true;
+std::string place_of(const PlacedRow& row) { return std::string(trimmed(row.on_line + ' ' + row.on_axis)); }
+
+/// Returns the differences that a reader must know, the most important one first. There is at least one.
+std::vector<ChartChange> changes_in(const ComparisonResult& comparison,
+                                    const std::vector<PlottedMetric>& metrics,
+                                    const std::vector<PlacedRow>& rows) {
+  const Result& first = comparison.rows[rows.front().row].result;
+  std::vector<ChartChange> all = largest_changes(metrics, rows, counted_in(first), has_builds(comparison));
+  if (const auto worse = last_worse(comparison, rows, [](const regression::Change& each) {
+        return each.reason == regression::Reason::new_bug;
+      }))
+    all.insert(all.begin(), {fmt::format("Worse {}: a new failure", place_of(*worse->first)), ""});
+  if (!all.empty()) return all;
+  if (const auto worse = last_worse(comparison, rows, [](const regression::Change&) { return true; }))
+    return {{fmt::format("Worse {}: {}", place_of(*worse->first), change_text(*worse->second)), ""}};
+  if (comparison.rows.size() > 1 && rows.size() > 1)
+    return {{has_builds(comparison) ? "The two builds hardly differ" : "The rows hardly differ", ""}};
+  const std::optional<double> rate = verdict::CommitRate(first.outcome).value();
+  return {{rate ? fmt::format("{} of {}", rounded_share(*rate), counted_in(first))
+                : "No row was compared with the reference",
+           ""}};
+}
+
+/// The cheapest setting answers the question of the user, so it comes before the changes.
+void add_headline(const Choice& choice, std::vector<ChartChange> changes, Chart& chart) {
+  if (!choice.headline.empty())
+    changes.insert(changes.begin(), {choice.headline, with_measured_losses(choice.of_headline + ' ', chart)});
+  chart.headline = changes.front().headline;
+  chart.below = changes.front().figures;
+  if (changes.size() > 1 && changes[1].size > 0)
+    chart.below += fmt::format("{}. {}", changes[1].headline, changes[1].figures);
+  if (choice.headline.empty() && !choice.sentences.empty())
+    chart.below += with_measured_losses(choice.sentences.front() + ' ', chart);
+}
+
+/// Says in one line what the worst note is about.
+std::string alert_of(const Conclusion& conclusion) {
+  constexpr std::size_t kColumns = 100;
+  const Note& worst = conclusion.notes.front();
+  const std::string lead = fmt::format(
+      "{}{} ",
+      conclusion.verdict ? fmt::format("Verdict: {}. ", verdict::to_string(*conclusion.verdict)) : "",
+      mark_of(worst.level));
+  if ((conclusion.notes.size() == 1 || worst.parts.empty()) && width(lead + worst.sentence()) < kColumns)
+    return lead + worst.sentence() + '.';
+  const std::string what = worst.level == Note::Level::failure ? "A failure" : "An inconclusive result";
+  const std::string rows = worst.parts.empty() ? "" : " in " + format_count(worst.parts.size(), "row");
+  const std::string subject = worst.metrics.empty() ? "" : ": " + printable(worst.metrics.back());
+  const std::string more = ". The table's notes have more.";
+  return lead + what + rows + (width(lead + what + rows + subject + more) <= kColumns ? subject : "") + more;
 }
 
 /// Returns "99% of versions commit" for `commit_rate >= 99%`, and any other condition as it is written.
@@ -262,8 +267,7 @@ Chart chart_of(const ComparisonResult& comparison) {
 
   const LossLegend loss = loss_legend(comparison);
   const LabelsByKey labels = labels_of(comparison, loss);
-  std::vector<const VariantResult*> rows_of_first;
-  std::vector<std::string> values_of_first;
+  std::vector<PlacedRow> placed;
   std::vector<metrics::Losses> all_losses;
   std::map<std::string, std::size_t> lines;
   for (std::size_t i = 0; i < comparison.rows.size(); ++i) {
@@ -277,9 +281,10 @@ Chart chart_of(const ComparisonResult& comparison) {
     for (const PlottedMetric& metric : metrics) point.values.push_back(metric.values[i]);
     chart.lines[line->second].points.push_back(std::move(point));
     all_losses.push_back(losses_without_cuts(row.result));
-    if (line->second > 0) continue;
-    rows_of_first.push_back(&row);
-    values_of_first.push_back(values[i]);
+    const std::string at = key.empty() ? "in " : "at ";
+    placed.push_back({i, line->second, axis.position(values[i]), "with " + chart.lines[line->second].name,
+                      at + labels.at(key).place(values[i], all_losses.back()),
+                      at + labels.at(key).brief(values[i], all_losses.back())});
   }
   chart.axis = labels.at(key).axis();
   chart.ticks = axis.ticks(labels.at(key));
@@ -292,18 +297,11 @@ Chart chart_of(const ComparisonResult& comparison) {
   if (chart.lines.size() == 1) chart.lines.front().name.clear();
   chart.scenario = program_of(comparison);
 
-  if (!choice.headline.empty()) {
-    chart.headline = choice.headline;
-    chart.below = with_measured_losses(choice.of_headline + ' ', chart);
-  } else if (metrics_in(comparison).empty() || !headline_worse_row(comparison, key, labels, chart)) {
-    chart.headline = has_rate ? ends_of(rows_of_first, key, values_of_first, labels.at(key))
-                     : std::ranges::none_of(comparison.rows,
-                                            [](const VariantResult& row) { return row.relative.has_value(); })
-                         ? "No row was compared with the reference"
-                         : "No row is significantly worse than the reference";
-    if (has_rate && !chart.lines.front().name.empty())
-      chart.below = "The headline is about " + chart.lines.front().name + ". ";
+  for (PlacedRow& row : placed) {
+    if (chart.lines.size() == 1) row.on_line.clear();
+    if (chart.lines.size() > 1 && chart.ticks.size() == 1) row.on_axis.clear();
   }
+  add_headline(choice, changes_in(comparison, metrics, placed), chart);
   if (has_rate && choice.headline.empty()) chart.below += next_setting(comparison, key, labels.at(key));
   if (has_rate) chart.below += "Bars: 95 % confidence intervals of the true rate.";
   return chart;
@@ -357,11 +355,13 @@ Chart chart_of(const LimitResult& limit) {
 void add_conclusion(Conclusion conclusion, Chart& chart) {
   if (chart.has_bounds && !conclusion.verdict)
     std::erase_if(conclusion.notes, [](const Note& note) { return note.is_stated_bound; });
+  if (!conclusion.notes.empty() && conclusion.notes.front().level <= Note::Level::inconclusive) {
+    chart.alert = alert_of(conclusion);
+    conclusion.verdict.reset();
+    std::erase_if(conclusion.notes, [](const Note& note) { return note.topic != kTopicOfWait; });
+  }
   const std::string brief = with_measured_losses(brief_of(conclusion), chart);
-  if (!conclusion.notes.empty() && conclusion.notes.front().level <= Note::Level::inconclusive)
-    chart.alert = brief;
-  else
-    chart.footnote += (brief.empty() || chart.footnote.empty() ? "" : " ") + brief;
+  chart.footnote += (brief.empty() || chart.footnote.empty() ? "" : " ") + brief;
 }
 
 }  // namespace hearsay::report

@@ -62,7 +62,7 @@ struct Chart {
   std::vector<Panel> panels = {};
   bool has_bounds = false;    ///< The marks of the points say whether they meet the bounds.
   std::string footnote = {};  ///< It says what was dropped, and by which faults.
-  std::string alert = {};     ///< A failure or an inconclusive result. It stands above the headline.
+  std::string alert = {};     ///< A failure or an inconclusive result. It is one line below the headline.
   std::map<std::string, std::string> measured_losses = {};  ///< by setting: "68.0%" for "loss=60%"
 };
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "report/bounds.hpp"
 #include "report/choice.hpp"
@@ -47,19 +48,16 @@ PlottedMetric plot_latency(const ComparisonResult& comparison, std::string_view 
       });
 }
 
-PlottedMetric plot_bounded(const ComparisonResult& comparison, const BoundedMetric& bounded) {
+PlottedMetric plot_bounded(const BoundedMetric& bounded) {
   const scenario::Condition& condition = bounded.condition;
-  if (bounded.name == "commit_rate" && bounded.is_plain()) {
-    PlottedMetric metric = plot_rate(comparison);
-    metric.panel.bounds = bounded.bounds;
-    return metric;
-  }
   const bool is_latency = condition.metric == scenario::MetricId::commit_latency;
   PlottedMetric metric = {{(is_latency ? "commit latency, " : "") + bounded.heading(),
                            condition.is_time()    ? PanelUnit::time
                            : condition.is_share() ? PanelUnit::share
                                                   : PanelUnit::count,
                            bounded.bounds}};
+  metric.noun = "the value of " + metric.panel.title;
+  metric.role = PlottedMetric::Role::extreme;
   for (const std::optional<double> value : bounded.values)
     metric.values.push_back(value ? PlottedValue(Chart::Value{*value}) : std::nullopt);
   return metric;
@@ -89,7 +87,25 @@ PlottedMetric plot_cost(const ComparisonResult& comparison) {
     return cost && cost->unit == unit ? PlottedValue(Chart::Value{cost->amount}) : std::nullopt;
   });
   metric.panel.title = fmt::format("cost: {}", unit);
+  metric.noun = fmt::format("the cost in {}", unit);
   return metric;
+}
+
+/// Whether a metric of traffic is not in about the same proportion to the bytes in all rows.
+bool differs_from_bytes(const ComparisonResult& comparison, const PlottedMetric& traffic) {
+  constexpr double kAnotherWay = 2;
+  const PlottedMetric bytes = plot_metric(comparison, *checks::metric_named(kCostOfServers));
+  double min = INFINITY;
+  double max = 0;
+  for (std::size_t row = 0; row < comparison.rows.size(); ++row) {
+    const PlottedValue& own = traffic.values[row];
+    const PlottedValue& all = bytes.values[row];
+    if (!own || !all) continue;
+    const double share = (own->value + 1) / (all->value + 1);
+    min = std::min(min, share);
+    max = std::max(max, share);
+  }
+  return max > kAnotherWay * min;
 }
 
 bool makes_a_row_worse(const ComparisonResult& comparison, std::string_view metric) {
@@ -110,29 +126,55 @@ std::vector<PlottedMetric> metrics_to_plot(const ComparisonResult& comparison) {
       all.push_back(std::move(metric));
   };
   const std::vector<BoundedMetric> bounded = bounded_metrics(comparison);
-  const auto is_bounded = [&](std::string_view name) {
-    return std::ranges::any_of(
+  const auto bounds_of = [&](std::string_view name) {
+    const auto found = std::ranges::find_if(
         bounded, [&](const BoundedMetric& each) { return each.name == name && each.during.empty(); });
+    return found == bounded.end() ? std::vector<MetricBound>() : found->bounds;
   };
-  if (!is_bounded("commit_rate") && has_versions(comparison)) add(plot_rate(comparison));
-  for (const BoundedMetric& metric : bounded) add(plot_bounded(comparison, metric));
+  constexpr std::string_view kRate = "commit_rate";
+  constexpr std::string_view kMedian = "commit_latency.p50";
+  if (has_versions(comparison)) {
+    PlottedMetric rate = plot_rate(comparison);
+    rate.panel.bounds = bounds_of(kRate);
+    rate.role = PlottedMetric::Role::rate;
+    add(std::move(rate));
+    PlottedMetric median = plot_latency(comparison, "p50", 0.5);
+    median.panel.bounds = bounds_of(kMedian);
+    median.noun = "the median latency";
+    median.role = PlottedMetric::Role::median;
+    add(std::move(median));
+  }
+  bool has_latency = false;
+  for (const BoundedMetric& metric : bounded) {
+    if (metric.during.empty() && (metric.name == kRate || metric.name == kMedian)) continue;
+    add(plot_bounded(metric));
+    has_latency |= metric.condition.metric == scenario::MetricId::commit_latency;
+  }
+  const std::size_t required = all.size();
 
   std::vector<const checks::MetricSpec*> metrics = metrics_in(comparison);
   std::erase_if(metrics, [&](const checks::MetricSpec* each) {
-    return each->name == kCostOfServers || is_bounded(each->name);
+    return each->name == kCostOfServers || !bounds_of(each->name).empty() || is_blank(*each, comparison);
   });
   std::ranges::stable_sort(metrics, {}, [&](const checks::MetricSpec* each) {
     return std::pair(each->rank > 0 && !makes_a_row_worse(comparison, each->name), each->rank);
   });
-  const bool has_latency = std::ranges::any_of(bounded, [](const BoundedMetric& each) {
-    return each.condition.metric == scenario::MetricId::commit_latency;
-  });
-  const std::size_t required = all.size();
   if (!has_latency && has_versions(comparison)) {
-    add(plot_latency(comparison, "p50", 0.5));
-    add(plot_latency(comparison, "p99", 0.99));
+    PlottedMetric tail = plot_latency(comparison, "p99", 0.99);
+    tail.noun = "the latency at p99";
+    tail.role = PlottedMetric::Role::extreme;
+    add(std::move(tail));
   }
-  for (const checks::MetricSpec* spec : metrics) add(plot_metric(comparison, *spec));
+  bool has_other_traffic = false;
+  for (const checks::MetricSpec* spec : metrics) {
+    PlottedMetric metric = plot_metric(comparison, *spec);
+    if (spec->is_traffic &&
+        (!differs_from_bytes(comparison, metric) || std::exchange(has_other_traffic, true)))
+      continue;
+    metric.noun = fmt::format(
+        "the {} {}", spec->unit == checks::MetricSpec::Unit::time ? "longest" : "number of", spec->plain);
+    add(std::move(metric));
+  }
   all.resize(std::min(all.size(), std::max(required, kMaxPanels - 1)));
   add(plot_cost(comparison));
   return all;

@@ -135,7 +135,16 @@ class PanelPainter {
     return chart_.panels[panel_].bounds.empty() ? text : text + ')';
   }
 
+  /// Returns the room that the labels and the name of the axis need.
+  double height_of_axis() const {
+    std::size_t lowest = 0;
+    for (const auto& [tick, level] : placed_ticks()) lowest = std::max(lowest, level);
+    return 68 + kLevel * static_cast<double>(lowest);
+  }
+
  private:
+  static constexpr double kLevel = 26;
+
   double x_of(double x) const {
     constexpr double kMargin = 36;
     if (max_x_ <= min_x_) return (left_ + right_) / 2;
@@ -144,7 +153,7 @@ class PanelPainter {
 
   double y_of(double value) const { return bottom_ - scale_.height_of(value) * (bottom_ - top_); }
 
-  /// A tick is left out if its text would touch that of another one.
+  /// A value is left out if its text would touch that of another one.
   std::string grid() const {
     std::string svg;
     double last = INFINITY;
@@ -155,16 +164,25 @@ class PanelPainter {
       svg += fmt::format("<path class=\"grid\" d=\"M{:.1f} {:.1f}H{:.1f}\"/>\n", left_, y, right_) +
              text_at(left_ - 10, y + 8, "end", scale_.format(value));
     }
+    for (const auto& [tick, level] : placed_ticks())
+      svg += text_at(x_of(tick.x), bottom_ + 36 + kLevel * static_cast<double>(level), "middle", tick.text);
+    return svg + text_at((left_ + right_) / 2, bottom_ + height_of_axis(), "middle", chart_.axis);
+  }
+
+  /// A label that would touch another one goes a level lower.
+  std::vector<std::pair<Chart::Tick, std::size_t>> placed_ticks() const {
     std::vector<Chart::Tick> ticks = chart_.ticks;
     std::ranges::stable_sort(ticks, {}, &Chart::Tick::x);
-    double taken = -INFINITY;
+    std::vector<std::pair<Chart::Tick, std::size_t>> placed;
+    std::vector<double> taken;  // Each level is full up to there.
     for (const Chart::Tick& tick : ticks) {
       const double half = width_of_text(tick.text) / 2 + 5;
-      if (x_of(tick.x) - half < taken) continue;
-      taken = x_of(tick.x) + half;
-      svg += text_at(x_of(tick.x), bottom_ + 36, "middle", tick.text);
+      auto level = std::ranges::find_if(taken, [&](double end) { return end <= x_of(tick.x) - half; });
+      if (level == taken.end()) level = taken.insert(level, 0);
+      *level = x_of(tick.x) + half;
+      placed.emplace_back(tick, static_cast<std::size_t>(level - taken.begin()));
     }
-    return svg + text_at((left_ + right_) / 2, bottom_ + 68, "middle", chart_.axis);
+    return placed;
   }
 
   /// The lines are a little apart, so that equal values do not hide each other. An infinite value ends a
@@ -292,7 +310,7 @@ std::string panels_of(const Chart& chart, double& y) {
       top = std::max(top, line + (chart.breaking ? 54 : 34));
     }
     for (std::size_t panel = first; panel < end; ++panel) svg += painter(panel, top).draw();
-    y = top + height + 68;
+    y = top + height + painter(first, top).height_of_axis();
   }
   return svg;
 }
@@ -301,10 +319,9 @@ std::string panels_of(const Chart& chart, double& y) {
 
 std::string to_svg(const Chart& chart) {
   double y = 30;
-  std::string body = paragraph("alert", kLeft, y, 32, 108, chart.alert);
-  y += chart.alert.empty() ? 0 : 14;
-  body += paragraph("headline", kLeft, y, 52, 54, chart.headline);
+  std::string body = paragraph("headline", kLeft, y, 52, 54, chart.headline);
   y += 14;
+  body += paragraph("alert", kLeft, y, 32, 108, chart.alert);
   body += paragraph("below", kLeft, y, 32, 108, chart.below);
   y += 10;
   body += legend_of(chart, y);

@@ -23,6 +23,26 @@ namespace {
 /// Costs that differ by less than this factor are equal.
 constexpr double kEqualCost = 1.01;
 
+/// With fewer runs, a bound that each run must meet is only likely met.
+constexpr std::uint64_t kRunsToMeet = 20;
+
+/// A setting that takes less than this share of another one's writes does not compete.
+constexpr double kSameWork = 0.9;
+
+bool has_bound_on_runs(const Result& result) {
+  return std::ranges::any_of(result.scenario.expectations, [](const scenario::Expectation& each) {
+    return is_stated_bound(each) && !each.condition.is_rate();
+  });
+}
+
+bool lacks_runs(const Result& result) {
+  return result.outcome.runs < kRunsToMeet && has_bound_on_runs(result);
+}
+
+double writes_per_run(const metrics::Outcome& outcome) {
+  return static_cast<double>(outcome.versions.size()) / std::max(outcome.runs, 1U);
+}
+
 BoundsFit fit_of(const Result& result) {
   const verdict::ScenarioResult& judgement = result.judgement;
   BoundsFit fit = judgement.reasons.empty() && judgement.bugs.empty() ? BoundsFit::met : BoundsFit::unknown;
@@ -36,7 +56,21 @@ BoundsFit fit_of(const Result& result) {
                         : condition.holds(*value) ? BoundsFit::likely_met
                                                   : BoundsFit::likely_missed);
   }
-  return fit;
+  return lacks_runs(result) ? std::min(fit, BoundsFit::likely_met) : fit;
+}
+
+/// The bytes count only under load, so the writes do, too.
+std::optional<RowCost> cost_of_bytes(const metrics::MetricStats& bytes, const Result& result) {
+  const auto sum = static_cast<double>(bytes.sum);
+  if (result.scenario.publish.versions == 0)
+    return RowCost{std::round(sum / static_cast<double>(bytes.count)), "bytes per run"};
+  const std::optional<metrics::MetricStats> load =
+      result.outcome.programs.value().stats_of(checks::metric_named(kCostOfServers)->per);
+  const auto writes = std::ranges::count_if(
+      result.outcome.versions,
+      [&load](const metrics::VersionRecord& each) { return !load || each.published <= load->max; });
+  if (writes == 0) return {};
+  return RowCost{std::round(sum / static_cast<double>(writes)), "bytes per write"};
 }
 
 std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) {
@@ -83,11 +117,6 @@ class Chooser {
     std::ranges::stable_sort(groups_, {},
                              [this](const Rivals& group) { return harshness_of(group.front()); });
     for (const Rivals& group : groups_) choose_among(group);
-    if (groups_.empty() || !choice_.headline.empty()) return std::move(choice_);
-    const bool is_sure =
-        std::ranges::all_of(choice_.rows, [](const RowChoice& row) { return row.fit == BoundsFit::missed; });
-    choice_.headline = is_sure ? "No setting meets all bounds" : "No setting was seen to meet all bounds";
-    choice_.of_headline = choice_.sentences.front();
     return std::move(choice_);
   }
 
@@ -122,7 +151,7 @@ class Chooser {
   }
 
   std::string advice_on_runs(std::size_t row) const {
-    std::uint64_t runs = 0;
+    std::uint64_t runs = lacks_runs(rows_[row].result) ? kRunsToMeet : 0;
     for (const verdict::ExpectationResult& judged : rows_[row].result.judgement.expectations)
       runs = std::max(runs, judged.runs_to_decide);
     return runs == 0 ? "These runs do not prove that."
@@ -132,12 +161,9 @@ class Chooser {
   /// No number of runs proves a bound that each run must meet.
   std::string runs_behind(std::size_t row) const {
     const Result& result = rows_[row].result;
-    const bool has_one = std::ranges::any_of(
-        result.scenario.expectations,
-        [](const scenario::Expectation& each) { return is_stated_bound(each) && !each.condition.is_rate(); });
-    return has_one ? fmt::format(" Its bounds on single runs were tested in {}.",
-                                 format_count(result.outcome.runs, "run"))
-                   : "";
+    return has_bound_on_runs(result) ? fmt::format(" Its bounds on single runs were tested in {}.",
+                                                   format_count(result.outcome.runs, "run"))
+                                     : "";
   }
 
   /// Returns the sentence for a group in which no row with a cost meets the bounds.
@@ -156,15 +182,31 @@ class Chooser {
                                      : fmt::format("{} {}.", text, capitalized(judgement.reasons.front()));
   }
 
-  void choose_among(const Rivals& group) {
+  /// Takes out the rows that meet the bounds only for a part of the work, and says so.
+  void keep_same_work(Rivals& group, const std::string& location) {
+    const auto writes = [this](std::size_t row) { return writes_per_run(rows_[row].result.outcome); };
+    const std::size_t busiest = std::ranges::max(group, {}, writes);
+    std::erase_if(group, [&](std::size_t row) {
+      if (fit(row) < BoundsFit::likely_met || writes(row) >= kSameWork * writes(busiest)) return false;
+      choice_.sentences.push_back(fmt::format(
+          "{} takes only {} of the writes that {} takes{}, so it does not compete.", setting_of(row),
+          rounded_share(writes(row) / writes(busiest)), setting_of(busiest), location));
+      return true;
+    });
+  }
+
+  void choose_among(Rivals group) {
     const std::string conditions = printable(name_of_row("", values_of_row(rows_[group.front()], false)));
     const std::string location = conditions.empty() ? "" : " at " + conditions;
+    const std::size_t rivals = group.size();
+    keep_same_work(group, location);
     const Rivals proven = cheapest_with(BoundsFit::met, group);
     Rivals likely = cheapest_with(BoundsFit::likely_met, group);
     if (!proven.empty() && !likely.empty() &&
         kEqualCost * costs_[likely.front()]->amount >= costs_[proven.front()]->amount)
       likely.clear();
     const Rivals& best = proven.empty() ? likely : proven;
+    if (best.empty() && group.size() < rivals) return;
     if (best.empty()) return choice_.sentences.push_back(why_none_is_chosen(group, location));
     std::string text =
         fmt::format("The cheapest setting that {}meets all bounds{} is {}.{}",
@@ -251,8 +293,7 @@ std::optional<RowCost> cost_of(const VariantResult& row) {
   if (outcome.programs)
     if (const std::optional<metrics::MetricStats> bytes = outcome.programs->stats_of(kCostOfServers);
         bytes && bytes->count > 0)
-      return RowCost{std::round(static_cast<double>(bytes->sum) / static_cast<double>(bytes->count)),
-                     "bytes per run"};
+      return cost_of_bytes(*bytes, row.result);
   if (outcome.versions.empty() || row.result.scenario.programs.server) return {};
   return RowCost{metrics::summarize(outcome).per_version,
                  outcome.programs ? "messages per write" : "messages per version"};

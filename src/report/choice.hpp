@@ -27,7 +27,7 @@ struct RowChoice {
 
 struct Choice {
   std::vector<RowChoice> rows = {};         ///< It is empty if no scenario states a bound.
-  std::string headline = {};                ///< It is empty if there is only one setting.
+  std::string headline = {};                ///< It is empty if no setting is the cheapest.
   std::string of_headline = {};             ///< This one of the sentences explains the headline.
   std::vector<std::string> sentences = {};  ///< They name the cheapest setting.
   std::vector<std::string> reaches =
@@ -39,7 +39,8 @@ Choice choice_of(const ComparisonResult& comparison);
 /// Whether the key configures the nodes, and not what they must endure.
 bool is_setting_key(const std::string& key);
 
-/// What a row costs: the bytes of a run of servers, or else the messages per version.
+/// What a row costs: the bytes of servers per acknowledged write, or per run if they take no writes. For
+/// other nodes, it is the messages per version.
 struct RowCost {
   double amount;
   std::string_view unit;

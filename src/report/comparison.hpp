@@ -44,10 +44,18 @@ struct VariantResult {
   std::optional<RelativeResult> at_equal_loss = {};
 };
 
+/// With --against, each row has one of these settings first. No scenario has such a key.
+inline constexpr std::string_view kBuildKey = "build";
+inline constexpr std::string_view kOldBuild = "old";
+inline constexpr std::string_view kNewBuild = "new";
+
+/// Returns the build that these settings name, or "".
+std::string_view build_in(const std::vector<Setting>& settings);
+
 /// Returns "loss=30%", or "wifi loss=30%" if `scenario` is not empty.
 std::string name_of_row(std::string scenario, const std::vector<Setting>& settings);
 
-/// Fail if the row is worse than the reference, or fails an expectation.
+/// Fail if the row is worse than the reference, or fails an expectation. An old build may fail those.
 verdict::Verdict verdict_on(const VariantResult& row);
 
 struct ComparisonResult {
@@ -62,6 +70,13 @@ struct ComparisonResult {
   double visible_share = 0;  ///< See regression::visible_share.
   bool is_interrupted = false;
 };
+
+/// Whether the rows come from two builds.
+bool has_builds(const ComparisonResult& comparison);
+
+/// Returns the row that this one is compared with: the old build under the same settings, or else the only
+/// reference. It is null if that row is missing.
+const VariantResult* reference_for(const ComparisonResult& comparison, const VariantResult& row);
 
 Conclusion conclude(const ComparisonResult& comparison);
 

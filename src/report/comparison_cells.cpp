@@ -18,6 +18,25 @@
 
 namespace hearsay::report {
 
+std::string_view build_in(const std::vector<Setting>& settings) {
+  return !settings.empty() && settings.front().key == kBuildKey ? std::string_view(settings.front().value)
+                                                                : "";
+}
+
+bool has_builds(const ComparisonResult& comparison) {
+  return !comparison.rows.empty() && !build_in(comparison.rows.front().settings).empty();
+}
+
+const VariantResult* reference_for(const ComparisonResult& comparison, const VariantResult& row) {
+  const auto found = std::ranges::find_if(comparison.rows, [&row](const VariantResult& other) {
+    return other.reference &&
+           (build_in(row.settings).empty() ||
+            (other.result.scenario.file == row.result.scenario.file &&
+             std::equal(row.settings.begin() + 1, row.settings.end(), other.settings.begin() + 1)));
+  });
+  return found == comparison.rows.end() ? nullptr : &*found;
+}
+
 std::optional<metrics::MetricStats> stats_of(const checks::MetricSpec& metric, const VariantResult& row) {
   const std::optional<metrics::ProgramResult>& programs = row.result.outcome.programs;
   return programs ? programs->stats_of(metric.name) : std::nullopt;
@@ -30,6 +49,17 @@ std::vector<const checks::MetricSpec*> metrics_in(const ComparisonResult& compar
     return metric->label.empty() || std::ranges::none_of(comparison.rows, has_it);
   });
   return all;
+}
+
+bool is_blank(const checks::MetricSpec& metric, const ComparisonResult& comparison) {
+  return std::ranges::all_of(comparison.rows, [&metric](const VariantResult& row) {
+    const std::optional<metrics::MetricStats> stats = stats_of(metric, row);
+    return !stats || (stats->max == 0 && stats->max_censored == 0);
+  });
+}
+
+std::string ratio_in_words(double ratio) {
+  return ratio < 10 ? fmt::format("{:.1f}×", ratio) : rounded_number(std::round(ratio)) + "×";
 }
 
 std::string legend_of_servers() {
@@ -83,8 +113,8 @@ std::string_view to_string(RelativeResult::Status is) {
 verdict::Interval difference_limits(const ComparisonResult& comparison, const VariantResult& row) {
   const regression::Change& commits = row.relative->changes.front();
   if (commits.statistics.interval) return *commits.statistics.interval;
-  const auto reference = std::ranges::find_if(comparison.rows, &VariantResult::reference);
-  if (reference == comparison.rows.end()) return {-1, 1};
+  const VariantResult* const reference = reference_for(comparison, row);
+  if (reference == nullptr) return {-1, 1};
   const verdict::Interval before = verdict::CommitRate(reference->result.outcome).interval();
   const verdict::Interval now = verdict::CommitRate(row.result.outcome).interval();
   const double difference = commits.now - commits.before;
@@ -182,7 +212,7 @@ std::string name_of_row(std::string scenario, const std::vector<Setting>& settin
 
 std::string legend(bool intervals) {
   return std::string(intervals ? "Each interval contains the true rate with 95 % confidence.\n" : "") +
-         "Better, worse: compared with the first row or --reference. A difference counts\n"
+         "Better, worse: compared with the reference or the old build. A difference counts\n"
          "if it is statistically significant and large enough: 0.1 points of commit rate\n"
          "or nodes reached, 10 % of latency, or 1 % more messages for no gain.\n";
 }

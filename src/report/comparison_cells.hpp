@@ -47,6 +47,12 @@ bool has_versions(const ComparisonResult& comparison);
 /// The metrics of checks that some row has, and that tables show.
 std::vector<const checks::MetricSpec*> metrics_in(const ComparisonResult& comparison);
 
+/// Whether the metric is empty or zero in each row.
+bool is_blank(const checks::MetricSpec& metric, const ComparisonResult& comparison);
+
+/// Returns "3.5×".
+std::string ratio_in_words(double ratio);
+
 /// Nothing if the row lacks the metric.
 std::optional<metrics::MetricStats> stats_of(const checks::MetricSpec& metric, const VariantResult& row);
 

@@ -89,6 +89,20 @@ std::string metric_cell(const checks::MetricSpec& metric, const VariantResult& r
   return value == kNever ? "never" : rounded_duration(value);
 }
 
+/// Returns the time of a metric, or the median latency if that is null. It is 0 if it is unknown or infinite.
+Duration time_in(const VariantResult& row, const checks::MetricSpec* metric) {
+  if (metric == nullptr) return metrics::latency(metrics::summarize(row.result.outcome), 0.5).value_or(0);
+  const std::optional<metrics::MetricStats> stats = stats_of(*metric, row);
+  return !stats || stats->max == kNever || stats->max_censored > stats->max ? 0 : stats->max;
+}
+
+std::string ratio_cell(Duration before, Duration now) {
+  if (before == 0 || now == 0) return "-";
+  const std::string ratio =
+      ratio_in_words(static_cast<double>(std::max(before, now)) / static_cast<double>(std::min(before, now)));
+  return ratio == ratio_in_words(1) ? "as fast" : ratio + (now > before ? " slower" : " faster");
+}
+
 /// Returns the metrics that have made a row better or worse.
 std::set<std::string> deciding_metrics(const ComparisonResult& comparison) {
   std::set<std::string> metrics;
@@ -144,10 +158,11 @@ class ColumnList {
     add({"interval", Align::right, 7}, [&](const VariantResult& row) {
       return rate(row).value() ? interval_cell(rate(row).interval()) : "-";
     });
-    add({"reached no node", Align::right, any_never_entered(comparison_) ? 0 : 9},
-        [&](const VariantResult& row) { return per_run(summary(row).never_entered, row) + " per run"; });
+    if (any_never_entered(comparison_))
+      add({"reached no node", Align::right},
+          [&](const VariantResult& row) { return per_run(summary(row).never_entered, row) + " per run"; });
     add({"theory", Align::right, 6}, [](const VariantResult& row) { return share_cell(row.theory); });
-    add_latency("p50", 0.5, 2);
+    add_latency("p50", 0.5, 0);
     add_latency("p90", 0.9, 8);
     add_latency("p99", 0.99, 3);
     add(
@@ -164,6 +179,33 @@ class ColumnList {
         {has_writes ? "msgs/write" : "msgs/version", Align::right, is_cost ? 0 : 9},
         [&](const VariantResult& row) { return rounded_number(summary(row).per_version); }, "messages.sent");
     add({"difference", Align::right, has_metrics || has_bounds ? 7 : 5}, difference_cell);
+  }
+
+  /// The cost takes the place of the bytes of a run.
+  void add_bytes_per_write() {
+    const auto bytes = std::ranges::find(all_, kCostOfServers, &ComparisonColumn::metric);
+    if (bytes == all_.end()) return;
+    bytes->head.rank = kRankOfDetails;
+    add({"bytes/write", Align::right}, [](const VariantResult& row) {
+      const std::optional<RowCost> cost = cost_of(row);
+      return cost ? rounded_number(cost->amount) : "-";
+    });
+  }
+
+  /// Compares the median latency of the two builds. Without writes, the first time of the servers does.
+  void add_ratio() {
+    const std::vector<const checks::MetricSpec*> all = metrics_in(comparison_);
+    const auto time = std::ranges::find_if(all, [this](const checks::MetricSpec* each) {
+      return each->unit == checks::MetricSpec::Unit::time && !is_blank(*each, comparison_);
+    });
+    if (!has_versions(comparison_) && time == all.end()) return;
+    const checks::MetricSpec* const metric = has_versions(comparison_) ? nullptr : *time;
+    add({fmt::format("{} against old", metric == nullptr ? "p50" : metric->label), Align::left},
+        [&](const VariantResult& row) {
+          const VariantResult* const old = reference_for(comparison_, row);
+          return row.reference || old == nullptr ? ""
+                                                 : ratio_cell(time_in(*old, metric), time_in(row, metric));
+        });
   }
 
   void show_bounded(const BoundedMetric& metric) {
@@ -192,11 +234,14 @@ class ColumnList {
     if (first.kind == regression::Kind::signature ||
         (first.kind == regression::Kind::bound && !metric.starts_with(kRateWithin)))
       return;
-    add({short_name_of(metric), Align::right}, [&](const VariantResult& row) {
+    add({short_name_of(metric), Align::right}, [&](const VariantResult& row) -> std::string {
       const regression::Change* const change = change_in(row, metric);
-      return row.reference       ? format_value(first, first.before)
-             : change == nullptr ? "-"
-                                 : format_new_value(*change);
+      if (!row.reference) return change == nullptr ? "-" : format_new_value(*change);
+      for (const VariantResult& other : comparison_.rows)
+        if (const regression::Change* const own = change_in(other, metric);
+            own != nullptr && reference_for(comparison_, other) == &row)
+          return format_value(*own, own->before);
+      return "-";
     });
   }
 
@@ -235,9 +280,11 @@ std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, con
              [&](const VariantResult& row) { return loss_cell(losses_without_cuts(row.result), unit); });
   if (has_versions(comparison)) list.add_versions(!choice.rows.empty());
   for (const checks::MetricSpec* spec : metrics_in(comparison))
-    list.add(
-        {heading_of_metric(*spec), Align::right, spec->rank},
-        [spec](const VariantResult& row) { return metric_cell(*spec, row); }, spec->name);
+    if (!is_blank(*spec, comparison))
+      list.add(
+          {heading_of_metric(*spec), Align::right, spec->rank},
+          [spec](const VariantResult& row) { return metric_cell(*spec, row); }, spec->name);
+  if (has_versions(comparison)) list.add_bytes_per_write();
   for (const BoundedMetric& metric : bounded_metrics(comparison)) list.show_bounded(metric);
   for (const std::string& metric : deciding_metrics(comparison)) list.show_deciding(metric);
   if (has_failing_runs(comparison))
@@ -250,6 +297,7 @@ std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, con
       const RowChoice& chosen = choice.rows[list.index_of(row)];
       return fmt::format("{}{}", to_string(chosen.fit), chosen.is_cheapest ? ", cheapest" : "");
     });
+  if (has_builds(comparison)) list.add_ratio();
   const bool is_grid = is_grid_of_losses(comparison);
   if (is_grid)
     list.add({"at equal loss", Align::left},

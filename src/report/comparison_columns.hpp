@@ -20,8 +20,8 @@ struct ComparisonColumn {
 /// Markdown has the columns from this rank on only with --details.
 inline constexpr int kRankOfDetails = 6;
 
-/// No width leaves out the cost, a bounded metric, or a metric that has decided a row. The last column
-/// compares the rows with the reference.
+/// No width leaves out the commit rate, the median latency, the cost, a bounded metric, or a metric that has
+/// decided a row. The last column compares the rows with the reference.
 std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, const LossLegend& loss,
                                          const Choice& choice);
 

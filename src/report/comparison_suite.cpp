@@ -41,7 +41,8 @@ TestSuite suite_of_row(const VariantResult& row, const ComparisonResult& compari
     result.judgement.reasons.push_back(comparison.advice);
   }
   for (verdict::ExpectationResult& judged : result.judgement.expectations)
-    if (judged.verdict == verdict::Verdict::inconclusive) judged.severity = scenario::Severity::warn;
+    if (judged.verdict == verdict::Verdict::inconclusive || build_in(row.settings) == kOldBuild)
+      judged.severity = scenario::Severity::warn;
   return test_suite(result);
 }
 
@@ -50,7 +51,8 @@ TestSuite suite_of_row(const VariantResult& row, const ComparisonResult& compari
 verdict::Verdict verdict_on(const VariantResult& row) {
   if (row.relative && row.relative->is == RelativeResult::Status::worse) return verdict::Verdict::fail;
   const verdict::ScenarioResult& judgement = row.result.judgement;
-  if (std::ranges::any_of(judgement.expectations, fails_the_gate)) return verdict::Verdict::fail;
+  if (build_in(row.settings) != kOldBuild && std::ranges::any_of(judgement.expectations, fails_the_gate))
+    return verdict::Verdict::fail;
   const bool sound = judgement.reasons.empty() && judgement.bugs.empty();
   return sound ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
 }

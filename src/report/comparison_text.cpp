@@ -82,18 +82,22 @@ std::vector<std::string> sentences_of(const Choice& choice) {
 }
 
 std::string legend_of_table(const ComparisonResult& comparison, bool has_details, bool has_intervals) {
-  const bool has_rules = has_details || !comparison.advice.empty();
   const bool has_metrics = !metrics_in(comparison).empty();
+  if (!has_details)
+    return has_metrics ? "Counts are the mean of a run. --details explains the columns and the statistics.\n"
+           : !comparison.advice.empty() || has_failing_runs(comparison) || is_grid_of_losses(comparison)
+               ? "--details explains the columns and the statistics.\n"
+               : "";
   return (has_failing_runs(comparison) ? "A passing run fails no expectation; those on rates do not count.\n"
                                        : "") +
-         (has_rules ? legend(has_intervals) : "") +
+         legend(has_intervals) +
          (is_grid_of_losses(comparison)
               ? "\"Overall\" compares a row with the reference row. \"At equal loss\" compares it\nwith the "
                 "reference's other settings at the row's own loss.\n"
               : "") +
-         (has_rules && has_metrics ? legend_of_servers() : "") +
-         (has_metrics ? "Counts are the mean of a run. Packets, bytes and connections count the time\nunder "
-                        "load. Times other than latencies are the longest of all runs.\n"
+         (has_metrics ? legend_of_servers() +
+                            "Counts are the mean of a run. Packets, bytes and connections count the time\n"
+                            "under load. Times other than latencies are the longest of all runs.\n"
                       : "");
 }
 
@@ -128,9 +132,12 @@ std::string counts_in_words(const ComparisonResult& comparison) {
   }
   if (const auto reference = std::ranges::find_if(comparison.rows, &VariantResult::reference);
       reference != comparison.rows.end())
-    text += fmt::format(". Compared with row {}: {} worse, {} better, {} undecided",
-                        reference - comparison.rows.begin() + 1, count(RelativeResult::Status::worse),
-                        count(RelativeResult::Status::better), count(RelativeResult::Status::alike));
+    text +=
+        fmt::format(". Compared with {}: {} worse, {} better, {} undecided",
+                    has_builds(comparison) ? "the old build"
+                                           : fmt::format("row {}", reference - comparison.rows.begin() + 1),
+                    count(RelativeResult::Status::worse), count(RelativeResult::Status::better),
+                    count(RelativeResult::Status::alike));
   return text;
 }
 

@@ -67,8 +67,43 @@ TEST(Slide, HasALineForEachValueOfASecondKey) {
   const Chart slide = chart_of(comparison);
   ASSERT_EQ(slide.lines.size(), 2U);
   EXPECT_EQ(slide.lines[1].name, "gossip.fanout 4");
-  EXPECT_EQ(slide.headline, "50% of versions reach all nodes at gossip.interval = 100ms; 50% do at 5s");
-  EXPECT_THAT(slide.below, HasSubstr("about gossip.fanout 3"));
+  EXPECT_EQ(slide.headline, "The rows hardly differ");
+}
+
+VariantResult needing(Duration latency, std::vector<Setting> settings) {
+  VariantResult all = row(std::move(settings), 10);
+  for (metrics::VersionRecord& version : all.result.outcome.versions) version.committed = latency;
+  return all;
+}
+
+TEST(Slide, IsHeadedByTheLatencyIfOnlyThatChanges) {
+  const Chart slide = chart_of(ComparisonResult{{needing(kSecond, {{"fault.loss.probability", "0%"}}),
+                                                 needing(3 * kSecond, {{"fault.loss.probability", "40%"}})}});
+  EXPECT_EQ(slide.headline, "The median latency is 3.0× as high at a loss of 40% as at 0%");
+  EXPECT_THAT(slide.below, ::testing::StartsWith("It is 3s against 1s. "));
+}
+
+TEST(Slide, ComparesTwoBuildsAndNotTheirLosses) {
+  ComparisonResult comparison;
+  for (const auto& [loss, latency] : {std::pair("0%", kSecond), {"40%", 10 * kSecond}})
+    for (const auto& [build, factor] : {std::pair("old", 2), {"new", 7}})
+      comparison.rows.push_back(needing(factor * latency, {{"build", build}, {"fault.loss.probability", loss}}));
+  const Chart slide = chart_of(comparison);
+  ASSERT_EQ(slide.lines.size(), 2U);
+  EXPECT_EQ(slide.lines[1].name, "the new build");
+  EXPECT_EQ(slide.headline, "The median latency is 3.5× as high with the new build as with the old build");
+}
+
+TEST(Slide, LabelsEachLossEvenIfTheyAreClose) {
+  const std::string svg = to_svg(
+      chart_of(ComparisonResult{{at_loss("0%", 10), at_loss("1%", 10), at_loss("2%", 9), at_loss("60%", 4)}}));
+  EXPECT_THAT(svg, AllOf(HasSubstr(">1%<"), HasSubstr(">2%<")));
+}
+
+TEST(Slide, GivesAFailureOneLine) {
+  Chart slide;
+  add_conclusion({.notes = {{.text = std::string(500, 'x'), .parts = {0, 2}, .metrics = {"gone == 0"}}}}, slide);
+  EXPECT_EQ(slide.alert, "✗ A failure in 2 rows: gone == 0. The table's notes have more.");
 }
 
 TEST(Slide, SaysWhatTheNextFanoutGainsAndCosts) {

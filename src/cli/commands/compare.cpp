@@ -5,6 +5,7 @@
 #include <exception>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/notices.hpp"
+#include "cli/input/older_program.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
@@ -26,6 +28,8 @@
 #include "runner/repeat.hpp"
 #include "runner/runner.hpp"
 #include "runner/worlds.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/toml.hpp"
 #include "sim/theory/commit_chance.hpp"
 #include "verdict/verdict.hpp"
 
@@ -35,6 +39,7 @@ namespace {
 struct CompareOptions : GridOptionsOfRuns {
   std::vector<std::string> paths;
   ComparisonOptions rows;
+  std::string against;
 };
 
 bool by_scenario(const std::vector<Variant>& variants) {
@@ -46,23 +51,33 @@ std::string in_force(const std::vector<Variant>& variants, const CompareOptions&
   std::string line =
       fmt::format("{} rows{}", variants.size(), in_common(variants, options.repeat.value_or(1)));
   for (const std::string& setting : options.overrides.set) line += ", " + setting;
-  return line;
+  return options.against.empty() ? line : line + ", against the old build " + options.against;
 }
 
 std::string command_of(const CompareOptions& options) {
   std::string command = program_name() + " compare";
   for (const std::string& path : options.paths) command += " " + shell_file(path);
+  if (!options.against.empty()) command += " --against " + shell_word(options.against);
   return command + options.rows.judging() + options.measuring();
 }
 
-/// Returns the command that runs one seed of a row, without that seed.
+/// Returns the command that runs one seed of a row, without that seed. It is empty if none does.
 std::string command_to_show(const Variant& variant, const std::vector<std::string>& added,
                             const CompareOptions& options) {
   Overrides alone = options.overrides;
   alone.world =
       variant.scenario.programs.command.empty() ? std::optional(variant.scenario.world) : std::nullopt;
   alone.seed.reset();
-  for (const Setting& setting : variant.settings) alone.set.push_back(setting.key + '=' + setting.value);
+  for (const Setting& setting : variant.settings)
+    if (setting.key != report::kBuildKey) alone.set.push_back(setting.key + '=' + setting.value);
+  if (report::build_in(variant.settings) == report::kOldBuild) {
+    scenario::Scenario older = variant.scenario;
+    const auto is_further = [&older](const std::string* command) {
+      return command != &older.programs.command && !command->empty();
+    };
+    if (std::ranges::any_of(scenario::commands_in(older), is_further)) return "";
+    alone.set.push_back("nodes.command=" + scenario::toml_string(older.programs.command));
+  }
   alone.set.insert(alone.set.end(), added.begin(), added.end());
   return program_name() + " run " + shell_file(variant.scenario.file) + alone.options(true) + " --repeat 1";
 }
@@ -172,7 +187,7 @@ void announce_work(const std::vector<Variant>& variants, const CompareOptions& o
 
 void check(const std::vector<Variant>& variants, const CompareOptions& options) {
   if (variants.size() < 2)
-    throw InputError("there is nothing to compare; give several files, --vary or --loss");
+    throw InputError("there is nothing to compare; give several files, --vary, --loss or --against");
   std::vector<std::string> files;
   for (const Variant& variant : variants)
     files.insert(files.end(), variant.scenario.files.begin(), variant.scenario.files.end());
@@ -189,9 +204,35 @@ void refuse_lists(const std::vector<std::string>& settings) {
   }
 }
 
+/// Returns each row twice: with the program of --against, and with its own.
+std::vector<Variant> with_both_builds(const std::vector<Variant>& variants, const std::string& against) {
+  std::vector<Variant> all;
+  std::set<std::string> notices;
+  for (const Variant& variant : variants) {
+    const scenario::Scenario& newer = variant.scenario;
+    if (newer.programs.command.empty())
+      throw InputError(fmt::format(
+          "--against needs a program, but {} has no [nodes]. For built-in nodes, `check --against` compares "
+          "two releases of Hearsay",
+          newer.file));
+    const scenario::Scenario older = with_older_program(newer, against);
+    if (const std::set<NodeId> same = unchanged_nodes(newer, older); !same.empty())
+      notices.insert("notice: --against does not change the command of their group: " +
+                     scenario::nodes_in_words(newer.programs, same));
+    for (const auto& [build, scenario] :
+         {std::pair(report::kOldBuild, &older), {report::kNewBuild, &newer}}) {
+      Settings& settings = all.emplace_back(Variant{variant.settings, *scenario}).settings;
+      settings.insert(settings.begin(), {std::string(report::kBuildKey), std::string(build)});
+    }
+  }
+  for (const std::string& notice : notices) complain(notice + '\n');
+  return all;
+}
+
 int compare(const CompareOptions& options) {
   if (options.paths.size() == 1 && options.grid.rows().size() == 1) refuse_lists(options.overrides.set);
-  const std::vector<Variant> all = variants(options.paths, options.overrides, options.grid.rows());
+  std::vector<Variant> all = variants(options.paths, options.overrides, options.grid.rows());
+  if (!options.against.empty()) all = with_both_builds(all, options.against);
   check(all, options);
   const std::size_t reference = reference_of(all, options.rows.reference);
   for (const Variant& variant : all) print_notices(variant.scenario);
@@ -217,6 +258,12 @@ void add_compare(CLI::App& app, int& exit_code) {
       ->required();
   options->add_measuring_to(command, "row");
   options->rows.add_to(command);
+  command
+      .add_option("--against", options->against,
+                  "Run each row with an older program too, and compare the two builds. This is its command, "
+                  "or only the program or script of a server")
+      ->type_name("COMMAND")
+      ->excludes("--reference");
   command.callback([options, &exit_code] {
     exit_code = options->rows.outputs.reporting_errors(options->paths, [&] { return compare(*options); });
   });

@@ -357,10 +357,11 @@ void up(const UpOptions& options) {
 
 void add_up(CLI::App& app, int&) {
   auto options = std::make_shared<UpOptions>();
-  CLI::App& command = *app.add_subcommand("up", "Keep a live cluster running until ^C");
+  CLI::App& command = *app.add_subcommand("up", "Keep a live cluster of built-in nodes running until ^C");
   command
-      .add_option("scenario", options->file,
-                  "A scenario file. up publishes versions until you stop it, whatever the file says")
+      .add_option(
+          "scenario", options->file,
+          "A scenario file without [nodes]. up publishes versions until you stop it, whatever the file says")
       ->type_name("FILE");
   command.add_option("--nodes", options->nodes, "How many nodes (default: 6, or NUM_GOROUTINES + 1)");
   command.add_option("--start-port", options->start_port,

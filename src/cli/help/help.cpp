@@ -41,7 +41,7 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"init server.toml --node ./my-server", "How do I describe my server?"},
     {"init my.toml", "What is a scenario like?"},
     {"up", "What does gossip look like?"},
-    {"up my.toml --control 127.0.0.1:9000", "And mine, on port 9000?"},
+    {"up my.toml --control 127.0.0.1:9000", "And with my faults?"},
     {"explain my.toml", "Why were versions lost?"},
     {"explain my.toml --version 7", "Why was version 7 lost?"},
     {"shrink my.toml > small.toml", "The smallest run that fails?"},

@@ -113,8 +113,7 @@ TEST_F(Membership, ASweepShowsWhatAValueBuysAndKeepsIt) {
   const std::string store = folder_.path("it.db");
   EXPECT_EQ(nlohmann::json::parse(hearsay({"report", store, "--json", "-"}).out)[1]["programs"],
             rows[1]["programs"]);
-  EXPECT_THAT(hearsay({"report", store}).out,
-              ContainsRegex("timeout +failure detection time +false positives .*bytes"));
+  EXPECT_THAT(hearsay({"report", store}).out, ContainsRegex("timeout +failure detection time +packets"));
 }
 
 TEST_F(Membership, CheckFindsThatDetectionGotSlower) {

@@ -1,0 +1,104 @@
+#include "report/chart_changes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "base/formatting.hpp"
+#include "base/rounded.hpp"
+#include "report/comparison_cells.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using Role = PlottedMetric::Role;
+
+/// Two rows of one line, or of one place on the axis.
+struct Pair {
+  const PlacedRow* high;
+  const PlacedRow* low;
+  double max;
+  double min;
+
+  bool is_on_one_line() const { return high->line == low->line; }
+};
+
+/// Puts all metrics on one scale. Five points of the commit rate weigh as much as 1.65 times the median
+/// latency, 2.7 times another metric, or 7 times an extreme value. A change below half a point or a tenth
+/// weighs nothing. An infinite value only restates a lost write, so it weighs little.
+double size_of(const Pair& pair, const PlottedMetric& metric) {
+  constexpr double kOfRate = 20;
+  constexpr double kMinPoints = 0.005;
+  constexpr double kMinRatio = 1.1;
+  if (pair.max == pair.min) return 0;
+  if (metric.role == Role::rate)
+    return pair.max - pair.min < kMinPoints ? 0 : kOfRate * (pair.max - pair.min);
+  const double least = metric.panel.unit == Chart::Panel::Unit::time    ? kMillisecond
+                       : metric.panel.unit == Chart::Panel::Unit::count ? 1
+                                                                        : kMinPoints;
+  const double ratio = std::isinf(pair.max) ? kMinRatio : (pair.max + least) / (pair.min + least);
+  if (ratio < kMinRatio) return 0;
+  return (metric.role == Role::median ? 2 : metric.role == Role::extreme ? 0.5 : 1) * std::log(ratio);
+}
+
+std::optional<Pair> widest_pair(const PlottedMetric& metric, const std::vector<PlacedRow>& rows,
+                                bool only_lines) {
+  std::map<std::pair<bool, double>, Pair> pairs;  // One for each line, and one for each place.
+  for (const PlacedRow& row : rows) {
+    const std::optional<Chart::Value>& value = metric.values[row.row];
+    if (!value) continue;
+    for (const auto& key : {std::pair(false, row.x), {true, static_cast<double>(row.line)}}) {
+      if (only_lines && key.first) continue;
+      Pair& pair = pairs.try_emplace(key, Pair{&row, &row, value->value, value->value}).first->second;
+      if (value->value > pair.max) pair = {&row, pair.low, value->value, pair.min};
+      if (value->value < pair.min) pair = {pair.high, &row, pair.max, value->value};
+    }
+  }
+  std::optional<Pair> widest;
+  for (const auto& [key, pair] : pairs)
+    if (size_of(pair, metric) > (widest ? size_of(*widest, metric) : 0)) widest = pair;
+  return widest;
+}
+
+ChartChange in_words(const Pair& pair, const PlottedMetric& metric, const std::string& counted) {
+  const std::string& high = pair.is_on_one_line() ? pair.high->on_axis : pair.high->on_line;
+  const std::string& low = pair.is_on_one_line() ? pair.low->briefly : pair.low->on_line;
+  const std::string& both = pair.is_on_one_line() ? pair.high->on_line : pair.high->on_axis;
+  const std::string place = both.empty() ? "" : ' ' + both;
+  const double size = size_of(pair, metric);
+  if (metric.role == Role::rate)
+    return {fmt::format("{} of {} {}; {} do {}", rounded_share(pair.max), counted, high,
+                        rounded_share(pair.min), low),
+            both.empty() ? "" : fmt::format("That is{}. ", place), size};
+  const auto shown = [&metric](double value) {
+    return std::isinf(value)                                ? "infinite"
+           : metric.panel.unit == Chart::Panel::Unit::time  ? rounded_duration(std::llround(value))
+           : metric.panel.unit == Chart::Panel::Unit::share ? rounded_share(value)
+                                                            : rounded_number(value);
+  };
+  const std::string noun = capitalized(metric.noun);
+  if (pair.min == 0 || std::isinf(pair.max))
+    return {fmt::format("{} is {} {}, and {} {}", noun, shown(pair.max), high, shown(pair.min), low),
+            both.empty() ? "" : fmt::format("That is{}. ", place), size};
+  return {fmt::format("{} is {} as high {} as {}", noun, ratio_in_words(pair.max / pair.min), high, low),
+          fmt::format("It is {} against {}{}. ", shown(pair.max), shown(pair.min), place), size};
+}
+
+}  // namespace
+
+std::vector<ChartChange> largest_changes(const std::vector<PlottedMetric>& metrics,
+                                         const std::vector<PlacedRow>& rows, const std::string& counted,
+                                         bool only_lines) {
+  std::vector<ChartChange> all;
+  for (const PlottedMetric& metric : metrics)
+    if (const std::optional<Pair> pair = widest_pair(metric, rows, only_lines))
+      all.push_back(in_words(*pair, metric, counted));
+  std::ranges::stable_sort(all, std::greater(), &ChartChange::size);
+  return all;
+}
+
+}  // namespace hearsay::report

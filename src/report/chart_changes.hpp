@@ -1,0 +1,35 @@
+#pragma once
+
+// Finds what differs most among the rows of a chart, and says it.
+
+#include <string>
+#include <vector>
+
+#include "report/chart_panels.hpp"
+
+namespace hearsay::report {
+
+/// Where a row of the comparison lies in the chart, and how sentences name that place.
+struct PlacedRow {
+  std::size_t row;
+  std::size_t line;
+  double x;
+  std::string on_line;  ///< "with fanout 4". It is empty if the chart has one line.
+  std::string on_axis;  ///< "at a loss of 20% of packets". It is empty if the axis has one value.
+  std::string briefly;  ///< "at 20%"
+};
+
+struct ChartChange {
+  std::string headline;  ///< "The median latency is 3.5× as high with the new build as with the old build"
+  std::string figures;   ///< "It is 1.2s against 340ms, at a loss of 20%. "
+  double size = 0;
+};
+
+/// Returns the largest change of each metric, the largest first. Small changes are left out. `counted` says
+/// what the commit rate counts: "writes reach all nodes". With `only_lines`, it ignores changes along the
+/// axis.
+std::vector<ChartChange> largest_changes(const std::vector<PlottedMetric>& metrics,
+                                         const std::vector<PlacedRow>& rows, const std::string& counted,
+                                         bool only_lines);
+
+}  // namespace hearsay::report
