@@ -63,6 +63,7 @@ class Delivery final : public Check {
       metrics::Finding finding = is_held ? blame.why_missing(index, lacking) : blame.why_gone(index);
       finding.scope = required_writes.scope_of(index, lacking);
       finding.lacking = lacking.size();
+      finding.ends_of_copies = ends_of_copies(index);
       const auto by_belief = [&](NodeId node) { return required_writes.is_owed_by_belief(index, node); };
       if (std::ranges::all_of(lacking, by_belief))
         finding.set_former_signature(has_only_restarted(lacking.front()) ? "" : kNoCatchUp.name);
@@ -89,6 +90,19 @@ class Delivery final : public Check {
   }
 
  private:
+  /// Returns nothing unless each node that had the version showed it last before a kill.
+  std::vector<std::pair<NodeId, Tick>> ends_of_copies(VersionIndex index) const {
+    std::vector<std::pair<NodeId, Tick>> ends;
+    for (NodeId node = 0; node < observed_.nodes(); ++node) {
+      const history::ObservedVersions::Trail& own = observed_.trail(index, node);
+      if (own.had == kNever) continue;
+      if (own.killed == kNever || own.lacked < own.killed || (own.kept != kNever && own.kept > own.killed))
+        return {};
+      ends.emplace_back(node, own.killed);
+    }
+    return ends;
+  }
+
   /// Whether a version without a finding shows that delivery works, since all nodes had to get it.
   bool shows_delivery(VersionIndex index, const history::LackingNodes& lack,
                       const std::vector<NodeId>& witnesses) const {

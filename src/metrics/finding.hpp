@@ -87,6 +87,9 @@ struct Finding {
   };
   std::optional<Quoted> quoted = {};
 
+  /// If kills took all copies of the version: each node that had one, and when. Stores do not keep it.
+  std::vector<std::pair<NodeId, Tick>> ends_of_copies = {};
+
   // Of the following, stores keep what store/details.cpp declares.
   FindingScope scope = {};
   std::uint64_t lacking = 0;        ///< its part of ProgramResult::lacking

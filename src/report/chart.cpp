@@ -177,6 +177,11 @@ std::vector<ChartChange> changes_in(const ComparisonResult& comparison,
         return each.reason == regression::Reason::new_bug;
       }))
     all.insert(all.begin(), {fmt::format("Worse {}: a new failure", place_of(*worse->first)), ""});
+  if (has_builds(comparison) &&
+      std::ranges::all_of(rows, [&](const PlacedRow& row) { return row.line == rows.front().line; }))
+    return {
+        {fmt::format("Only the {} build has a result", build_in(comparison.rows[rows.front().row].settings)),
+         ""}};
   if (!all.empty()) return all;
   if (const auto worse = last_worse(comparison, rows, [](const regression::Change&) { return true; }))
     return {{fmt::format("Worse {}: {}", place_of(*worse->first), change_text(*worse->second)), ""}};
@@ -195,7 +200,7 @@ void add_headline(const Choice& choice, std::vector<ChartChange> changes, Chart&
   chart.headline = changes.front().headline;
   chart.below = changes.front().figures;
   if (changes.size() > 1 && changes[1].size > 0)
-    chart.below += fmt::format("{}. {}", changes[1].headline, changes[1].figures);
+    chart.below += changes[1].figures.empty() ? changes[1].headline + ". " : changes[1].figures;
   if (choice.headline.empty() && !choice.sentences.empty())
     chart.below += with_measured_losses(choice.sentences.front() + ' ', chart);
 }
@@ -210,11 +215,17 @@ std::string alert_of(const Conclusion& conclusion) {
       mark_of(worst.level));
   if ((conclusion.notes.size() == 1 || worst.parts.empty()) && width(lead + worst.sentence()) < kColumns)
     return lead + worst.sentence() + '.';
-  const std::string what = worst.level == Note::Level::failure ? "A failure" : "An inconclusive result";
-  const std::string rows = worst.parts.empty() ? "" : " in " + format_count(worst.parts.size(), "row");
-  const std::string subject = worst.metrics.empty() ? "" : ": " + printable(worst.metrics.back());
-  const std::string more = ". The table's notes have more.";
-  return lead + what + rows + (width(lead + what + rows + subject + more) <= kColumns ? subject : "") + more;
+  const bool fails = worst.level == Note::Level::failure;
+  const std::string verb = fails ? " fails" : " is inconclusive";
+  const std::string rows = worst.parts.size() > 1 ? fmt::format(" in {} rows", worst.parts.size()) : "";
+  const std::string row = worst.subject.empty() ? rows
+                          : rows.empty()        ? " for " + worst.subject
+                                                : rows + ", such as " + worst.subject;
+  const std::string check = worst.metrics.empty() ? "A check" : quote(printable(worst.metrics.back()));
+  const std::string more = ". See the printed notes.";
+  for (const std::string& what : {check + verb + row, "A check" + verb + row, check + verb + rows})
+    if (width(lead) + width(what) + width(more) <= kColumns) return fmt::format("{}{}{}", lead, what, more);
+  return lead + "A check" + verb + more;
 }
 
 /// Returns "99% of versions commit" for `commit_rate >= 99%`, and any other condition as it is written.
@@ -261,7 +272,8 @@ Chart chart_of(const ComparisonResult& comparison) {
   const Axis axis(values);
   const std::vector<PlottedMetric> metrics = metrics_to_plot(comparison);
   for (const PlottedMetric& metric : metrics) chart.panels.push_back(metric.panel);
-  const Choice choice = choice_of(comparison);
+  Choice choice = choice_of(comparison);
+  if (has_builds(comparison)) choice.headline.clear();  // The builds are the question.
   chart.has_bounds = !choice.rows.empty();
   const bool has_rate = has_versions(comparison);
 
@@ -294,7 +306,7 @@ Chart chart_of(const ComparisonResult& comparison) {
     chart.headline = "Nothing was measured";
     return chart;
   }
-  if (chart.lines.size() == 1) chart.lines.front().name.clear();
+  if (chart.lines.size() == 1 && !has_builds(comparison)) chart.lines.front().name.clear();
   chart.scenario = program_of(comparison);
 
   for (PlacedRow& row : placed) {

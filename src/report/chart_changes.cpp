@@ -29,13 +29,15 @@ struct Pair {
 
 /// Puts all metrics on one scale. Five points of the commit rate weigh as much as 1.65 times the median
 /// latency, 2.7 times another metric, or 7 times an extreme value. A change below half a point or a tenth
-/// weighs nothing. An infinite value only restates a lost write, so it weighs little.
+/// weighs nothing. An infinite value only restates a lost write, so it weighs little. A few failing runs may
+/// be chance, but all of them outweigh the rest.
 double size_of(const Pair& pair, const PlottedMetric& metric) {
   constexpr double kOfRate = 20;
   constexpr double kMinPoints = 0.005;
   constexpr double kMinRatio = 1.1;
   if (pair.max == pair.min) return 0;
-  if (metric.role == Role::rate)
+  if (metric.role == Role::passes) return kOfRate / 2 * std::pow(pair.max - pair.min, 2);
+  if (metric.role == Role::rate || metric.role == Role::acknowledged)
     return pair.max - pair.min < kMinPoints ? 0 : kOfRate * (pair.max - pair.min);
   const double least = metric.panel.unit == Chart::Panel::Unit::time    ? kMillisecond
                        : metric.panel.unit == Chart::Panel::Unit::count ? 1
@@ -68,24 +70,27 @@ ChartChange in_words(const Pair& pair, const PlottedMetric& metric, const std::s
   const std::string& high = pair.is_on_one_line() ? pair.high->on_axis : pair.high->on_line;
   const std::string& low = pair.is_on_one_line() ? pair.low->briefly : pair.low->on_line;
   const std::string& both = pair.is_on_one_line() ? pair.high->on_line : pair.high->on_axis;
-  const std::string place = both.empty() ? "" : ' ' + both;
+  const auto at_both = [&both](const std::string& text) {
+    return capitalized(both.empty() ? text : both + ", " + text);
+  };
   const double size = size_of(pair, metric);
   if (metric.role == Role::rate)
-    return {fmt::format("{} of {} {}; {} do {}", rounded_share(pair.max), counted, high,
-                        rounded_share(pair.min), low),
-            both.empty() ? "" : fmt::format("That is{}. ", place), size};
+    return {at_both(fmt::format("{} of {} {}; {} do {}", rounded_share(pair.max), counted, high,
+                                rounded_share(pair.min), low)),
+            "", size};
   const auto shown = [&metric](double value) {
     return std::isinf(value)                                ? "infinite"
            : metric.panel.unit == Chart::Panel::Unit::time  ? rounded_duration(std::llround(value))
            : metric.panel.unit == Chart::Panel::Unit::share ? rounded_share(value)
                                                             : rounded_number(value);
   };
-  const std::string noun = capitalized(metric.noun);
-  if (pair.min == 0 || std::isinf(pair.max))
-    return {fmt::format("{} is {} {}, and {} {}", noun, shown(pair.max), high, shown(pair.min), low),
-            both.empty() ? "" : fmt::format("That is{}. ", place), size};
-  return {fmt::format("{} is {} as high {} as {}", noun, ratio_in_words(pair.max / pair.min), high, low),
-          fmt::format("It is {} against {}{}. ", shown(pair.max), shown(pair.min), place), size};
+  const std::string figures = at_both(
+      fmt::format("{} is {} {}, and {} {}", metric.noun, shown(pair.max), high, shown(pair.min), low));
+  if (pair.min == 0 || std::isinf(pair.max) || metric.panel.unit == Chart::Panel::Unit::share)
+    return {figures, "", size};
+  return {at_both(fmt::format("{} is {} as high {} as {}", metric.noun, ratio_in_words(pair.max / pair.min),
+                              high, low)),
+          figures + ". ", size};
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ struct PlacedRow {
 
 struct ChartChange {
   std::string headline;  ///< "The median latency is 3.5× as high with the new build as with the old build"
-  std::string figures;   ///< "It is 1.2s against 340ms, at a loss of 20%. "
+  std::string figures;   ///< A sentence with both values. It is empty if the headline has them.
   double size = 0;
 };
 

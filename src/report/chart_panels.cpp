@@ -36,6 +36,28 @@ PlottedMetric plot_rate(const ComparisonResult& comparison) {
       });
 }
 
+PlottedMetric plot_acknowledged(const ComparisonResult& comparison) {
+  PlottedMetric metric =
+      plot_rows(comparison, {"writes that are acknowledged", PanelUnit::share}, [](const VariantResult& row) {
+        const std::optional<double> share = share_acknowledged(row);
+        return share ? PlottedValue(Chart::Value{*share}) : std::nullopt;
+      });
+  metric.noun = "the share of acknowledged writes";
+  metric.role = PlottedMetric::Role::acknowledged;
+  return metric;
+}
+
+PlottedMetric plot_passes(const ComparisonResult& comparison) {
+  PlottedMetric metric =
+      plot_rows(comparison, {"runs that pass", PanelUnit::share}, [](const VariantResult& row) {
+        const auto failing = static_cast<double>(count_failing_runs(row.result));
+        return PlottedValue(Chart::Value{1 - failing / std::max(row.result.outcome.runs, 1U)});
+      });
+  metric.noun = "the share of passing runs";
+  metric.role = PlottedMetric::Role::passes;
+  return metric;
+}
+
 PlottedMetric plot_latency(const ComparisonResult& comparison, std::string_view field, double share) {
   return plot_rows(
       comparison, {fmt::format("commit latency, {}", field), PanelUnit::time},
@@ -150,6 +172,9 @@ std::vector<PlottedMetric> metrics_to_plot(const ComparisonResult& comparison) {
     add(plot_bounded(metric));
     has_latency |= metric.condition.metric == scenario::MetricId::commit_latency;
   }
+  if (differ_in_writes(comparison)) add(plot_acknowledged(comparison));
+  if (comparison.rows.front().result.outcome.programs && has_failing_runs(comparison))
+    add(plot_passes(comparison));
   const std::size_t required = all.size();
 
   std::vector<const checks::MetricSpec*> metrics = metrics_in(comparison);

@@ -15,10 +15,11 @@ struct PlottedMetric {
   Chart::Panel panel;
   std::vector<std::optional<Chart::Value>> values = {};  ///< one for each row
   std::string noun = {};                                 ///< For a headline: "the median latency".
-  enum class Role : std::uint8_t { other, rate, median, extreme } role = Role::other;
+  enum class Role : std::uint8_t { other, rate, acknowledged, passes, median, extreme } role = Role::other;
 };
 
-/// Returns the commit rate, the median latency, the bounded metrics and the cost. Up to six panels in all, it
+/// Returns the commit rate, the median latency, the bounded metrics and the cost. If programs differ in their
+/// passing runs or acknowledged writes, it adds those. Up to six panels in all, it
 /// adds other metrics, first those in which a row is worse. It leaves out what is empty or zero throughout,
 /// and traffic that only follows the cost.
 std::vector<PlottedMetric> metrics_to_plot(const ComparisonResult& comparison);

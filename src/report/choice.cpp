@@ -108,6 +108,7 @@ class Chooser {
     for (std::size_t row = 0; row < rows_.size(); ++row) {
       choice_.rows.push_back({fit_of(rows_[row].result)});
       costs_.push_back(cost_of(rows_[row]));
+      if (build_in(rows_[row].settings) == kOldBuild) continue;  // Nobody will deploy it.
       auto group = std::ranges::find_if(
           groups_, [&](const Rivals& each) { return have_same_conditions(rows_[each.front()], rows_[row]); });
       (group == groups_.end() ? groups_.emplace_back() : *group).push_back(row);

@@ -58,6 +58,20 @@ bool is_blank(const checks::MetricSpec& metric, const ComparisonResult& comparis
   });
 }
 
+std::optional<double> share_acknowledged(const VariantResult& row) {
+  const std::uint64_t writes = row.result.scenario.publish.versions * row.result.outcome.runs;
+  if (!row.result.outcome.programs || writes == 0) return {};
+  return static_cast<double>(row.result.outcome.versions.size()) / static_cast<double>(writes);
+}
+
+bool differ_in_writes(const ComparisonResult& comparison) {
+  constexpr double kClearly = 0.1;
+  std::set<double> shares;
+  for (const VariantResult& row : comparison.rows)
+    if (const std::optional<double> share = share_acknowledged(row)) shares.insert(*share);
+  return !shares.empty() && *shares.rbegin() - *shares.begin() >= kClearly;
+}
+
 std::string ratio_in_words(double ratio) {
   return ratio < 10 ? fmt::format("{:.1f}×", ratio) : rounded_number(std::round(ratio)) + "×";
 }

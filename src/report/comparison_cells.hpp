@@ -50,6 +50,13 @@ std::vector<const checks::MetricSpec*> metrics_in(const ComparisonResult& compar
 /// Whether the metric is empty or zero in each row.
 bool is_blank(const checks::MetricSpec& metric, const ComparisonResult& comparison);
 
+/// Returns the share of its writes that a program acknowledged. It is empty for other nodes, or without
+/// writes.
+std::optional<double> share_acknowledged(const VariantResult& row);
+
+/// Whether that share differs clearly among the rows.
+bool differ_in_writes(const ComparisonResult& comparison);
+
 /// Returns "3.5×".
 std::string ratio_in_words(double ratio);
 

@@ -155,6 +155,10 @@ class ColumnList {
     add(
         {"commit rate", Align::right},
         [&](const VariantResult& row) { return share_cell(rate(row).value()); }, "commit_rate");
+    if (differ_in_writes(comparison_))
+      add(
+          {"acknowledged", Align::right},
+          [](const VariantResult& row) { return share_cell(share_acknowledged(row)); }, "acknowledged");
     add({"interval", Align::right, 7}, [&](const VariantResult& row) {
       return rate(row).value() ? interval_cell(rate(row).interval()) : "-";
     });
@@ -200,6 +204,7 @@ class ColumnList {
     });
     if (!has_versions(comparison_) && time == all.end()) return;
     const checks::MetricSpec* const metric = has_versions(comparison_) ? nullptr : *time;
+    if (metric != nullptr) keep(std::string(metric->name));
     add({fmt::format("{} against old", metric == nullptr ? "p50" : metric->label), Align::left},
         [&](const VariantResult& row) {
           const VariantResult* const old = reference_for(comparison_, row);

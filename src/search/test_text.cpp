@@ -67,17 +67,16 @@ bool has_wrong_keys(const metrics::ProgramResult& found) {
 std::string of_versions(const Test& test, const metrics::Outcome& outcome) {
   const metrics::ProgramResult& programs = outcome.programs.value();
   const metrics::Summary summary = metrics::summarize(outcome);
+  const std::uint64_t writes = summary.published + checks::gaps_of(checks::kCommits, programs).unchecked;
   if (checks::losses_in(programs) > 0)
     return fmt::format("{} of {} acknowledged writes were missing on a node {} after the {}",
-                       checks::losses_in(programs), summary.published,
-                       format_rounded(kUsualDeadline + test.quiet()),
+                       checks::losses_in(programs), writes, format_rounded(kUsualDeadline + test.quiet()),
                        test.test.steps.empty() ? "last write" : "faults");
-  if (has_wrong_keys(programs)) return fmt::format("some keys are wrong after {} writes", summary.published);
+  if (has_wrong_keys(programs)) return fmt::format("some keys are wrong after {} writes", writes);
   for (const std::string_view metric : {checks::kGone, checks::kMissing, checks::kDiverged, checks::kUndone})
     if (std::string gaps = checks::gaps_in_words(*checks::metric_named(metric), programs, false);
         !gaps.empty())
       return gaps;
-  const std::uint64_t writes = summary.published + checks::gaps_of(checks::kCommits, programs).unchecked;
   std::string text = programs.stats_of(checks::kDiverged)
                          ? fmt::format("all nodes serve the same values after {} writes", writes)
                          : fmt::format("all {} writes reached all nodes", writes);

@@ -175,6 +175,22 @@ TEST_F(Repairs, TheStoryOfNodesReachedIsAWriteThatANodeNeverShowed) {
               ::testing::StartsWith("node 0 took version 1 at 1s, and node 2 never showed it"));
 }
 
+TEST_F(Repairs, AKillTakesTheLastCopyOnlyIfNoNodeShowsItLater) {
+  for (const bool shows_it_again : {false, true}) {
+    Written run(with_members());
+    const VersionIndex version = run.write(kSecond, 2);
+    run.add(history::Sample{2 * kSecond, 2, {version}, true});
+    restart(run);
+    if (shows_it_again) run.add(history::Sample{5 * kSecond, 2, {version}, true});
+    for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{9 * kSecond, node, {}, true});
+    const metrics::ProgramResult found = run.end();
+    const auto lost = std::ranges::find(found.findings, Version{1}, &metrics::Finding::version);
+    ASSERT_NE(lost, found.findings.end());
+    using Ends = std::vector<std::pair<NodeId, Tick>>;
+    EXPECT_EQ(lost->ends_of_copies, shows_it_again ? Ends() : Ends({{2, 3 * kSecond}}));
+  }
+}
+
 /// Node 2 owns key 1. It writes it at 1 s, and all nodes serve that at 2 s.
 class Registry : public Repairs {
  protected:

@@ -38,10 +38,8 @@ test('if a kill took the only copy, the story is about that kill', () => {
   const made = talk([lost], { servers: true }, { versions: [version(1, [0, -1, -1, -1])] });
   const shown = runOf({ ...made, node_events: [[102_000, 0, 'down']] }, false);
   const journal = journalOf(shown, /** @type {Traffic} */ (shown.traffic));
-  const plotWith = (/** @type {number} */ at_us) => plotOf(journal, finding({ figure: 'gone', node: 0, at_us }));
-  assert.equal(plotWith(102_000).suspect?.body, 'n0 goes down');
-  assert.deepEqual(plotWith(102_000).ends, new Map([[0, 102_000]]));
-  assert.equal(plotWith(101_000).suspect?.number, 1, 'the node had lost it before');
+  assert.equal(plotOf(journal, finding({ node: 0, ends_us: [[0, 102_000]] })).suspect?.body, 'n0 goes down');
+  assert.equal(plotOf(journal, finding({ node: 0 })).suspect?.number, 1, 'no kill took it');
 });
 
 test('if the version comes in vain, the story has the message that overtook it', () => {

@@ -222,6 +222,7 @@ interface Finding {
   version: number; // 0: none
   node: number; // -1: none
   at_us: number | null;
+  ends_us?: [node: number, at: number][]; // kills that took all copies of its version
   shows_us?: number; // later than at_us, if time might have mended it
   quoted?: [from: number, arrived: number] | null; // the message that the text quotes
 }
@@ -260,11 +261,7 @@ interface Entry {
 /** A fault was open, or a node was down or held. `node` -1: the network. */
 interface Band { from: number; to: number; node: number; look: number; what: string; sides?: number[][][] }
 /** The entries that matter, each with a sentence, and the one to look at first. */
-interface Plot {
-  steps: Map<Entry, string>;
-  suspect: Entry | null;
-  ends?: Map<number, number>; // by node: when it went down with its copy of a lost version, in µs
-}
+interface Plot { steps: Map<Entry, string>; suspect: Entry | null }
 /** One end of an entry. */
 interface Point { at: number; rank: number; entry: Entry; arrives: boolean; y: number }
 interface Rows {

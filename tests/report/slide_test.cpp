@@ -80,7 +80,7 @@ TEST(Slide, IsHeadedByTheLatencyIfOnlyThatChanges) {
   const Chart slide = chart_of(ComparisonResult{{needing(kSecond, {{"fault.loss.probability", "0%"}}),
                                                  needing(3 * kSecond, {{"fault.loss.probability", "40%"}})}});
   EXPECT_EQ(slide.headline, "The median latency is 3.0× as high at a loss of 40% as at 0%");
-  EXPECT_THAT(slide.below, ::testing::StartsWith("It is 3s against 1s. "));
+  EXPECT_THAT(slide.below, ::testing::StartsWith("The median latency is 3s at a loss of 40%, and 1s at 0%. "));
 }
 
 TEST(Slide, ComparesTwoBuildsAndNotTheirLosses) {
@@ -91,7 +91,7 @@ TEST(Slide, ComparesTwoBuildsAndNotTheirLosses) {
   const Chart slide = chart_of(comparison);
   ASSERT_EQ(slide.lines.size(), 2U);
   EXPECT_EQ(slide.lines[1].name, "the new build");
-  EXPECT_EQ(slide.headline, "The median latency is 3.5× as high with the new build as with the old build");
+  EXPECT_EQ(slide.headline, "At a loss of 40%, the median latency is 3.5× as high with the new build as with the old build");
 }
 
 TEST(Slide, LabelsEachLossEvenIfTheyAreClose) {
@@ -102,8 +102,8 @@ TEST(Slide, LabelsEachLossEvenIfTheyAreClose) {
 
 TEST(Slide, GivesAFailureOneLine) {
   Chart slide;
-  add_conclusion({.notes = {{.text = std::string(500, 'x'), .parts = {0, 2}, .metrics = {"gone == 0"}}}}, slide);
-  EXPECT_EQ(slide.alert, "✗ A failure in 2 rows: gone == 0. The table's notes have more.");
+  add_conclusion({.notes = {{.text = std::string(500, 'x'), .subject = "build=new", .parts = {0, 2}, .metrics = {"gone == 0"}}}}, slide);
+  EXPECT_EQ(slide.alert, "✗ \"gone == 0\" fails in 2 rows, such as build=new. See the printed notes.");
 }
 
 TEST(Slide, SaysWhatTheNextFanoutGainsAndCosts) {

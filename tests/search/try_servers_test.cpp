@@ -239,7 +239,8 @@ TEST_F(TryServers, OnlyTakesEachTestOfTheStandardSuite) {
     tried([](const Scenario& scenario) { return server_outcome(scenario); });
     EXPECT_THAT(lines_, Contains(StartsWith("+ " + test.name)));
   }
-  plan_.only = {"missing route"};
+  EXPECT_EQ(test_spelled("Two-node-loss"), "two-node loss");
+  plan_.only = {test_spelled("missing-route")};
   const Searched trial = tried([](const Scenario& scenario) {
     return server_outcome(scenario, scenario.name == "missing route" ? 3 : 0);
   });

@@ -170,7 +170,7 @@ DescriptionDraft text_for_program(const InitOptions& options) {
                                : search::test_named(row, probed->program, seed);
     if (runner::interrupted()) throw runner::Interrupted();
     if (!written.why_not.empty()) search::scenario_of(written, probed->program);  // It may not even load.
-    written.test.is_timed |= probed->program.is_polled();  // for check and compare
+    written.test.is_timed |= probed->program.is_polled();                         // for check and compare
     if (options.row.empty()) return {search::toml_of(written, probed->program), ""};
     return {TestFiles(command, probed->program).text_of(written, place_of(options.name)), ""};
   } catch (const UnknownServer& server) {
@@ -267,12 +267,7 @@ void add_init(CLI::App& app, int&) {
           "Which test to write, such as partition; `list tests` shows all. With standard, "
           "write a folder of scenarios for `check`; --node may then name a scenario of built-in nodes")
       ->type_name("TEST")
-      ->transform(CLI::IsMember(rows,
-                                [](std::string name) {
-                                  std::ranges::replace(name, '-', ' ');
-                                  return lower_case(name);
-                                })
-                      .description(""))
+      ->transform(CLI::IsMember(rows, search::plain_spelling).description(""))
       ->needs(node);
   command.add_flag("--crash", options->program.crash, "Random faults also kill nodes, as with `try --crash`")
       ->needs(node);

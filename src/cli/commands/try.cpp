@@ -28,6 +28,7 @@
 #include "scenario/secret_references.hpp"
 #include "scenario/written.hpp"
 #include "search/suite/profile.hpp"
+#include "search/suite/table.hpp"
 #include "search/try.hpp"
 
 namespace hearsay::cli {
@@ -169,6 +170,7 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
       .add_option("--only", options->only,
                   "Run only the test with this name, such as partition; give it again for more")
       ->type_name("TEST")
+      ->transform(search::test_spelled)
       ->allow_extra_args(false);
   command.add_flag("--keep-going", options->keeps_going,
                    "Search on after a failure; shrink each signature, and keep a folder for it");

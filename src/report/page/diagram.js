@@ -72,7 +72,7 @@ function drawWalls({ pen, x, journal }, sides, y0, y1) {
 }
 
 /** A line is blue while its node is known to hold the version that is followed. @param {Sheet} sheet @param {Desk} desk */
-function drawLifelines({ pen, height, top, journal, x, xOfLane }, { rows, life, plot }) {
+function drawLifelines({ pen, height, top, journal, x, xOfLane }, { rows, life, finding }) {
   pen.strokeStyle = colours.line;
   pen.lineWidth = 2;
   for (const lane of journal.lanes.keys()) strokeLine(pen, [xOfLane(lane), 0], [xOfLane(lane), height]);
@@ -83,8 +83,9 @@ function drawLifelines({ pen, height, top, journal, x, xOfLane }, { rows, life, 
   pen.strokeStyle = pen.fillStyle = colours.ink;
   pen.lineWidth = 3;
   for (const node of life.order.slice(0, life.reached)) {
-    const end = plot?.ends?.get(node);
-    const gaps = end === undefined ? (life.forgot.get(node) ?? []) : [[end / 1000 - life.published, Infinity]];
+    const end = new Map(finding?.ends_us).get(node);
+    const gaps =
+      end === undefined ? (life.forgot.get(node) ?? []) : [[end / 1000 - life.published, Infinity]];
     const turns = [life.learned[node], ...gaps.flat(), Infinity];
     for (let i = 0; turns[i] < Infinity; i += 2) {
       strokeLine(pen, [x(node), y(turns[i])], [x(node), y(turns[i + 1])]);

@@ -21,9 +21,7 @@ export function plotOf(journal, finding) {
   /** @type {Plot} */
   const plot = { steps: new Map(), suspect: null };
   const life = journal.run.lives.find(({ id }) => id === finding.version);
-  const ends = life && finding.figure === 'gone' ? endsOfCopies(journal, finding, life) : undefined;
-  if (life && ends) plotLastCopy(journal, plot, life, ends);
-  else if (life && finding.node >= 0 && !(finding.is_mistake && ['moment', 'usage'].includes(finding.story)))
+  if (life && finding.node >= 0 && !(finding.is_mistake && ['moment', 'usage'].includes(finding.story)))
     plotLack(journal, plot, finding, life);
   else if ((finding.shows_us ?? 0) > (finding.at_us ?? 0) && journal.edges.length)
     plotLasting(journal, plot, finding);
@@ -56,38 +54,20 @@ const innerOf = ({ sent, names }) => {
   return sent.filter(({ from, to }) => !outside[from] && !outside[to]);
 };
 
-/**
- * When each node that had a lost version went down, by node. Nothing, unless those ends took all copies.
- * @param {Journal} journal @param {Finding} finding @param {Life} life
- */
-function endsOfCopies({ bands }, { node: writer, at_us }, life) {
-  /** @type {Map<number, number>} */
-  const ends = new Map();
-  for (const node of new Set([writer, ...life.order.slice(0, life.reached)])) {
-    const since = (life.published + (node === writer ? 0 : life.learned[node])) * 1000;
-    const down = bands.find((band) => band.what === 'down' && band.node === node && band.from >= since);
-    if (!down || (node === writer && down.from > (at_us ?? Infinity))) return undefined;
-    ends.set(node, down.from);
-  }
-  return ends;
-}
-
-/** No later message can matter. @param {Journal} journal @param {Plot} plot @param {Life} life @param {Map<number, number>} ends */
-function plotLastCopy(journal, plot, life, ends) {
-  const write = writeOf(journal, life);
-  tell(plot, write, write.kind === 'note' ? '' : `A client writes version ${life.id}.`);
-  const [node, at] = [...ends].reduce((one, other) => (other[1] > one[1] ? other : one));
+/** No later message can matter. @param {Journal} journal @param {Plot} plot @param {number} version @param {[number, number][]} ends */
+function plotLastCopy({ edges }, plot, version, ends) {
+  const [node, at] = ends.reduce((one, other) => (other[1] > one[1] ? other : one));
   const down =
-    journal.edges.find((edge) => edge.at === at && edge.from === node) ??
+    edges.find((edge) => edge.at === at && edge.from === node) ??
     entryOf({ at, from: node, to: node, body: `n${node} goes down` });
-  suspect(plot, down, `It takes the ${ends.size > 1 ? 'last' : 'only'} copy of version ${life.id}.`);
-  plot.ends = ends;
+  suspect(plot, down, `n${node} has version ${version}. After this, no node shows it.`);
 }
 
 /** Why a node lacks a version. @param {Journal} journal @param {Plot} plot @param {Finding} finding @param {Life} life */
-function plotLack(journal, plot, { node, version }, life) {
+function plotLack(journal, plot, { node, version, ends_us = [] }, life) {
   const write = writeOf(journal, life);
   tell(plot, write, write.kind === 'note' ? '' : `A client writes version ${version}.`);
+  if (ends_us.length) return plotLastCopy(journal, plot, version, ends_us);
   const inner = innerOf(journal);
   const since = inner.filter(({ ended }) => ended >= write.at);
   const carriers = since.filter(({ at, versions }) => at >= write.at && versions.includes(version));

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/check.hpp"
+#include "base/text.hpp"
 
 namespace hearsay::search {
 
@@ -85,6 +86,17 @@ std::span<const TestEntry> all_tests() {
       {"search", of_try, of_try},
   });
   return kTests;
+}
+
+std::string plain_spelling(std::string name) {
+  std::ranges::replace(name, '-', ' ');
+  return lower_case(name);
+}
+
+std::string test_spelled(const std::string& name) {
+  for (const TestEntry& test : all_tests())
+    if (plain_spelling(std::string(test.name)) == plain_spelling(name)) return std::string(test.name);
+  return name;
 }
 
 const TestEntry& entry_of(std::string_view name) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 namespace hearsay::search {
@@ -18,6 +19,12 @@ struct TestEntry {
 };
 
 std::span<const TestEntry> all_tests();
+
+/// Returns a name in lower case and with blanks for hyphens. Users may spell a test either way.
+std::string plain_spelling(std::string name);
+
+/// Returns the name of the test that is spelled so, or `name` itself if there is none.
+std::string test_spelled(const std::string& name);
 
 /// The list must have that name.
 const TestEntry& entry_of(std::string_view name);

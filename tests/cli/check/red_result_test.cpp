@@ -134,9 +134,10 @@ TEST_F(RedCheck, TheStoryLeavesOutAFaultOnOtherNodes) {
       "cluster.nodes = 4\nnodes.values = { tries = 30, timeout = 60000 }\n"
       "fault = [{ name = 'deaf', kind = 'drop', probability = '100%', to = 3, for = '2s' },\n"
       "{ name = 'mute', kind = 'drop', probability = '100%', from = 3, for = '2s' },\n"
-      "{ name = 'lag', kind = 'delay', delay = '1ms', from = 1, to = 1, optional = true }]");
+      "{ name = 'lag', kind = 'delay', delay = '1ms', from = 2, to = 0 }]");
   measure_baseline({"--set=publish.versions=1", "--set=nodes.values.resend=100"});
-  const std::string red = on_one_line(check({"--set=publish.versions=1", "--set=nodes.values.resend=6000"}).out);
+  const std::string red =
+      on_one_line(check({"--set=publish.versions=1", "--set=nodes.values.resend=6000"}).out);
   EXPECT_THAT(red, AllOf(HasSubstr("\"deaf\" dropped"), HasSubstr("\"mute\" dropped"),
                          Not(HasSubstr("\"lag\" was active"))));
 }

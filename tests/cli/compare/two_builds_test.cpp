@@ -49,10 +49,12 @@ TEST_F(TwoBuilds, TheTableAndTheChartGiveTheRatio) {
   EXPECT_THAT(ended.out,
               AllOf(HasSubstr(" p50 "), HasSubstr("3.5×"), HasSubstr("slower"), HasSubstr("likely"),
                     Not(HasSubstr("connections")), Not(HasSubstr("Better, worse"))));
-  EXPECT_THAT(text_of(folder_.path("it.svg")),
-              AllOf(HasSubstr("<title>The median latency is 3.5× as high with the new build as with the old"),
-                    HasSubstr(">cost: bytes per write<"), Not(HasSubstr("connections")),
-                    Not(HasSubstr("packets per run"))));
+  EXPECT_THAT(
+      text_of(folder_.path("it.svg")),
+      AllOf(ContainsRegex(
+                "<title>At .*, the median latency is 3.5× as high with the new build as with the old"),
+            HasSubstr(">cost: bytes per write<"), Not(HasSubstr("connections")),
+            Not(HasSubstr("packets per run"))));
 }
 
 TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
@@ -66,6 +68,13 @@ TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
   EXPECT_EQ(rows[1]["bounds"], "met");
 }
 
+TEST_F(TwoBuilds, TheChartSaysWhichBuildFails) {
+  compare({"--against=./beacon 0 4000 1 200 {address} {peer}", "--repeat=2", "--svg=it.svg", "--gate",
+           "--set=expect.that=missing == 0"});
+  EXPECT_THAT(text_of(folder_.path("it.svg")),
+              AllOf(HasSubstr("fails for build=old"), HasSubstr(">runs that pass<")));
+}
+
 TEST_F(TwoBuilds, BuiltInNodesHaveNoOlderBuild) {
   folder_.write("it.toml", "cluster.nodes = 3");
   const Ended ended = compare({kOld});
@@ -75,10 +84,10 @@ TEST_F(TwoBuilds, BuiltInNodesHaveNoOlderBuild) {
 
 /// The second setting refuses three of the four writes.
 TEST_F(TwoBuilds, ASettingThatTakesFewerWritesIsNotTheCheapest) {
-  const Ended ended =
-      compare({"--vary=nodes.values.most=4,1", "--repeat=2",
-               "--set=nodes.write={ run = 'test {version} -le {most} -o {version} -gt 4 && echo v{version} | bash -c "
-               "\"cat >/dev/tcp/{address}/7000\"' }"});
+  const Ended ended = compare(
+      {"--vary=nodes.values.most=4,1", "--repeat=2",
+       "--set=nodes.write={ run = 'test {version} -le {most} -o {version} -gt 4 && echo v{version} | bash -c "
+       "\"cat >/dev/tcp/{address}/7000\"' }"});
   EXPECT_THAT(std::regex_replace(ended.out + ended.err, std::regex("\\s+"), " "),
               AllOf(HasSubstr("most=1 takes only 25% of the writes that most=4 takes"),
                     ContainsRegex("meets all bounds is most=4, with [0-9]+ bytes per write")));
