@@ -7,7 +7,6 @@
 #include <cmath>
 #include <map>
 #include <optional>
-#include <ranges>
 #include <set>
 
 #include "base/formatting.hpp"
@@ -17,7 +16,6 @@
 #include "report/chart_changes.hpp"
 #include "report/chart_labels.hpp"
 #include "report/chart_panels.hpp"
-#include "report/check.hpp"
 #include "report/choice.hpp"
 #include "report/comparison_cells.hpp"
 #include "report/next_setting.hpp"
@@ -130,12 +128,6 @@ std::string with_measured_losses(const std::string& text, const Chart& chart) {
   return all;
 }
 
-/// Returns "writes reach all nodes".
-std::string counted_in(const Result& result) {
-  return fmt::format("{} reach all nodes{}", result.outcome.programs ? "writes" : "versions",
-                     result.scenario.cluster.commit == scenario::CommitRule::all ? "" : " that are up");
-}
-
 Chart::Point::Mark mark_of_row(const Choice& choice, std::size_t row) {
   using Mark = Chart::Point::Mark;
   if (choice.rows.empty()) return Mark::plain;
@@ -152,45 +144,6 @@ std::string program_of(const ComparisonResult& comparison) {
       }))
     text += (text.empty() ? "" : ", ") + format_count(first.outcome.nodes, "node");
   return text;
-}
-
-/// Returns the last row with a change that is worse and that `counts`, and that change.
-template <typename Counts>
-std::optional<std::pair<const PlacedRow*, const regression::Change*>> last_worse(
-    const ComparisonResult& comparison, const std::vector<PlacedRow>& rows, Counts counts) {
-  for (const PlacedRow& row : rows | std::views::reverse)
-    if (const std::optional<RelativeResult>& relative = comparison.rows[row.row].relative)
-      for (const regression::Change& change : relative->changes)
-        if (change.is_worse() && counts(change)) return std::pair(&row, &change);
-  return {};
-}
-
-std::string place_of(const PlacedRow& row) { return std::string(trimmed(row.on_line + ' ' + row.on_axis)); }
-
-/// Returns the differences that a reader must know, the most important one first. There is at least one.
-std::vector<ChartChange> changes_in(const ComparisonResult& comparison,
-                                    const std::vector<PlottedMetric>& metrics,
-                                    const std::vector<PlacedRow>& rows) {
-  const Result& first = comparison.rows[rows.front().row].result;
-  std::vector<ChartChange> all = largest_changes(metrics, rows, counted_in(first), has_builds(comparison));
-  if (const auto worse = last_worse(comparison, rows, [](const regression::Change& each) {
-        return each.reason == regression::Reason::new_bug;
-      }))
-    all.insert(all.begin(), {fmt::format("Worse {}: a new failure", place_of(*worse->first)), ""});
-  if (has_builds(comparison) &&
-      std::ranges::all_of(rows, [&](const PlacedRow& row) { return row.line == rows.front().line; }))
-    return {
-        {fmt::format("Only the {} build has a result", build_in(comparison.rows[rows.front().row].settings)),
-         ""}};
-  if (!all.empty()) return all;
-  if (const auto worse = last_worse(comparison, rows, [](const regression::Change&) { return true; }))
-    return {{fmt::format("Worse {}: {}", place_of(*worse->first), change_text(*worse->second)), ""}};
-  if (comparison.rows.size() > 1 && rows.size() > 1)
-    return {{has_builds(comparison) ? "The two builds hardly differ" : "The rows hardly differ", ""}};
-  const std::optional<double> rate = verdict::CommitRate(first.outcome).value();
-  return {{rate ? fmt::format("{} of {}", rounded_share(*rate), counted_in(first))
-                : "No row was compared with the reference",
-           ""}};
 }
 
 /// The cheapest setting answers the question of the user, so it comes before the changes.
@@ -223,7 +176,8 @@ std::string alert_of(const Conclusion& conclusion) {
                                                 : rows + ", such as " + worst.subject;
   const std::string check = worst.metrics.empty() ? "A check" : quote(printable(worst.metrics.back()));
   const std::string more = ". See the printed notes.";
-  for (const std::string& what : {check + verb + row, "A check" + verb + row, check + verb + rows})
+  const std::vector<std::string> texts = {check + verb + row, "A check" + verb + row, check + verb + rows};
+  for (const std::string& what : texts)
     if (width(lead) + width(what) + width(more) <= kColumns) return fmt::format("{}{}{}", lead, what, more);
   return lead + "A check" + verb + more;
 }
@@ -294,9 +248,12 @@ Chart chart_of(const ComparisonResult& comparison) {
     chart.lines[line->second].points.push_back(std::move(point));
     all_losses.push_back(losses_without_cuts(row.result));
     const std::string at = key.empty() ? "in " : "at ";
-    placed.push_back({i, line->second, axis.position(values[i]), "with " + chart.lines[line->second].name,
-                      at + labels.at(key).place(values[i], all_losses.back()),
-                      at + labels.at(key).brief(values[i], all_losses.back())});
+    const VariantResult* const old = has_builds(comparison) ? reference_for(comparison, row) : nullptr;
+    placed.push_back(
+        {i, line->second,
+         old == nullptr ? axis.position(values[i]) : static_cast<double>(old - comparison.rows.data()),
+         "with " + chart.lines[line->second].name, at + labels.at(key).place(values[i], all_losses.back()),
+         at + labels.at(key).brief(values[i], all_losses.back())});
   }
   chart.axis = labels.at(key).axis();
   chart.ticks = axis.ticks(labels.at(key));

@@ -6,11 +6,15 @@
 #include <cmath>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
+#include "base/text.hpp"
+#include "report/check.hpp"
 #include "report/comparison_cells.hpp"
+#include "verdict/rates.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -53,7 +57,7 @@ std::optional<Pair> widest_pair(const PlottedMetric& metric, const std::vector<P
   for (const PlacedRow& row : rows) {
     const std::optional<Chart::Value>& value = metric.values[row.row];
     if (!value) continue;
-    for (const auto& key : {std::pair(false, row.x), {true, static_cast<double>(row.line)}}) {
+    for (const auto& key : {std::pair(false, row.place), {true, static_cast<double>(row.line)}}) {
       if (only_lines && key.first) continue;
       Pair& pair = pairs.try_emplace(key, Pair{&row, &row, value->value, value->value}).first->second;
       if (value->value > pair.max) pair = {&row, pair.low, value->value, pair.min};
@@ -93,8 +97,7 @@ ChartChange in_words(const Pair& pair, const PlottedMetric& metric, const std::s
           figures + ". ", size};
 }
 
-}  // namespace
-
+/// `counted` says what the commit rate counts. With `only_lines`, changes along the axis do not count.
 std::vector<ChartChange> largest_changes(const std::vector<PlottedMetric>& metrics,
                                          const std::vector<PlacedRow>& rows, const std::string& counted,
                                          bool only_lines) {
@@ -104,6 +107,52 @@ std::vector<ChartChange> largest_changes(const std::vector<PlottedMetric>& metri
       all.push_back(in_words(*pair, metric, counted));
   std::ranges::stable_sort(all, std::greater(), &ChartChange::size);
   return all;
+}
+
+/// Returns "writes reach all nodes".
+std::string counted_in(const Result& result) {
+  return fmt::format("{} reach all nodes{}", result.outcome.programs ? "writes" : "versions",
+                     result.scenario.cluster.commit == scenario::CommitRule::all ? "" : " that are up");
+}
+
+/// Returns the last row with a change that is worse and that `counts`, and that change.
+template <typename Counts>
+std::optional<std::pair<const PlacedRow*, const regression::Change*>> last_worse(
+    const ComparisonResult& comparison, const std::vector<PlacedRow>& rows, Counts counts) {
+  for (const PlacedRow& row : rows | std::views::reverse)
+    if (const std::optional<RelativeResult>& relative = comparison.rows[row.row].relative)
+      for (const regression::Change& change : relative->changes)
+        if (change.is_worse() && counts(change)) return std::pair(&row, &change);
+  return {};
+}
+
+std::string place_of(const PlacedRow& row) { return std::string(trimmed(row.on_line + ' ' + row.on_axis)); }
+
+}  // namespace
+
+std::vector<ChartChange> changes_in(const ComparisonResult& comparison,
+                                    const std::vector<PlottedMetric>& metrics,
+                                    const std::vector<PlacedRow>& rows) {
+  const Result& first = comparison.rows[rows.front().row].result;
+  std::vector<ChartChange> all = largest_changes(metrics, rows, counted_in(first), has_builds(comparison));
+  if (const auto worse = last_worse(comparison, rows, [](const regression::Change& each) {
+        return each.reason == regression::Reason::new_bug;
+      }))
+    all.insert(all.begin(), {fmt::format("Worse {}: a new failure", place_of(*worse->first)), ""});
+  const auto build_of = [&](const PlacedRow& row) { return build_in(comparison.rows[row.row].settings); };
+  if (has_builds(comparison) && std::ranges::all_of(rows, [&](const PlacedRow& row) {
+        return build_of(row) == build_of(rows.front());
+      }))
+    return {{fmt::format("Only the {} build has a result", build_of(rows.front())), ""}};
+  if (!all.empty()) return all;
+  if (const auto worse = last_worse(comparison, rows, [](const regression::Change&) { return true; }))
+    return {{fmt::format("Worse {}: {}", place_of(*worse->first), change_text(*worse->second)), ""}};
+  if (comparison.rows.size() > 1 && rows.size() > 1)
+    return {{has_builds(comparison) ? "The two builds hardly differ" : "The rows hardly differ", ""}};
+  const std::optional<double> rate = verdict::CommitRate(first.outcome).value();
+  return {{rate ? fmt::format("{} of {}", rounded_share(*rate), counted_in(first))
+                : "No row was compared with the reference",
+           ""}};
 }
 
 }  // namespace hearsay::report

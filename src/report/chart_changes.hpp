@@ -13,7 +13,7 @@ namespace hearsay::report {
 struct PlacedRow {
   std::size_t row;
   std::size_t line;
-  double x;
+  double place;         ///< Rows of different lines are compared only if they share it.
   std::string on_line;  ///< "with fanout 4". It is empty if the chart has one line.
   std::string on_axis;  ///< "at a loss of 20% of packets". It is empty if the axis has one value.
   std::string briefly;  ///< "at 20%"
@@ -25,11 +25,10 @@ struct ChartChange {
   double size = 0;
 };
 
-/// Returns the largest change of each metric, the largest first. Small changes are left out. `counted` says
-/// what the commit rate counts: "writes reach all nodes". With `only_lines`, it ignores changes along the
-/// axis.
-std::vector<ChartChange> largest_changes(const std::vector<PlottedMetric>& metrics,
-                                         const std::vector<PlacedRow>& rows, const std::string& counted,
-                                         bool only_lines);
+/// Returns the differences that a reader must know, the most important one first. There is at least one.
+/// `rows` must not be empty.
+std::vector<ChartChange> changes_in(const ComparisonResult& comparison,
+                                    const std::vector<PlottedMetric>& metrics,
+                                    const std::vector<PlacedRow>& rows);
 
 }  // namespace hearsay::report

@@ -68,6 +68,12 @@ TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
   EXPECT_EQ(rows[1]["bounds"], "met");
 }
 
+TEST_F(TwoBuilds, TheHeadlineComparesNoTwoSettings) {
+  compare({"--against=./beacon", "--vary=nodes.values.resend=200,700", "--vary=network.latency=1ms,2ms,3ms",
+           "--repeat=1", "--svg=it.svg"});
+  EXPECT_THAT(text_of(folder_.path("it.svg")), HasSubstr("<title>The two builds hardly differ"));
+}
+
 TEST_F(TwoBuilds, TheChartSaysWhichBuildFails) {
   compare({"--against=./beacon 0 4000 1 200 {address} {peer}", "--repeat=2", "--svg=it.svg", "--gate",
            "--set=expect.that=missing == 0"});
