@@ -80,29 +80,36 @@ TEST(Slide, IsHeadedByTheLatencyIfOnlyThatChanges) {
   const Chart slide = chart_of(ComparisonResult{{needing(kSecond, {{"fault.loss.probability", "0%"}}),
                                                  needing(3 * kSecond, {{"fault.loss.probability", "40%"}})}});
   EXPECT_EQ(slide.headline, "The median latency is 3.0× as high at a loss of 40% as at 0%");
-  EXPECT_THAT(slide.below, ::testing::StartsWith("The median latency is 3s at a loss of 40%, and 1s at 0%. "));
+  EXPECT_THAT(slide.below,
+              ::testing::StartsWith("The median latency is 3s at a loss of 40%, and 1s at 0%. "));
 }
 
 TEST(Slide, ComparesTwoBuildsAndNotTheirLosses) {
   ComparisonResult comparison;
   for (const auto& [loss, latency] : {std::pair("0%", kSecond), {"40%", 10 * kSecond}})
     for (const auto& [build, factor] : {std::pair("old", 2), {"new", 7}})
-      comparison.rows.push_back(needing(factor * latency, {{"build", build}, {"fault.loss.probability", loss}}));
+      comparison.rows.push_back(
+          needing(factor * latency, {{"build", build}, {"fault.loss.probability", loss}}));
   const Chart slide = chart_of(comparison);
   ASSERT_EQ(slide.lines.size(), 2U);
   EXPECT_EQ(slide.lines[1].name, "the new build");
-  EXPECT_EQ(slide.headline, "At a loss of 40%, the median latency is 3.5× as high with the new build as with the old build");
+  EXPECT_EQ(slide.headline,
+            "At a loss of 40%, the median latency is 3.5× as high with the new build as with the old build");
 }
 
 TEST(Slide, LabelsEachLossEvenIfTheyAreClose) {
-  const std::string svg = to_svg(
-      chart_of(ComparisonResult{{at_loss("0%", 10), at_loss("1%", 10), at_loss("2%", 9), at_loss("60%", 4)}}));
+  const std::string svg = to_svg(chart_of(
+      ComparisonResult{{at_loss("0%", 10), at_loss("1%", 10), at_loss("2%", 9), at_loss("60%", 4)}}));
   EXPECT_THAT(svg, AllOf(HasSubstr(">1%<"), HasSubstr(">2%<")));
 }
 
 TEST(Slide, GivesAFailureOneLine) {
   Chart slide;
-  add_conclusion({.notes = {{.text = std::string(500, 'x'), .subject = "build=new", .parts = {0, 2}, .metrics = {"gone == 0"}}}}, slide);
+  add_conclusion({.notes = {{.text = std::string(500, 'x'),
+                             .subject = "build=new",
+                             .parts = {0, 2},
+                             .metrics = {"gone == 0"}}}},
+                 slide);
   EXPECT_EQ(slide.alert, "✗ \"gone == 0\" fails in 2 rows, such as build=new. See the printed notes.");
 }
 
