@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "report/characters.hpp"
 #include "report/chart_changes.hpp"
 #include "report/chart_labels.hpp"
 #include "report/chart_panels.hpp"
@@ -20,7 +21,6 @@
 #include "report/comparison_cells.hpp"
 #include "report/next_setting.hpp"
 #include "report/notes_text.hpp"
-#include "report/table.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {

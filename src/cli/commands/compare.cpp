@@ -29,7 +29,7 @@
 #include "runner/runner.hpp"
 #include "runner/worlds.hpp"
 #include "scenario/groups.hpp"
-#include "scenario/toml.hpp"
+#include "scenario/written.hpp"
 #include "sim/theory/commit_chance.hpp"
 #include "verdict/verdict.hpp"
 

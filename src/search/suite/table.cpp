@@ -4,7 +4,7 @@
 #include <array>
 
 #include "base/check.hpp"
-#include "base/text.hpp"
+#include "base/unicode.hpp"
 
 namespace hearsay::search {
 
