@@ -16,9 +16,9 @@
 #include "base/text.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/old_signature.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/key_history.hpp"
-#include "checks/old_signature.hpp"
-#include "checks/signature.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {

@@ -16,8 +16,8 @@
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/old_signature.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/old_signature.hpp"
+#include "checks/judging/signature.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {

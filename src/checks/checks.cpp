@@ -5,12 +5,12 @@
 #include <set>
 
 #include "base/formatting.hpp"
-#include "checks/excusing.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/flood.hpp"
-#include "checks/in_memory.hpp"
-#include "checks/same_failure.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/excusing.hpp"
+#include "checks/judging/flood.hpp"
+#include "checks/judging/in_memory.hpp"
+#include "checks/judging/same_failure.hpp"
+#include "checks/judging/signature.hpp"
 
 namespace hearsay::checks {
 

@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
 #include "metrics/search_hint.hpp"
 

@@ -14,12 +14,12 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/crash_report.hpp"
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/frames.hpp"
-#include "checks/old_signature.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/old_signature.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/traces/crash_report.hpp"
+#include "checks/traces/frames.hpp"
 
 namespace hearsay::checks {
 namespace {

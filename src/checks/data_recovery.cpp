@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "base/formatting.hpp"
-#include "checks/blame.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/blame.hpp"
 
 namespace hearsay::checks {
 namespace {

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "base/formatting.hpp"
-#include "checks/blame.hpp"
 #include "checks/check.hpp"
 #include "checks/delivery_gaps.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/blame.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::checks {

@@ -9,12 +9,12 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/detector_report.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/old_signature.hpp"
-#include "checks/prefix.hpp"
-#include "checks/printed.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/old_signature.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/traces/detector_report.hpp"
+#include "checks/traces/prefix.hpp"
+#include "checks/traces/printed.hpp"
 
 namespace hearsay::checks {
 namespace {

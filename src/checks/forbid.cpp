@@ -10,8 +10,8 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/old_signature.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/old_signature.hpp"
+#include "checks/judging/signature.hpp"
 #include "history/json_log.hpp"
 #include "scenario/pattern.hpp"
 

@@ -15,8 +15,8 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
-#include "checks/old_signature.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/old_signature.hpp"
+#include "checks/judging/signature.hpp"
 
 namespace hearsay::checks {
 

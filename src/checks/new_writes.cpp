@@ -8,9 +8,9 @@
 #include "base/formatting.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/shortfall.hpp"
 #include "checks/kinds.hpp"
-#include "checks/shortfall.hpp"
 
 namespace hearsay::checks {
 namespace {

@@ -10,9 +10,9 @@
 #include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
-#include "checks/printed.hpp"
-#include "checks/signature.hpp"
-#include "checks/trace.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/traces/printed.hpp"
+#include "checks/traces/trace.hpp"
 
 namespace hearsay::checks {
 namespace {

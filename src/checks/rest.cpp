@@ -23,7 +23,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {

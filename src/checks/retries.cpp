@@ -16,7 +16,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 
 namespace hearsay::checks {
 namespace {

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "checks/blame.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/blame.hpp"
 
 namespace hearsay::checks {
 namespace {

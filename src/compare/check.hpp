@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "regression/decide.hpp"
-#include "report/check.hpp"
+#include "report/check/check.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 #include "store/baseline/baseline.hpp"

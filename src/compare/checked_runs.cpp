@@ -6,8 +6,8 @@
 
 #include "base/errors.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/signature.hpp"
 #include "compare/check_sides.hpp"
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"

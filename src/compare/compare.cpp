@@ -6,7 +6,7 @@
 
 #include "compare/relative_result.hpp"
 #include "regression/unpaired_test.hpp"
-#include "report/choice.hpp"
+#include "report/compare/choice.hpp"
 #include "runner/runs_at_once.hpp"
 #include "verdict/verdict.hpp"
 

@@ -17,7 +17,7 @@
 #include "checks/kinds.hpp"
 #include "compare/limit_notes.hpp"
 #include "compare/limit_of_runs.hpp"
-#include "report/comparison_cells.hpp"
+#include "report/compare/cells.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "runner/runner.hpp"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "compare/variant.hpp"
-#include "report/limit.hpp"
+#include "report/compare/limit.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::compare {

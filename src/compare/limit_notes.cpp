@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "checks/judge.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
 
 namespace hearsay::compare {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "report/limit.hpp"
+#include "report/compare/limit.hpp"
 
 namespace hearsay::compare {
 

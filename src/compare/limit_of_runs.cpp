@@ -10,7 +10,7 @@
 #include "base/errors.hpp"
 #include "checks/kinds.hpp"
 #include "compare/limit_notes.hpp"
-#include "report/comparison_cells.hpp"
+#include "report/compare/cells.hpp"
 #include "verdict/stretches.hpp"
 
 namespace hearsay::compare {

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "report/comparison.hpp"
+#include "report/compare/comparison.hpp"
 
 namespace hearsay::compare {
 

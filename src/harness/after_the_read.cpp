@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/shortfall.hpp"
 #include "checks/new_writes.hpp"
-#include "checks/shortfall.hpp"
 #include "faults/heal.hpp"
 
 namespace hearsay::harness {

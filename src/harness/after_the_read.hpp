@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "checks/flood.hpp"
+#include "checks/judging/flood.hpp"
 #include "harness/second_runs.hpp"
 #include "harness/stepper.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "checks/same_failure.hpp"
+#include "checks/judging/same_failure.hpp"
 
 namespace hearsay::harness {
 

@@ -18,7 +18,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/signature.hpp"
 #include "host/command.hpp"
 #include "host/descriptor.hpp"
 #include "host/errors.hpp"

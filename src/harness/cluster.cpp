@@ -8,7 +8,7 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
-#include "checks/printed.hpp"
+#include "checks/traces/printed.hpp"
 #include "harness/coverage.hpp"
 #include "host/own_files.hpp"
 #include "host/virtual_clock.hpp"

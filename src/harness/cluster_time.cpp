@@ -17,7 +17,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "checks/same_failure.hpp"
+#include "checks/judging/same_failure.hpp"
 #include "harness/cluster.hpp"
 #include "host/disk.hpp"
 #include "host/errors.hpp"

@@ -8,9 +8,9 @@
 
 #include "base/errors.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/signature.hpp"
 #include "checks/wait.hpp"
 #include "faults/heal.hpp"
 #include "harness/after_the_read.hpp"

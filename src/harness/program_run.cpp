@@ -4,10 +4,10 @@
 #include <optional>
 
 #include "base/formatting.hpp"
-#include "checks/excusing.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/excusing.hpp"
+#include "checks/judging/judge.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "faults/played.hpp"

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "checks/checks.hpp"
-#include "checks/deadlock.hpp"
-#include "checks/excusing.hpp"
+#include "checks/judging/deadlock.hpp"
+#include "checks/judging/excusing.hpp"
 #include "faults/cuts.hpp"
 #include "gossip/engine/observer.hpp"
 #include "harness/control.hpp"

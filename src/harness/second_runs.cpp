@@ -9,9 +9,9 @@
 
 #include "base/errors.hpp"
 #include "checks/crashes.hpp"
-#include "checks/old_signature.hpp"
-#include "checks/signature.hpp"
-#include "checks/verify.hpp"
+#include "checks/judging/old_signature.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/judging/verify.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "scenario/written.hpp"

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/same_failure.hpp"
+#include "checks/judging/same_failure.hpp"
 #include "harness/one_run.hpp"
 #include "harness/purpose.hpp"
 #include "history/excuses.hpp"

@@ -4,8 +4,8 @@
 #include <utility>
 #include <variant>
 
-#include "checks/excusing.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/excusing.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::harness {

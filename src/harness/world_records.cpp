@@ -4,11 +4,11 @@
 
 #include <variant>
 
-#include "checks/crash_report.hpp"
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/frames.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/traces/crash_report.hpp"
+#include "checks/traces/frames.hpp"
 #include "harness/program_run.hpp"
 #include "host/build.hpp"
 

@@ -100,7 +100,7 @@ struct Finding {
   std::string request = {};         ///< It names the invariant that is broken, or the late action.
   std::optional<ProcessExit> exit = {};  ///< of the process that crashed or hung
 
-  // The parts of its signature: see checks/signature.hpp.
+  // The parts of its signature: see checks/judging/signature.hpp.
   std::string mark = {};                     ///< what tells it from other bugs of its kind
   std::optional<std::string> old_mark = {};  ///< that of release 0.5, if it may be another one
 

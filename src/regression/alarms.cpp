@@ -4,9 +4,9 @@
 
 #include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/signature.hpp"
 #include "regression/amounts.hpp"
 #include "verdict/demand.hpp"
 

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/signature.hpp"
 #include "regression/amounts.hpp"
 
 namespace hearsay::regression {

@@ -8,8 +8,8 @@
 
 #include "base/check.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/signature.hpp"
 #include "checks/traffic_count.hpp"
 #include "checks/traffic_parts.hpp"
 #include "metrics/loss.hpp"

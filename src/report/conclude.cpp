@@ -7,12 +7,12 @@
 
 #include "checks/after_load.hpp"
 #include "checks/kinds.hpp"
-#include "report/change_notes.hpp"
-#include "report/check.hpp"
-#include "report/comparison.hpp"
-#include "report/comparison_cells.hpp"
-#include "report/limit.hpp"
-#include "report/result_tables.hpp"
+#include "report/check/change_notes.hpp"
+#include "report/check/check.hpp"
+#include "report/compare/cells.hpp"
+#include "report/compare/comparison.hpp"
+#include "report/compare/limit.hpp"
+#include "report/run/result_tables.hpp"
 #include "verdict/unchecked.hpp"
 
 namespace hearsay::report {

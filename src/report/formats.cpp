@@ -1,9 +1,9 @@
-#include "report/chart.hpp"
-#include "report/check.hpp"
-#include "report/comparison.hpp"
-#include "report/limit.hpp"
+#include "report/chart/chart.hpp"
+#include "report/check/check.hpp"
+#include "report/compare/comparison.hpp"
+#include "report/compare/limit.hpp"
 #include "report/report.hpp"
-#include "report/search_result.hpp"
+#include "report/search/result.hpp"
 #include "report/test_suite.hpp"
 
 namespace hearsay::report {

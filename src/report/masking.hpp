@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "report/check.hpp"
-#include "report/limit.hpp"
-#include "report/search_result.hpp"
+#include "report/check/check.hpp"
+#include "report/compare/limit.hpp"
+#include "report/search/result.hpp"
 
 namespace hearsay::report {
 

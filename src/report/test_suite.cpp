@@ -7,7 +7,7 @@
 
 #include "base/check.hpp"
 #include "report/loss_words.hpp"
-#include "report/result_tables.hpp"
+#include "report/run/result_tables.hpp"
 
 namespace hearsay::report {
 namespace {

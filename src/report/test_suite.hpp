@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "report/check.hpp"
-#include "report/comparison.hpp"
+#include "report/check/check.hpp"
+#include "report/compare/comparison.hpp"
 #include "report/report.hpp"
 
 namespace hearsay::report {

@@ -14,7 +14,7 @@
 #include "base/formatting.hpp"
 #include "metrics/event_digest.hpp"
 #include "metrics/run_log.hpp"
-#include "report/trace.hpp"
+#include "report/run/trace.hpp"
 #include "runner/listening.hpp"
 
 namespace hearsay::runner {

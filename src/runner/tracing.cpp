@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "report/trace.hpp"
+#include "report/run/trace.hpp"
 #include "runner/listening.hpp"
 
 namespace hearsay::runner {

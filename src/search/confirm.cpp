@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/same_failure.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/same_failure.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/wait_extension.hpp"
 
 namespace hearsay::search {

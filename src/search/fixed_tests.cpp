@@ -18,7 +18,7 @@
 #include "checks/beliefs.hpp"
 #include "checks/bounds.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/signature.hpp"
 #include "faults/kinds.hpp"
 #include "search/coverage.hpp"
 #include "search/list.hpp"

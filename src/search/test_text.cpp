@@ -14,8 +14,8 @@
 #include "checks/beliefs.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/signature.hpp"
 #include "faults/kinds.hpp"
 #include "scenario/groups.hpp"
 

@@ -7,9 +7,9 @@
 
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/flood.hpp"
-#include "checks/same_failure.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/flood.hpp"
+#include "checks/judging/same_failure.hpp"
+#include "checks/judging/signature.hpp"
 #include "scenario/written.hpp"
 #include "search/coverage.hpp"
 #include "search/releases.hpp"

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "triage/failure_timeline.hpp"
 #include "triage/remedies.hpp"
 #include "triage/shrink.hpp"

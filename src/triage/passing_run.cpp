@@ -9,8 +9,8 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/same_failure.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/same_failure.hpp"
+#include "checks/judging/signature.hpp"
 #include "harness/purpose.hpp"
 #include "triage/shrink.hpp"
 

@@ -8,8 +8,8 @@
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
-#include "checks/same_failure.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/same_failure.hpp"
+#include "checks/judging/signature.hpp"
 #include "harness/purpose.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"

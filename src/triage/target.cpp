@@ -1,7 +1,7 @@
 #include "triage/target.hpp"
 
 #include "base/units.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/secrets.hpp"
 

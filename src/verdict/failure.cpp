@@ -8,10 +8,10 @@
 #include <tuple>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/same_failure.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/same_failure.hpp"
-#include "checks/signature.hpp"
 #include "scenario/secrets.hpp"
 #include "verdict/during.hpp"
 

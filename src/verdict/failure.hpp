@@ -35,7 +35,7 @@ struct Failure {
   /// Whether the finding is a mistake by itself, and not only a metric beyond a bound.
   bool is_mistake() const;
 
-  /// Names the bug: see checks/signature.hpp. A metric beyond its bound has the expectation as its
+  /// Names the bug: see checks/judging/signature.hpp. A metric beyond its bound has the expectation as its
   /// name.
   std::string signature() const;
 

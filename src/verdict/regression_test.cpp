@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "scenario/stretch.hpp"
 
 namespace hearsay::verdict {

@@ -4,8 +4,8 @@
 #include <limits>
 
 #include "base/check.hpp"
+#include "checks/judging/same_failure.hpp"
 #include "checks/kinds.hpp"
-#include "checks/same_failure.hpp"
 
 namespace hearsay::verdict {
 namespace {

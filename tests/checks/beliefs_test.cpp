@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 

@@ -1,4 +1,4 @@
-#include "checks/deadlock.hpp"
+#include "checks/judging/deadlock.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/signature.hpp"
+#include "checks/judging/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

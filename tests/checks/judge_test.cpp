@@ -1,4 +1,4 @@
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,8 +9,8 @@
 #include <tuple>
 #include <vector>
 
-#include "checks/signature.hpp"
-#include "checks/verify.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/judging/verify.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "checks/judge.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/signature.hpp"
+#include "checks/judging/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

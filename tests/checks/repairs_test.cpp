@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -8,7 +8,7 @@
 #include <functional>
 #include <vector>
 
-#include "checks/flood.hpp"
+#include "checks/judging/flood.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -1,11 +1,11 @@
-#include "checks/signature.hpp"
+#include "checks/judging/signature.hpp"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "checks/frames.hpp"
+#include "checks/traces/frames.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

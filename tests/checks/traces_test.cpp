@@ -10,9 +10,9 @@
 #include <tuple>
 #include <vector>
 
-#include "checks/crash_report.hpp"
 #include "checks/crashes.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/traces/crash_report.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -7,7 +7,7 @@
 
 #include <functional>
 
-#include "checks/signature.hpp"
+#include "checks/judging/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "checks/checks.hpp"
-#include "checks/excusing.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/excusing.hpp"
 
 namespace hearsay::checks {
 

@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "faults/wording.hpp"
-#include "report/chart.hpp"
-#include "report/comparison.hpp"
+#include "report/chart/chart.hpp"
+#include "report/compare/comparison.hpp"
 #include "report/loss_words.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"

@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <span>
 
-#include "checks/detector_report.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/traces/detector_report.hpp"
 #include "discovery/drafting/member_lines.hpp"
 #include "scenario/pattern.hpp"
 #include "tests/fuzz/lines.hpp"

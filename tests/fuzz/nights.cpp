@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "report/search_result.hpp"
+#include "report/search/result.hpp"
 #include "store/record/files.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

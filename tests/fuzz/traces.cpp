@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "checks/crash_report.hpp"
+#include "checks/traces/crash_report.hpp"
 #include "tests/fuzz/lines.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,4 +1,4 @@
-#include "report/check.hpp"
+#include "report/check/check.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "report/comparison.hpp"
+#include "report/compare/comparison.hpp"
 #include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "report/limit.hpp"
+#include "report/compare/limit.hpp"
 #include "report/test_suite.hpp"
 
 namespace hearsay::report {

@@ -1,4 +1,4 @@
-#include "report/limit.hpp"
+#include "report/compare/limit.hpp"
 #include "tests/report/formats.hpp"
 
 #include <fmt/format.h>

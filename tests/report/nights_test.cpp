@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "report/search_result.hpp"
+#include "report/search/result.hpp"
 #include "store/record/files.hpp"
 
 namespace hearsay::record {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "report/search_result.hpp"
+#include "report/search/result.hpp"
 
 namespace hearsay::report {
 namespace {

@@ -1,6 +1,6 @@
 // The picture of a comparison or a search: its headline must be true of what was measured.
 
-#include "report/chart.hpp"
+#include "report/chart/chart.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "report/chart_scale.hpp"
+#include "report/chart/scale.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {

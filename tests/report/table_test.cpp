@@ -8,9 +8,9 @@
 #include <sstream>
 
 #include "report/characters.hpp"
-#include "report/check.hpp"
-#include "report/comparison.hpp"
-#include "report/limit.hpp"
+#include "report/check/check.hpp"
+#include "report/compare/comparison.hpp"
+#include "report/compare/limit.hpp"
 #include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 

@@ -1,6 +1,6 @@
 // Traces: the content of lines, their order, and how many events stay in memory.
 
-#include "report/trace.hpp"
+#include "report/run/trace.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -9,8 +9,8 @@
 #include <random>
 #include <set>
 
-#include "checks/excusing.hpp"
-#include "checks/signature.hpp"
+#include "checks/judging/excusing.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/wait.hpp"
 #include "harness/second_runs.hpp"
 #include "runner/load.hpp"

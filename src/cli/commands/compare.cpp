@@ -22,7 +22,7 @@
 #include "compare/compare.hpp"
 #include "compare/compared_runs.hpp"
 #include "regression/unpaired_test.hpp"
-#include "report/comparison.hpp"
+#include "report/compare/comparison.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/repeat.hpp"

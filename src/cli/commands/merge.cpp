@@ -25,7 +25,7 @@
 #include "cli/runs/stored.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "cli/shards/sweep_parts.hpp"
-#include "report/search_result.hpp"
+#include "report/search/result.hpp"
 
 namespace hearsay::cli {
 namespace {

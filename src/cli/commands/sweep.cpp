@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"

@@ -11,7 +11,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "report/comparison_cells.hpp"
+#include "report/compare/cells.hpp"
 
 namespace hearsay::cli {
 namespace {

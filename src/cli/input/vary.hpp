@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "report/comparison.hpp"
+#include "report/compare/comparison.hpp"
 
 namespace hearsay::cli {
 

@@ -14,7 +14,7 @@
 #include "cli/output/output.hpp"
 #include "cli/output/recorded.hpp"
 #include "report/report.hpp"
-#include "report/search_result.hpp"
+#include "report/search/result.hpp"
 #include "triage/failure_report.hpp"
 
 namespace hearsay::cli {

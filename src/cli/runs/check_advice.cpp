@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
 #include "cli/input/variants.hpp"
 #include "regression/decide.hpp"

@@ -15,7 +15,7 @@
 #include "cli/input/old_options.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
-#include "report/comparison.hpp"
+#include "report/compare/comparison.hpp"
 #include "runner/at_once.hpp"
 
 namespace hearsay::cli {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "checks/judge.hpp"
+#include "checks/judging/judge.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/own_folder.hpp"

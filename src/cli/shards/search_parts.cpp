@@ -20,7 +20,7 @@
 #include "cli/output/precious.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "report/search_result.hpp"
+#include "report/search/result.hpp"
 #include "report/table.hpp"
 #include "runner/slurm.hpp"
 #include "scenario/given_secrets.hpp"

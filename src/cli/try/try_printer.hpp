@@ -11,7 +11,7 @@
 #include "cli/heartbeat.hpp"
 #include "cli/try/probe_program.hpp"
 #include "cli/try/try_options.hpp"
-#include "report/search_result.hpp"
+#include "report/search/result.hpp"
 #include "search/try.hpp"
 
 namespace hearsay::cli {

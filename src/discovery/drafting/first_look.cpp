@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "checks/crash_report.hpp"
+#include "checks/traces/crash_report.hpp"
 #include "discovery/drafting/trial.hpp"
 #include "harness/maelstrom/protocol.hpp"
 #include "harness/servers/causes.hpp"

@@ -1,0 +1,290 @@
+#include "checks/judging/blame.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <tuple>
+#include <utility>
+
+#include "base/formatting.hpp"
+#include "base/text.hpp"
+#include "checks/finding_kinds.hpp"
+#include "scenario/groups.hpp"
+
+namespace hearsay::checks {
+
+using history::ObservedVersions;
+using history::Outages;
+
+Blame::Blame(const Context& context)
+    : history_(context.history),
+      observed_(history_.observed_versions()),
+      outages_(history_.outages()),
+      hints_fit_(observed_.hints_fit()),
+      forgets_all_(forgets_all()),
+      expires_(context.scenario.programs.expires.has_value()),
+      has_initiator_(scenario::makes_messages(context.scenario) &&
+                     scenario::has_one_process(context.scenario)),
+      can_have_owners_(context.scenario.programs.server && !context.scenario.programs.owned) {}
+
+/// Clients of some workloads write another number than that of the version.
+std::string Blame::name_of(VersionIndex index) const {
+  if (const std::string& name = observed_.write(index).name;
+      !name.empty() && name != std::to_string(index + 1))
+    return fmt::format("version {} ({})", index + 1, quoted_output(name));
+  const std::int64_t value = observed_.write(index).value;
+  return fmt::format("version {}{}", index + 1, value == index + 1 ? "" : fmt::format(" (value {})", value));
+}
+
+/// Returns "node 2 acknowledged". One log for all nodes does not show which of them made a message.
+std::string Blame::who_took(const ObservedVersions::Write& write) const {
+  return has_initiator_ ? "the program made"
+                        : fmt::format("node {} {}", write.node, write.name.empty() ? "acknowledged" : "made");
+}
+
+metrics::Finding Blame::why_gone(VersionIndex index) const {
+  const ObservedVersions::Write& write = observed_.write(index);
+  if (has_initiator_ && !has_spread(index) && observed_.trail(index, write.node).seen == kNever)
+    return finding(fmt::format("the program made {} at {}, and it reached no node", name_of(index),
+                               format_time(write.asked)),
+                   {"", kNotReached, write.node, write.asked, write.asked}, index, write.node);
+  Seen seen = what_was_seen(index, write.node);
+  if (observed_.trail(index, write.node).lacked != kNever && has_spread(index) && !expires_)
+    seen.text += ". If writes expire by design, set \"expires\" in [nodes]";
+  if (may_be_owned(index))
+    seen.text +=
+        ". The others dropped it after that. If a write ends with the node that took it, set owned = true in "
+        "[nodes]";
+  return finding(fmt::format("{} {} at {}, and at the end no node has it: {}", who_took(write),
+                             name_of(index), format_time(write.acknowledged), seen.text),
+                 seen, index, write.node);
+}
+
+metrics::Finding Blame::why_missing(VersionIndex index, const std::vector<NodeId>& lacking) const {
+  const NodeId node = first_to_lack(index, lacking);
+  const Seen seen = what_was_seen(index, node);
+  std::string text = fmt::format("node {} lacks {} at the end: {}", node, name_of(index), seen.text);
+  if (lacking.size() == 2) text += ". Another node lacks it, too";
+  if (lacking.size() > 2) text += fmt::format(". {} other nodes lack it, too", lacking.size() - 1);
+  if (const std::vector<NodeId> sources = history_.required_writes().sources_of(index);
+      !sources.empty() && observed_.holder(node).killed != kNever)
+    text +=
+        fmt::format(". {} {} it", capitalized(nodes_in_words(sources)), sources.size() == 1 ? "has" : "have");
+  return finding(text, seen, index, node);
+}
+
+metrics::Finding Blame::finding(const std::string& text, const Seen& seen, VersionIndex index,
+                                NodeId node) const {
+  const ObservedVersions::Trail& own = observed_.trail(index, node);
+  return {.text = text + history_.logged(seen.witness, seen.from, seen.to),
+          .kind = seen.kind,
+          .version = Version{index} + 1,
+          .node = node,
+          .at = seen.to,
+          .blamed = seen.blamed,
+          .mark = own.lacked != kNever   ? "a node that stays up forgets it"
+                  : own.killed != kNever ? "a restart takes it"
+                                         : "it never arrives"};
+}
+
+/// A node that had the version, or was told it, may be why others never got it. Next comes a node to which
+/// messages were lost.
+NodeId Blame::first_to_lack(VersionIndex index, const std::vector<NodeId>& lacking) const {
+  return *std::ranges::min_element(lacking, {}, [&](NodeId node) {
+    const ObservedVersions::Trail& own = observed_.trail(index, node);
+    return std::tuple(own.had == kNever, !hints_fit_ || own.told == kNever,
+                      !hints_fit_ || own.missed == kNever);
+  });
+}
+
+/// Whether killed nodes kept no version that nobody told them again, not even old ones.
+bool Blame::forgets_all() const {
+  constexpr Duration kLong = 300 * kMillisecond;
+  bool had_for_long = false;
+  for (VersionIndex index = 0; index < observed_.versions(); ++index)
+    for (NodeId node = 0; node < observed_.nodes(); ++node) {
+      const ObservedVersions::Trail& own = observed_.trail(index, node);
+      const bool was_told_again = own.told != kNever && own.told_last > own.killed;
+      if (observed_.holder(node).wiped || own.killed == kNever || was_told_again) continue;
+      if (own.held) return false;
+      had_for_long |= own.killed - own.had >= kLong;
+    }
+  return had_for_long;
+}
+
+Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
+  const ObservedVersions::Trail& own = observed_.trail(index, node);
+  if (own.lacked != kNever)
+    return {fmt::format("it still served the version at {}, and no longer at {}", format_time(own.kept),
+                        format_time(own.lacked)),
+            kNotKept, node, own.kept, own.lacked};
+  if (own.killed != kNever) return forgotten(index, node);
+  const ObservedVersions::Write& write = observed_.write(index);
+  if (const history::Hint* suspicion = history_.hint(node, history::Hint::About::versions))
+    return {suspicion->text, suspicion->kind, write.node, write.asked, write.acknowledged};
+  if (has_initiator_) return unexplained(index, node);
+  if (node == write.node && !history_.is_up(node))
+    return {"that node is down", kCrash, node, write.asked, write.acknowledged};
+  if (node == write.node)
+    return {"it took the write and was not killed, but no read showed the version there", kNotKept, node,
+            write.asked, write.acknowledged};
+  if (hints_fit_ && own.told != kNever) return told_in_vain(index, node);
+  if (hints_fit_ && own.missed != kNever) return never_told(index, node);
+  return unexplained(index, node);
+}
+
+/// For a node that had a version, was killed, and lacks it.
+Blame::Seen Blame::forgotten(VersionIndex index, NodeId node) const {
+  const ObservedVersions::Trail& own = observed_.trail(index, node);
+  const bool took_write = node == observed_.write(index).node;
+  const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
+  Seen seen = {"", kNotRecovered, node, own.had, own.killed};
+  seen.text = fmt::format("{} {} {} after it {} the version", outages_.name_of(down.by, seen.blamed),
+                          down.deed("it"), format_time(own.killed - own.had),
+                          !took_write                           ? "served"
+                          : observed_.write(index).name.empty() ? "acknowledged"
+                                                                : "made");
+
+  if (!history_.is_up(node)) {
+    seen.text += ", and is still down";
+    seen.kind = kNotReached;
+  } else if (observed_.holder(node).wiped) {
+    seen.text += ", and its data was wiped";
+  } else if (forgets_all_) {
+    seen.text += ": it forgets everything when it restarts";
+    seen.kind = kForgetsAll;
+  } else {
+    seen.text += ", and came back without it";
+    if (took_write) seen.kind = kAnswersEarly;
+  }
+  if (seen.kind.name == kNotRecovered.name && !observed_.lack_of(index, history_.witnesses()).is_held)
+    seen.kind = kNotReached;
+  return seen;
+}
+
+/// A message with the value may only have announced it. So the node is to blame only if nothing else was
+/// lost.
+Blame::Seen Blame::told_in_vain(VersionIndex index, NodeId node) const {
+  const ObservedVersions::Trail& own = observed_.trail(index, node);
+  const ObservedVersions::Holder& holder = observed_.holder(node);
+  Seen seen = {fmt::format("a message with that value reached it at {}", format_time(own.told)), kNotReached,
+               node, own.told, own.told};
+  if (holder.killed != kNever && holder.killed >= own.told) {
+    seen.text += ", and " + outages_.text_of(*outages_.absence(node, holder.killed - 1), "it", seen.blamed);
+    seen.kind = kNotRecovered;
+    return seen;
+  }
+  seen.text += ", but no read showed the version there";
+  if (own.dropped > 0)
+    seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by, seen.blamed),
+                             format_count(own.dropped, "other message"));
+  else if (std::max(holder.missed, observed_.holder(own.from).missed) < own.told)
+    seen.kind = kNotKept;
+  return seen;
+}
+
+Blame::Seen Blame::never_told(VersionIndex index, NodeId node) const {
+  const ObservedVersions::Trail& own = observed_.trail(index, node);
+  const std::string messages =
+      own.dropped == 1 ? "the only message" : fmt::format("all {} messages", own.dropped);
+  std::set<FaultId> blamed;
+  const std::string fate = own.refused > 0 ? "it was down when that value came"
+                                           : fmt::format("{}{} dropped {} that carried that value to it",
+                                                         outages_.name_of(own.by, blamed),
+                                                         own.by_several ? " and other faults" : "", messages);
+  return {fate + ", and nobody sent it again", kNotRetried, own.sender, own.missed, own.missed, blamed};
+}
+
+/// Where no message is known to have had the version, a loss shows only what may have happened.
+Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
+  const ObservedVersions::Write& write = observed_.write(index);
+  Seen seen = {fmt::format("{} it at {}", who_took(write), format_time(write.acknowledged)), kNotReached,
+               write.node, write.asked, write.acknowledged};
+  const Outages::Absence* writer = has_spread(index) ? nullptr : outages_.absence(write.node, write.asked);
+  const Outages::Absence* absent = outages_.absence(node, write.asked, true);
+  std::set<FaultId> takers;
+  const std::string losses = losses_of(index, node, takers);
+  const bool is_direct = observed_.are_all_direct() && !has_initiator_;
+  if (writer != nullptr && (losses.empty() || writer->from < write.acknowledged + kSecond)) {
+    seen.text += ", and " + outages_.text_of(*writer, "that node", seen.blamed);
+  } else if (is_direct && observed_.holder(write.node).sent < write.asked) {
+    seen.text += ", and then sent nothing to any other node";
+    seen.kind = kNotSent;
+  } else if (is_direct && hints_fit_ && !write.sent) {
+    seen.text += ", and none of its messages had that value, though they had others";
+    seen.kind = kNotSent;
+  } else if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged)) {
+    seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node), seen.blamed);
+    if (absent->why != history::NodeChange::Type::paused &&
+        observed_.lack_of(index, history_.witnesses()).is_held)
+      seen.kind = kNotRecovered;
+  } else {
+    seen.text +=
+        ", and " + (losses.empty() ? fmt::format("no message to node {} was lost after that", node) : losses);
+    seen.blamed = takers;
+  }
+  return seen;
+}
+
+/// Whether a node that stayed up has dropped the version after its writer went down.
+bool Blame::may_be_owned(VersionIndex index) const {
+  const Tick killed = observed_.trail(index, observed_.write(index).node).killed;
+  for (NodeId node = 0; can_have_owners_ && node < observed_.nodes(); ++node)
+    if (const Tick lacked = observed_.trail(index, node).lacked; lacked != kNever && lacked >= killed)
+      return true;
+  return false;
+}
+
+bool Blame::has_spread(VersionIndex index) const {
+  for (NodeId node = 0; node < observed_.nodes(); ++node)
+    if (node != observed_.write(index).node && observed_.trail(index, node).seen != kNever) return true;
+  return false;
+}
+
+/// A version that no other node got was lost on its way out, not on its way in.
+std::string Blame::losses_of(VersionIndex index, NodeId node, std::set<FaultId>& blamed) const {
+  const ObservedVersions::Write& write = observed_.write(index);
+  std::array ends = {std::pair(node, Outages::Direction::to),
+                     std::pair(write.node, Outages::Direction::from)};
+  if (!has_spread(index)) std::swap(ends[0], ends[1]);
+  for (const auto& [end, way] : ends)
+    if (std::string losses = outages_.losses(end, way, write.asked, blamed); !losses.empty()) return losses;
+  return "";
+}
+
+namespace {
+
+bool may_touch(const scenario::Fault& fault, NodeId node) {
+  const auto may_have = [node](const scenario::Selector& each) {
+    return each.kind != scenario::Selector::Kind::ids || each.random() || scenario::selects(each, node);
+  };
+  if (fault.is_on_messages) return may_have(fault.from) || may_have(fault.to);
+  return !fault.has("nodes") || may_have(fault.get<scenario::Selector>("nodes"));
+}
+
+}  // namespace
+
+std::string arrival_in_words(const Context& context, VersionIndex index, NodeId node, Tick at) {
+  const history::History& history = context.history;
+  const ObservedVersions::Write& write = history.observed_versions().write(index);
+  const std::string text = fmt::format("node {} took version {} at {}, and node {} {}", write.node, index + 1,
+                                       format_time(write.asked), node,
+                                       at == kNever ? "never showed it"
+                                       : at > history.observed_versions().trail(index, node).seen
+                                           ? "showed it again only at " + format_time(at)
+                                           : "showed it only at " + format_time(at));
+  const Outages& outages = history.outages();
+  std::set<FaultId> named;
+  std::vector<std::string> clauses = outages.all_that_hit(write.node, node, write.asked, at, named);
+  // The history does not show which nodes the other faults have touched.
+  for (const FaultId id : outages.open_within(write.asked, at))
+    if (const scenario::Fault& fault = context.scenario.faults.at(id - 1U);
+        !named.contains(id) && !fault.may_drop() && fault.effect != scenario::Effect::pauses &&
+        fault.effect != scenario::Effect::stops && (may_touch(fault, write.node) || may_touch(fault, node)))
+      clauses.push_back(outages.name_of(id, named) + " was active");
+  return clauses.empty() ? text : fmt::format("{}. Meanwhile, {}", text, fmt::join(clauses, "; "));
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,196 @@
+#include "checks/judging/deadlock.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+
+#include "base/formatting.hpp"
+#include "base/unicode.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/judging/excusing.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/kinds.hpp"
+#include "checks/traces/frames.hpp"
+#include "checks/traces/trace.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using scenario::Pattern;
+using Functions = std::set<std::string>;
+
+/// Many programs take all their locks in one function of their own, which would name all deadlocks alike.
+bool only_takes_a_lock(std::string_view function) {
+  static const Pattern wrapper(
+      R"((?:^|[_:.])(?i:[rw]?lock|acquire)(?:_shared|_slow|_contended|_exclusive)?$|[a-z]Lock$|)"
+      R"((?i:mutex|guard|locker)[\w<>]*::|^<?(?:std|core|parking_lot\w*|lock_api)::|^syscall$)");
+  return wrapper.is_in(function);
+}
+
+std::string locking_function_in(std::span<const Frame> stack) {
+  while (only_takes_a_lock(own_frame_in(stack))) stack = callers_of_own_frame(stack);
+  return own_frame_in(stack);
+}
+
+bool waits_for_a_lock(const ThreadStack& thread) {
+  static const Pattern lock(
+      R"(pthread_(?:mutex|rwlock)_(?:rd|wr)?lock|lll_lock_wait|(?:lock|read|write)_contended|lock_(?:shared_|exclusive_)?slow)");
+  return thread.has_no_timeout &&
+         std::ranges::any_of(thread.frames, [](const Frame& frame) { return lock.is_in(frame.function); });
+}
+
+/// Other threads queue up behind a deadlock by chance. So only those in a cycle name it, if there is one.
+/// Idle workers may wait for a lock, too. So without a cycle, the node must also leave its input unread.
+/// Go and Rust do not record who holds a lock, so their signatures may also name threads that only queue.
+Functions locking_threads_of(const SilentNode& silent) {
+  const std::vector<ThreadStack>& threads = silent.stacks.threads;
+  Functions all;
+  Functions cycle;
+  for (std::size_t first = 0; first < threads.size(); ++first) {
+    if (!waits_for_a_lock(threads[first])) continue;
+    const std::string function = locking_function_in(threads[first].frames);
+    all.insert(function);
+    std::optional<std::size_t> next = threads[first].waits_for;
+    for (std::size_t steps = 0; next && next != first && steps < threads.size(); ++steps)
+      next = waits_for_a_lock(threads[*next]) ? threads[*next].waits_for : std::nullopt;
+    if (next == first) cycle.insert(function);
+  }
+  return cycle.empty() && silent.ignores_input ? all : cycle;
+}
+
+/// Reads the stacks that Go or Java has printed. An empty line ends each, and so does the name of a thread of
+/// Java. Returns the functions of those in which some line matches `waits`, and that
+/// `is_meant` accepts.
+Functions printed_threads_in(Lines lines, const Pattern& waits, const std::function<bool(Lines)>& is_meant) {
+  Functions functions;
+  while (!lines.empty()) {
+    const auto end = std::find_if(lines.begin() + 1, lines.end(), [](std::string_view line) {
+      return line.empty() || line.starts_with('"');
+    });
+    const Lines stack(lines.begin(), end);
+    lines = {end, lines.end()};
+    if (waits.first_line_in(stack) == stack.size() || !is_meant(stack)) continue;
+    for (const std::string_view line : stack)
+      if (const std::string_view own =
+              line.starts_with('\t') ? own_function_of_java(line) : own_function_of_go(line);
+          !own.empty() && !only_takes_a_lock(own)) {
+        functions.emplace(own);
+        break;
+      }
+  }
+  return functions;
+}
+
+/// Java finds a cycle by itself, names the threads that hold its locks, and prints those last.
+Functions printed_threads_of(const SilentNode& silent) {
+  static const Pattern cycle(R"(^Java stack information for the threads listed above)");
+  static const Pattern lock(
+      R"(^sync\.\(\*(?:RW)?Mutex\)\.R?Lock\(|^\t- waiting to lock |^\tat java\.util\.concurrent\.locks\.\S+\.lock\()");
+  static const Pattern channel(R"(^goroutine .*\[chan send)");
+  const std::vector<std::string_view> all(silent.stacks.lines.begin(), silent.stacks.lines.end());
+  static const Pattern holder(R"(^  which is held by (".*"))");
+  if (const std::size_t first = cycle.first_line_in(all); first < all.size())
+    return printed_threads_in(Lines(all).subspan(first), lock, [&](Lines stack) {
+      return std::ranges::any_of(all, [&](std::string_view line) {
+        const std::string_view name = holder.first_in(line);
+        return !name.empty() && stack.front().starts_with(name);
+      });
+    });
+  const auto any = [](Lines) { return true; };
+  const Functions locking = printed_threads_in(all, lock, any);
+  return locking.empty() && silent.ignores_input ? printed_threads_in(all, channel, any) : locking;
+}
+
+/// Releases before 0.7 named a deadlock by its symptoms. Whether those needed a fault is not tested any more.
+std::string entry_for_symptom(metrics::Finding symptom, const scenario::SearchConfig& search) {
+  std::string entry = entry_for(symptom, search);
+  if (!entry.empty() || !symptom.needs_a_fault) return entry;
+  symptom.needs_a_fault = !*symptom.needs_a_fault;
+  return entry_for(symptom, search);
+}
+
+/// More or fewer threads may queue up behind the same deadlock. So an entry accepts it if the functions of
+/// one are among those of the other, and are at least two.
+std::set<std::string> entries_like(const metrics::Finding& deadlock, const scenario::SearchConfig& search) {
+  static const Pattern function(R"((?:^deadlock in | and )(\S+))");
+  const auto functions_in = [](const std::string& signature) {
+    const std::vector<std::string_view> all = function.all_in(signature);
+    return signature.starts_with("deadlock in ") ? Functions(all.begin(), all.end()) : Functions();
+  };
+  const Functions own = functions_in(signature_of(deadlock));
+  std::set<std::string> entries;
+  for (const auto& [entry, why] : search.known)
+    if (const Functions other = functions_in(entry);
+        std::min(own.size(), other.size()) >= 2 &&
+        (std::ranges::includes(own, other) || std::ranges::includes(other, own)))
+      entries.insert(entry);
+  return entries;
+}
+
+metrics::Finding finding_of_deadlock(const SilentNode& silent, const std::string& functions) {
+  return {.text = fmt::format("node {} is blocked in {}, and {}", silent.node, functions,
+                              silent.since > 0
+                                  ? "has sent no other node anything since " + format_time(silent.since)
+                                  : "no longer answers"),
+          .kind = kDeadlock,
+          .node = silent.node,
+          .at = silent.since > 0 ? silent.since : kNever,
+          .scope = {{metrics::Symptom::crash}},
+          .frame = functions};
+}
+
+}  // namespace
+
+/// A program with one thread is blocked wherever it waits, if it leaves its input unread.
+std::string blocked_in(const SilentNode& silent) {
+  constexpr std::size_t kMaxFunctions = 6;
+  const std::vector<ThreadStack>& threads = silent.stacks.threads;
+  Functions functions = threads.empty() ? printed_threads_of(silent) : locking_threads_of(silent);
+  if (functions.empty() && threads.size() == 1 && threads.front().has_no_timeout && silent.ignores_input)
+    functions = {own_frame_in(threads.front().frames)};
+  functions.erase("");
+  while (functions.size() > kMaxFunctions) functions.erase(std::prev(functions.end()));
+  static const Pattern anonymous(R"(\(anonymous namespace\)::)");
+  return printable(anonymous.replaced(fmt::format("{}", fmt::join(functions, " and ")), ""));
+}
+
+void name_deadlocks(const scenario::Scenario& scenario, const std::vector<SilentNode>& silent,
+                    metrics::ProgramResult& found) {
+  std::vector<history::Excuse> blocked;
+  std::vector<metrics::Finding> deadlocks;
+  for (const SilentNode& each : silent)
+    if (const std::string functions = blocked_in(each); !functions.empty()) {
+      blocked.push_back({history::Excuse::Cause::deadlock, {}, each.node, "", each.started});
+      deadlocks.push_back(finding_of_deadlock(each, functions));
+    }
+  if (blocked.empty()) return;
+
+  std::set<std::string_view> failing;
+  for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all)
+    if (judged_finding.status <= FindingStatus::follows) failing.insert(judged_finding.spec->name);
+  std::map<std::size_t, std::set<std::string>> entries;  // For each deadlock, those that accept its symptoms.
+  for (metrics::Finding& symptom : found.findings) {
+    if (!failing.contains(symptom.metric) || symptom.exit) continue;
+    for (const history::Excuse* cause : excuses_for(symptom, blocked)) {
+      symptom.part_of.emplace(kCrashes, cause->node.value());
+      entries[static_cast<std::size_t>(cause - blocked.data())].insert(
+          entry_for_symptom(symptom, scenario.search));
+    }
+  }
+  for (auto& [place, own] : entries) {
+    if (!own.contains("")) deadlocks[place].old_signatures = std::move(own);
+    deadlocks[place].old_signatures.merge(entries_like(deadlocks[place], scenario.search));
+    found.add(kCrashes, std::move(deadlocks[place]));
+    const auto part = std::ranges::find_if(
+        found.findings, [](const metrics::Finding& each) { return each.part_of.has_value(); });
+    std::rotate(part, found.findings.end() - 1, found.findings.end());  // A cause comes before its parts.
+  }
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,215 @@
+#include "checks/judging/excusing.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "base/formatting.hpp"
+#include "base/text.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/same_failure.hpp"
+#include "checks/judging/shortfall.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using history::Excuse;
+using metrics::Finding;
+
+/// The metric and the kind of the warning that an excuse gives.
+std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Excuse& excuse) {
+  switch (excuse.cause) {
+    case Excuse::Cause::lost_data:
+      return {kUnsynced, &kNotSynced};
+    case Excuse::Cause::outsider:
+    case Excuse::Cause::no_quorum:
+    case Excuse::Cause::dead_seed:
+      return {kOutsiders, &kStaysOutside};
+    case Excuse::Cause::failed_join:
+      return {kOutsiders, &kGivesUpJoining};
+    case Excuse::Cause::damage:
+      return {kDamaged, &kTrustsBytes};
+    case Excuse::Cause::lost_memory:
+      return {kUnrelayed, &kNotRelayed};
+    case Excuse::Cause::wrong_clock:
+      return {kMisordered, &kTrustsClock};
+    case Excuse::Cause::death:
+    case Excuse::Cause::failure:
+    case Excuse::Cause::deadlock:
+      break;
+  }
+  return {kFewerWriters, &kNeedsTheDead};
+}
+
+bool reaches(const Excuse& excuse, const Finding& finding) {
+  using Predates = metrics::FindingScope::Predates;
+  const bool predates_wipe = finding.scope.predates == Predates::wipe;
+  if (excuse.cause == Excuse::Cause::lost_memory) return finding.scope.may_need_an_end();
+  if (excuse.cause == Excuse::Cause::lost_data && (finding.scope.is_repairable || predates_wipe))
+    return false;
+  if (excuse.has_rejoined && predates_wipe) return false;
+  const Tick until = finding.scope.until == kNever ? finding.at : finding.scope.until;
+  return excuse.from <= until && std::min(finding.scope.since, until) <= excuse.until &&
+         std::ranges::any_of(finding.scope.symptoms,
+                             [&](metrics::Symptom each) { return excuse.explains(each); });
+}
+
+/// An excuse of each node; nothing if some node has none.
+std::optional<std::vector<const Excuse*>> excuses_of_side(const std::vector<NodeId>& side,
+                                                          const std::vector<const Excuse*>& excuses) {
+  std::vector<const Excuse*> used;
+  for (const NodeId node : side) {
+    const auto own = std::ranges::find_if(excuses, [node](const Excuse* each) {
+      return !each->node || node == kInitiator || each->node == node;
+    });
+    if (own == excuses.end()) return {};
+    used.push_back(*own);
+  }
+  return used;
+}
+
+/// A plain warning without a moment is advice about the description.
+bool is_mistake(const Finding& finding) {
+  const MetricSpec* const metric = metric_named(finding.metric);
+  return metric == nullptr ? finding.at != kNever : metric->counts_findings();
+}
+
+/// A warning names the likeliest cause. If another one explains the finding, too, a control run must show
+/// that the finding needs the first.
+std::vector<Excuse> without_needless_causes(const Finding& finding, std::vector<Excuse> valid,
+                                            const RunWithout& run_without) {
+  const auto is_alike = [&finding](Finding other) {
+    if (other.excused) other.metric = other.excused->metric;
+    return is_same_symptom(finding, other);
+  };
+  for (;;) {
+    const Excuse& likeliest = *excuses_for(finding, valid).front();
+    std::vector<Excuse> named;
+    std::vector<Excuse> others;
+    for (const Excuse& each : valid)
+      (warning_of(each) == warning_of(likeliest) ? named : others).push_back(each);
+    if (excuses_for(finding, others).empty() || std::ranges::none_of(run_without(named).findings, is_alike))
+      return valid;
+    valid = std::move(others);
+  }
+}
+
+void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scenario::Scenario& scenario) {
+  std::set<std::string> faults;
+  for (const Excuse* each : used)
+    for (const FaultId fault : each->faults)
+      if (fault != kNoFault) faults.insert(scenario.faults.at(fault - 1U).name);
+  finding.excused = {finding.metric, finding.kind.name, {faults.begin(), faults.end()}};
+  const bool is_behind = finding.scope.predates == metrics::FindingScope::Predates::rejoin;
+  const std::string& lead = is_behind ? finding.scope.why_behind : used.front()->text;
+  finding.text = lead + (lead.ends_with(". ") ? capitalized(finding.text) : finding.text);
+  const auto [metric, finding_kind] = is_behind ? std::pair(kBehind, &kNoCatchUp) : warning_of(*used.front());
+  finding.metric = metric;
+  finding.counts_as.clear();
+  finding.needs_a_fault.reset();
+  finding.old_mark.reset();
+  finding.old_signatures.clear();
+  if (finding.former_signature) finding.former_signature = "";
+  if (is_behind) finding.former_signature.reset();
+  finding.exit.reset();
+  finding.frame.reset();
+  finding.kind = *finding_kind;
+  finding.mark = is_behind ? ""
+                 : used.front()->cause == Excuse::Cause::lost_data && finding.excused->metric == kCrashes
+                     ? "no start"
+                     : used.front()->mark;
+}
+
+}  // namespace
+
+/// A difference is explained if at most one side is left once the excused nodes are taken out.
+std::vector<const Excuse*> excuses_for(const Finding& finding, std::span<const Excuse> excuses) {
+  std::vector<const Excuse*> reaching;
+  for (const Excuse& each : excuses)
+    if (reaches(each, finding)) reaching.push_back(&each);
+  // The likeliest comes first: the next one after the moment of the finding, or else the last one before it.
+  std::ranges::stable_sort(reaching, {}, [&](const Excuse* each) {
+    return std::pair(each->from < finding.at, std::abs(each->from - finding.at));
+  });
+  std::vector<std::vector<NodeId>> sides = finding.scope.sides;
+  if (sides.empty()) sides = {{finding.node}};
+  std::vector<const Excuse*> used;
+  std::size_t left = 0;
+  for (const std::vector<NodeId>& side : sides)
+    if (const auto own = excuses_of_side(side, reaching))
+      used.insert(used.end(), own->begin(), own->end());
+    else
+      ++left;
+  return left <= 1 ? used : std::vector<const Excuse*>();
+}
+
+void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
+                   std::span<Finding> findings) {
+  for (Finding& finding : findings) {
+    if (!finding.scope.is_repairable) continue;
+    const bool is_excused = !excuses_for(finding, excuses).empty();
+    finding.scope.is_repairable = false;
+    if (is_excused || excuses_for(finding, excuses).empty() || !demands_delivery(scenario)) continue;
+    finding.scope.is_repairable = true;
+    // Release 0.10 did not wait for new writes at such a node.
+    // For other findings, "not-synced" in [[known]] or in `absent` still matches.
+    if (!finding.former_signature)
+      finding.set_former_signature(finding.metric == kUndelivered ? "" : kNotSynced.name);
+  }
+}
+
+std::string hint_of(const Finding& finding, std::span<const Excuse> excuses) {
+  const std::vector<const Excuse*> used = excuses_for(finding, excuses);
+  return used.empty() ? stem_of(finding)
+                      : fmt::format("{} {} {}", static_cast<int>(used.front()->cause), used.front()->mark,
+                                    stem_of(finding));
+}
+
+void apply_excuses(const scenario::Scenario& scenario, metrics::HintSource& memory,
+                   std::span<const Excuse> excuses, const RunWithout& run_without,
+                   metrics::ProgramResult& found) {
+  if (excuses.empty()) return;
+  std::set<std::string_view> failing;  // the metrics that would fail without any excuse
+  for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all)
+    if (judged_finding.status <= FindingStatus::follows) failing.insert(judged_finding.spec->name);
+  for (Finding& finding : found.findings) {
+    // Whoever writes an expectation on the writers means it also beside a dead node.
+    const scenario::Expectation* const expectation = expectation_on(finding.metric, scenario);
+    const bool is_written = expectation != nullptr &&
+                            expectation->source == scenario::Expectation::Source::written &&
+                            finding.metric != kUndelivered;
+    std::vector<Excuse> valid;
+    std::ranges::copy_if(excuses, std::back_inserter(valid), [&](const Excuse& each) {
+      return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);
+    });
+    if (excuses_for(finding, valid).empty() || !is_mistake(finding)) continue;
+    const scenario::RunShortcuts& shortcuts = scenario.programs.shortcuts;
+    const metrics::SearchHint hint = {metrics::SearchHint::Category::excuse, hint_of(finding, valid)};
+    const bool would_fail = failing.contains(finding.metric);
+    if ((would_fail ? shortcuts.ends_at_failure && hint_on(finding, memory) : shortcuts.reuses_answers) &&
+        memory.recall({metrics::SearchHint::Category::no_excuse, hint.signature}))
+      continue;
+    const bool is_tested = shortcuts.wanted.empty() ? !(shortcuts.reuses_answers && memory.recall(hint))
+                                                    : has_signature(finding, shortcuts.wanted);
+    using Answer = ControlResult::Answer;
+    const Answer answer = is_tested ? run_without(valid).answer_on(finding) : Answer::unknown;
+    if (answer == Answer::same_failure) {
+      found.refuted.insert(hint.signature);
+      continue;
+    }
+    if (answer == Answer::failure_gone) {
+      valid = without_needless_causes(finding, std::move(valid), run_without);
+      found.upheld.insert(hint_of(finding, valid));
+    }
+    // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
+    if (would_fail || !is_tested || answer == Answer::failure_gone)
+      excuse(finding, excuses_for(finding, valid), scenario);
+  }
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,40 @@
+#pragma once
+
+// The one place that applies excuses. An excused finding becomes a warning that names its excuse.
+
+#include <functional>
+#include <span>
+#include <vector>
+
+#include "checks/judging/same_failure.hpp"
+#include "history/excuses.hpp"
+#include "metrics/outcome.hpp"
+#include "metrics/search_hint.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::checks {
+
+/// The excuses that explain a finding together. Empty if it lies outside of their scopes.
+std::vector<const history::Excuse*> excuses_for(const metrics::Finding& finding,
+                                                std::span<const history::Excuse> excuses);
+
+/// Leaves `is_repairable` set only where it takes the excuse of a power loss away. Nobody need repair a node
+/// if a lost write is no failure.
+void limit_repairs(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
+                   std::span<metrics::Finding> findings);
+
+/// Names a finding for a metrics::SearchHint: by its signature, and by the kind of the likeliest excuse that
+/// explains it.
+std::string hint_of(const metrics::Finding& finding, std::span<const history::Excuse> excuses);
+
+/// Runs the same seed without these excuses.
+using RunWithout = std::function<const ControlResult&(std::span<const history::Excuse> excuses)>;
+
+/// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it.
+/// Generated runs ask once for each signature and kind of excuse, and the minimizer only for the failure that
+/// it wants.
+void apply_excuses(const scenario::Scenario& scenario, metrics::HintSource& memory,
+                   std::span<const history::Excuse> excuses, const RunWithout& run_without,
+                   metrics::ProgramResult& found);
+
+}  // namespace hearsay::checks

@@ -1,0 +1,89 @@
+#include "checks/judging/flood.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <variant>
+
+#include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::int64_t kSecondsOfWindow = history::FaultFreeReference::kWindow / kSecond;
+
+}  // namespace
+
+bool is_flood(const metrics::Finding& finding) { return finding.kind.name == kFlood.name; }
+
+void FloodMeter::observe(const history::HistoryEvent& record) {
+  if (const auto* packet = std::get_if<history::Message>(&record);
+      packet != nullptr && packet->what == history::Message::Type::delivered && history_.has_begun()) {
+    const auto second = static_cast<std::size_t>(packet->at / kSecond);
+    arrivals_.resize(std::max(arrivals_.size(), second + 1));
+    ++arrivals_[second];
+  }
+}
+
+std::uint64_t FloodMeter::arrivals_in(std::int64_t second) const {
+  return second >= 0 && second < std::ssize(arrivals_) ? arrivals_[static_cast<std::size_t>(second)] : 0;
+}
+
+/// Counts the window that ends with this second.
+std::uint64_t FloodMeter::arrivals_up_to(std::int64_t second) const {
+  std::uint64_t sum = 0;
+  for (std::int64_t age = 0; age < kSecondsOfWindow; ++age) sum += arrivals_in(second - age);
+  return sum;
+}
+
+/// Returns the last second of the latest window with a flood.
+///
+/// A cluster may catch up on all writes at once. Each of them may then pass each link, and get an answer. A
+/// snapshot is a burst, too. So a flood must be huge, or have gone on for five seconds. A fault may interrupt
+/// it. So an earlier window counts, too, if the nodes are busy again, and such seconds had most packets of
+/// the run.
+std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now) const {
+  constexpr std::uint64_t kMinPackets = 2'000;
+  constexpr std::uint64_t kHuge = 50'000;
+  constexpr std::uint64_t kTimesOfUsual = 30;
+  const std::uint64_t links = std::uint64_t{history_.nodes()} * history_.nodes();
+  const std::uint64_t max = std::max(kMinPackets, kTimesOfUsual * usual);
+  const auto is_busy = [max](std::uint64_t in_second) { return in_second > max / kSecondsOfWindow; };
+  std::array<std::uint64_t, 2> packets = {};  // in quiet seconds, and in busy ones
+  for (const std::uint64_t each : arrivals_) packets.at(is_busy(each) ? 1 : 0) += each;
+  const bool goes_on = is_busy(arrivals_in(now / kSecond)) || is_busy(arrivals_in(now / kSecond - 1));
+  const std::int64_t first = goes_on && packets[1] > packets[0] ? 0 : now / kSecond;
+  for (std::int64_t second = now / kSecond; second >= first; --second) {
+    const std::uint64_t arrived = arrivals_up_to(second);
+    bool lasts = true;
+    for (std::int64_t age = 1; age <= kSecondsOfWindow / 2; ++age)
+      lasts &= is_busy(arrivals_in(second - age));
+    if (arrived > max + 2 * links * history_.observed_versions().versions() && (lasts || arrived >= kHuge))
+      return second;
+  }
+  return {};
+}
+
+std::optional<metrics::Finding> FloodMeter::flood_beside(const history::FaultFreeReference& fault_free,
+                                                         Tick now) const {
+  const std::optional<std::int64_t> second = last_flood(fault_free.packets, now);
+  if (!second) return {};
+  const Tick end = std::min(now, (*second + 1) * kSecond);
+  metrics::Finding flood = {
+      .text = fmt::format(
+          "the nodes flood each other: {} arrived in the {} before {}, {} spent its budget of "
+          "steps{}. Without faults, they send {} in such a time",
+          format_count(arrivals_up_to(*second), "packet"), format_time(history::FaultFreeReference::kWindow),
+          format_time(end), end == now ? "when the run had" : "and the run had",
+          end == now ? "" : " at " + format_time(now),
+          fault_free.packets == 0 ? "none" : fmt::format("at most {}", fault_free.packets)),
+      .kind = {kFlood.name, kEndlessExchange.should},
+      .at = now,
+      .scope = {{metrics::Symptom::crash}}};
+  flood.set_former_signature(kEndlessExchange.name);
+  return flood;
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,72 @@
+#include "checks/judging/same_failure.hpp"
+
+#include <algorithm>
+
+#include "checks/finding_kinds.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/kinds.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+/// Best-effort gossip loses some write in any run. So a run without the ends of nodes must lose the same
+/// write at the same node, and must have no end of its own that explains it.
+bool is_same_lack(const metrics::Finding& finding, const metrics::Finding& other) {
+  if (!is_same_symptom(finding, other) || other.version != finding.version || other.scope.may_need_an_end())
+    return false;
+  return !metric_named(finding.metric)->is_loss ||
+         std::ranges::any_of(finding.scope.sides.back(), [&other](NodeId node) {
+           return std::ranges::count(other.scope.sides.back(), node) > 0;
+         });
+}
+
+}  // namespace
+
+bool is_same_event(const metrics::Finding& one, const metrics::Finding& other) {
+  return one.node == other.node && one.kind.name == other.kind.name &&
+         (one.kind.name == kHang.name ? one.at == other.at : one.mark == other.mark);
+}
+
+bool has_signature(const metrics::Finding& finding, std::string_view signature) {
+  const std::string own = signature_of(finding);
+  return scenario::is_masked_form(signature, own) ||
+         (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
+}
+
+const metrics::Finding* finding_with(std::string_view signature, std::span<const metrics::Finding> findings,
+                                     std::optional<std::size_t> run) {
+  for (const metrics::Finding& each : findings)
+    if (run.value_or(each.run) == each.run &&
+        (each.former_signature == signature || scenario::is_masked_form(signature, signature_of(each))))
+      return &each;
+  return nullptr;
+}
+
+bool is_same_symptom(const metrics::Finding& one, const metrics::Finding& other) {
+  const MetricSpec* const first = metric_named(one.metric);
+  const MetricSpec* const second = metric_named(other.metric);
+  if (first == nullptr || second == nullptr) return first == second && one.kind.name == other.kind.name;
+  return (first->is_loss && second->is_loss) ||
+         (first == second && one.scope.symptoms.front() == other.scope.symptoms.front());
+}
+
+const metrics::Finding* ControlResult::counterpart_of(const metrics::Finding& finding) const {
+  const metrics::Finding* found = nullptr;
+  for (const metrics::Finding& other : findings)
+    if (is_same_symptom(finding, other) &&
+        (found == nullptr || (other.mark == finding.mark && found->mark != finding.mark)))
+      found = &other;
+  return found;
+}
+
+ControlResult::Answer ControlResult::answer_on(const metrics::Finding& finding) const {
+  const bool is_repeated =
+      finding.scope.may_need_an_end()
+          ? std::ranges::any_of(findings, [&](const auto& other) { return is_same_lack(finding, other); })
+          : counterpart_of(finding) != nullptr;
+  if (is_repeated) return Answer::same_failure;
+  return has_run ? Answer::failure_gone : Answer::unknown;
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,173 @@
+#include "checks/judging/signature.hpp"
+
+#include <fmt/format.h>
+#include <xxhash.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/kinds.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using scenario::Pattern;
+
+/// The field with the message, if the line is logfmt or JSON. Else the whole line.
+std::string_view message_of(std::string_view line) {
+  static const Pattern field(
+      R"re((?:^|[\s{,])"?@?(?:msg|message)(?:"\s*:\s*|=)(?:"((?:[^"\\]|\\.)+)"|'([^']+)'|([^\s"'].*?)(?:\s+[\w.]+=|$)))re");
+  const std::vector<std::string_view> found = field.all_in(line);
+  return found.empty() ? line : found.front();
+}
+
+/// Puts # in the place of each word with a digit. The label of an assertion, such as "I2", stays.
+std::string without_numbers(std::string_view text) {
+  static const Pattern word(R"(\w*\d\w*(?:µs)?)");
+  static const Pattern label(R"(^[A-Z]{1,2}\d{1,2}$)");
+  std::string result;
+  const char* done = text.data();
+  for (const std::string_view match : word.all_in(text)) {
+    result.append(done, match.data()).append(label.is_in(match) ? match : "#");
+    done = match.data() + match.size();
+  }
+  return result.append(done, text.data() + text.size());
+}
+
+/// Keeps only the last of several equal groups of words that follow each other.
+std::string folded(std::string_view text) {
+  constexpr std::size_t kMaxWords = 6;
+  static const Pattern word(R"([^\s,;()\[\]{}"']+)");
+  std::vector<std::string_view> words = word.all_in(text);
+  std::vector<bool> is_dropped(text.size());
+  for (std::size_t first = 0; first < words.size(); ++first)
+    for (std::size_t size = 1; size <= kMaxWords && first + 2 * size <= words.size(); ++size)
+      if (const auto group = words.begin() + static_cast<std::ptrdiff_t>(first),
+          next = group + static_cast<std::ptrdiff_t>(size);
+          std::equal(group, next, next)) {
+        std::fill(is_dropped.begin() + (group->data() - text.data()),
+                  is_dropped.begin() + (next->data() - text.data()), true);
+        first += size - 1;
+        break;
+      }
+  std::string result;
+  for (std::size_t i = 0; i < text.size(); ++i)
+    if (!is_dropped[i]) result += text[i];
+  return result;
+}
+
+/// A word with a number may also be the place of an assertion, such as "cluster.c:#". That stays.
+std::string_view without_stamp(std::string_view text) {
+  static const Pattern stamp(
+      R"(^(?:(?:\S*#\S*|[[:punct:]]+|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun) )+)");
+  static const Pattern place(R"(\S*(?:[A-Za-z]{3}|[^\x00-\x7f])\S*#|#\S*[^\x00-\x7f]\S*)");
+  std::size_t begin = 0;
+  for (const std::string_view words : stamp.all_in(text)) begin = words.size();
+  for (const std::string_view first : place.all_in(text.substr(0, begin)))
+    begin = std::min(begin, static_cast<std::size_t>(first.data() - text.data()));
+  return text.substr(begin);
+}
+
+std::string with_hash_of_rest(std::string text) {
+  constexpr std::size_t kMaxKept = 120;
+  if (text.size() <= kMaxKept) return text;
+  std::size_t end = kMaxKept;
+  while (!starts_character(text[end])) --end;
+  return fmt::format("{}… {:08x}", text.substr(0, end), XXH32(text.data(), text.size(), 0));
+}
+
+std::string on_one_line(std::string_view text) {
+  static const Pattern blanks(R"([\x00-\x20\x7f]+)");
+  return printable(blanks.replaced(text, " "));
+}
+
+}  // namespace
+
+std::string stem_of(const metrics::Finding& finding) {
+  const MetricSpec* const metric = metric_named(finding.metric);
+  const std::string kind =
+      metric != nullptr && metric->is_loss ? std::string(kLostVersion) : finding.kind.name;
+  return finding.mark.empty() ? kind : kind + ": " + finding.mark;
+}
+
+std::string signature_of(const metrics::Finding& finding) {
+  std::string signature = stem_of(finding);
+  if (finding.frame && !finding.frame->empty()) signature.append(kBeforeFrame).append(*finding.frame);
+  if (finding.needs_a_fault) signature += *finding.needs_a_fault ? ", after a fault" : ", without faults";
+  return signature;
+}
+
+std::optional<Duration> hint_on(const metrics::Finding& finding, metrics::HintSource& memory) {
+  return memory.recall({metrics::SearchHint::Category::failure, signature_of(finding)});
+}
+
+bool names_only_a_symptom(const metrics::Finding& finding) {
+  return !finding.frame && finding.metric != kReports && finding.metric != kForbidden &&
+         finding.metric != kViolations;
+}
+
+std::string masked(std::string_view line) {
+  constexpr std::size_t kMaxRead = 2'000;
+  static const Pattern folders(R"((?:/[^\s/"':]+)+/)");
+  static const Pattern ids(R"(\b[[:xdigit:]]{8,}(?:-[[:xdigit:]]{4,})*\b|[\w+/]{16,}={1,2}(?:\B|$))");
+  static const Pattern units(
+      R"(# (?:[nuµm]?s|sec|(?:milli|micro|nano)?seconds?|min|minutes?|h|hours?|[kKMGT]?i?B|bytes?)\b)");
+  static const Pattern lists(R"(#(?:[-+.,:@/ ]*#)+)");
+  std::string text = on_one_line(message_of(line.substr(0, kMaxRead)));
+  text = without_numbers(ids.replaced(folders.replaced(text, ""), "#"));
+  text = lists.replaced(units.replaced(text, "#"), "#");
+  return with_hash_of_rest(folded(without_stamp(trimmed(text))));
+}
+
+std::string without_data(std::string_view message) {
+  static const Pattern quoted(R"(\B(?:"[^"]*"|'[^']*')\B)");
+  return masked(quoted.replaced(message, "#"));
+}
+
+std::string unmasked(std::string_view text) { return with_hash_of_rest(on_one_line(trimmed(text))); }
+
+std::string_view phrase_of(std::string_view line) {
+  constexpr std::size_t kMin = 4;
+  constexpr std::size_t kMax = 60;
+  constexpr std::size_t kMaxRead = 300;
+  const auto is_plain = [](char letter) {
+    return letter == ' ' || (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z');
+  };
+  line = line.substr(0, kMaxRead);
+  std::string_view longest;
+  for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
+    for (end = begin; end < line.size() && is_plain(line[end]);) ++end;
+    std::string_view words = line.substr(begin, end - begin);
+    if (end < line.size() && line[end] >= '0' && line[end] <= '9')
+      words = words.substr(0, words.rfind(' ') + 1);  // an id begins
+    if (trimmed(words).size() > longest.size()) longest = trimmed(words);
+  }
+  return longest.size() < kMin ? "" : longest.substr(0, kMax);
+}
+
+void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<metrics::Finding>& findings) {
+  constexpr int kMinLetters = 9;  // A shorter secret may be an ordinary word of a message.
+  if (std::ranges::all_of(findings, [](const metrics::Finding& each) { return each.mark.empty(); })) return;
+  std::vector<std::string> spellings;
+  for (const std::string& secret : scenario::secrets_of(scenario))
+    for (const std::string& each : {secret, masked(secret)})
+      if (std::ranges::count_if(each, [](unsigned char letter) { return std::isalnum(letter) != 0; }) >=
+          kMinLetters)
+        spellings.push_back(each);
+  for (metrics::Finding& finding : findings) {
+    const std::string before = signature_of(finding);
+    if (scenario.search.known.contains(before)) continue;
+    finding.mark = scenario::without_secrets(finding.mark, spellings);
+    const std::string in_08 = signature_of(finding);  // That release left the frame as it was.
+    if (finding.frame) finding.frame = scenario::without_secrets(*finding.frame, spellings);
+    for (const std::string& old : {before, in_08})
+      if (old != signature_of(finding)) finding.old_signatures.insert(old);
+  }
+}
+
+}  // namespace hearsay::checks

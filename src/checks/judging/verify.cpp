@@ -1,0 +1,116 @@
+#include "checks/judging/verify.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/unicode.hpp"
+#include "checks/judging/excusing.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using metrics::Finding;
+
+/// Gives a finding the cause of its counterpart in a run with fewer faults. That run is not saved, so the
+/// text first says what this run has shown.
+void take_cause_of(const Finding& counterpart, bool has_no_faults, Finding& finding) {
+  const char* const fewer = has_no_faults ? "without faults" : "with fewer faults";
+  finding.has_new_kind = finding.kind.name != counterpart.kind.name;
+  if (!finding.observed.empty() && !finding.has_new_kind) {
+    finding.text = fmt::format("{}. A run of this seed {} shows that, too", finding.observed, fewer);
+    finding.blamed.clear();
+    return;
+  }
+  finding.text = fmt::format("{}. A run of this seed {} showed this: {}",
+                             finding.observed.empty() ? lower_case(title_of(finding)) : finding.observed,
+                             fewer, counterpart.text);
+  finding.kind = counterpart.kind;
+  finding.blamed = counterpart.blamed;
+}
+
+/// Verifies the warnings that blame the same faults as `first`. A best-effort program loses some version in
+/// any run. So the faults are innocent only of what the control run shows for the same node and version.
+/// Returns whether all warnings stay as they were.
+bool verify_warnings(const Finding& first, const std::set<FaultId>& all, const RunWithoutFaults& run_without,
+                     std::vector<Finding>& findings) {
+  const ControlResult& control = run_without(first.blamed);
+  bool stay = true;
+  for (Finding& finding : findings) {
+    if (finding.metric != first.metric || finding.blamed != first.blamed) continue;
+    const auto twin = std::ranges::find_if(control.findings, [&](const Finding& each) {
+      return is_same_symptom(each, finding) && each.node == finding.node && each.version == finding.version;
+    });
+    if (twin == control.findings.end()) continue;
+    take_cause_of(*twin, first.blamed == all, finding);
+    stay = false;
+  }
+  return stay;
+}
+
+/// Verifies one failure. The findings of the run with fewer faults may name other faults. Those are tested
+/// next, all in one run, if the run `tests_blame`.
+void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tests_blame,
+                  const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
+  const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
+  if (without != nullptr && without->mark != failure.mark) without = nullptr;
+  std::set<FaultId> innocent = without == nullptr ? std::set<FaultId>() : all;
+  if (!tests_blame && without == nullptr) {
+    for (Finding& finding : findings)
+      finding.has_untested_blame |= is_same_symptom(finding, failure) && !finding.blamed.empty();
+    return;
+  }
+  for (std::set<FaultId> named = failure.blamed; !std::ranges::includes(innocent, named);) {
+    named.insert(innocent.begin(), innocent.end());
+    const ControlResult& control = run_without(named);
+    const Finding* const alike = control.counterpart_of(failure);
+    if (alike == nullptr) break;
+    without = alike;
+    innocent = std::exchange(named, alike->blamed);
+    for (const Finding& other : control.findings)
+      if (!alike->blamed.empty() && is_same_symptom(failure, other))
+        named.insert(other.blamed.begin(), other.blamed.end());
+  }
+  if (without == nullptr) return;
+  for (Finding& finding : findings) {
+    if (!is_same_symptom(finding, failure)) continue;
+    if (finding.mark == without->mark && innocent == all) finding.needs_a_fault = without->needs_a_fault;
+    if (std::ranges::none_of(finding.blamed, [&](FaultId fault) { return innocent.contains(fault); }))
+      continue;
+    take_cause_of(*without, innocent == all, finding);
+  }
+}
+
+}  // namespace
+
+void verify_causes(const scenario::Scenario& scenario, metrics::HintSource& memory,
+                   const RunWithoutFaults& run_without, metrics::ProgramResult& found) {
+  std::set<FaultId> all;
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<FaultId>(i + 1));
+  const scenario::RunShortcuts& shortcuts = scenario.programs.shortcuts;
+  // The test may give a failure another kind. Only the signature of a loss does not have
+  // the kind.
+  const auto tests_blame = [&](const JudgedFinding& judged_finding) {
+    return !shortcuts.defers_blame || !judged_finding.spec->is_loss;
+  };
+  std::set<std::string> verified;
+  for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all) {
+    const Finding& finding = judged_finding.finding;
+    const metrics::SearchHint hint = {metrics::SearchHint::Category::excuse, stem_of(finding)};
+    if (judged_finding.status <= FindingStatus::known) {
+      if (!(shortcuts.ends_at_failure && hint_on(finding, memory)) && verified.insert(hint.signature).second)
+        verify_cause(finding, all, tests_blame(judged_finding), run_without, found.findings);
+    } else if (judged_finding.status == FindingStatus::warns && !finding.excused && !finding.blamed.empty() &&
+               !(shortcuts.only_counts_losses && judged_finding.spec->is_loss) &&
+               verified.insert(hint.signature).second && !(shortcuts.reuses_answers && memory.recall(hint)) &&
+               verify_warnings(finding, all, run_without, found.findings)) {
+      found.upheld.insert(hint.signature);
+    }
+  }
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,33 @@
+#include "checks/traces/prefix.hpp"
+
+#include <algorithm>
+
+#include "base/text.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+/// The length of the number at the start of a text, with the blanks that pad it. 0 if there is no number.
+std::size_t length_of_padded_number(std::string_view text) {
+  const std::size_t first = std::min(text.find_first_not_of(' '), text.size());
+  const std::size_t end = std::min(text.find_first_not_of("0123456789", first), text.size());
+  return end == first ? 0 : end;
+}
+
+}  // namespace
+
+/// A wrapper may leave out the last blank of its prefix before an empty line.
+std::optional<std::string_view> after_prefix(std::string_view line, std::string_view prefix) {
+  while (!prefix.empty()) {
+    if (line.empty()) return trimmed(prefix).empty() ? std::optional(line) : std::nullopt;
+    const std::size_t ours = length_of_padded_number(prefix);
+    const std::size_t theirs = length_of_padded_number(line);
+    const bool are_numbers = ours > 0 && theirs > 0;
+    if (!are_numbers && line.front() != prefix.front()) return {};
+    prefix.remove_prefix(are_numbers ? ours : 1);
+    line.remove_prefix(are_numbers ? theirs : 1);
+  }
+  return line;
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,270 @@
+#include "report/check/change_table.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <tuple>
+
+#include "base/formatting.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "regression/samples.hpp"
+#include "report/characters.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using regression::Change;
+using regression::Reason;
+using regression::Status;
+
+bool is_signature(const Change& change) { return change.kind == regression::Kind::signature; }
+
+/// A fall of traffic in a scenario that has regressed may be the cause, so it is no gain.
+bool is_clue(const ChangeRow& row) {
+  const auto has_regressed = [](const CheckResult* check) {
+    return check->verdict == verdict::Verdict::fail;
+  };
+  return row.change->status == Status::better && row.change->is_any_traffic() &&
+         (has_regressed(row.check) || std::ranges::any_of(row.others, has_regressed));
+}
+
+verdict::Verdict colour_of(const ChangeRow& row) {
+  if (row.change->is_worse()) return verdict::Verdict::fail;
+  return row.change->status <= Status::better && !is_clue(row) ? verdict::Verdict::pass
+                                                               : verdict::Verdict::inconclusive;
+}
+
+/// Both tables mark a row alike.
+std::string mark_of(const ChangeRow& row, const TextStyle& style) {
+  constexpr std::array kMarks = {" ", "✓", "!", "–", "?", "✗"};
+  return coloured(colour_of(row),
+                  is_clue(row) ? "!" : kMarks.at(static_cast<std::size_t>(row.change->status)), style);
+}
+
+/// A note names all that is not compared. The table adds the values of what has grown.
+bool is_worth_a_row(const Change& change, const CheckResult& check) {
+  if (change.status == Status::not_compared)
+    return (change.reason == Reason::crashes || change.reason == Reason::other_load) &&
+           change.now > regression::kLatencyThatMatters * change.before;
+  return change.status != Status::same && !is_restated(change, check.changes);
+}
+
+/// Smaller values come first. A time says more about its cause than the traffic does, and a count of a check
+/// more than a latency.
+auto place_of(const ChangeRow& row) {
+  constexpr std::array kByKind = {2, 4, 3, 1, 1, 6, 0};
+  const Change& change = *row.change;
+  const bool is_new =
+      is_signature(change) && change.status >= Status::undecided && change.reason != Reason::cut_short;
+  return std::tuple(
+      !change.is_worse(), !is_new,
+      -static_cast<int>(is_signature(change) ? std::max(change.status, Status::not_compared) : change.status),
+      change.is_undecided() && change.statistics.loss == regression::Strength::hint,
+      change.is_traffic() ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
+      is_new && change.spec != nullptr ? -change.spec->gravity : 0);
+}
+
+double relative_size(const Change& change) {
+  const double difference = change.has_values() ? std::abs(change.now - change.before) : 0;
+  return is_signature(change) || difference == 0 ? difference
+                                                 : difference / std::max(change.now, change.before);
+}
+
+std::string value_cell(const Change& change, double value, std::size_t runs) {
+  if (!is_signature(change) || std::isnan(value)) return format_value(change, value);
+  return fmt::format("{} of {}", std::llround(value * static_cast<double>(runs)), runs);
+}
+
+std::string new_value_cell(const Change& change) {
+  return is_signature(change) ? value_cell(change, change.now, change.runs_now) : format_new_value(change);
+}
+
+/// Returns the text, or its beginning and "…" in so many columns.
+std::string cut_to(std::string text, std::size_t columns) {
+  if (width(text) <= columns) return text;
+  while (width(text) >= columns) {
+    while (!starts_character(text.back())) text.pop_back();
+    text.pop_back();
+  }
+  return text + "…";
+}
+
+std::string word_for_worse(const Change& change) {
+  if (change.reason == Reason::new_expectation) return "new, and fails";
+  if (change.reason == Reason::no_longer_measured) return "no longer checked";
+  if (!is_signature(change) || change.before > 0) return "worse";
+  if (change.reason != Reason::significant) return "new failure";
+  return change.spec == nullptr ? "new warning" : "new";
+}
+
+std::string status_cell(const ChangeRow& row) {
+  const Change& change = *row.change;
+  switch (change.status) {
+    case Status::worse:
+      return word_for_worse(change);
+    case Status::undecided:
+      return change.reason == Reason::new_failure
+                 ? "new, but undecided"
+                 : "undecided in " + format_count(row.check->result.outcome.runs, "run");
+    case Status::excused:
+      return "tolerated: " + explanation_of(change);
+    case Status::better:
+      if (is_clue(row)) return "less, which may be the cause";
+      // A new failure may hide an old one.
+      return !is_signature(change) || change.now > 0 ? "better"
+             : std::ranges::any_of(row.check->changes,
+                                   [](const Change& each) { return is_signature(each) && each.is_worse(); })
+                 ? "no longer seen"
+                 : "fixed";
+    default:
+      return std::string(to_string(change.status));
+  }
+}
+
+std::string short_change_cell(const ChangeRow& row) {
+  const Change& change = *row.change;
+  if (!change.is_worse()) return is_signature(change) ? status_cell(row) : size_of(change);
+  if (change.reason == Reason::no_longer_measured) return "not checked";
+  if (change.reason == Reason::new_expectation) return "new";
+  if (is_signature(change)) return change.before > 0 ? "more" : "new";
+  return size_of(change).empty() ? "worse" : size_of(change);
+}
+
+std::string scenario_cell(const ChangeRow& row, bool is_brief) {
+  std::string text = row.check->result.scenario.name;
+  if (is_brief && !row.others.empty()) return fmt::format("{} and {} more", text, row.others.size());
+  for (const CheckResult* other : row.others) text += ", " + other->result.scenario.name;
+  return text;
+}
+
+std::string metric_cell(const ChangeRow& row, bool has_key) {
+  if (is_signature(*row.change)) return row.change->name;
+  return plain_name(*row.change, has_key) +
+         (row.more_traffic == 0 ? "" : " and " + format_count(row.more_traffic, "similar metric"));
+}
+
+/// One cause moves all metrics of traffic. So the one that has moved most stands for the others of its
+/// status.
+void fold_traffic(Status status, std::vector<ChangeRow>& rows) {
+  const auto size = [status](const ChangeRow& row) {
+    return row.change->is_traffic() && row.change->status == status ? relative_size(*row.change) : -1;
+  };
+  const auto largest = std::ranges::max_element(rows, {}, size);
+  if (largest == rows.end()) return;
+  const auto is_covered = [&, kept = *largest](const ChangeRow& row) {
+    const auto has = [&](const CheckResult* check) {
+      return check == kept.check || std::ranges::count(kept.others, check) > 0;
+    };
+    return size(row) >= 0 && row.change != kept.change && row.change->reason == kept.change->reason &&
+           has(row.check) && std::ranges::all_of(row.others, has);
+  };
+  largest->more_traffic += static_cast<std::size_t>(std::ranges::count_if(rows, is_covered));
+  std::erase_if(rows, is_covered);
+}
+
+}  // namespace
+
+std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details) {
+  std::vector<ChangeRow> single;
+  for (const CheckResult& check : checks.all)
+    for (const Change& change : check.changes)
+      if (has_details || is_worth_a_row(change, check)) single.push_back({&check, &change});
+  std::ranges::stable_sort(single, {}, [has_details](const ChangeRow& row) {
+    return std::pair(place_of(row), has_details && !row.change->is_worse() ? 0 : -relative_size(*row.change));
+  });
+  if (has_details) return single;
+  std::vector<ChangeRow> rows;
+  for (ChangeRow& each : single) {
+    const auto same = std::ranges::find_if(rows, [&](const ChangeRow& row) {
+      const Change& first = *row.change;
+      return first.name == each.change->name && first.kind == each.change->kind &&
+             first.status == each.change->status && first.reason == each.change->reason &&
+             first.is_lower_bound == each.change->is_lower_bound;
+    });
+    if (same == rows.end())
+      rows.push_back(each);
+    else
+      same->others.push_back(each.check);
+  }
+  for (const Status status : {Status::better, Status::excused, Status::not_compared})
+    fold_traffic(status, rows);
+  return rows;
+}
+
+std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows) {
+  std::erase_if(rows, [](const ChangeRow& row) {
+    const Change& change = *row.change;
+    return !change.is_worse() && !is_clue(row) && !(change.status == Status::better && is_signature(change));
+  });
+  fold_traffic(Status::worse, rows);
+  return rows;
+}
+
+std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style) {
+  constexpr std::size_t kNarrowestName = 18;
+  constexpr std::size_t kScenarioColumn = 1;
+  constexpr std::size_t kMetricColumn = 2;
+  std::vector<std::vector<std::string>> lines = {{" ", "scenario", "metric", "baseline", "now", "change"}};
+  for (const ChangeRow& row : rows) {
+    const Change& change = *row.change;
+    lines.push_back({" ", printable(row.check->result.scenario.name),
+                     printable(is_signature(change) ? change.name : plain_name(change, false)),
+                     value_cell(change, change.before, change.runs_before), new_value_cell(change),
+                     short_change_cell(row)});
+  }
+  const auto width_without = [&](std::size_t left_out) {
+    std::size_t sum = 0;
+    for (std::size_t column = 0; column < lines.front().size(); ++column) {
+      std::size_t widest = 0;
+      for (const auto& cells : lines) widest = std::max(widest, width(cells[column]));
+      sum += 2 + (column == left_out ? 0 : widest);
+    }
+    return sum;
+  };
+  // The names of scenarios are cut first, and then those of metrics.
+  const std::size_t for_scenario = style.width - std::min(style.width, width_without(kScenarioColumn));
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const std::string more = rows[i].others.empty() ? "" : fmt::format(" +{} more", rows[i].others.size());
+    std::string& name = lines[i + 1][kScenarioColumn];
+    name = cut_to(name, std::max(for_scenario, kNarrowestName) - more.size()).append(more);
+  }
+  const std::size_t others = width_without(kMetricColumn);
+  const std::vector<std::string>& head = lines.front();
+  Table table({{"", Align::left},
+               {head[1], Align::left},
+               {head[2], Align::left},
+               {head[3], Align::right},
+               {head[4], Align::right},
+               {head[5], Align::right}});
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    std::vector<std::string>& cells = lines[i + 1];
+    cells[0] = mark_of(rows[i], style);
+    cells[kMetricColumn] =
+        cut_to(cells[kMetricColumn], std::max(style.width, others + kNarrowestName) - others);
+    table.add(std::move(cells));
+  }
+  return table.text("  ", std::max(style.width, others + kNarrowestName));
+}
+
+Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, bool is_brief) {
+  Table table({{"", Align::left},
+               {"scenario", Align::left},
+               {"metric", Align::left},
+               {"baseline", Align::right},
+               {"now", Align::right},
+               {"change", Align::right, 1},
+               {"", Align::left}});
+  for (const ChangeRow& row : rows) {
+    const Change& change = *row.change;
+    table.add({mark_of(row, style), printable(scenario_cell(row, is_brief)),
+               printable(metric_cell(row, style.has_details)),
+               value_cell(change, change.before, change.runs_before), new_value_cell(change),
+               is_signature(change) ? "" : size_of(change),
+               coloured(colour_of(row), status_cell(row), style)});
+  }
+  return table;
+}
+
+}  // namespace hearsay::report

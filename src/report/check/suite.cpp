@@ -1,0 +1,44 @@
+#include <fmt/format.h>
+
+#include "base/unicode.hpp"
+#include "report/check/check.hpp"
+#include "report/test_suite.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using End = TestCase::End;
+
+TestCase subject_case(const CheckResult& check, const regression::Change& change, bool is_accepted) {
+  TestCase shown = {.name = name(change) + " no worse", .where = {.file = check.result.scenario.file}};
+  shown.details =
+      fmt::format("{}\n{}: {}\n", change_text(change), to_string(change.status), explanation_of(change));
+  if (!change.is_worse() || is_accepted) return shown;
+  shown.end = End::fail;
+  shown.type = "fail";
+  shown.message = change_text(change);
+  shown.details += worst_runs(change) + fmt::format("\nto see it: {}\n", command_for(change, check.show));
+  return shown;
+}
+
+}  // namespace
+
+std::vector<TestSuite> test_suites(const CheckResults& checks) {
+  std::vector<TestSuite> suites;
+  for (const CheckResult& check : checks.all) {
+    Result result = check.result;  // it was compared with another one, so its expectations have no cases
+    result.judgement.verdict = check.verdict;
+    result.judgement.expectations.clear();
+    result.judgement.reasons = check.reasons;
+    TestSuite suite = test_suite(result);
+    suite.properties.emplace_back("against", printable(check.against));
+    for (const regression::Change& change : check.changes)
+      if (change.has_values() || change.is_worse())
+        suite.cases.push_back(subject_case(check, change, checks.is_update));
+    suites.push_back(std::move(suite));
+  }
+  for (const MissingResult& missing : checks.missing) suites.push_back(test_suite(missing));
+  return suites;
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,256 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/formatting.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "report/check/change_table.hpp"
+#include "report/check/what_went_wrong.hpp"
+#include "report/compare/cells.hpp"
+#include "report/layout.hpp"
+#include "report/markdown.hpp"
+#include "report/notes_text.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using regression::Change;
+using verdict::Verdict;
+
+constexpr std::string_view kLegend =
+    "A change is a regression if it is statistically significant (one false alarm in 10,000 commands), and "
+    "larger than allowed. A gain in commits or latency justifies up to three times the traffic.";
+
+std::string legend_of(const CheckResults& checks, const TextStyle& style) {
+  if (!style.has_details) return "";
+  const bool has_servers = std::ranges::any_of(
+      checks.all, [](const CheckResult& check) { return scenario::never_rests(check.result.scenario); });
+  return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
+}
+
+/// Returns what a reader must know beside the table, such as the keys that have changed.
+Notes remarks_on(const CheckResults& checks) {
+  std::vector<NotedPart> parts;
+  for (const CheckResult& check : checks.all) {
+    Notes& all = parts.emplace_back(NotedPart{check.result.scenario.name, {}}).notes;
+    for (const std::string& line : check.notes) all.push_back({.text = line});
+    for (const metrics::FaultHits& fault : check.result.outcome.faults)
+      if (const std::string note = note_on_requests(fault, check.result.scenario); !note.empty())
+        all.push_back({.text = note});
+    if (const metrics::Summary summary = metrics::summarize(check.result.outcome); summary.never_entered > 0)
+      all.push_back(
+          {.text = fmt::format("{} of {} versions reached no node", summary.never_entered, summary.published),
+           .topic = "never entered"});
+    const auto is_of_more_runs = [](const Change& each) {
+      return each.status != regression::Status::same && each.kind == regression::Kind::latency &&
+             each.runs_before > each.runs_now;
+    };
+    if (!check.result.outcome.programs && std::ranges::any_of(check.changes, is_of_more_runs))
+      all.push_back({.text = "the baseline's latency percentiles come from all of its runs; the verdict "
+                             "compares the same seeds"});
+  }
+  // A red result shows only the first remarks, so those of the scenarios that do not pass come first.
+  std::ranges::stable_partition(parts, [&checks](const NotedPart& part) {
+    return std::ranges::any_of(checks.all, [&part](const CheckResult& check) {
+      return check.verdict == Verdict::fail && check.result.scenario.name == part.name;
+    });
+  });
+  return merge_notes(parts);
+}
+
+/// Tells of the scenarios that pass without a row. It is empty if there is none.
+std::string sentence_on_unchanged(const CheckResults& checks) {
+  std::set<const CheckResult*> shown;
+  for (const ChangeRow& row : change_rows(checks, false)) {
+    shown.insert(row.check);
+    shown.insert(row.others.begin(), row.others.end());
+  }
+  std::vector<const CheckResult*> rest;
+  std::uint64_t runs = 0;
+  for (const CheckResult& check : checks.all)
+    if (check.verdict == Verdict::pass && !check.changes.empty() && !shown.contains(&check))
+      runs += rest.emplace_back(&check)->result.outcome.runs;
+  if (rest.empty()) return "";
+  return fmt::format("{}: no regression in {}",
+                     rest.size() == 1
+                         ? printable(rest.front()->result.scenario.name)
+                         : format_count(rest.size(), shown.empty() ? "scenario" : "other scenario"),
+                     format_count(runs, "run"));
+}
+
+/// The first row of the table gives the run to look at.
+std::vector<NextStep> steps_of(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
+  std::vector<NextStep> steps = checks.steps;
+  if (!rows.empty() && rows.front().change->status >= regression::Status::undecided)
+    steps.insert(steps.begin(), {"Worst run", command_for(*rows.front().change, rows.front().check->show)});
+  return steps;
+}
+
+Notes notes_beside_table(const Conclusion& conclusion) {
+  Notes notes = conclusion.notes;
+  std::erase_if(notes, [](const Note& note) { return note.is_in_table; });
+  return notes;
+}
+
+std::ptrdiff_t lines_in(const std::string& text) { return std::ranges::count(text, '\n'); }
+
+/// Shows as many of the first items as fit into so many lines, but at least one, and counts the rest.
+template <typename Item>
+std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::string_view noun,
+                         const auto& show) {
+  if (items.empty()) return "";
+  const std::size_t all = items.size();
+  if (std::ssize(items) > lines) items.erase(items.begin() + std::max<std::ptrdiff_t>(lines, 1), items.end());
+  for (;; items.pop_back()) {
+    std::string text = show(items);
+    if (items.size() < all)
+      text += fmt::format("     --details shows {}\n",
+                          format_count(all - items.size(), fmt::format("more {}", noun)));
+    if (items.size() == 1 || lines_in(text) <= lines) return text;
+  }
+}
+
+bool is_red(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
+  return !checks.is_update && !rows.empty() && rows.front().change->is_worse();
+}
+
+/// A fall of traffic beside a worse metric may show the mechanism that is gone.
+std::string first_sentence(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
+  const CheckResult& check = *rows.front().check;
+  const std::string text = change_of_most_scenarios(checks) + what_went_wrong(check, *rows.front().change);
+  const Change* clue = nullptr;
+  for (const Change& each : check.changes)
+    if (each.is_any_traffic() && each.status == regression::Status::better && each.part &&
+        each.part->before > 0 && (clue == nullptr || each.now / each.before < clue->now / clue->before))
+      clue = &each;
+  return printable(clue == nullptr
+                       ? text
+                       : text + ". " + capitalized(moved_traffic_in_words(*clue, check.result.scenario)));
+}
+
+std::string text_of_remarks(const CheckResults& checks, std::ptrdiff_t max_lines, const TextStyle& style) {
+  return within_lines(remarks_on(checks), max_lines, "remark", [&](const Notes& remarks) {
+    std::string lines;
+    for (const Note& each : remarks) lines += wrapped(each.sentence(), 2, style.width) + '\n';
+    return lines;
+  });
+}
+
+std::string text_of_steps(const CheckResults& checks, const std::vector<ChangeRow>& rows,
+                          const TextStyle& style) {
+  std::string steps;
+  for (const NextStep& step : steps_of(checks, rows))
+    steps += next_step(step.label, step.command, style) +
+             (step.remark.empty() ? "" : remark_on_step(step.remark, style));
+  return steps;
+}
+
+std::string line_on_unchanged(const CheckResults& checks, const TextStyle& style) {
+  const std::string rest = sentence_on_unchanged(checks);
+  return rest.empty() ? "" : marked_line(Verdict::pass, "✓", rest, style);
+}
+
+/// Counts what a red result leaves out. It is empty if that is nothing.
+std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& notes, const TextStyle& style) {
+  std::vector<std::string> parts;
+  if (const auto undecided = std::ranges::count_if(rows, &Change::is_undecided, &ChangeRow::change);
+      undecided > 0)
+    parts.push_back(format_count(static_cast<std::uint64_t>(undecided), "undecided row"));
+  if (const auto old = std::ranges::count_if(notes, &Note::is_old); old > 0)
+    parts.push_back(format_count(static_cast<std::uint64_t>(old), "failure") + " that the baseline had");
+  if (parts.empty()) return "";
+  return marked_line(Verdict::inconclusive, "?",
+                     fmt::format("--details shows {}", fmt::join(parts, ", and ")), style);
+}
+
+/// It fits on a screen, with the heading and the verdict of the command.
+std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& rows,
+                     const WriteContext& context) {
+  constexpr std::ptrdiff_t kScreen = 34;
+  const TextStyle& style = context.style;
+  std::string text = '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) + '\n';
+  text += within_lines(red_rows(rows), kScreen / 3, "row",
+                       [&](const std::vector<ChangeRow>& some) { return red_table(some, style); });
+  Notes notes = notes_beside_table(context.conclusion);
+  text += line_on_the_rest(rows, notes, style) + line_on_unchanged(checks, style);
+  // The counts at the end have the scenarios that are not finished.
+  std::erase_if(notes, [&](const Note& note) {
+    return note.is_old || (note.level == Note::Level::inconclusive && note.gravity == 0) ||
+           (note.level == Note::Level::failure && note.topic == rows.front().change->name);
+  });
+  if (const std::string remarks = text_of_remarks(checks, kScreen / 7, style); !remarks.empty())
+    text += '\n' + remarks;
+  const std::string steps = text_of_steps(checks, rows, style);
+  text += within_lines(notes, kScreen - lines_in(text + steps), "note",
+                       [&](const Notes& some) { return '\n' + text_of_notes(some, style); });
+  return text + '\n' + steps;
+}
+
+}  // namespace
+
+std::vector<std::string> failing_expectations(const verdict::ScenarioResult& judgement) {
+  std::vector<std::string> all;
+  for (const verdict::ExpectationResult& judged : judgement.expectations)
+    if (judged.verdict == Verdict::fail)
+      all.push_back(judged.that + " does not hold in every run: " + judged.why);
+  return all;
+}
+
+std::string counts_in_words(const CheckResults& checks) {
+  if (checks.is_update) {
+    const bool is_written = checks.missing.empty() &&
+                            std::ranges::count(checks.all, Verdict::inconclusive, &CheckResult::verdict) == 0;
+    return is_written
+               ? "The new baseline accepts the results of " + format_count(checks.all.size(), "scenario")
+               : "The baseline was not written";
+  }
+  std::string text =
+      fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &CheckResult::verdict),
+                  format_count(checks.all.size() + checks.missing.size(), "scenario"));
+  const auto unfinished = std::ranges::count_if(checks.all, &CheckResult::is_unfinished);
+  if (const auto undecided =
+          std::ranges::count(checks.all, Verdict::inconclusive, &CheckResult::verdict) - unfinished;
+      undecided > 0)
+    text += fmt::format("; {} inconclusive", undecided);
+  if (unfinished > 0) text += fmt::format("; {} not finished", unfinished);
+  if (!checks.missing.empty()) text += fmt::format("; {} without a result", checks.missing.size());
+  return text;
+}
+
+std::string to_text(const CheckResults& checks, const WriteContext& context) {
+  const TextStyle& style = context.style;
+  const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
+  if (is_red(checks, rows) && !style.has_details) return red_text(checks, rows, context);
+  std::string text =
+      is_red(checks, rows) ? '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) : "";
+  text += text_of_remarks(checks, PTRDIFF_MAX, style);
+  const std::string table = (rows.empty() ? "" : change_table(rows, style, true).text("  ", style.width)) +
+                            line_on_unchanged(checks, style);
+  if (!table.empty()) text += '\n' + table;
+  if (const Notes notes = notes_beside_table(context.conclusion); !notes.empty())
+    text += '\n' + text_of_notes(notes, style);
+  text += legend_of(checks, style);
+  return text + (text.empty() ? "" : "\n") + text_of_steps(checks, rows, style);
+}
+
+std::string to_markdown(const CheckResults& checks, const WriteContext& context) {
+  const TextStyle style = {.has_details = context.style.has_details};
+  const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
+  std::string text = markdown_of(Conclusion{context.conclusion.verdict, context.conclusion.counts});
+  if (is_red(checks, rows)) text += "\n✗ " + markdown_text(first_sentence(checks, rows)) + ".\n";
+  if (!rows.empty()) text += '\n' + change_table(rows, style, false).markdown();
+  if (const std::string rest = sentence_on_unchanged(checks); !rest.empty())
+    text += "\n✓ " + markdown_text(rest) + ".\n";
+  for (const Note& remark : remarks_on(checks)) text += '\n' + markdown_text(remark.sentence()) + '\n';
+  text += markdown_of_notes(notes_beside_table(context.conclusion));
+  for (const NextStep& step : steps_of(checks, rows))
+    text += fmt::format("\n**{}**{}\n{}", step.label,
+                        step.remark.empty() ? "" : ". " + markdown_text(step.remark),
+                        markdown_code(step.command));
+  return text + legend_of(checks, style);
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,187 @@
+#include "report/check/what_went_wrong.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "base/formatting.hpp"
+#include "base/rounded.hpp"
+#include "base/text.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/judging/signature.hpp"
+#include "regression/amounts.hpp"
+#include "regression/samples.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using regression::Change;
+using regression::Reason;
+
+std::uint64_t runs_with(double share, std::size_t runs) {
+  return static_cast<std::uint64_t>(std::llround(share * static_cast<double>(runs)));
+}
+
+/// A run that was cut short may have recovered later.
+std::string shortened_runs_in_words(const CheckResult& check, const Change& change) {
+  const std::optional<metrics::ProgramResult>& found = check.result.outcome.programs;
+  if (!found) return "";
+  std::set<std::size_t> runs;
+  for (const metrics::Finding& each : found->findings)
+    if (each.run < found->stats.size() && found->stats[each.run].contains(checks::kShortenedWait) &&
+        checks::signature_of(each) == change.name)
+      runs.insert(each.run);
+  return runs.empty() ? "" : fmt::format(" ({} of them after a shortened wait)", runs.size());
+}
+
+std::string frequency_in_words(const CheckResult& check, const Change& change) {
+  const bool is_warning = change.spec == nullptr || change.spec->zero != scenario::MetricSpec::Zero::always;
+  const std::uint64_t now = runs_with(change.now, change.runs_now);
+  return fmt::format(
+      "{} of {} {} {}{}, and {}", now, format_count(change.runs_now, "run"), now == 1 ? "has" : "have",
+      is_warning ? "this warning" : "this failure", shortened_runs_in_words(check, change),
+      change.before > 0 ? fmt::format("{} of {} in the baseline",
+                                      runs_with(change.before, change.runs_before), change.runs_before)
+                        : "none in the baseline");
+}
+
+std::string growth_in_words(const Change& change) {
+  if (change.reason == Reason::new_expectation || change.reason == Reason::no_longer_measured)
+    return change_text(change);
+  if (change.kind == regression::Kind::bound)
+    return fmt::format("{} held for {} in the baseline, and now for {}", quote(change.name),
+                       format_value(change, change.before), format_value(change, change.now));
+  return fmt::format("{} {} from {} in the baseline to {}{}", plain_name(change, false),
+                     change.now < change.before ? "fell" : "grew", format_value(change, change.before),
+                     change.is_lower_bound ? "more than " : "", format_value(change, change.now));
+}
+
+/// A lost version comes before a slow one.
+std::string slowest_version_in(const metrics::Outcome& outcome, std::size_t run) {
+  const metrics::VersionRecord* slowest = nullptr;
+  for (const metrics::VersionRecord& each : outcome.versions)
+    if (each.run == run && (slowest == nullptr || each.latency() > slowest->latency())) slowest = &each;
+  if (slowest == nullptr) return "";
+  std::string text =
+      fmt::format("version {} was published at {}, and ", slowest->version, format_time(slowest->published));
+  if (slowest->latency() != kNever)
+    return text + "needed " + rounded_duration(slowest->latency()) + " to commit";
+  text += fmt::format("reached {} of {} nodes in time", slowest->holding, slowest->required);
+  const auto max = std::ranges::max_element(slowest->dropped, {}, &metrics::DroppedMessages::messages);
+  if (max == slowest->dropped.end()) return text;
+  return fmt::format("{}. {} dropped {} of its messages", text, quote(outcome.faults.at(max->fault).name),
+                     max->messages);
+}
+
+/// Returns "" if the run has nothing to add.
+std::string worst_case_in_words(const CheckResult& check, const Change& change) {
+  const metrics::Outcome& outcome = check.result.outcome;
+  const std::size_t run = change.seeds.front() - outcome.seed;
+  if (change.is_any_traffic()) return moved_traffic_in_words(change, check.result.scenario);
+  if (change.kind == regression::Kind::bound && change.spec == nullptr)
+    for (const verdict::ExpectationResult& judged : check.result.judgement.expectations)
+      if (regression::same_expectation(regression::text_of(judged.that, judged.during), change.name))
+        return judged.why;
+  if (!outcome.programs) return slowest_version_in(outcome, run);
+  const metrics::ProgramResult& found = *outcome.programs;
+  if (change.kind == regression::Kind::signature) {
+    const auto own = std::ranges::find_if(found.findings, [&](const metrics::Finding& each) {
+      return each.run == run && checks::signature_of(each) == change.name;
+    });
+    return own == found.findings.end() ? change.name : own->text;
+  }
+  if (change.reason == Reason::no_longer_measured && found.unjudged.contains(change.name))
+    return found.unjudged.at(change.name);
+  if (change.spec != nullptr) return found.worst_case_of(change.spec->name, run);
+  if (change.name == checks::kUnseenWrite) return found.worst_case_of(change.name, run);
+  return found.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite, run);
+}
+
+std::string storm_in_words(const CheckResult& check, const Change& storm) {
+  std::string text = "a traffic storm: " + worst_case_in_words(check, storm);
+  const auto sent = std::ranges::find(check.changes, regression::Kind::messages, &Change::kind);
+  if (sent == check.changes.end()) return text;
+  text += fmt::format(". The busiest run of the baseline sent {}", rounded_number(sent->before));
+  // A storm before time 0 is in no part of the traffic.
+  const bool shows_storm = sent->part && !(sent->part->now < 2 * sent->part->before);
+  return shows_storm ? text + ". " + capitalized(moved_traffic_in_words(*sent, check.result.scenario)) : text;
+}
+
+/// The figure of a change is that of many runs. The story is that of one.
+std::string lead_to_worst_run(const Change& change) {
+  if (change.kind == regression::Kind::signature || change.reason == Reason::new_expectation ||
+      change.reason == Reason::no_longer_measured)
+    return ": ";
+  if (std::isnan(change.in_worst_run)) return ". In one run, ";
+  const std::string value = format_value(change, change.in_worst_run);
+  return value == format_value(change, change.now) || change.is_lower_bound
+             ? ": "
+             : fmt::format(". In one run, it was {}: ", value);
+}
+
+}  // namespace
+
+std::string moved_traffic_in_words(const Change& change, const scenario::Scenario& scenario) {
+  constexpr std::array kTimes = {" before the faults", " during the faults", " after the faults"};
+  if (!change.part) return "";
+  const regression::TrafficPart& part = *change.part;
+  const std::string_view unit = !scenario.programs.server ? "messages"
+                                : change.spec != nullptr  ? change.spec->counted
+                                                          : "packets";
+  const char* const when = scenario.faults.empty() ? "" : kTimes.at(static_cast<std::size_t>(part.time));
+  if (std::isnan(part.before))
+    return fmt::format("most of it is {}{}, with {} {} a second", part.kind, when, rounded_number(part.now),
+                       unit);
+  return fmt::format("{}{} {} from {} to {} {} a second", part.kind, when,
+                     part.now > part.before ? "grew" : "fell", rounded_number(part.before),
+                     rounded_number(part.now), unit);
+}
+
+std::string change_of_most_scenarios(const CheckResults& checks) {
+  constexpr std::size_t kMinScenarios = 3;
+  std::map<std::string, std::vector<const Change*>> by_metric;
+  for (const CheckResult& check : checks.all)
+    for (const Change& each : check.changes)
+      if (each.status >= regression::Status::undecided && each.statistics.loss > regression::Strength::none &&
+          each.kind != regression::Kind::signature && each.kind != regression::Kind::bound &&
+          each.kind != regression::Kind::rate && each.now > each.before)
+        by_metric[each.name].push_back(&each);
+  const auto growth = [](const Change* each) { return each->now / regression::at_least_small(each->before); };
+  const Change* typical = nullptr;
+  std::size_t scenarios = 0;
+  for (auto& [name, changes] : by_metric) {
+    std::ranges::sort(changes, {}, growth);
+    const Change* const median = changes[changes.size() / 2];
+    if (changes.size() < kMinScenarios || 2 * changes.size() <= checks.all.size() ||
+        (typical != nullptr && growth(median) <= growth(typical)))
+      continue;
+    typical = median;
+    scenarios = changes.size();
+  }
+  if (typical == nullptr) return "";
+  return fmt::format("{} grew in {} of {} scenarios, typically from {} to {}. ",
+                     capitalized(plain_name(*typical, false)), scenarios, checks.all.size(),
+                     format_value(*typical, typical->before), format_new_value(*typical));
+}
+
+std::string what_went_wrong(const CheckResult& check, const Change& change) {
+  const std::string where = fmt::format("In {}, ", quote(check.result.scenario.name));
+  const std::string seed = fmt::format(" (seed {})", change.seeds.front());
+  if (change.reason == Reason::storm && change.kind == regression::Kind::signature)
+    return where + "there is " + storm_in_words(check, change) + seed;
+  const std::string head = change.kind == regression::Kind::signature ? frequency_in_words(check, change)
+                                                                      : growth_in_words(change);
+  const std::string worst = worst_case_in_words(check, change);
+  if (worst.empty()) return where + head;
+  const bool is_of_one_run =
+      !change.is_any_traffic() && (change.kind != regression::Kind::bound || change.spec != nullptr);
+  if (!is_of_one_run) return where + head + ": " + worst;
+  return where + head + lead_to_worst_run(change) + worst + seed;
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,307 @@
+#include "report/compare/choice.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+#include <utility>
+
+#include "base/formatting.hpp"
+#include "base/rounded.hpp"
+#include "base/unicode.hpp"
+#include "regression/scenario_keys.hpp"
+#include "report/compare/bounds.hpp"
+#include "report/compare/cells.hpp"
+#include "scenario/keys.hpp"
+
+namespace hearsay::report {
+namespace {
+
+/// Costs that differ by less than this factor are equal.
+constexpr double kEqualCost = 1.01;
+
+/// With fewer runs, a bound that each run must meet is only likely met.
+constexpr std::uint64_t kRunsToMeet = 20;
+
+/// A setting that takes less than this share of another one's writes does not compete.
+constexpr double kSameWork = 0.9;
+
+bool has_bound_on_runs(const Result& result) {
+  return std::ranges::any_of(result.scenario.expectations, [](const scenario::Expectation& each) {
+    return is_stated_bound(each) && !each.condition.is_rate();
+  });
+}
+
+bool lacks_runs(const Result& result) {
+  return result.outcome.runs < kRunsToMeet && has_bound_on_runs(result);
+}
+
+double writes_per_run(const metrics::Outcome& outcome) {
+  return static_cast<double>(outcome.versions.size()) / std::max(outcome.runs, 1U);
+}
+
+BoundsFit fit_of(const Result& result) {
+  const verdict::ScenarioResult& judgement = result.judgement;
+  BoundsFit fit = judgement.reasons.empty() && judgement.bugs.empty() ? BoundsFit::met : BoundsFit::unknown;
+  for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
+    const verdict::ExpectationResult& judged = judgement.expectations[i];
+    if (judged.severity != scenario::Severity::fail || judged.verdict == verdict::Verdict::pass) continue;
+    if (judged.verdict == verdict::Verdict::fail) return BoundsFit::missed;
+    const scenario::Condition& condition = result.scenario.expectations[i].condition;
+    const std::optional<double> value = judged_value(result, i);
+    fit = std::min(fit, !value                    ? BoundsFit::unknown
+                        : condition.holds(*value) ? BoundsFit::likely_met
+                                                  : BoundsFit::likely_missed);
+  }
+  return lacks_runs(result) ? std::min(fit, BoundsFit::likely_met) : fit;
+}
+
+/// The bytes count only under load, so the writes do, too.
+std::optional<RowCost> cost_of_bytes(const metrics::MetricStats& bytes, const Result& result) {
+  const auto sum = static_cast<double>(bytes.sum);
+  if (result.scenario.publish.versions == 0)
+    return RowCost{std::round(sum / static_cast<double>(bytes.count)), "bytes per run"};
+  const std::optional<metrics::MetricStats> load =
+      result.outcome.programs.value().stats_of(checks::metric_named(kCostOfServers)->per);
+  const auto writes = std::ranges::count_if(
+      result.outcome.versions,
+      [&load](const metrics::VersionRecord& each) { return !load || each.published <= load->max; });
+  if (writes == 0) return {};
+  return RowCost{std::round(sum / static_cast<double>(writes)), "bytes per write"};
+}
+
+std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) {
+  std::vector<Setting> values = row.settings;
+  std::erase_if(values, [&](const Setting& each) { return is_setting_key(each.key) != are_settings; });
+  return values;
+}
+
+/// Returns the keys of the network and the load, without those that are settings.
+regression::Keys load_of(const scenario::Scenario& scenario) {
+  regression::Keys keys = scenario.written ? scenario::keys_of(*scenario.written) : regression::Keys();
+  std::erase_if(keys, [](const auto& each) {
+    const std::string& key = each.first;
+    return is_setting_key(key) ||
+           !(key.starts_with("network.") || key.starts_with("publish.") || key.starts_with("clients."));
+  });
+  return keys;
+}
+
+/// Files compete with each other only if they have the same nodes, network, load, faults and expectations.
+bool have_same_conditions(const VariantResult& one, const VariantResult& other) {
+  const scenario::Scenario& first = one.result.scenario;
+  const scenario::Scenario& second = other.result.scenario;
+  return values_of_row(one, false) == values_of_row(other, false) &&
+         (first.file == second.file ||
+          (first.cluster.nodes == second.cluster.nodes && load_of(first) == load_of(second) &&
+           regression::rules_of(first) == regression::rules_of(second)));
+}
+
+class Chooser {
+ public:
+  explicit Chooser(const ComparisonResult& comparison) : comparison_(comparison), rows_(comparison.rows) {}
+
+  Choice choose() && {
+    for (std::size_t row = 0; row < rows_.size(); ++row) {
+      choice_.rows.push_back({fit_of(rows_[row].result)});
+      costs_.push_back(cost_of(rows_[row]));
+      if (build_in(rows_[row].settings) == kOldBuild) continue;  // Nobody will deploy it.
+      auto group = std::ranges::find_if(
+          groups_, [&](const Rivals& each) { return have_same_conditions(rows_[each.front()], rows_[row]); });
+      (group == groups_.end() ? groups_.emplace_back() : *group).push_back(row);
+    }
+    describe_reaches();
+    std::erase_if(groups_, [](const Rivals& group) { return group.size() < 2; });
+    std::ranges::stable_sort(groups_, {},
+                             [this](const Rivals& group) { return harshness_of(group.front()); });
+    for (const Rivals& group : groups_) choose_among(group);
+    return std::move(choice_);
+  }
+
+ private:
+  using Rivals = std::vector<std::size_t>;
+
+  BoundsFit fit(std::size_t row) const { return choice_.rows[row].fit; }
+
+  std::string setting_of(std::size_t row) const {
+    return printable(name_of_row(comparison_.by_scenario ? scenario_of(comparison_, rows_[row]) : "",
+                                 values_of_row(rows_[row], true)));
+  }
+
+  /// Returns the rows with this fit that cost least, the cheapest first.
+  Rivals cheapest_with(BoundsFit wanted, Rivals rows) const {
+    std::erase_if(rows, [&](std::size_t row) { return fit(row) != wanted || !costs_[row]; });
+    std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return costs_[row]->amount; });
+    if (rows.empty()) return rows;
+    const double limit = kEqualCost * costs_[rows.front()]->amount;
+    std::erase_if(rows, [&](std::size_t row) { return costs_[row]->amount > limit; });
+    return rows;
+  }
+
+  /// Returns "fanout=3, with 303 messages per version".
+  std::string with_cost(const Rivals& equals) const {
+    const RowCost& cost = costs_[equals.front()].value();
+    std::vector<std::string> others;
+    for (std::size_t i = 1; i < equals.size(); ++i) others.push_back(setting_of(equals[i]));
+    return fmt::format(
+        "{}, with {} {}{}", setting_of(equals.front()), rounded_number(cost.amount), cost.unit,
+        others.empty() ? "" : fmt::format(" (the same within 1%: {})", fmt::join(others, "; ")));
+  }
+
+  std::string advice_on_runs(std::size_t row) const {
+    std::uint64_t runs = lacks_runs(rows_[row].result) ? kRunsToMeet : 0;
+    for (const verdict::ExpectationResult& judged : rows_[row].result.judgement.expectations)
+      runs = std::max(runs, judged.runs_to_decide);
+    return runs == 0 ? "These runs do not prove that."
+                     : fmt::format("To prove that, give --repeat {} or more.", runs);
+  }
+
+  /// No number of runs proves a bound that each run must meet.
+  std::string runs_behind(std::size_t row) const {
+    const Result& result = rows_[row].result;
+    return has_bound_on_runs(result) ? fmt::format(" Its bounds on single runs were tested in {}.",
+                                                   format_count(result.outcome.runs, "run"))
+                                     : "";
+  }
+
+  /// Returns the sentence for a group in which no row with a cost meets the bounds.
+  std::string why_none_is_chosen(const Rivals& group, const std::string& location) const {
+    const std::size_t best = std::ranges::max(group, {}, [this](std::size_t row) { return fit(row); });
+    if (fit(best) >= BoundsFit::likely_met)
+      return fmt::format("The rows{} have no cost to compare.", location);
+    std::string text = fmt::format("No setting {} all bounds{}.",
+                                   fit(best) == BoundsFit::missed ? "meets" : "was seen to meet", location);
+    if (fit(best) != BoundsFit::unknown) return text;
+    const verdict::ScenarioResult& judgement = rows_[best].result.judgement;
+    for (const verdict::ExpectationResult& judged : judgement.expectations)
+      if (judged.verdict == verdict::Verdict::inconclusive && !judged.obstacle.empty())
+        return fmt::format("{} {} was not checked: {}.", text, printable(judged.that), judged.obstacle);
+    return judgement.reasons.empty() ? text
+                                     : fmt::format("{} {}.", text, capitalized(judgement.reasons.front()));
+  }
+
+  /// Takes out the rows that meet the bounds only for a part of the work, and says so.
+  void keep_same_work(Rivals& group, const std::string& location) {
+    const auto writes = [this](std::size_t row) { return writes_per_run(rows_[row].result.outcome); };
+    const std::size_t busiest = std::ranges::max(group, {}, writes);
+    std::erase_if(group, [&](std::size_t row) {
+      if (fit(row) < BoundsFit::likely_met || writes(row) >= kSameWork * writes(busiest)) return false;
+      choice_.sentences.push_back(fmt::format(
+          "{} takes only {} of the writes that {} takes{}, so it does not compete.", setting_of(row),
+          rounded_share(writes(row) / writes(busiest)), setting_of(busiest), location));
+      return true;
+    });
+  }
+
+  void choose_among(Rivals group) {
+    const std::string conditions = printable(name_of_row("", values_of_row(rows_[group.front()], false)));
+    const std::string location = conditions.empty() ? "" : " at " + conditions;
+    const std::size_t rivals = group.size();
+    keep_same_work(group, location);
+    const Rivals proven = cheapest_with(BoundsFit::met, group);
+    Rivals likely = cheapest_with(BoundsFit::likely_met, group);
+    if (!proven.empty() && !likely.empty() &&
+        kEqualCost * costs_[likely.front()]->amount >= costs_[proven.front()]->amount)
+      likely.clear();
+    const Rivals& best = proven.empty() ? likely : proven;
+    if (best.empty() && group.size() < rivals) return;
+    if (best.empty()) return choice_.sentences.push_back(why_none_is_chosen(group, location));
+    std::string text =
+        fmt::format("The cheapest setting that {}meets all bounds{} is {}.{}",
+                    proven.empty() ? "likely " : "", location, with_cost(best), runs_behind(best.front()));
+    if (!proven.empty() && !likely.empty())
+      text += fmt::format(" A cheaper one that likely meets them is {}.", with_cost(likely));
+    if (!likely.empty()) text += ' ' + advice_on_runs(likely.front());
+    for (const std::size_t row : best) choice_.rows[row].is_cheapest = true;
+    choice_.headline = fmt::format("Cheapest that {}meets the bounds{}: {}", proven.empty() ? "likely " : "",
+                                   location, setting_of(best.front()));
+    choice_.of_headline = choice_.sentences.emplace_back(std::move(text));
+  }
+
+  /// Returns the condition along which a setting may cease to meet the bounds: the loss, or the only one.
+  std::optional<Setting> main_condition(std::size_t row) const {
+    const std::vector<Setting> conditions = values_of_row(rows_[row], false);
+    for (const Setting& each : conditions)
+      if ((conditions.size() == 1 || is_loss_key(each.key, rows_[row].result.scenario)) &&
+          number_of(each.value))
+        return each;
+    return {};
+  }
+
+  double harshness_of(std::size_t row) const {
+    const std::optional<Setting> condition = main_condition(row);
+    return condition ? number_of(condition->value).value() : 0;
+  }
+
+  /// `rows` differ only in their main condition.
+  std::string reach_of(Rivals rows) const {
+    std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return harshness_of(row); });
+    const auto meets = [this](std::size_t row) { return fit(row) >= BoundsFit::likely_met; };
+    std::vector<std::string> met;
+    for (const std::size_t row : rows)
+      if (meets(row))
+        met.push_back(printable(name_of_row("", {main_condition(row).value()})) +
+                      (fit(row) == BoundsFit::met ? "" : " (likely)"));
+    if (met.empty()) return "was not seen to meet the bounds";
+    if (!std::ranges::is_partitioned(rows, meets))
+      return fmt::format("meets the bounds at {}", fmt::join(met, ", "));
+    return "meets the bounds up to " + met.back();
+  }
+
+  void describe_reaches() {
+    std::map<std::string, Rivals> series;
+    std::vector<std::string> names;
+    for (std::size_t row = 0; row < rows_.size(); ++row) {
+      const std::optional<Setting> condition = main_condition(row);
+      if (!condition) continue;
+      std::vector<Setting> others = rows_[row].settings;
+      std::erase(others, *condition);
+      const std::string name =
+          printable(name_of_row(comparison_.by_scenario ? scenario_of(comparison_, rows_[row]) : "", others));
+      if (!series.contains(name)) names.push_back(name);
+      series[name].push_back(row);
+    }
+    for (const std::string& name : names)
+      if (series[name].size() > 1)
+        choice_.reaches.push_back(
+            fmt::format("{} {}.", name.empty() ? "The scenario" : name, reach_of(series[name])));
+  }
+
+  const ComparisonResult& comparison_;
+  const std::vector<VariantResult>& rows_;
+  std::vector<std::optional<RowCost>> costs_;
+  std::vector<Rivals> groups_;
+  Choice choice_;
+};
+
+}  // namespace
+
+std::string_view to_string(BoundsFit fit) {
+  constexpr std::array kWords = {"missed", "likely missed", "unknown", "likely met", "met"};
+  return kWords.at(static_cast<std::size_t>(fit));
+}
+
+bool is_setting_key(const std::string& key) {
+  return key.starts_with("gossip.") || key.starts_with("nodes.") || key == "publish.fanout" ||
+         key == "publish.retry";
+}
+
+std::optional<RowCost> cost_of(const VariantResult& row) {
+  const metrics::Outcome& outcome = row.result.outcome;
+  if (outcome.programs)
+    if (const std::optional<metrics::MetricStats> bytes = outcome.programs->stats_of(kCostOfServers);
+        bytes && bytes->count > 0)
+      return cost_of_bytes(*bytes, row.result);
+  if (outcome.versions.empty() || row.result.scenario.programs.server) return {};
+  return RowCost{metrics::summarize(outcome).per_version,
+                 outcome.programs ? "messages per write" : "messages per version"};
+}
+
+Choice choice_of(const ComparisonResult& comparison) {
+  return bounded_metrics(comparison).empty() ? Choice() : Chooser(comparison).choose();
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,55 @@
+#pragma once
+
+// Answers "which setting?": which rows of a comparison meet their bounds, and which of those costs least.
+//
+// A key is either a setting, which the user chooses, or a condition, such as the loss. Only rows with the
+// same conditions compete.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "report/compare/comparison.hpp"
+
+namespace hearsay::report {
+
+/// Whether a row meets all bounds. "Likely" means that the measured values say so, but do not prove it.
+enum class BoundsFit : std::uint8_t { missed, likely_missed, unknown, likely_met, met };
+
+std::string_view to_string(BoundsFit fit);
+
+struct RowChoice {
+  BoundsFit fit = BoundsFit::unknown;
+  bool is_cheapest = false;  ///< No row with the same conditions and as good a fit costs clearly less.
+};
+
+struct Choice {
+  std::vector<RowChoice> rows = {};         ///< It is empty if no scenario states a bound.
+  std::string headline = {};                ///< It is empty if no setting is the cheapest.
+  std::string of_headline = {};             ///< This one of the sentences explains the headline.
+  std::vector<std::string> sentences = {};  ///< They name the cheapest setting.
+  std::vector<std::string> reaches =
+      {};  ///< One for each setting: under which conditions it meets the bounds.
+};
+
+Choice choice_of(const ComparisonResult& comparison);
+
+/// Whether the key configures the nodes, and not what they must endure.
+bool is_setting_key(const std::string& key);
+
+/// What a row costs: the bytes of servers per acknowledged write, or per run if they take no writes. For
+/// other nodes, it is the messages per version.
+struct RowCost {
+  double amount;
+  std::string_view unit;
+};
+
+/// Returns nothing if the row has neither.
+std::optional<RowCost> cost_of(const VariantResult& row);
+
+/// The metric that has the cost of servers.
+inline constexpr std::string_view kCostOfServers = "bytes";
+
+}  // namespace hearsay::report

@@ -1,0 +1,78 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "report/check/check.hpp"
+#include "report/test_suite.hpp"
+
+namespace hearsay::report {
+namespace {
+
+std::string title(const VariantResult& row) {
+  std::string text = row.result.scenario.name;
+  for (const Setting& setting : row.settings) text += fmt::format(" {}={}", setting.key, setting.value);
+  return text;
+}
+
+TestCase difference_case(const VariantResult& row, const std::string& command) {
+  TestCase shown = {.name = "not worse than the reference", .where = {.file = row.result.scenario.file}};
+  for (const regression::Change& change : row.relative->changes)
+    if (change.is_worse()) shown.message += (shown.message.empty() ? "" : "; ") + change_text(change);
+  if (shown.message.empty()) shown.message = "nothing is worse";
+  shown.details = shown.message + '\n';
+  if (row.relative->is != RelativeResult::Status::worse) return shown;
+  shown.end = TestCase::End::fail;
+  shown.type = "fail";
+  shown.details += "to reproduce: " + command + '\n';
+  return shown;
+}
+
+bool fails_the_gate(const verdict::ExpectationResult& judged) {
+  return judged.verdict == verdict::Verdict::fail && judged.severity == scenario::Severity::fail;
+}
+
+/// An inconclusive expectation does not stop the gate, so its case only warns.
+TestSuite suite_of_row(const VariantResult& row, const ComparisonResult& comparison) {
+  Result result = row.result;
+  result.judgement.verdict = verdict_on(row);
+  if (comparison.has_gate && !comparison.advice.empty() && row.relative &&
+      row.relative->is == RelativeResult::Status::alike) {
+    result.judgement.verdict = std::min(result.judgement.verdict, verdict::Verdict::inconclusive);
+    result.judgement.reasons.push_back(comparison.advice);
+  }
+  for (verdict::ExpectationResult& judged : result.judgement.expectations)
+    if (judged.verdict == verdict::Verdict::inconclusive || build_in(row.settings) == kOldBuild)
+      judged.severity = scenario::Severity::warn;
+  return test_suite(result);
+}
+
+}  // namespace
+
+verdict::Verdict verdict_on(const VariantResult& row) {
+  if (row.relative && row.relative->is == RelativeResult::Status::worse) return verdict::Verdict::fail;
+  const verdict::ScenarioResult& judgement = row.result.judgement;
+  if (build_in(row.settings) != kOldBuild && std::ranges::any_of(judgement.expectations, fails_the_gate))
+    return verdict::Verdict::fail;
+  const bool sound = judgement.reasons.empty() && judgement.bugs.empty();
+  return sound ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
+}
+
+std::vector<TestSuite> test_suites(const ComparisonResult& comparison) {
+  std::vector<TestSuite> suites;
+  for (const VariantResult& row : comparison.rows) {
+    TestSuite suite = suite_of_row(row, comparison);
+    suite.name = title(row);
+    for (const Setting& setting : row.settings) suite.properties.emplace_back(setting.key, setting.value);
+    if (row.relative) suite.cases.push_back(difference_case(row, row.result.command));
+    suites.push_back(std::move(suite));
+  }
+  for (const MissingResult& missing : comparison.missing) {
+    TestCase& evidence = suites.emplace_back(test_suite(missing)).cases.front();
+    if (!comparison.has_gate || !missing.why.empty()) continue;
+    evidence.end = TestCase::End::error;
+    evidence.type = "inconclusive";
+  }
+  return suites;
+}
+
+}  // namespace hearsay::report

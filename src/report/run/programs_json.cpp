@@ -1,0 +1,124 @@
+// What a result says of programs, as JSON.
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/units.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/kinds.hpp"
+#include "report/result_object.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+Json finding_object(const metrics::Finding& finding) {
+  return {{"run", finding.run}, {"kind", finding.kind.name}, {"text", finding.text}, {"log", finding.log}};
+}
+
+Json all_findings(const metrics::ProgramResult& programs) {
+  Json all = Json::array();
+  for (const metrics::Finding& finding : programs.findings) {
+    all.push_back(finding_object(finding));
+    all.back()["figure"] = finding.metric.empty() ? Json() : Json(finding.metric);
+    all.back()["signature"] = checks::signature_of(finding);
+    all.back()["excused"] = finding.excused ? Json{{"figure", finding.excused->metric},
+                                                   {"kind", finding.excused->kind},
+                                                   {"by", finding.excused->faults}}
+                                            : Json();
+  }
+  return all;
+}
+
+/// A time that never ended has no number.
+Json times_object(const metrics::MetricStats& times) {
+  const auto time = [&](Duration span) {
+    return times.count == 0 || span == kNever ? Json() : Json(milliseconds(span));
+  };
+  return {{"count", times.count},
+          {"least_ms", time(times.min)},
+          {"longest_ms", time(times.max)},
+          {"never", times.max == kNever},
+          {"broken_off", times.censored},
+          {"longest_broken_off_ms", times.censored == 0 ? Json() : Json(milliseconds(times.max_censored))}};
+}
+
+/// A metric of a check that applies is null if some run did not judge it.
+Json all_metrics(const metrics::ProgramResult& programs, const scenario::Scenario& scenario) {
+  Json all = Json::object();
+  for (const checks::Kind& kind : checks::kinds())
+    for (const checks::MetricSpec& metric : kind.metrics)
+      if (!metric.meaning.empty() && checks::applies(kind, scenario)) all[std::string(metric.name)] = nullptr;
+  for (const checks::MetricSpec* metric : checks::metric_specs())
+    if (const std::optional<metrics::MetricStats> stats = programs.stats_of(metric->name))
+      all[std::string(metric->name)] = metric->unit == checks::MetricSpec::Unit::time ? times_object(*stats)
+                                       : metric->unit == checks::MetricSpec::Unit::share
+                                           ? Json(checks::share_of(*stats))
+                                           : Json(checks::value_of(*metric, *stats));
+  return all;
+}
+
+// ---- Released keys name some metrics and findings a second time.
+
+Json released_list(const metrics::ProgramResult& programs, std::initializer_list<std::string_view> metrics) {
+  Json all = Json::array();
+  for (const metrics::Finding& finding : programs.findings)
+    if (std::ranges::count(metrics, finding.metric) > 0) all.push_back(finding_object(finding));
+  return all;
+}
+
+Json released_members(const metrics::ProgramResult& programs, const Json& metrics) {
+  const std::optional<metrics::MetricStats> watched = programs.stats_of("watched");
+  if (!watched) return nullptr;
+  return {{"detection", metrics.at("detection")},
+          {"merge", metrics.at("merge")},
+          {"false_deaths", metrics.at("false_deaths")},
+          {"watched_ms", milliseconds(watched->sum)},
+          {"mistaken", released_list(programs, {"mistaken"})},
+          {"cases", released_list(programs, {"detection", "merge", "false_deaths"})}};
+}
+
+}  // namespace
+
+Json maelstrom_object(const metrics::MaelstromMetrics& metrics) {
+  const Json latencies = {{"p50", milliseconds(metrics.median)},
+                          {"p95", milliseconds(metrics.p95)},
+                          {"p99", milliseconds(metrics.p99)},
+                          {"max", milliseconds(metrics.max)}};
+  return {{"operations", metrics.operations},
+          {"answered", metrics.answered},
+          {"messages", metrics.messages},
+          {"stable", metrics.stable},
+          {"stale", metrics.stale},
+          {"lost", metrics.lost},
+          {"stable_latency_ms", metrics.stable == 0 ? Json() : latencies}};
+}
+
+Json programs_object(const metrics::ProgramResult& programs, const scenario::Scenario& scenario) {
+  const std::string_view read = scenario::form_of_read(scenario);
+  const Json metrics = all_metrics(programs, scenario);
+  std::map<std::string, std::string> bounds = programs.bounds;
+  std::erase_if(bounds, [](const auto& each) { return each.second.empty(); });
+  return {{"figures", metrics},
+          {"not_judged", programs.unjudged},
+          {"not_applicable", programs.inapplicable},
+          {"bounds_not_judged", bounds},
+          {"findings", all_findings(programs)},
+          {"gone", released_list(programs, {"gone"})},
+          {"missing", released_list(programs, {"missing"})},
+          {"crashes", released_list(programs, {"crashes"})},
+          {"unanswered", programs.unanswered},
+          {"warnings", released_list(programs, {""})},
+          {"cut_short", programs.cut_short},
+          {"work", programs.work},
+          {"service_messages", programs.service_messages},
+          {"precision_ms", milliseconds(programs.precision)},
+          {"maelstrom", maelstrom_object(programs.maelstrom)},
+          {"read", read.empty() ? Json() : Json(read)},
+          {"members", released_members(programs, metrics)}};
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,158 @@
+// Collects the failures, reasons, warnings and gaps of one result. No other code does that.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/check.hpp"
+#include "base/formatting.hpp"
+#include "base/rounded.hpp"
+#include "base/text.hpp"
+#include "checks/beliefs.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/judging/signature.hpp"
+#include "checks/kinds.hpp"
+#include "regression/samples.hpp"
+#include "report/compare/bounds.hpp"
+#include "report/report.hpp"
+#include "report/run/result_tables.hpp"
+#include "verdict/caveats.hpp"
+#include "verdict/unchecked.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using Level = Note::Level;
+
+/// Different bugs may break the same expectation, and their notes must not merge.
+std::vector<std::string> signatures_of(const scenario::MetricSpec* metric, const metrics::Outcome& outcome) {
+  std::set<std::string> all;
+  if (metric != nullptr && outcome.programs)
+    for (const metrics::Finding& each : outcome.programs->findings_of(metric->name))
+      all.insert(checks::signature_of(each));
+  return {all.begin(), all.end()};
+}
+
+Notes notes_of_expectations(const Result& result) {
+  Notes all;
+  std::vector<std::string> skipped;
+  for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
+    const verdict::ExpectationResult& judged = result.judgement.expectations[i];
+    const scenario::MetricSpec* const metric = metric_of(result, i);
+    if (judged.is_waived) skipped.push_back(metric != nullptr ? quote(metric->plain) : judged.that);
+    if (judged.fails_in_added_runs)
+      all.push_back({.level = Level::warning,
+                     .text = fmt::format("{} does not hold in every run: {}", in_full(judged), judged.why),
+                     .topic = in_full(judged) + '!',
+                     .has_case = true});
+    if (judged.verdict == verdict::Verdict::pass) continue;
+    const bool fails = judged.verdict == verdict::Verdict::fail;
+    std::vector<std::string> metrics =
+        fails ? signatures_of(metric, result.outcome) : std::vector<std::string>();
+    if (fails) metrics.push_back(regression::text_of(judged.that, judged.during));
+    all.push_back({.level = judged.severity == scenario::Severity::warn ? Level::warning
+                            : fails                                     ? Level::failure
+                                                                        : Level::inconclusive,
+                   .text = fmt::format("{} {}: {}", in_full(judged), fails ? "does not hold" : "is undecided",
+                                       judged.why),
+                   .topic = in_full(judged) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
+                   .gravity = metric != nullptr ? metric->gravity : 0,
+                   .has_case = true,
+                   .metrics = metrics,
+                   .is_stated_bound = i < result.scenario.expectations.size() &&
+                                      is_stated_bound(result.scenario.expectations[i])});
+  }
+  if (!skipped.empty())
+    all.push_back({.level = Level::not_checked,
+                   .text = fmt::format("{} apply to these runs: {}",
+                                       format_count(skipped.size(), "check") +
+                                           (skipped.size() == 1 ? " does not" : " do not"),
+                                       fmt::join(skipped, ", ")),
+                   .gravity = -1,
+                   .has_case = true});
+  return all;
+}
+
+/// Adds the first warning of each kind, and each bound that no run has checked.
+void add_notes_of_programs(const metrics::Outcome& outcome, Notes& all) {
+  if (!outcome.programs) return;
+  std::set<std::string> kinds;
+  for (const metrics::Finding& warning : outcome.programs->findings_of(checks::kWarning)) {
+    if (!kinds.insert(warning.kind.name).second) continue;
+    const std::string seed =
+        outcome.runs > 1 ? fmt::format("with seed {}: ", outcome.seed + warning.run) : "";
+    all.push_back({.level = Level::warning,
+                   .text = seed + warning.text,
+                   .topic = warning.kind.name,
+                   .metrics = {checks::signature_of(warning)}});
+  }
+  for (const auto& [bound, why] : outcome.programs->bounds)
+    if (!why.empty()) all.push_back({Level::not_checked, fmt::format("not checked: {}: {}", bound, why)});
+}
+
+/// False positives are expected under faults, but not before any, and not long after the last one.
+void add_false_deaths_without_faults(const Result& result, Notes& all) {
+  if (!result.outcome.programs || expectation_on(checks::kFalseDeaths, result.scenario) != nullptr) return;
+  for (const metrics::Finding& death : result.outcome.programs->findings_of(checks::kFalseDeaths))
+    if (std::ranges::all_of(result.scenario.faults, [&death](const scenario::Fault& fault) {
+          return (fault.spread ? fault.spread->earliest : fault.window).at > death.at;
+        }))
+      return all.push_back(
+          {Level::warning, fmt::format("false positives without any fault: {} (seed {}). The expectation "
+                                       "\"false_deaths == 0\" makes that fail",
+                                       death.text, result.scenario.seed + death.run)});
+  if (const std::optional<metrics::MetricStats> late =
+          result.outcome.programs->stats_of(checks::kLateFalseDeaths))
+    all.push_back({.level = Level::warning,
+                   .text = format_count(late->count, "false positive") +
+                           " came more than a minute after the last fault had ended",
+                   .topic = std::string(checks::kLateFalseDeaths)});
+}
+
+void add_clock_wait(const metrics::Outcome& outcome, Notes& all) {
+  constexpr int kNotablePercent = 5;
+  if (100 * outcome.waited() <= kNotablePercent * outcome.duration) return;
+  all.push_back({.level = Level::warning,
+                 .text = fmt::format("the clock waited {} for the busy machine, beside {} of scenario time. "
+                                     "Latencies leave that wait out",
+                                     rounded_duration(outcome.waited()), rounded_duration(outcome.duration)),
+                 .topic = kTopicOfWait,
+                 .gravity = -1});
+}
+
+void add_measured_bounds(const scenario::Scenario& scenario, Notes& all) {
+  const auto is_on_rate = [](const scenario::Expectation& each) { return each.condition.is_rate(); };
+  if (scenario.run.judges_measured && std::ranges::any_of(scenario.expectations, is_on_rate))
+    all.push_back(
+        {Level::not_checked,
+         R"(with run.bounds = "measured", the bounds apply to these runs only. Other seeds may give )"
+         "another verdict"});
+}
+
+}  // namespace
+
+Notes notes_of(const Result& result) {
+  Notes all = notes_of_expectations(result);
+  const verdict::ScenarioResult& judgement = result.judgement;
+  for (std::size_t i = 0; i < judgement.reasons.size(); ++i)
+    all.push_back(
+        {.level = Level::inconclusive,
+         .text = judgement.reasons[i],
+         .topic = judgement.missed_faults.contains(i) ? topic_of_missed(judgement.missed_faults.at(i)) : ""});
+  for (const std::string& bug : result.judgement.bugs) all.push_back({Level::failure, bug_report(bug)});
+  add_notes_of_programs(result.outcome, all);
+  if (scenario::makes_messages(result.scenario) && !result.scenario.faults.empty())
+    all.push_back(
+        {.level = Level::not_checked,
+         .text = "not tested without a client: whether nodes take and spread new writes after the faults",
+         .gravity = -1});
+  add_false_deaths_without_faults(result, all);
+  add_clock_wait(result.outcome, all);
+  add_measured_bounds(result.scenario, all);
+  for (const std::string& caveat : verdict::caveats_of(result.scenario, result.outcome))
+    all.push_back({Level::warning, caveat});
+  if (std::string text = verdict::unchecked(result.scenario).text(); !text.empty())
+    all.push_back({.level = Level::warning, .text = std::move(text), .topic = kTopicOfModel});
+  return all;
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,204 @@
+#include "report/run/result_tables.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <map>
+#include <tuple>
+
+#include "base/formatting.hpp"
+#include "base/rounded.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using metrics::Outcome;
+using metrics::VersionRecord;
+
+constexpr std::size_t kMaxLostShown = 10;
+
+/// Whether no node has the version any more, up or down.
+bool wiped_out(const Outcome& outcome, const VersionRecord& version) {
+  return !version.never_entered() && version.holding == 0 && version.required == outcome.nodes;
+}
+
+std::string reach(const Outcome& outcome, const VersionRecord& version) {
+  if (version.never_entered()) return "reached no node";
+  if (wiped_out(outcome, version)) return "every node that had it lost its data";
+  if (version.required > 0 && version.holding == version.required) return "reached every node, but too late";
+  return fmt::format("reached {} of {} nodes", version.holding, version.required);
+}
+
+/// The number of nodes that lack the version, and were down while it spread.
+std::uint32_t absent(const VersionRecord& version) { return version.down + version.returned; }
+
+/// If a node is back and has refused no message, the faults that dropped messages explain more than its
+/// outage.
+bool missed_only_down_nodes(const Outcome& outcome, const VersionRecord& version) {
+  if (version.returned > 0 && version.refused == 0 && !version.dropped.empty()) return false;
+  return version.end == metrics::VersionEnd::lost && absent(version) > 0 &&
+         absent(version) == version.required - version.holding && !wiped_out(outcome, version);
+}
+
+/// "node 2", "nodes 1 and 2", or "9 nodes (1, 2, 3, 4, 5, 6, …)".
+std::string down_nodes_of(const VersionRecord& version) {
+  if (version.down_nodes.size() == absent(version)) return nodes_in_words(version.down_nodes);
+  return format_count(absent(version), "node") +
+         (version.down_nodes.empty() ? "" : fmt::format(" ({}, …)", fmt::join(version.down_nodes, ", ")));
+}
+
+/// Returns `was down (fault "crash")`, or `were down for a while`.
+std::string absence_in_words(const Outcome& outcome, const VersionRecord& version) {
+  std::vector<std::string> kills;
+  for (std::uint32_t i = 0; i < outcome.faults.size(); ++i)
+    if (std::ranges::count(version.kills, i) > 0) kills.push_back(quote(outcome.faults[i].name));
+  return fmt::format("{} down{}{}", absent(version) == 1 ? "was" : "were",
+                     version.returned > 0 ? " for a while" : "",
+                     kills.empty() ? "" : fmt::format(" (fault {})", fmt::join(kills, " or ")));
+}
+
+/// "version 8", "23 versions (8 to 30)", or "46 versions" if they do not follow each other in one run.
+std::string versions_in_words(const Outcome& outcome, const std::vector<const VersionRecord*>& all) {
+  const Version first = all.front()->version;
+  const Version last = all.back()->version;
+  if (outcome.runs > 1 || last - first + 1 != std::ssize(all)) return format_count(all.size(), "version");
+  return first == last ? fmt::format("version {}", first)
+                       : fmt::format("{} versions ({} to {})", all.size(), first, last);
+}
+
+std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
+  if (wiped_out(outcome, version)) return "";
+  std::string text;
+  if (absent(version) > 0)
+    text += fmt::format("; {} {}", down_nodes_of(version), absence_in_words(outcome, version));
+  for (const metrics::DroppedMessages& taken : version.dropped) {
+    text += fmt::format("; {} dropped {} to nodes that lack it", quote(outcome.faults.at(taken.fault).name),
+                        format_count(taken.messages, "message"));
+  }
+  if (version.refused > 0)
+    text += fmt::format("; {} to nodes that lack it failed", format_count(version.refused, "message"));
+  return text;
+}
+
+std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
+  const std::string run = outcome.runs == 1 ? "" : fmt::format(" of seed {}", outcome.seed + version.run);
+  return fmt::format("lost version {}{}: {}{}", version.version, run, reach(outcome, version),
+                     obstacles(outcome, version));
+}
+
+}  // namespace
+
+/// A warning does not fail, whatever it finds.
+std::string mark_of(const verdict::ExpectationResult& judged, const TextStyle& style) {
+  if (judged.is_waived) return "–";
+  if (judged.has_gaps) return coloured(judged.verdict, "(✓)", style);
+  const bool warns = judged.fails_in_added_runs || (judged.severity == scenario::Severity::warn &&
+                                                    judged.verdict == verdict::Verdict::fail);
+  return warns ? coloured(verdict::Verdict::inconclusive, "!", style)
+               : coloured(judged.verdict, word_for(judged.verdict, "✓", "✗", "?"), style);
+}
+
+std::string in_full(const verdict::ExpectationResult& judged) {
+  std::string text = printable(judged.that);
+  if (!judged.during.empty()) text += " during " + quote(judged.during);
+  if (judged.severity == scenario::Severity::warn) text += " (warn)";
+  return text;
+}
+
+const scenario::MetricSpec* metric_of(const Result& result, std::size_t expectation) {
+  const std::vector<scenario::Expectation>& all = result.scenario.expectations;
+  return expectation < all.size() && result.outcome.programs ? all[expectation].condition.spec : nullptr;
+}
+
+/// The name of a metric that counts findings says what holds if there are none.
+std::string_view plain_name_of(const Result& result, std::size_t expectation) {
+  const scenario::MetricSpec* const metric = metric_of(result, expectation);
+  if (metric == nullptr) return "";
+  const scenario::Condition& condition = result.scenario.expectations[expectation].condition;
+  return metric->counts_findings() && (!condition.holds(0) || condition.holds(1)) ? "" : metric->plain;
+}
+
+Table expectations_of(const Result& result) {
+  Table table({{"", Align::left}, {"", Align::left}, {"", Align::left}});
+  for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
+    const verdict::ExpectationResult& judged = result.judgement.expectations[i];
+    const std::string_view name = plain_name_of(result, i);
+    table.add({mark_of(judged, {}),
+               name.empty() ? in_full(judged) : fmt::format("{}: {}", name, in_full(judged)), judged.why});
+  }
+  return table;
+}
+
+std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
+  constexpr std::size_t kMaxGroups = 5;
+  std::map<std::tuple<std::uint32_t, std::vector<NodeId>, std::vector<std::uint32_t>>,
+           std::vector<const VersionRecord*>>
+      groups;
+  for (const VersionRecord& version : outcome.versions)
+    if (missed_only_down_nodes(outcome, version))
+      groups[{absent(version), version.down_nodes, version.kills}].push_back(&version);
+  std::vector<std::string> sentences;
+  std::size_t untold = 0;
+  for (const auto& [nodes, all] : groups) {
+    if (sentences.size() == kMaxGroups)
+      untold += all.size();
+    else
+      sentences.push_back(fmt::format(
+          "{} missed only {}, which {}", versions_in_words(outcome, all), down_nodes_of(*all.front()),
+          absence_in_words(outcome, *std::ranges::max(all, {}, &VersionRecord::returned))));
+  }
+  if (untold > 0)
+    sentences.push_back(format_count(untold, "more version") + " missed only nodes that were down");
+  if (!groups.empty() && outcome.messages.dropped > 0)
+    sentences.emplace_back(
+        "faults also dropped messages, so these nodes might lack versions even if they were up");
+  if (!groups.empty() &&
+      std::ranges::none_of(outcome.versions, [](const VersionRecord& each) { return each.returned > 0; }))
+    sentences.emplace_back("to ignore nodes that are down, set cluster.commit = \"alive\"");
+  return sentences;
+}
+
+std::uint64_t count_lost_to_down_nodes(const Outcome& outcome) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      outcome.versions, [&](const VersionRecord& each) { return missed_only_down_nodes(outcome, each); }));
+}
+
+std::string lacks_of_restarted_nodes(const Outcome& outcome) {
+  if (outcome.programs || outcome.restarted.named.empty()) return "";
+  std::vector<std::string> parts;
+  parts.reserve(outcome.restarted.named.size() + 1);
+  for (const auto& [node, versions] : outcome.restarted.named)
+    parts.push_back(fmt::format("node {} lacks {}", node, format_count(versions, "version")));
+  if (outcome.restarted.of_others > 0)
+    parts.push_back(fmt::format("the others lack {} in all", outcome.restarted.of_others));
+  return fmt::format("restarted nodes still lack versions from before their restart{}: {}",
+                     outcome.runs > 1 ? fmt::format(", summed over {} runs", outcome.runs) : "",
+                     fmt::join(parts, ", "));
+}
+
+std::vector<std::string> lost_versions(const Outcome& outcome) {
+  std::vector<std::string> sentences = lost_to_down_nodes(outcome);
+  if (std::string lacks = lacks_of_restarted_nodes(outcome); !lacks.empty())
+    sentences.insert(sentences.begin(), std::move(lacks));
+  std::size_t all_lost = 0;
+  std::size_t lost = 0;
+  std::size_t perhaps_late = 0;
+  for (const VersionRecord& version : outcome.versions) {
+    if (version.end != metrics::VersionEnd::lost) continue;
+    if (version.unsure || version.earliest != kNever) ++perhaps_late;
+    ++all_lost;
+    if (missed_only_down_nodes(outcome, version)) continue;
+    if (++lost <= kMaxLostShown) sentences.push_back(lost_version(outcome, version));
+  }
+  if (lost > kMaxLostShown)
+    sentences.push_back(fmt::format("and {} more; --json and --csv list all", lost - kMaxLostShown));
+  if (outcome.lag && !outcome.programs && perhaps_late > 0)
+    sentences.push_back(fmt::format(
+        "{} of the lost versions may have committed on a faster machine; --world sim is never late",
+        perhaps_late == all_lost ? "all" : std::to_string(perhaps_late)));
+  return sentences;
+}
+
+}  // namespace hearsay::report
