@@ -224,10 +224,10 @@ if(NOT HEARSAY_SANITIZE)
   set_tests_properties(tools/setup PROPERTIES TIMEOUT 120)
 endif()
 
-# The program must print what the documents show.
+# The program must print what the documents and the pages of tests/outputs show.
 if(NOT HEARSAY_SANITIZE)
   file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/*.md ${PROJECT_SOURCE_DIR}/docs/*.md
-       ${PROJECT_SOURCE_DIR}/docs/*/*.md)
+       ${PROJECT_SOURCE_DIR}/docs/*/*.md ${PROJECT_SOURCE_DIR}/tests/outputs/*.md)
   list(REMOVE_ITEM pages docs/reference.md)
   foreach(page ${pages})
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})

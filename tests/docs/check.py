@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""Runs the commands of a page, compares their output with the page, and checks its links.
+"""Runs the commands of pages, compares their output with the pages, and checks their links.
 
-    tests/docs/check.py [--update] PROGRAM PAGE
+    tests/docs/check.py [--update] PROGRAM PAGE...
+
+A page belongs to the manual, or to tests/outputs. A block that begins with a comment such as "# node.py" is that file.
 
 Each block of ```sh is run as a script, all in one folder. Each command must exit with 0, unless its comment ends with
 "exits with 1" or the like. Blocks of ```bash, which build or take long, are not run.
@@ -102,13 +104,14 @@ def prepare(folder, page):
     """Makes the files that a reader has: the repository's examples, and their own programs and files."""
     for name in ("examples", "scenarios", "tools"):
         shutil.copytree(ROOT / name, folder / name)
+    shutil.copytree(ROOT / "tests/programs", folder / "programs")
     run = folder / "tools/run"
     run.write_text('#!/bin/sh\nexec hearsay "$@"\n')
     for name in ("my-node", "old-node"):
         shutil.copy(ROOT / "examples/broadcast.py", folder / name)
         (folder / name).chmod(0o755)
     (folder / "production.json").write_text('{"fanout": 3}')
-    for name, text in re.findall(r"^```toml\n# (\S+\.toml)\n(.*?)^```$", page, re.M | re.S):
+    for name, text in re.findall(r"^```(?:toml|python|c|yaml)\n(?:#|//) (\S+\.(?:toml|py|c|yaml))\n(.*?)^```$", page, re.M | re.S):
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(text)
 
@@ -131,36 +134,41 @@ def broken_links(page):
 
 
 def run(script, folder, program):
-    environment = dict(os.environ, PATH=f"{program.resolve().parent}:{os.environ['PATH']}", COLUMNS="100")
+    environment = dict(os.environ, PATH=f"{program.resolve().parent}:/usr/bin:{os.environ['PATH']}", COLUMNS="100")
     return subprocess.run(["bash", "-c", PRELUDE + script], cwd=folder, env=environment, text=True, timeout=300,
                           stdin=subprocess.DEVNULL, capture_output=True)
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--update", action="store_true")
-    parser.add_argument("program", type=pathlib.Path)
-    parser.add_argument("page", type=pathlib.Path)
-    options = parser.parse_args()
-    page = options.page.read_text()
-    problems = [f"{options.page}: there is no {link}" for link in broken_links(options.page)]
+def problems_of(path, program, update):
+    page = path.read_text()
+    problems = [f"{path}: there is no {link}" for link in broken_links(path)]
     updates = []
     with tempfile.TemporaryDirectory() as folder:
         prepare(pathlib.Path(folder), page)
         for example in examples(page):
-            ended = run(example.script, folder, options.program)
-            place = f"{options.page}:{example.line}:\n{example.script}"
+            ended = run(example.script, folder, program)
+            place = f"{path}:{example.line}:\n{example.script}"
             if ended.returncode != 0:
                 problems.append(f"{place}exits with {ended.returncode}, and prints\n{ended.stdout}{ended.stderr}")
             elif example.output and not matches(ended.stdout, shown := example.output["text"]):
-                if options.update and CUT not in shown.splitlines():
+                if update and CUT not in shown.splitlines():
                     updates.append((example.output.span("text"), ended.stdout.strip("\n") + "\n"))
                 else:
                     problems.append(f"{place}prints something else:\n{difference(ended.stdout, shown)}")
     for (start, end), printed in reversed(updates):
         page = page[:start] + printed + page[end:]
     if updates:
-        options.page.write_text(page)
+        path.write_text(page)
+    return problems
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--update", action="store_true")
+    parser.add_argument("program", type=pathlib.Path)
+    parser.add_argument("pages", type=pathlib.Path, nargs="+")
+    options = parser.parse_args()
+    problems = [problem for page in options.pages for problem in problems_of(page, options.program, options.update)]
     sys.exit("\n\n".join(problems) or 0)
 
 
