@@ -231,7 +231,7 @@ std::string FaultWording::take(std::string_view key) {
     return std::string(
         std::ranges::find(kind_.known.declaration.parameters, key, &Parameter::name)->fallback);
   if (is_of_type(key, ParameterType::rate)) return fmt::format("{}/s", rule_.get<double>(key));
-  const auto* text = written->node.as<scenario::Text>();
+  const auto text = written->node.as<scenario::Text>();
   return text != nullptr && key != "do" ? text->text : scenario::toml_value(written->node);
 }
 

@@ -33,8 +33,7 @@ Table requests_for(Table asks, const NodeAccess& access) {
     });
   std::erase_if(asks.members, is_out_of_reach);
   std::erase_if(asks.members, [&](const Member& each) {
-    return access.refused.contains(each.key) ||
-           (each.node.as<Table>() != nullptr && each.node.as<Table>()->members.empty());
+    return access.refused.contains(each.key) || (each.node.is<Table>() && each.node.table().members.empty());
   });
   if (asks.find("write") == nullptr) asks.erase("read");
   if (needs_identity && asks.find("identity") == nullptr) asks.erase("members");
@@ -48,7 +47,7 @@ Table requests_for(Table asks, const NodeAccess& access) {
 /// Without groups, all nodes are alike, and their number may vary.
 void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& accesses, bool has_groups) {
   for (const char* const key : {"needs_all", "needs_any", "needs_quorum"}) {
-    const scenario::Text* const set = invariant.find_text(key);
+    const auto set = invariant.find_text(key);
     if (set == nullptr) continue;
     scenario::Array ids;
     for (const auto& [node, access] : accesses)
@@ -63,14 +62,14 @@ void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& acc
 
 /// Returns the recovery period that a node needs, and takes out the values that only this uses.
 std::optional<Duration> take_quiet(const Table& shipped, Table& asks) {
-  const scenario::Text* const sum = shipped.find_text("quiet");
+  const auto sum = shipped.find_text("quiet");
   if (sum == nullptr) return {};
   scenario::Values values;
   std::erase_if(asks.table_at("values").members, [&](const Member& each) {
     return sum->text.find('{' + each.key + '}') != std::string::npos &&
-           values.emplace(each.key, each.node.as<scenario::Text>()->text).second;
+           values.emplace(each.key, each.node.text()).second;
   });
-  const std::optional<scenario::Bound> bound = scenario::bound_with(values, nullptr).read({{}, *sum}).value;
+  const std::optional<scenario::Bound> bound = scenario::bound_with(values, {}).read({{}, *sum}).value;
   return bound ? std::optional(bound->time) : std::nullopt;
 }
 

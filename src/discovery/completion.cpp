@@ -35,9 +35,8 @@ bool has_requests(const scenario::Server& server) {
 /// Only later releases say in a kept test which signature must be absent.
 bool is_kept_by_release_07(const scenario::Table& tree, const scenario::Scenario& read) {
   const scenario::Member* const run = tree.find("run");
-  return run != nullptr && run->node.as<scenario::Table>() != nullptr &&
-         run->node.as<scenario::Table>()->find("exact_seed") != nullptr &&
-         !scenario::is_regression_test(read);
+  return run != nullptr && run->node.is<scenario::Table>() &&
+         run->node.table().find("exact_seed") != nullptr && !scenario::is_regression_test(read);
 }
 
 /// A test that release 0.7 has kept repeats an exact run, so it keeps the date and the addresses of that
@@ -52,7 +51,7 @@ void set_date_and_addresses(CompletedDescription& done, const scenario::Scenario
   if (is_kept_by_release_07(done.tree, read)) {
     if (is_composed("subnet"))
       nodes.set_text("subnet", scenario::has_fixed_addresses(read.programs)
-                                   ? nodes.table_at("subnet").find_text("network")->text
+                                   ? nodes.table_at("subnet")["network"].text()
                                    : scenario::compose::kUsualSubnet);
   } else if (is_composed("group") && nodes.find("date") == nullptr) {
     nodes.set_text("date", scenario::kDateOfMounts);
@@ -73,7 +72,7 @@ void tell_of_missing_healthchecks(Notices& notices, scenario::Table& tree, const
         const scenario::Member* const check = service.table_at("invariants").find(scenario::kHealthcheck);
         const bool is_written = scenario::server_of(read.programs, other)
                                     .invariants.contains(std::string(scenario::kHealthcheck));
-        if (!is_written && (check == nullptr || check->node.as<bool>() != nullptr))
+        if (!is_written && (check == nullptr || check->node.is<bool>()))
           notices.push_back(printable(
               fmt::format("{}: {} has no healthcheck, so Docker would not start a service that waits "
                           "until it is healthy. Hearsay waits until it is ready",

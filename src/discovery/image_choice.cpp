@@ -95,7 +95,7 @@ std::string doubt_of(const scenario::Container& container, const images::Image& 
 
 void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
   const scenario::Node invariant = scenario::compose::invariant_of_health(image.healthcheck, {image.name});
-  if (invariant.as<bool>() == nullptr)
+  if (!invariant.is<bool>())
     service.table_at("invariants").set_missing(std::string(scenario::kHealthcheck), invariant.value);
 }
 

@@ -21,7 +21,7 @@ using scenario::Table;
 std::vector<Table> tables_at(const Table& shipped, std::string_view key) {
   std::vector<Table> all;
   if (const scenario::Member* const list = shipped.find(key))
-    for (const scenario::Node& each : *list->node.as<scenario::Array>()) all.push_back(*each.as<Table>());
+    for (const scenario::Node& each : list->node.array()) all.push_back(each.table());
   return all;
 }
 
@@ -69,7 +69,7 @@ std::vector<Table> guesses_of_credentials(const Table& shipped, const std::strin
     std::map<std::string, std::vector<std::string_view>> found;
     std::size_t count = kMaxGuesses;
     for (const scenario::Member& value : entry.table_at("find").members) {
-      found[value.key] = scenario::Pattern(value.node.as<scenario::Text>()->text).all_in(configuration);
+      found[value.key] = scenario::Pattern(value.node.text()).all_in(configuration);
       count = std::min(count, found[value.key].size());
     }
     entry.erase("find");
@@ -81,7 +81,7 @@ std::vector<Table> guesses_of_credentials(const Table& shipped, const std::strin
   return all;
 }
 
-std::int64_t usual_port_of(const Table& probe) { return *probe.find("port")->node.as<std::int64_t>(); }
+std::int64_t usual_port_of(const Table& probe) { return std::get<std::int64_t>(probe["port"].value); }
 
 std::string name_of_probe(std::size_t number, std::uint16_t port) {
   return fmt::format("probe-{}-{}", number, port);
@@ -104,20 +104,19 @@ NodeAccess access_shown_by(const metrics::ProgramResult::Service& service, std::
     const auto port = std::ranges::find_if(
         service.tcp, [&](std::uint16_t each) { return service.answers.contains(name_of_probe(i, each)); });
     if (const scenario::Member* const keys = probes[i].find("for")) {
-      for (const scenario::Node& key : *keys->node.as<scenario::Array>())
-        if (port == service.tcp.end()) access.refused.insert(key.as<scenario::Text>()->text);
+      for (const scenario::Node& key : keys->node.array())
+        if (port == service.tcp.end()) access.refused.insert(key.text());
     } else if (port == service.tcp.end()) {
       continue;
-    } else if (const scenario::Text* const caveat = probes[i].find_text("caveat")) {
+    } else if (const auto caveat = probes[i].find_text("caveat")) {
       access.caveats.insert(caveat->text);
-    } else if (const scenario::Text* const refusal = probes[i].find_text("refusal")) {
+    } else if (const auto refusal = probes[i].find_text("refusal")) {
       access.refusal = refusal->text;
     } else {
       access.ports[usual_port_of(probes[i])] = *port;
-      if (const scenario::Text* const set = probes[i].find_text("selects"))
-        access.selected_by.insert(set->text);
-      if (const scenario::Text* const value = probes[i].find_text("value")) {
-        const scenario::Pattern pattern(probes[i].table_at("request").find_text("match")->text);
+      if (const auto set = probes[i].find_text("selects")) access.selected_by.insert(set->text);
+      if (const auto value = probes[i].find_text("value")) {
+        const scenario::Pattern pattern(probes[i].table_at("request")["match"].text());
         access.keys.table_at("values").set_text(
             value->text, std::string(pattern.first_in(service.answers.at(name_of_probe(i, *port)))));
       }
@@ -177,7 +176,7 @@ void refer_to_mounted_passwords(Table& tree, const scenario::Scenario& read, con
         continue;
       for (const std::filesystem::path& file : files)
         if (scenario::refer_to_file(secrets, fmt::format("{}/{}", pattern.key, name_of_service(read, node)),
-                                    file, pattern.node.as<scenario::Text>()->text, *text))
+                                    file, pattern.node.text(), *text))
           break;
     }
   for (scenario::Member& each : secrets.members)

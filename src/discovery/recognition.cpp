@@ -173,7 +173,7 @@ class Recognition {
     }
     take_if_it_judges({"agree"});
     const RunTrouble trouble = take_if_it_judges({"invariants"});
-    if (const scenario::Text* const name = server_.shipped.find_text("formed_by");
+    if (const auto name = server_.shipped.find_text("formed_by");
         name != nullptr && trouble.requests.contains(name->text))
       throw CannotRun("the nodes know each other, but form no cluster that serves. Without any fault, " +
                       trouble.why);
@@ -185,8 +185,8 @@ class Recognition {
     if (theirs == nullptr) return;
     tree_.set_missing("expect", scenario::Array());
     auto& ours = std::get<scenario::Array>(tree_.find("expect")->node.value);
-    for (const scenario::Node& each : *theirs->node.as<scenario::Array>()) {
-      const std::string& that = each.as<Table>()->find_text("that")->text;
+    for (const scenario::Node& each : theirs->node.array()) {
+      const std::string& that = each["that"].text();
       const auto is_on_it = [&](const scenario::Expectation& own) {
         return own.source == scenario::Expectation::Source::written && own.condition.spec != nullptr &&
                own.condition.spec->name == that.substr(0, that.find(' '));
@@ -201,8 +201,8 @@ class Recognition {
     std::set<std::string> programs;
     std::set<std::string> left_out;
     const auto cannot_run = [&](const Member& request) {
-      const Table* const table = request.node.as<Table>();
-      const scenario::Text* const run = table == nullptr ? nullptr : table->find_text("run");
+      const auto table = request.node.as<Table>();
+      const auto run = table == nullptr ? nullptr : table->find_text("run");
       const std::string program = run == nullptr ? "" : run->text.substr(0, run->text.find(' '));
       if (run == nullptr ||
           (server_.is_as_shipped && std::ranges::all_of(server_.asks, [&](const auto& each) {

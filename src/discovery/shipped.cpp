@@ -46,13 +46,13 @@ scenario::Table asking_of(const KnownServer& known) {
   scenario::Table& nodes = tree.table_at("nodes");
   const scenario::Table knobs = nodes.table_at("knobs");
   for (const scenario::Member& knob : knobs.members)
-    nodes.table_at("values").put({knob.key, knob.where, knob.node.as<scenario::Array>()->front()});
+    nodes.table_at("values").put({knob.key, knob.where, knob.node.array().front()});
   for (const scenario::Member& premise : premises.members) {
     scenario::Table& invariant = nodes.table_at("invariants").table_at(premise.key);
     invariant.erase("needs_all");
-    scenario::merge(invariant, scenario::Table(*premise.node.as<scenario::Table>()));
+    scenario::merge(invariant, scenario::Table(premise.node.table()));
   }
-  const auto is_taken_away = [](const scenario::Member& each) { return each.node.as<bool>() != nullptr; };
+  const auto is_taken_away = [](const scenario::Member& each) { return each.node.is<bool>(); };
   for (const char* const key : {"invariants", "actions"})
     std::erase_if(nodes.table_at(key).members, is_taken_away);
   std::erase_if(nodes.members, is_taken_away);

@@ -32,8 +32,8 @@ std::string identity_of(Scenario fault_free) {
   for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
   for (const std::string_view name : {"nodes", "cluster", "network"}) {
     const scenario::Member* member = fault_free.written ? fault_free.written->find(name) : nullptr;
-    if (member == nullptr || member->node.as<scenario::Table>() == nullptr) continue;
-    scenario::Table keys = *member->node.as<scenario::Table>();
+    if (member == nullptr || !member->node.is<scenario::Table>()) continue;
+    scenario::Table keys = member->node.table();
     for (const std::string_view key : {"logs", "durable", "time"}) keys.erase(key);
     text += scenario::to_toml(keys);
   }

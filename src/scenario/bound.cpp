@@ -38,14 +38,14 @@ std::optional<Duration> sum_of_bound(std::string_view text) {
 
 /// Returns the text with the values of this run, and then with each choice of each knob that it has.
 std::vector<std::string> fillings_of_bound(const std::string& text, const Values& values,
-                                           const Table* knobs) {
+                                           const Table& knobs) {
   std::vector<std::string> all = {filled(text, {values})};
   for (const std::string_view word : words_in_braces(text, false)) {
-    const Member* const knob = knobs == nullptr ? nullptr : knobs->find(word);
-    if (knob == nullptr || knob->node.as<Array>() == nullptr) continue;
+    const Member* const knob = knobs.find(word);
+    if (knob == nullptr || !knob->node.is<Array>()) continue;
     Values other = values;
-    for (const Node& choice : *knob->node.as<Array>()) {
-      other[knob->key] = choice.as<Text>() != nullptr ? choice.as<Text>()->text : describe(choice);
+    for (const Node& choice : knob->node.array()) {
+      other[knob->key] = choice.is<Text>() ? choice.text() : describe(choice);
       all.push_back(filled(text, {other}));
     }
   }
@@ -54,12 +54,12 @@ std::vector<std::string> fillings_of_bound(const std::string& text, const Values
 
 }  // namespace
 
-ValueType<Bound> bound_with(const Values& values, const Table* knobs) {
+ValueType<Bound> bound_with(const Values& values, const Table& knobs) {
   const ValueType<Duration> plain = duration(kMillisecond, "5s");
   const std::string allowed = plain.allowed + R"(; or a sum with values, such as "2 * {timeout}ms + 5s")";
   return {
       allowed, [=](const Node& node) -> ParsedValue<Bound> {
-        const Text* const written = node.as<Text>();
+        const auto written = node.as<Text>();
         if (written == nullptr || written->text.find_first_of("{*+") == std::string::npos)
           return converted<Bound>(plain, [](Duration time) { return Bound{time}; }).read(node);
         Bound bound = {.text = written->text};

@@ -15,7 +15,7 @@ struct Bound {
 };
 
 /// Reads a sum of durations, each of which may have a whole factor. The bound must be valid for each choice
-/// of `knobs`. That may be null, and must outlive the type.
-ValueType<Bound> bound_with(const Values& values, const Table* knobs);
+/// of `knobs`.
+ValueType<Bound> bound_with(const Values& values, const Table& knobs);
 
 }  // namespace hearsay::scenario

@@ -29,7 +29,7 @@ void read_entries(Fields& fields, const DeclaredKey& key, const ValueType<std::s
                   const std::function<void(const std::string& name, const std::string& value)>& take) {
   const Member* const member = fields.take(key);
   if (member == nullptr) return;
-  const Table* const table = member->node.as<Table>();
+  const auto table = member->node.as<Table>();
   const auto is_right = [&](const Member& each) { return type.read(each.node).value.has_value(); };
   if (table == nullptr || !std::ranges::all_of(table->members, is_right))
     return fields.refuse(*member, "must be " + key.allowed({}).text);
@@ -118,7 +118,7 @@ int signal_named(std::string_view name) {
 
 ValueType<std::string> literal_text() {
   return {"a string", [](const Node& node) -> ParsedValue<std::string> {
-            const Text* const text = node.as<Text>();
+            const auto text = node.as<Text>();
             if (text == nullptr || text->text.find('\0') != std::string::npos)
               return {{}, mismatch("a string", node)};
             return {text->text};
@@ -128,9 +128,9 @@ ValueType<std::string> literal_text() {
 ValueType<std::vector<std::string>> literal_words(std::string_view example) {
   const std::string allowed = fmt::format("a list of strings, such as {}", example);
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
-            if (node.as<Array>() == nullptr) return {{}, mismatch(allowed, node)};
+            if (!node.is<Array>()) return {{}, mismatch(allowed, node)};
             std::vector<std::string> words;
-            for (const Node& each : *node.as<Array>()) {
+            for (const Node& each : node.array()) {
               const ParsedValue<std::string> word = literal_text().read(each);
               if (!word.value) return {{}, mismatch(allowed, node)};
               words.push_back(*word.value);
@@ -150,21 +150,20 @@ ValueType<std::string> path_in_image() {
 
 ValueType<std::uint32_t> fixed_address() {
   const std::string allowed = R"(an address of IPv4 in "subnet", such as "10.0.0.5")";
-  return {
-      allowed, [allowed](const Node& node) -> ParsedValue<std::uint32_t> {
-        in_addr address = {};
-        if (node.as<Text>() == nullptr || inet_pton(AF_INET, node.as<Text>()->text.c_str(), &address) != 1)
-          return {{}, mismatch(allowed, node)};
-        return {ntohl(address.s_addr)};
-      }};
+  return {allowed, [allowed](const Node& node) -> ParsedValue<std::uint32_t> {
+            in_addr address = {};
+            if (!node.is<Text>() || inet_pton(AF_INET, node.text().c_str(), &address) != 1)
+              return {{}, mismatch(allowed, node)};
+            return {ntohl(address.s_addr)};
+          }};
 }
 
 bool has_images(const Table& nodes) {
   const Member* const groups = nodes.find("group");
-  return nodes.find("image") != nullptr ||
-         (groups != nullptr && groups->node.is_array_of<Table>() &&
-          std::ranges::any_of(*groups->node.as<Array>(),
-                              [](const Node& each) { return each.as<Table>()->find("image") != nullptr; }));
+  return nodes.find("image") != nullptr || (groups != nullptr && groups->node.is_array_of<Table>() &&
+                                            std::ranges::any_of(groups->node.array(), [](const Node& each) {
+                                              return each.table().find("image") != nullptr;
+                                            }));
 }
 
 std::optional<Container> read_container(Fields& nodes, std::vector<InputProblem>& problems) {

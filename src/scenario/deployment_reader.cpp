@@ -64,7 +64,7 @@ void read_names(Fields& fields, const ClusterNames& members, ProgramConfig& prog
       problems.push_back({each.where, fmt::format("name {} in [nodes.names] {}", quote(each.key), why)});
     };
     const ParsedValue<std::string> name = domain_name().read({{}, Text{each.key, {}}});
-    const Table* const inner = each.node.as<Table>();
+    const auto inner = each.node.as<Table>();
     const ParsedValue<Selector> nodes = read_as_meant(selector(SelectorContext::nodes, members), each.node);
     if (!name.value)
       refuse(fmt::format("must be {}", kADomainName));
@@ -116,7 +116,7 @@ ValueType<std::string> private_path() {
         static const Pattern form(R"(^(?:/[^/\x00-\x1f]{1,255})*/?$)");
         static const Pattern dots(R"(/\.\.?(?:/|$))");
         static const Pattern volume(R"(^[^:]+:(/[^:]*)(?::[a-zA-Z,]+)?$)");
-        const Text* const text = node.as<Text>();
+        const auto text = node.as<Text>();
         if (const auto targets = volume.all_in(text == nullptr ? std::string_view() : text->text);
             !targets.empty())
           return {
@@ -158,7 +158,7 @@ ValueType<std::string> restart_policy() {
   const std::string allowed =
       R"("no", "on-failure", "always", "unless-stopped", or a limit such as "on-failure:3")";
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
-            if (const Text* const text = node.as<Text>(); text != nullptr && limit_in_policy(text->text))
+            if (const auto text = node.as<Text>(); text != nullptr && limit_in_policy(text->text))
               return {text->text};
             const ParsedValue<std::string> plain =
                 choice({"no", "on-failure", "always", "unless-stopped"}).read(node);
@@ -171,14 +171,14 @@ ValueType<Subnet> private_subnet() {
   const std::string allowed =
       R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24"; or any network without its first addresses, such as { network = "10.0.0.0/24", skip = 1 })";
   return {allowed, [allowed](const Node& node) -> ParsedValue<Subnet> {
-            const Table* const table = node.as<Table>();
-            const Text* const text = table == nullptr ? node.as<Text>() : table->find_text("network");
+            const auto table = node.as<Table>();
+            const auto text = table == nullptr ? node.as<Text>() : table->find_text("network");
             const std::optional<Subnet> written = text == nullptr ? std::nullopt : subnet_in(text->text);
             if (!written) return {{}, mismatch(allowed, node)};
             Subnet subnet = *written;
             if (table != nullptr) {
               const Member* const skip = table->find("skip");
-              const std::int64_t* const count = skip == nullptr ? nullptr : skip->node.as<std::int64_t>();
+              const auto count = skip == nullptr ? nullptr : skip->node.as<std::int64_t>();
               if (table->members.size() != 2 || count == nullptr || *count < 0 || *count >= subnet.capacity())
                 return {{}, mismatch(allowed, node)};
               subnet.skipped = static_cast<std::uint32_t>(*count);
@@ -196,7 +196,7 @@ ValueType<Subnet> private_subnet() {
 
 ValueType<std::string> domain_name() {
   return {std::string(kADomainName), [](const Node& node) -> ParsedValue<std::string> {
-            std::string_view name = node.as<Text>() == nullptr ? std::string_view() : node.as<Text>()->text;
+            std::string_view name = !node.is<Text>() ? std::string_view() : node.text();
             if (name.ends_with('.')) name.remove_suffix(1);
             if (!is_domain_name(name)) return {{}, mismatch(kADomainName, node)};
             return {lower_case(name), {}};
@@ -207,7 +207,7 @@ ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& ty
   const std::string allowed = type.allowed + "; or a list of at most 100";
   return {allowed, [type, allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
             constexpr std::size_t kMax = 100;
-            const Array all = node.as<Array>() != nullptr ? *node.as<Array>() : Array{node};
+            const Array all = node.is<Array>() ? node.array() : Array{node};
             if (all.empty() || all.size() > kMax) return {{}, mismatch(allowed, node)};
             std::vector<std::string> texts;
             for (const Node& each : all) {

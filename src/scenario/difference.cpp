@@ -13,8 +13,8 @@ Table keys_beyond(const Table& whole, const Table& base, bool of_sections, bool 
   for (const Member& member : whole.members) {
     const Member* const same = base.find(member.key);
     if (same != nullptr && toml_lines({{*same}}) == toml_lines({{member}})) continue;
-    const Table* const table = member.node.as<Table>();
-    const Table* const inherited = same == nullptr ? nullptr : same->node.as<Table>();
+    const auto table = member.node.as<Table>();
+    const auto inherited = same == nullptr ? nullptr : same->node.as<Table>();
     if (table == nullptr || inherited == nullptr || of_entries ||
         !(of_sections || is_merged_by_key(member.key)))
       own.put(member);

@@ -29,8 +29,8 @@ constexpr std::array<NamedShape, 4> kShapes = {{{"normal", Shape::normal},
 
 /// A bare number is the likeliest slip, so its error says what it lacks.
 bool is_bare_number(const Node& node) {
-  if (node.as<std::int64_t>() != nullptr || node.as<double>() != nullptr) return true;
-  const auto* text = node.as<Text>();
+  if (node.is<std::int64_t>() || node.is<double>()) return true;
+  const auto text = node.as<Text>();
   return text != nullptr && !text->text.empty() &&
          text->text.find_first_not_of("0123456789.") == std::string::npos;
 }
@@ -39,7 +39,7 @@ bool is_bare_number(const Node& node) {
 template <typename T, typename Parse>
 ValueType<T> span_of(const std::string& allowed, Parse parse) {
   return {allowed, [allowed, parse](const Node& node) -> ParsedValue<T> {
-            const auto* text = node.as<Text>();
+            const auto text = node.as<Text>();
             std::optional<T> span;
             if (text != nullptr) span = parse(text->text);
             if (span) return {span, {}};
@@ -167,7 +167,7 @@ ValueType<DurationModel> duration_model() {
                   kDurations),
       parse_uniform);
   return {written.allowed, [read = std::move(written.read)](const Node& node) {
-            const Table* table = node.as<Table>();
+            const auto table = node.as<Table>();
             return table != nullptr ? DistributionReader(node, *table).read() : read(node);
           }};
 }

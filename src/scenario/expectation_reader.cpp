@@ -17,7 +17,7 @@ namespace {
 ValueType<std::string> phase(const std::vector<std::string>& names) {
   const std::string allowed = declared<ExpectKeys>().during.allowed({}).text;
   return {allowed, [allowed, names](const Node& node) -> ParsedValue<std::string> {
-            const auto* text = node.as<Text>();
+            const auto text = node.as<Text>();
             if (text == nullptr) return {{}, mismatch(allowed, node)};
             if (std::find(names.begin(), names.end(), text->text) != names.end()) return {text->text};
             return {{}, mismatch(allowed, node) + hint_for(text->text, {names.begin(), names.end()})};

@@ -24,7 +24,7 @@ namespace {
 
 /// `fault "wifi"`, or `fault 2` (from 1) for one without a name.
 std::string title_of(const Table& table, std::size_t index) {
-  const Text* name = table.find_text("name");
+  const auto name = table.find_text("name");
   const bool named = name != nullptr && !name->text.empty();
   return named ? "fault " + quote(name->text) : fmt::format("fault {}", index + 1);
 }
@@ -194,7 +194,7 @@ void refuse_duplicates(std::span<const Node> tables, std::vector<InputProblem>& 
   std::map<std::string_view, const Location*> seen;
   for (const Node& node : tables) {
     const Table& table = std::get<Table>(node.value);
-    const Text* text = table.find_text("name");
+    const auto text = table.find_text("name");
     if (text == nullptr) continue;
     const Location& where = table.find("name")->node.where;
     const auto [first, fresh] = seen.try_emplace(text->text, &where);
@@ -218,10 +218,10 @@ std::map<std::string, bool, std::less<>> roles_of(const ProgramConfig& programs)
 void name_faults(std::span<Node> tables) {
   std::set<std::string> taken;
   for (const Node& node : tables)
-    if (const Text* const name = node.as<Table>()->find_text("name")) taken.insert(name->text);
+    if (const auto name = node.table().find_text("name")) taken.insert(name->text);
   for (Node& node : tables.first(std::min(tables.size(), kMaxFaults))) {
     auto& table = std::get<Table>(node.value);
-    const Text* const kind = table.find_text("kind");
+    const auto kind = table.find_text("kind");
     const std::string word = kind == nullptr ? "" : lower_case(trimmed(kind->text));
     if (table.find("name") != nullptr || !is_name(word)) continue;
     std::string name = word;

@@ -19,9 +19,8 @@ std::string_view elsewhere(std::string_view key, std::string_view label) {
 }
 
 bool is_table(const Node& node) {
-  const Array* array = node.as<Array>();
-  return node.as<Table>() != nullptr ||
-         (array != nullptr && !array->empty() && array->front().as<Table>() != nullptr);
+  const auto array = node.as<Array>();
+  return node.is<Table>() || (array != nullptr && !array->empty() && array->front().is<Table>());
 }
 
 }  // namespace

@@ -49,21 +49,21 @@ constexpr std::int64_t kMinNumber = 100'000;  // A smaller one is rather a size 
 bool is_typed_number(const Node& node, const std::string& text) {
   if (!is_setting(node.where) || !respelled_by_toml("nodes.env.", text)) return false;
   const Node number = parse_value(text, {}).value();
-  return number.as<std::int64_t>() == nullptr || *number.as<std::int64_t>() < kMinNumber;
+  const auto whole = number.as<std::int64_t>();
+  return !whole || *whole < kMinNumber;
 }
 
 void collect_spots(Node& node, const std::string& key, bool reaches, std::vector<Spot>& all) {
-  if (const Text* const text = node.as<Text>(); text != nullptr && !is_typed_number(node, text->text))
+  if (const auto text = node.as<Text>(); text != nullptr && !is_typed_number(node, text->text))
     all.push_back({key, text->text, &node, reaches});
-  if (const auto* const number = node.as<std::int64_t>();
-      number != nullptr && reaches && *number >= kMinNumber)
+  if (const auto number = node.as<std::int64_t>(); number != nullptr && reaches && *number >= kMinNumber)
     all.push_back({key, fmt::to_string(*number), &node, reaches});
   if (auto* const array = std::get_if<Array>(&node.value)) {
     std::string option;  // The word after it is its value.
     for (Node& each : *array) {
       collect_spots(each, option.starts_with('-') && option.find('=') == std::string::npos ? option : key,
                     reaches, all);
-      option = each.as<Text>() == nullptr ? "" : each.as<Text>()->text;
+      option = !each.is<Text>() ? "" : each.text();
     }
   }
   if (auto* const table = std::get_if<Table>(&node.value))
@@ -162,7 +162,7 @@ bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
             std::ranges::count(secrets_at(spot), secret) == 0);
   });
   if (named.empty()) return false;
-  if (spot.node->as<Text>() == nullptr) spot.node->value = Text{"", spot.node->where};
+  if (!spot.node->is<Text>()) spot.node->value = Text{"", spot.node->where};
   std::get<Text>(spot.node->value).text = with_references(spot.text, named);
   return true;
 }
@@ -177,7 +177,7 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   const std::string_view typed = after_space(std::string_view(setting).substr(key.size() + 1));
   std::optional<Node> value = parse_value(typed, {});
   if (!value) return setting;
-  const bool is_bare = value->as<Text>() != nullptr && value->as<Text>()->text == typed;
+  const bool is_bare = value->is<Text>() && value->text() == typed;
   std::vector<Spot> spots;
   collect_spots(*value, std::string(path.back()), std::ranges::any_of(path, is_for_program), spots);
   bool has_secret = false;
@@ -185,7 +185,7 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
     for (const std::string& secret : secrets_at(spot)) name_secret(spot, secret, {}, named);
     has_secret |= conceal_spot(spot, {}, named);
   }
-  return has_secret ? key + '=' + (is_bare ? value->as<Text>()->text : toml_value(*value)) : setting;
+  return has_secret ? key + '=' + (is_bare ? value->text() : toml_value(*value)) : setting;
 }
 
 std::string conceal_options(std::string_view command, NamedSecrets& named) {

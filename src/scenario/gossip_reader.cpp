@@ -34,7 +34,7 @@ Parameter as_in(const Preset* preset, Parameter parameter) {
 
 /// The preset that `protocol = "serf"` or `"serf-lan"` stands for. Null for other values.
 const Preset* preset_meant(const Member* protocol, const Registry& known) {
-  const Text* name = protocol != nullptr ? protocol->node.as<Text>() : nullptr;
+  const auto name = protocol != nullptr ? protocol->node.as<Text>() : nullptr;
   if (name == nullptr) return nullptr;
   const Preset* preset = find(known.presets, word_in(*name));
   return preset != nullptr ? preset : find(known.presets, word_in(*name) + "-lan");
@@ -48,7 +48,7 @@ Table* gossip_in(Table& tree) {
 /// Removes those of the old keys that do not go with the protocol, or the preset, that `later` names.
 template <typename IsOld>
 void drop_overruled(Table& gossip, const Table& later, const Registry& known, IsOld is_old) {
-  const Text* name = later.find_text("protocol");
+  const auto name = later.find_text("protocol");
   const Declaration* protocol = name != nullptr ? find(known.protocols, word_in(*name)) : nullptr;
   const bool like = later.find("like") != nullptr;
   if (protocol == nullptr && !like) return;
@@ -93,8 +93,8 @@ void drop_overruled(Table& base, Table& over, const Registry& known) {
   Table* gossip = gossip_in(base);
   const Table* later = gossip_in(over);
   if (gossip == nullptr || later == nullptr) return;
-  const Text* was_like = gossip->find_text("like");
-  const Text* like = later->find_text("like");
+  const auto was_like = gossip->find_text("like");
+  const auto like = later->find_text("like");
   if (was_like != nullptr && like != nullptr && word_in(*was_like) == word_in(*like)) return;
   drop_overruled(*gossip, *later, known, [](const Member&) { return true; });
 }

@@ -29,19 +29,19 @@ void read_environment(Fields& fields, std::vector<std::string>& environment) {
   if (member == nullptr) return;
   auto* const table = std::get_if<Table>(&member->node.value);
   const auto is_right = [](const Member& variable) {
-    return (variable.node.as<Text>() != nullptr || text_of_value(variable.node).value) &&
-           !variable.key.empty() && variable.key.find('=') == std::string::npos;
+    return (variable.node.is<Text>() || text_of_value(variable.node).value) && !variable.key.empty() &&
+           variable.key.find('=') == std::string::npos;
   };
   if (table == nullptr || !std::ranges::all_of(table->members, is_right))
     return fields.refuse(*member, "must be " + key.allowed({}).text);
   for (Member& variable : table->members) {
-    if (variable.node.as<Text>() == nullptr)
+    if (!variable.node.is<Text>())
       variable.node.value = Text{text_of_value(variable.node).value.value(), variable.node.where};
-    environment.push_back(variable.key + "=" + variable.node.as<Text>()->text);
+    environment.push_back(variable.key + "=" + variable.node.text());
   }
 }
 
-bool is_false(const Member& member) { return member.node.as<bool>() != nullptr && !*member.node.as<bool>(); }
+bool is_false(const Member& member) { return member.node.is_false(); }
 
 /// Lays the keys of a group over those of [nodes]. False takes a key, or an entry of a table, away.
 Table laid_over(Table nodes, Table group) {
@@ -51,10 +51,9 @@ Table laid_over(Table nodes, Table group) {
     const bool is_section = member.key == "actions" || is_merged_by_key(member.key);
     Member* const inherited = nodes.find(member.key);
     auto* const own = std::get_if<Table>(&member.node.value);
-    if (is_false(member) && inherited != nullptr && inherited->node.as<bool>() == nullptr) {
+    if (is_false(member) && inherited != nullptr && !inherited->node.is<bool>()) {
       nodes.erase(member.key);
-    } else if (is_section && own != nullptr && inherited != nullptr &&
-               inherited->node.as<Table>() != nullptr) {
+    } else if (is_section && own != nullptr && inherited != nullptr && inherited->node.is<Table>()) {
       auto& entries = std::get<Table>(inherited->node.value);
       for (Member& entry : own->members)
         is_false(entry) && member.key != "values" && member.key != "container"
@@ -83,7 +82,7 @@ class GroupsReader {
     if (!all.empty() && programs_.server && programs_.server->one_process)
       return nodes_.refuse(*member, "cannot be combined with \"one_process\": all nodes share one command");
     programs_.groups_differ = std::ranges::any_of(all, [](const Node& group) {
-      return std::ranges::any_of(group.as<Table>()->members, [](const Member& each) {
+      return std::ranges::any_of(group.table().members, [](const Member& each) {
         return each.key != "nodes" && each.key != "command";
       });
     });
@@ -152,7 +151,7 @@ class GroupsReader {
       own.ranges.back().last = node;
     }
     const Member& name = *fields.find("name");
-    const std::string& written = name.node.as<Text>()->text;
+    const std::string& written = name.node.text();
     const auto is_same = [&](const auto& each) { return lower_case(each.first) == group.name; };
     if (group.name == "initiator")
       fields.refuse(name, "cannot be \"initiator\": the initiator belongs to no group");
@@ -174,7 +173,7 @@ class GroupsReader {
     for (std::size_t i = 0; i < tables.size() && programs_.groups_differ; ++i) {
       Group& group = programs_.groups[i];
       std::set<const Group*> seen;
-      if (const Member* after = tables[i].as<Table>()->find("after"); after != nullptr && problems_.empty())
+      if (const Member* after = tables[i].table().find("after"); after != nullptr && problems_.empty())
         follow(group.server.value().after, *after, {group.name}, seen);
       else if (!awaited.contains(&group))
         group.server.value().after = of_others;

@@ -41,7 +41,7 @@ Text text_of_latin1(Table& table, const Location& where, std::vector<InputProble
   Fields fields(table, where, " in a text of Latin-1", problems);
   const Member& member = *fields.find("latin1");
   fields.ignore(member.key);
-  const Text* const text = member.node.as<Text>();
+  const auto text = member.node.as<Text>();
   const std::optional<std::string> bytes = text == nullptr ? std::nullopt : to_latin1(text->text);
   if (!bytes) fields.refuse(member, "must be a string of characters up to U+00FF, one for each byte");
   fields.finish();
@@ -54,12 +54,12 @@ void replace_tables(Node& node, std::string_view form,
   Table* const nodes = std::get_if<Table>(&node.value);
   if (nodes == nullptr) return;
   for (const char* const key : {"files", "values"})
-    if (Member* const texts = nodes->find(key); texts != nullptr && texts->node.as<Table>() != nullptr)
+    if (Member* const texts = nodes->find(key); texts != nullptr && texts->node.is<Table>())
       for (Member& each : std::get<Table>(texts->node.value).members)
         if (Table* const table = std::get_if<Table>(&each.node.value);
             table != nullptr && table->find(form) != nullptr)
           each.node.value = text_for(*table, each.node.where);
-  if (Member* const groups = nodes->find("group"); groups != nullptr && groups->node.as<Array>() != nullptr)
+  if (Member* const groups = nodes->find("group"); groups != nullptr && groups->node.is<Array>())
     for (Node& group : std::get<Array>(groups->node.value)) replace_tables(group, form, text_for);
 }
 

@@ -15,10 +15,10 @@ namespace {
 using Keys = std::map<std::string, std::string>;
 
 std::string value_text(const Node& node) {
-  const auto* array = node.as<Array>();
-  const auto* table = node.as<Table>();
+  const auto array = node.as<Array>();
+  const auto table = node.as<Table>();
   if (array == nullptr && table == nullptr) {
-    const auto* text = node.as<Text>();
+    const auto text = node.as<Text>();
     if (text == nullptr) return describe(node);
     if (!text->concealed.empty()) return text->concealed;
     return text->is_latin1 ? from_latin1(text->text) : text->text;
@@ -36,16 +36,16 @@ std::string value_text(const Node& node) {
 void collect(const Table& table, const std::string& prefix, Keys& keys);
 
 void collect(const Node& node, const std::string& key, Keys& keys) {
-  if (const auto* table = node.as<Table>(); table != nullptr && !table->members.empty())
+  if (const auto table = node.as<Table>(); table != nullptr && !table->members.empty())
     return collect(*table, key + ".", keys);
-  const auto* array = node.as<Array>();
+  const auto array = node.as<Array>();
   if (!node.is_array_of<Table>()) {
     keys[key] = value_text(node);
     return;
   }
   for (std::size_t i = 0; i < array->size(); ++i) {
-    const Table& item = *(*array)[i].as<Table>();
-    const Text* name = item.find_text("name");
+    const Table& item = (*array)[i].table();
+    const auto name = item.find_text("name");
     collect(item, fmt::format("{}.{}.", key, name != nullptr ? name->text : fmt::to_string(i + 1)), keys);
   }
 }

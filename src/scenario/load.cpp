@@ -112,7 +112,7 @@ fs::path extended_by(const fs::path& file, const std::string& extends) {
 
 bool has_own_command(const Table& tree) {
   const Member* const nodes = tree.find("nodes");
-  const Table* const table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
+  const auto table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
   return table != nullptr && table->find("command") != nullptr;
 }
 
@@ -161,9 +161,9 @@ class ChainLoader {
   void take_services(Table& tree) {
     const Member* const member = tree.find("services");
     if (member == nullptr) return;
-    if (member->node.as<Table>() == nullptr)
+    if (!member->node.is<Table>())
       fail(member->node.where, "\"services\" must be a table, such as { grafana = false }");
-    Table own = *member->node.as<Table>();
+    Table own = member->node.table();
     merge(own, std::move(services_));
     services_ = std::move(own);
     tree.erase("services");

@@ -26,15 +26,14 @@ std::time_t last_change_below(const std::filesystem::path& path) {
 }
 
 std::time_t last_change_of_mounts(const Table& table) {
-  const Text* const from = table.find_text("from");
+  const auto from = table.find_text("from");
   std::time_t last = from == nullptr ? 0 : last_change_below(from->text);
   for (const char* const key : {"group", "container", "mounts"})
-    if (const Member* const member = table.find(key);
-        member != nullptr && member->node.as<Table>() != nullptr)
-      last = std::max(last, last_change_of_mounts(*member->node.as<Table>()));
+    if (const Member* const member = table.find(key); member != nullptr && member->node.is<Table>())
+      last = std::max(last, last_change_of_mounts(member->node.table()));
     else if (member != nullptr && member->node.is_array_of<Table>())
-      for (const Node& each : *member->node.as<Array>())
-        last = std::max(last, last_change_of_mounts(*each.as<Table>()));
+      for (const Node& each : member->node.array())
+        last = std::max(last, last_change_of_mounts(each.table()));
   return last;
 }
 
@@ -58,9 +57,7 @@ std::optional<Date> date_after_mounts(const Table& nodes) {
 
 void resolve_date(Table& tree) {
   Member* const written = date_in(tree);
-  if (written == nullptr || written->node.as<Text>() == nullptr ||
-      written->node.as<Text>()->text != kDateOfMounts)
-    return;
+  if (written == nullptr || !written->node.is<Text>() || written->node.text() != kDateOfMounts) return;
   if (std::optional<Date> date = date_after_mounts(tree.table_at("nodes")))
     written->node.value = *std::move(date);
   else
@@ -68,8 +65,7 @@ void resolve_date(Table& tree) {
 }
 
 Table without_date_of_mounts(Table tree) {
-  if (const Member* const written = date_in(tree);
-      written != nullptr && written->node.as<Date>() != nullptr && written->node.as<Date>()->follows_mounts)
+  if (const auto date = tree["nodes"]["date"].as<Date>(); date && date->follows_mounts)
     tree.table_at("nodes").erase("date");
   return tree;
 }

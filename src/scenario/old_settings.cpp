@@ -34,8 +34,8 @@ void upgrade_old_settings(Table& tree) {
   Member* const members = server == nullptr ? nullptr : server->find("members");
   Table* const request = members == nullptr ? nullptr : std::get_if<Table>(&members->node.value);
   if (request == nullptr || request->find("jq") != nullptr || request->find("json") != nullptr) return;
-  const Text* const http = request->find_text("http");
-  const Text* const match = request->find_text("match");
+  const auto http = request->find_text("http");
+  const auto match = request->find_text("match");
   if (http == nullptr || !http->text.starts_with("GET /routez") || match == nullptr) return;
   const Location where = request->find("match")->where;
   if (!is_setting(where)) return;

@@ -28,7 +28,7 @@ constexpr Duration kServersStartWithin = 60 * kSecond;
 /// Reports keys that only simulated nodes can follow.
 void refuse_what_is_simulated(Fields& top) {
   const Member* world = top.find("world");
-  const Text* text = world == nullptr ? nullptr : world->node.as<Text>();
+  const auto text = world == nullptr ? nullptr : world->node.as<Text>();
   if (text != nullptr && text->text == "sim" && !is_setting(world->node.where))
     top.refuse(*world, "cannot be \"sim\" if [nodes] has a \"command\": programs cannot be simulated");
   if (const Member* gossip = top.take(declared<TopKeys>().gossip))
@@ -87,7 +87,7 @@ ValueType<std::int64_t> date_of_start() {
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::int64_t> {
             constexpr std::int64_t kFirst = 315'532'800;
             constexpr std::int64_t kEnd = 4'102'444'800;
-            const Date* date = node.as<Date>();
+            const auto date = node.as<Date>();
             if (date == nullptr) return {{}, mismatch(allowed, node)};
             if (date->seconds < kFirst || date->seconds >= kEnd)
               return {{}, fmt::format("must be {}, not {}", allowed, date->text)};
@@ -99,14 +99,14 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
                             std::vector<InputProblem>& problems) {
   ProgramConfig programs;
   const Member* nodes = top.find("nodes");
-  if (nodes == nullptr || nodes->node.as<Table>() == nullptr) return programs;
+  if (nodes == nullptr || !nodes->node.is<Table>()) return programs;
   if (known.endless) {
     top.refuse(*nodes, "does not work with `up`, which cannot run programs");
     return programs;
   }
   const auto& keys = declared<NodesKeys>();
   std::string speaks;
-  const bool has_image = has_images(*nodes->node.as<Table>());
+  const bool has_image = has_images(nodes->node.table());
   Group own = read_service(fields, has_image, problems);
   programs.command = std::move(own.command);
   programs.folder = std::move(own.folder);
@@ -139,7 +139,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.read(keys.stop_within, programs.stop_within);
   fields.read(keys.owned, programs.owned);
   // A group accepts only those keys of [nodes] that are known by now.
-  read_node_groups(fields, *nodes->node.as<Table>(), members, programs, problems);
+  read_node_groups(fields, nodes->node.table(), members, programs, problems);
   if (programs.server) {
     complete_servers(programs, members.nodes.value_or(0), fields.where(), problems);
     read_addresses(fields, members, programs, problems);
@@ -216,7 +216,7 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<InputProb
                             server->one_host ? "one_host" : "one_process", scenario.cluster.nodes - 1,
                             server->port + scenario.cluster.nodes - 1)});
   const Member* publish = top.find("publish");
-  const Table* table = publish == nullptr ? nullptr : publish->node.as<Table>();
+  const auto table = publish == nullptr ? nullptr : publish->node.as<Table>();
   if (table == nullptr) return;
   for (const char* key : {"versions", "interval"})
     if (const Member* member = table->find(key); member != nullptr && server && !server->write &&

@@ -53,7 +53,7 @@ class RampReader {
 
   /// If several parameters can be ramped, this shows which one is meant.
   bool from_is_duration() const {
-    const Text* text = from_ != nullptr ? from_->node.as<Text>() : nullptr;
+    const auto text = from_ != nullptr ? from_->node.as<Text>() : nullptr;
     return text != nullptr && parse_duration(trimmed(text->text));
   }
 

@@ -59,7 +59,7 @@ class ScenarioReader {
     scenario_.network = read_network(section(keys_.network), members_, problems_);
     if (scenario_.programs.server) take_defaults_of_servers();
     const Member* nodes = top_.find("nodes");
-    const bool has_programs = nodes != nullptr && nodes->node.as<Table>() != nullptr;
+    const bool has_programs = nodes != nullptr && nodes->node.is<Table>();
     if (has_programs)
       scenario_.world = "processes";
     else
@@ -87,7 +87,7 @@ class ScenarioReader {
     Member* member = top_.take(key);
     Table* table = member != nullptr ? std::get_if<Table>(&member->node.value) : nullptr;
     if (member != nullptr && table == nullptr) {
-      const bool is_number = name == "nodes" && member->node.as<std::int64_t>() != nullptr;
+      const bool is_number = name == "nodes" && member->node.is<std::int64_t>();
       top_.refuse(*member,
                   fmt::format("must be a table, written [{}], not {}{}", name, describe(member->node),
                               is_number ? "; did you mean \"cluster.nodes\"?" : ""));
@@ -266,7 +266,7 @@ void apply(const std::vector<std::string>& settings, Table& tree, const Registry
 /// Removes the inherited values and knobs that no text uses. In a single text, they would be errors.
 void drop_unused_values(Table& tree, const std::string& file, const Registry& known) {
   Member* const nodes = tree.find("nodes");
-  if (nodes == nullptr || nodes->node.as<Table>() == nullptr) return;
+  if (nodes == nullptr || !nodes->node.is<Table>()) return;
   Table read = tree;
   std::vector<InputProblem> ignored;
   ScenarioReader(read, file, known, ignored).read();
@@ -278,8 +278,8 @@ void drop_unused_values(Table& tree, const std::string& file, const Registry& kn
 /// Only [nodes] and [cluster] must be right for this, since the rest may need what it adds.
 std::vector<std::string> complete_images(Table& tree, const std::string& file, const Registry& known) {
   const Member* const nodes = tree.find("nodes");
-  if (known.complete_images == nullptr || nodes == nullptr || nodes->node.as<Table>() == nullptr ||
-      !has_images(*nodes->node.as<Table>()))
+  if (known.complete_images == nullptr || nodes == nullptr || !nodes->node.is<Table>() ||
+      !has_images(nodes->node.table()))
     return {};
   Table part;
   for (const char* const key : {"cluster", "nodes", "expect"})

@@ -106,7 +106,7 @@ class RequestReader {
     const Member* const knobs = nodes_.find("knobs");
     Bound bound;
     fields_.read_as(keys_.within,
-                    bound_with(valid_values(nodes_), knobs == nullptr ? nullptr : knobs->node.as<Table>()),
+                    bound_with(valid_values(nodes_), knobs == nullptr ? Table() : knobs->node.table()),
                     bound);
     request_.within = bound.time;
     request_.text_of_within = std::move(bound.text);
@@ -121,7 +121,7 @@ class RequestReader {
     read_own(keys_.needs_quorum, request_.needs_quorum);
     if (std::string severity; read_own(keys_.severity, severity)) request_.only_warns = severity == "warn";
     Member* const effect = keys_.effect.is_in(kind()) ? fields_.take(keys_.effect) : nullptr;
-    if (effect != nullptr && effect->node.as<Table>() == nullptr)
+    if (effect != nullptr && !effect->node.is<Table>())
       fields_.refuse(*effect, mismatch(std::string(kARequest), effect->node));
     else if (effect != nullptr)
       request_.effect = std::make_shared<RequestSpec>(
@@ -228,9 +228,9 @@ std::map<std::string, std::string> read_headers(Fields& fields, const DeclaredKe
   const Member* written = fields.take(key);
   if (written == nullptr) return {};
   static const Pattern name(R"(^[\w!#$%&'*+.^`|~-]+$)");
-  const Table* table = written->node.as<Table>();
+  const auto table = written->node.as<Table>();
   const auto is_right = [](const Member& header) {
-    const Text* value = header.node.as<Text>();
+    const auto value = header.node.as<Text>();
     return name.is_in(header.key) && value != nullptr &&
            value->text.find_first_of("\r\n") == std::string::npos;
   };
@@ -238,7 +238,7 @@ std::map<std::string, std::string> read_headers(Fields& fields, const DeclaredKe
   if (table == nullptr || !std::ranges::all_of(table->members, is_right))
     fields.refuse(*written, "must be " + key.allowed({}).text);
   else
-    for (const Member& header : table->members) headers[header.key] = header.node.as<Text>()->text;
+    for (const Member& header : table->members) headers[header.key] = header.node.text();
   return headers;
 }
 
@@ -246,7 +246,7 @@ std::optional<RequestSpec> read_request(std::string_view key, Fields& nodes,
                                         std::vector<InputProblem>& problems) {
   Member* member = nodes.take(*declared<NodesKeys>().find(key));
   if (member == nullptr) return {};
-  if (member->node.as<Table>() != nullptr) return RequestReader(key, member->node, nodes, problems).read();
+  if (member->node.is<Table>()) return RequestReader(key, member->node, nodes, problems).read();
   nodes.refuse(*member, mismatch(std::string(kARequest), member->node));
   return {};
 }
@@ -268,14 +268,14 @@ RequestSpecs read_requests(std::string_view noun, std::string_view example, Fiel
       problems.push_back(
           {each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key, why)});
     };
-    if (const bool* flag = each.node.as<bool>();
+    if (const auto flag = each.node.as<bool>();
         flag != nullptr && (!*flag || (key == "actions" && each.key == "inherit")))
       continue;  // both are about the file that this one extends
     if (!word.is_in(each.key))
       refuse("must have a name of 1 to 64 letters, digits, - and _ that begins with a letter");
     else if (key == "actions" && each.key == kRemove)
       refuse("has a key of its own: write it in [nodes]");
-    else if (each.node.as<Table>() == nullptr)
+    else if (!each.node.is<Table>())
       refuse(mismatch(std::string(kARequest), each.node));
     else
       requests[each.key] =

@@ -12,7 +12,7 @@ ValueType<std::vector<std::string>> list_of_kinds(const Registry& known) {
   const ValueType<std::string> kind = choice(names_of(known.faults, &FaultKind::name));
   const std::string allowed = R"(a list of kinds of fault, such as ["power-off"])";
   return {allowed, [allowed, kind](const Node& node) -> ParsedValue<std::vector<std::string>> {
-            const Array* const list = node.as<Array>();
+            const auto list = node.as<Array>();
             if (list == nullptr) return {{}, mismatch(allowed, node)};
             std::vector<std::string> all;
             for (const Node& each : *list) {

@@ -66,11 +66,11 @@ ListedSecret read_secret(const Member& entry) {
   const std::string name = entry.key.substr(0, entry.key.find('/'));
   std::vector<std::string> sources;
   std::optional<std::string> value;
-  const Table* const place = entry.node.as<Table>();
+  const auto place = entry.node.as<Table>();
   if (place != nullptr) {
-    const Text* const file = place->find_text("file");
-    const Text* const pattern = place->find_text("match");
-    const auto* const index =
+    const auto file = place->find_text("file");
+    const auto pattern = place->find_text("match");
+    const auto index =
         place->find("index") == nullptr ? nullptr : place->find("index")->node.as<std::int64_t>();
     if (file == nullptr || pattern == nullptr || index == nullptr || *index < 0 ||
         place->members.size() > 3 || !Pattern(pattern->text).mistake().empty())
@@ -79,9 +79,9 @@ ListedSecret read_secret(const Member& entry) {
     if (const auto all = matches_in_file(file->text, pattern->text); *index < std::ssize(all))
       value = all[static_cast<std::size_t>(*index)];
   } else {
-    if (!entry.node.is_array_of<Text>() || entry.node.as<Array>()->size() > kMaxSources)
+    if (!entry.node.is_array_of<Text>() || entry.node.array().size() > kMaxSources)
       refuse_secrets(entry.where);
-    for (const Node& source : *entry.node.as<Array>()) sources.push_back(source.as<Text>()->text);
+    for (const Node& source : entry.node.array()) sources.push_back(source.text());
     value = value_from(sources, name);
   }
   return {entry.key,
@@ -95,9 +95,7 @@ ListedSecret read_secret(const Member& entry) {
 
 const Member* list_of_secrets(const Table& tree) {
   const Member* const nodes = tree.find("nodes");
-  return nodes == nullptr || nodes->node.as<Table>() == nullptr
-             ? nullptr
-             : nodes->node.as<Table>()->find(kKeyOfSecrets);
+  return nodes == nullptr || !nodes->node.is<Table>() ? nullptr : nodes->node.table().find(kKeyOfSecrets);
 }
 
 std::vector<std::string> unlisted_in(const Table& tree, const std::string& text) {
@@ -145,7 +143,7 @@ std::vector<ListedSecret> listed_secrets(const Table& tree) {
   });
   const Member* const listed = list_of_secrets(tree);
   if (listed == nullptr) return all;
-  const Table* const table = listed->node.as<Table>();
+  const auto table = listed->node.as<Table>();
   if (table == nullptr) refuse_secrets(listed->node.where);
   std::ranges::transform(table->members, std::back_inserter(all), read_secret);
   return all;
@@ -223,13 +221,13 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
     if (key == "args" || key == "entrypoint") arguments += ' ' + text.text;
   });
   std::ranges::move(secrets_in(arguments), std::back_inserter(by_use));
-  for (const Node& group : *tree.table_at("nodes").find("group")->node.as<Array>())
-    if (const Member* const mounts = group.as<Table>()->find("container")->node.as<Table>()->find("mounts");
+  for (const Node& group : tree.table_at("nodes")["group"].array())
+    if (const Member* const mounts = group["container"].table().find("mounts");
         mounts != nullptr && mounts->node.is_array_of<Table>())
-      for (const Node& mount : *mounts->node.as<Array>())
-        if (const Table& keys = *mount.as<Table>();
+      for (const Node& mount : mounts->node.array())
+        if (const Table& keys = mount.table();
             keys.find("secret") != nullptr && keys.find_text("text") != nullptr)
-          by_use.push_back(keys.find_text("text")->text);
+          by_use.push_back(keys["text"].text());
 
   std::map<std::string, int> uses;
   for (const OuterVariable& variable : variables) {
@@ -301,8 +299,7 @@ std::set<std::string> unlisted_references(const Table& tree) {
 
 bool can_name_secret(const Table& tree, const std::string& name) {
   const Member* const listed = list_of_secrets(tree);
-  return listed == nullptr || listed->node.as<Table>() == nullptr ||
-         listed->node.as<Table>()->find(name) == nullptr;
+  return listed == nullptr || !listed->node.is<Table>() || listed->node.table().find(name) == nullptr;
 }
 
 std::string with_references(std::string_view text, const NamedSecrets& secrets) {

@@ -42,8 +42,8 @@ std::optional<NodeRange> parse_range(std::string_view text) {
 
 /// 3 or "0..9".
 std::optional<NodeRange> range_of(const Node& node) {
-  if (const auto* text = node.as<Text>()) return parse_range(text->text);
-  const auto* id = node.as<std::int64_t>();
+  if (const auto text = node.as<Text>()) return parse_range(text->text);
+  const auto id = node.as<std::int64_t>();
   if (id == nullptr || *id < 0 || *id >= kMaxNodes) return {};
   return NodeRange{static_cast<NodeId>(*id), static_cast<NodeId>(*id)};
 }
@@ -72,12 +72,12 @@ class SelectorReader {
   const std::string& allowed() const { return allowed_; }
 
   Result read(const Node& node) const {
-    if (const auto* text = node.as<Text>()) {
+    if (const auto text = node.as<Text>()) {
       if (text->text == "*" && what_ != SelectorContext::group) return {Selector{}, {}};
       if (text->text == "initiator") return initiator();
     }
-    if (const auto* table = node.as<Table>()) return random(node, *table);
-    if (const auto* array = node.as<Array>()) return ids(node, *array);
+    if (const auto table = node.as<Table>()) return random(node, *table);
+    if (const auto array = node.as<Array>()) return ids(node, *array);
     Selector one{Selector::Kind::ids};
     return add(node, one) ? checked(std::move(one)) : refuse(mismatch(allowed_, node) + meant(node));
   }
@@ -114,7 +114,7 @@ class SelectorReader {
       onto.ranges.push_back(*range);
       return true;
     }
-    const auto* text = node.as<Text>();
+    const auto text = node.as<Text>();
     const auto group = text != nullptr ? members_.groups.find(text->text) : members_.groups.end();
     if (group == members_.groups.end() || what_ == SelectorContext::group) return false;
     add(group->first, group->second, onto);
@@ -130,7 +130,7 @@ class SelectorReader {
 
   /// A hint at the group that a wrong name may mean; empty if there are no groups.
   std::string meant(const Node& node) const {
-    const auto* text = node.as<Text>();
+    const auto text = node.as<Text>();
     if (text == nullptr || what_ == SelectorContext::group) return "";
     const std::vector<std::string_view> names = names_of(members_.groups, &Groups::value_type::first);
     const std::string_view likely = word_meant(text->text, names);
@@ -226,9 +226,8 @@ ValueType<Selector> fixed_nodes() {
   const std::string allowed = R"("*", a node such as 3, a range such as "0..2", or a list of those)";
   return {allowed, [allowed](const Node& node) {
             const ParsedValue<Selector> nodes = selector(SelectorContext::nodes, kAny).read(node);
-            return nodes.value && node.as<Table>() == nullptr
-                       ? nodes
-                       : ParsedValue<Selector>{.why = mismatch(allowed, node)};
+            return nodes.value && !node.is<Table>() ? nodes
+                                                    : ParsedValue<Selector>{.why = mismatch(allowed, node)};
           }};
 }
 

@@ -51,14 +51,14 @@ void drop_disabled_healthcheck(Fields& nodes) {
   Member* const member = nodes.find("invariants");
   Table* const invariants = member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
   if (const Member* const own = invariants == nullptr ? nullptr : invariants->find(kHealthcheck);
-      own != nullptr && own->node.as<bool>() != nullptr)
+      own != nullptr && own->node.is<bool>())
     invariants->erase(kHealthcheck);
 }
 
 void read_files(Fields& nodes, Server& server, std::vector<InputProblem>& problems) {
   const Member* files = nodes.take(declared<NodesKeys>().files);
   if (files == nullptr) return;
-  const Table* table = files->node.as<Table>();
+  const auto table = files->node.as<Table>();
   if (table == nullptr)
     return nodes.refuse(*files, R"(must be a table of texts, such as { "node.conf" = "port {port}" })");
   static const Pattern plain_name(R"(^\w[\w.-]{0,99}$)");
@@ -67,7 +67,7 @@ void read_files(Fields& nodes, Server& server, std::vector<InputProblem>& proble
     const auto refuse = [&](std::string_view why) {
       problems.push_back({file.where, fmt::format("file {} in [nodes.files] {}", quote(file.key), why)});
     };
-    if (file.node.as<Text>() == nullptr)
+    if (!file.node.is<Text>())
       refuse("must be a string; write a name with a dot in quotes, such as \"node.conf\"");
     else if (file.key.starts_with('/') &&
              (!plain_path.is_in(file.key) || !is_private(server, file.key.substr(0, file.key.rfind('/')))))
@@ -76,7 +76,7 @@ void read_files(Fields& nodes, Server& server, std::vector<InputProblem>& proble
     else if (!file.key.starts_with('/') && !plain_name.is_in(file.key))
       refuse("must have a name of 1 to 100 letters, digits, dots, - and _, such as \"node.conf\"");
     else
-      server.files[file.key] = file.node.as<Text>()->text;
+      server.files[file.key] = file.node.text();
   }
 }
 
@@ -98,7 +98,7 @@ void add_default_requests(Server& server, const Server& of_all, const Location& 
 
 bool describes_server(const Table& file) {
   const Member* nodes = file.find("nodes");
-  const Table* table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
+  const auto table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
   return table != nullptr && (has_images(*table) ||
                               std::ranges::any_of(declared<NodesKeys>().all, [table](const DeclaredKey& key) {
                                 return key.about.is_of_servers && table->find(key.name) != nullptr;
@@ -126,7 +126,7 @@ Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Inp
   if (server.container) drop_disabled_healthcheck(nodes);
   const auto is_off = [&](const DeclaredKey& key) {
     const Member* const member = nodes.take(key);
-    return member != nullptr && member->node.as<bool>() != nullptr && !*member->node.as<bool>();
+    return member != nullptr && member->node.is_false();
   };
   server.refuses_writes = is_off(keys.write);
   server.refuses_reads = is_off(keys.read);

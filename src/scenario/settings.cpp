@@ -46,8 +46,8 @@ Table& section(Table& tree, std::string_view key, const Location& where) {
 }
 
 std::string_view name_of(const Node& fault) {
-  const Table* table = fault.as<Table>();
-  const Text* name = table != nullptr ? table->find_text("name") : nullptr;
+  const auto table = fault.as<Table>();
+  const auto name = table != nullptr ? table->find_text("name") : nullptr;
   return name != nullptr ? std::string_view(name->text) : std::string_view();
 }
 
@@ -70,7 +70,7 @@ Table& fault_named(Table& tree, std::string_view name) {
 bool adds_loss(const Table& tree, const std::vector<std::string_view>& path) {
   if (path.size() != 3 || path[0] != "fault" || path[1] != "loss") return false;
   const Member* faults = tree.find("fault");
-  const Array* array = faults != nullptr ? faults->node.as<Array>() : nullptr;
+  const auto array = faults != nullptr ? faults->node.as<Array>() : nullptr;
   return faults == nullptr ||
          (array != nullptr && std::ranges::find(*array, "loss", name_of) == array->end());
 }
@@ -143,9 +143,8 @@ void apply(const std::vector<std::string>& settings, Table& tree, std::vector<In
 std::optional<std::string> respelled_by_toml(std::string_view key, std::string_view typed) {
   if (!key.starts_with("nodes.values.") && !key.starts_with("nodes.env.")) return {};
   const std::optional<Node> value = parse_value(typed, {});
-  if (!value || value->as<Text>() != nullptr || value->as<Array>() != nullptr ||
-      value->as<Table>() != nullptr || typed.find('_') != std::string_view::npos ||
-      describe(*value) == trimmed(typed))
+  if (!value || value->is<Text>() || value->is<Array>() || value->is<Table>() ||
+      typed.find('_') != std::string_view::npos || describe(*value) == trimmed(typed))
     return {};
   return describe(*value);
 }

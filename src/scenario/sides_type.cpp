@@ -45,7 +45,7 @@ std::string overlap(const PartitionSides& sides) {
   return "";
 }
 
-bool is_pair(const Node& array) { return array.as<Array>()->size() == 2; }
+bool is_pair(const Node& array) { return array.array().size() == 2; }
 
 /// Whether these arrays are the nodes of two sides. Two arrays of two elements each are two pairs.
 bool are_two_lists(const Array& arrays) {
@@ -59,7 +59,7 @@ class SidesReader {
       : what_(what), side_(selector(what, members)) {}
 
   SidesRead read(const Node& node) const {
-    const auto* array = node.as<Array>();
+    const auto array = node.as<Array>();
     if (array == nullptr) return refuse(mismatch(kTwoSides, node));
     if (node.is_array_of<Array>() && !are_two_lists(*array)) return pairs(*array);
     if (array->size() != 2)
@@ -82,7 +82,7 @@ class SidesReader {
             fmt::format("has {}, and list {} is not a pair: write two sides, as in [[0, 1, 2], [3, 4]], or "
                         "pairs of sides, as in [[\"0..2\", \"*\"], [3, 4]]",
                         format_count(array.size(), "list"), i + 1));
-      const std::string why = pair(*array[i].as<Array>(), all[i]);
+      const std::string why = pair(array[i].array(), all[i]);
       if (!why.empty()) return refuse(fmt::format("has a wrong pair {}: it {}", i + 1, why));
     }
     return {std::move(all)};

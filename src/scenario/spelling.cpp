@@ -20,10 +20,10 @@ void trim(Node& node) {
 void unquote(Node& node) {
   constexpr double kMin = 1000;
   constexpr double kMaxExact = 1e15;
-  if (const auto* real = node.as<double>()) {
+  if (const auto real = node.as<double>()) {
     if (*real >= kMin && *real <= kMaxExact && *real == std::floor(*real))
       node.value = static_cast<std::int64_t>(*real);
-  } else if (const auto* text = node.as<Text>()) {
+  } else if (const auto text = node.as<Text>()) {
     const std::string word = lower_case(text->text);
     if (const auto whole = parse_number<std::int64_t>(word))
       node.value = *whole;

@@ -41,12 +41,11 @@ void lay_over(Table& base, Table&& over, bool of_sections, bool of_entries = fal
   std::vector<Member> added;
   for (Member& member : over.members) {
     Member* same = base.find(member.key);
-    const Table* const table = member.node.as<Table>();
+    const auto table = member.node.as<Table>();
     const Member* const inherit =
         member.key == "actions" && table != nullptr ? table->find("inherit") : nullptr;
     const bool is_section =
-        of_sections || is_merged_by_key(member.key) ||
-        (inherit != nullptr && inherit->node.as<bool>() != nullptr && *inherit->node.as<bool>());
+        of_sections || is_merged_by_key(member.key) || (inherit != nullptr && inherit->node.is_true());
     if (same == nullptr) {
       added.push_back(std::move(member));
     } else if (is_section && !of_entries && std::holds_alternative<Table>(same->node.value) &&
@@ -77,7 +76,28 @@ Member* Table::find(std::string_view key) {
   return found != members.end() && found->key == key ? &*found : nullptr;
 }
 
-const Text* Table::find_text(std::string_view key) const {
+const Node& Table::operator[](std::string_view key) const {
+  static const Node none = {{}, Table()};
+  const Member* const member = find(key);
+  return member == nullptr ? none : member->node;
+}
+
+const Table& Node::table() const {
+  static const Table none;
+  return is<Table>() ? std::get<Table>(value) : none;
+}
+
+const Array& Node::array() const {
+  static const Array none;
+  return is<Array>() ? std::get<Array>(value) : none;
+}
+
+const std::string& Node::text() const {
+  static const std::string none;
+  return is<Text>() ? std::get<Text>(value).text : none;
+}
+
+IfWritten<Text> Table::find_text(std::string_view key) const {
   const Member* member = find(key);
   return member != nullptr ? member->node.as<Text>() : nullptr;
 }
@@ -109,7 +129,7 @@ void Table::set_missing(std::string key, NodeValue value) {
 }
 
 Table& Table::table_at(const std::string& key) {
-  if (find(key) == nullptr || find(key)->node.as<Table>() == nullptr) set(key, Table());
+  if (find(key) == nullptr || !find(key)->node.is<Table>()) set(key, Table());
   return std::get<Table>(find(key)->node.value);
 }
 

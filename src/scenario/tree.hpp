@@ -4,6 +4,7 @@
 // merged in this form, so that every error still names the very place it is about.
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -11,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/check.hpp"
 #include "base/errors.hpp"
 
 namespace hearsay::scenario {
@@ -25,6 +27,28 @@ struct Table;
 using Array = std::vector<Node>;
 using NodeValue = std::variant<std::int64_t, double, bool, Text, Date, Array, Table>;
 
+/// Points to a value that a file may lack, or have with another type. Only a variable of this type can be
+/// read, so `*node.as<Table>()` does not compile. Reading a variable that is null throws Bug.
+template <typename T>
+class IfWritten {
+ public:
+  IfWritten(const T* value = nullptr) : value_(value) {}  // NOLINT(google-explicit-constructor)
+
+  explicit operator bool() const { return value_ != nullptr; }
+  bool operator==(std::nullptr_t) const { return value_ == nullptr; }
+
+  const T& operator*() const& {
+    HEARSAY_CHECK(value_ != nullptr, "a value of the scenario has another type");
+    return *value_;
+  }
+  const T* operator->() const& { return &**this; }
+  void operator*() const&& = delete;
+  void operator->() const&& = delete;
+
+ private:
+  const T* value_;
+};
+
 /// Members sorted by key, each key once.
 struct Table {
   std::vector<Member> members;
@@ -33,7 +57,10 @@ struct Table {
   Member* find(std::string_view key);
 
   /// The text that `key` holds; null if it is not written or is not text.
-  const Text* find_text(std::string_view key) const;
+  IfWritten<Text> find_text(std::string_view key) const;
+
+  /// Returns the value of a key, or an empty table if the key is not written.
+  const Node& operator[](std::string_view key) const;
 
   /// Adds `member`, or replaces the one with the same key.
   void put(Member member);
@@ -74,15 +101,29 @@ struct Node {
   NodeValue value;
 
   template <typename T>
-  const T* as() const {
+  IfWritten<T> as() const {
     return std::get_if<T>(&value);
   }
+
+  template <typename T>
+  bool is() const {
+    return std::holds_alternative<T>(value);
+  }
+
+  bool is_true() const { return is<bool>() && std::get<bool>(value); }
+  bool is_false() const { return is<bool>() && !std::get<bool>(value); }
+
+  // Each returns the value, or an empty one if the node has another type.
+  const Table& table() const;
+  const Array& array() const;
+  const std::string& text() const;
+
+  const Node& operator[](std::string_view key) const { return table()[key]; }
 
   /// Whether it is an array that is not empty, and has only values of type T.
   template <typename T>
   bool is_array_of() const {
-    const Array* array = as<Array>();
-    return array != nullptr && !array->empty() && std::ranges::all_of(*array, &Node::as<T>);
+    return !array().empty() && std::ranges::all_of(array(), &Node::is<T>);
   }
 };
 

@@ -32,9 +32,9 @@ ValueType<T> type_of(const std::string& allowed, Parse parse) {
 /// A number, or a text that `parse` turns into one.
 template <typename Parse>
 std::optional<double> number_or(const Node& node, Parse parse) {
-  if (const auto* whole = node.as<std::int64_t>()) return static_cast<double>(*whole);
-  if (const auto* number = node.as<double>()) return *number;
-  if (const auto* text = node.as<Text>()) return parse(text->text);
+  if (const auto whole = node.as<std::int64_t>()) return static_cast<double>(*whole);
+  if (const auto number = node.as<double>()) return *number;
+  if (const auto text = node.as<Text>()) return parse(text->text);
   return {};
 }
 
@@ -69,7 +69,7 @@ ValueType<double> rate() {
       "a rate from 0.001/h to 1000000000/s, such as \"2/s\", \"30/m\", \"5/h\" or 2, a number per second",
       kMin, kMax, parse_rate);
   type.read = [read = type.read](const Node& node) -> ParsedValue<double> {
-    const auto* text = node.as<Text>();
+    const auto text = node.as<Text>();
     if (text == nullptr || !(text->text.ends_with("bps") || text->text.ends_with("bit"))) return read(node);
     return {{}, R"(has a unit of bandwidth; give a throttle its bytes per second, as in bytes = "125000/s")"};
   };
@@ -111,7 +111,7 @@ bool has_control_characters(std::string_view text) {
 
 /// The likely cause of a wrong value, for the end of an error. Empty if there is none.
 std::string_view cause_in(const Node& node) {
-  const auto* written = node.as<Text>();
+  const auto written = node.as<Text>();
   if (written == nullptr) return "";
   const std::string_view text = written->text;
   if (has_curly_quotes(text)) return "; remove the curly quotes";
@@ -143,7 +143,7 @@ ValueType<std::int64_t> whole_number(std::int64_t min, std::int64_t max, std::in
       max == kNoBound ? fmt::format("of at least {}", min) : fmt::format("from {} to {}", min, max);
   return type_of<std::int64_t>(fmt::format("a whole number {}, such as {}", bounds, example),
                                [min, max](const Node& node) -> std::optional<std::int64_t> {
-                                 const auto* value = node.as<std::int64_t>();
+                                 const auto value = node.as<std::int64_t>();
                                  if (value == nullptr || *value < min || *value > max) return {};
                                  return *value;
                                });
@@ -165,7 +165,7 @@ ValueType<double> share() {
 
 ValueType<bool> yes_or_no() {
   return type_of<bool>("true or false", [](const Node& node) -> std::optional<bool> {
-    const auto* value = node.as<bool>();
+    const auto value = node.as<bool>();
     return value != nullptr ? std::optional(*value) : std::nullopt;
   });
 }
@@ -174,7 +174,7 @@ ValueType<std::string> choice(std::vector<std::string_view> words) {
   const std::string allowed = listed(words, "or");
   return {allowed,
           [allowed, words](const Node& node) -> ParsedValue<std::string> {
-            const auto* text = node.as<Text>();
+            const auto text = node.as<Text>();
             if (text == nullptr) return {{}, mismatch(allowed, node)};
             if (std::find(words.begin(), words.end(), text->text) != words.end()) return {text->text, {}};
             const std::string_view meant = word_meant(text->text, words);
@@ -186,7 +186,7 @@ ValueType<std::string> choice(std::vector<std::string_view> words) {
 ValueType<Text> placed_text(std::string_view example) {
   return type_of<Text>(fmt::format("a one-line string, such as {}", quote(example)),
                        [](const Node& node) -> std::optional<Text> {
-                         const auto* text = node.as<Text>();
+                         const auto text = node.as<Text>();
                          if (text == nullptr || text->text.empty() || has_control_characters(text->text)) {
                            return {};
                          }
@@ -200,7 +200,7 @@ ValueType<std::string> plain_text(std::string_view example) {
 
 ValueType<std::string> text_that(const std::string& allowed, bool (*is_right)(std::string_view text)) {
   return type_of<std::string>(allowed, [is_right](const Node& node) {
-    const auto* text = node.as<Text>();
+    const auto text = node.as<Text>();
     return text != nullptr && is_right(text->text) ? std::optional(text->text) : std::nullopt;
   });
 }
@@ -209,7 +209,7 @@ ValueType<std::string> regular_expression() {
   const std::string allowed = R"(a regular expression, such as 'got v(\d+)')";
   return {
       allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
-        const Text* text = node.as<Text>();
+        const auto text = node.as<Text>();
         if (text == nullptr || text->text.empty()) return {{}, mismatch(allowed, node)};
         if (const std::string mistake = Pattern(text->text).mistake(); !mistake.empty())
           return {{}, "is no regular expression of RE2: " + shortened(mistake)};

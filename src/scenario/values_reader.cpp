@@ -67,11 +67,11 @@ class PlaceholderCheck {
 
   /// Looks at the key "command" of each of these tables.
   void look_at_commands(const Member* tables) {
-    const Array* all = tables == nullptr ? nullptr : tables->node.as<Array>();
+    const auto all = tables == nullptr ? nullptr : tables->node.as<Array>();
     if (all == nullptr) return;
     for (const Node& each : *all)
-      if (const Table* table = each.as<Table>())
-        if (const Text* command = table->find_text("command"))
+      if (const auto table = each.as<Table>())
+        if (const auto command = table->find_text("command"))
           look_at(command->text, "command", command->first, true);
   }
 
@@ -98,7 +98,7 @@ std::string why_no_name(const std::string& name) {
 /// The first choice.
 ParsedValue<std::string> text_of_knob(const Node& node) {
   constexpr std::size_t kMaxChoices = 100;
-  const Array* choices = node.as<Array>();
+  const auto choices = node.as<Array>();
   if (choices == nullptr || choices->empty() || choices->size() > kMaxChoices)
     return {{}, mismatch("a list of 1 to 100 choices, such as [15000, 500]", node)};
   for (const Node& choice : *choices)
@@ -120,7 +120,7 @@ constexpr std::array kTablesOfValues = {
 
 /// Whether a setting has changed this key, or one within it.
 bool has_setting(const Member& member) {
-  const Table* const table = member.node.as<Table>();
+  const auto table = member.node.as<Table>();
   return is_setting(member.where) || (table != nullptr && std::ranges::any_of(table->members, has_setting));
 }
 
@@ -161,8 +161,8 @@ void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, 
 }  // namespace
 
 ParsedValue<std::string> text_of_value(const Node& node) {
-  const Text* text = node.as<Text>();
-  if (node.as<Array>() != nullptr || node.as<Table>() != nullptr || node.as<Date>() != nullptr)
+  const auto text = node.as<Text>();
+  if (node.is<Array>() || node.is<Table>() || node.is<Date>())
     return {{}, mismatch("a string, a number, true or false", node)};
   if (text != nullptr && text->text.find('\0') != std::string::npos)
     return {{}, "cannot have the character U+0000"};
@@ -172,9 +172,8 @@ ParsedValue<std::string> text_of_value(const Node& node) {
 Values valid_values(const Fields& nodes) {
   Values values;
   for (const TableOfValues& kind : kTablesOfValues)
-    if (const Member* const member = nodes.find(kind.key);
-        member != nullptr && member->node.as<Table>() != nullptr)
-      for (const Member& each : member->node.as<Table>()->members)
+    if (const Member* const member = nodes.find(kind.key); member != nullptr && member->node.is<Table>())
+      for (const Member& each : member->node.table().members)
         if (ParsedValue<std::string> text = kind.read(each.node); text.value && why_no_name(each.key).empty())
           values[each.key] = *std::move(text.value);
   return values;
@@ -183,7 +182,7 @@ Values valid_values(const Fields& nodes) {
 Values read_values(Fields& nodes, std::vector<InputProblem>& problems) {
   for (const auto& [key, noun, form, read] : kTablesOfValues) {
     const Member* member = nodes.take(*declared<NodesKeys>().find(key));
-    const Table* table = member == nullptr ? nullptr : member->node.as<Table>();
+    const auto table = member == nullptr ? nullptr : member->node.as<Table>();
     if (member != nullptr && table == nullptr)
       nodes.refuse(*member, fmt::format("must be a table of {}", form));
     if (table == nullptr) continue;

@@ -77,12 +77,11 @@ std::string file_of(const Table& tree, bool keeps_lines) {
   std::string values;
   std::string sections;
   for (const Member& member : tree.members) {
-    if (const auto* table = member.node.as<Table>()) {
+    if (const auto table = member.node.as<Table>()) {
       sections += fmt::format("\n[{}]\n{}", written_key(member.key), lines_of(*table, keeps_lines));
     } else if (member.node.is_array_of<Table>()) {
-      for (const Node& each : *member.node.as<Array>())
-        sections +=
-            fmt::format("\n[[{}]]\n{}", written_key(member.key), lines_of(*each.as<Table>(), keeps_lines));
+      for (const Node& each : member.node.array())
+        sections += fmt::format("\n[[{}]]\n{}", written_key(member.key), lines_of(each.table(), keeps_lines));
     } else {
       values += written(member, keeps_lines) + "\n";
     }

@@ -57,7 +57,7 @@ void visit_step(TestStep& step, NodeId nodes, const scenario::ProgramConfig& pro
 void visit_groups(TestCase& test, const Visit& visit) {
   const scenario::Node* const written = test.find("nodes", "group");
   if (written == nullptr) return;
-  scenario::Array groups = *written->as<scenario::Array>();
+  scenario::Array groups = written->array();
   const scenario::ClusterNames any;
   for (scenario::Node& group : groups) {
     scenario::Node& nodes = std::get<scenario::Table>(group.value).find("nodes")->node;
@@ -77,7 +77,7 @@ void visit_sets(TestCase& test, NodeId max, const Visit& visit) {
   if (written == nullptr) return;
   scenario::Table sets;
   const scenario::ClusterNames any;
-  for (scenario::Member set : written->as<scenario::Table>()->members) {
+  for (scenario::Member set : written->table().members) {
     if (std::optional<scenario::Selector> selector =
             scenario::selector(scenario::SelectorContext::group, any).read(set.node).value) {
       visit_selector(*selector, visit);

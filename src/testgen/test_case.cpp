@@ -124,37 +124,28 @@ TestCase& TestCase::erase(const std::string& section, std::string_view key) {
 }
 
 const scenario::Node* TestCase::find(const std::string& section, std::string_view key) const {
-  const scenario::Member* const outer = rest.find(section);
-  const scenario::Table* const table = section.empty()    ? &rest
-                                       : outer == nullptr ? nullptr
-                                                          : outer->node.as<scenario::Table>();
-  const scenario::Member* const member = table == nullptr ? nullptr : table->find(key);
+  const scenario::Member* const member = (section.empty() ? rest : rest[section].table()).find(key);
   return member == nullptr ? nullptr : &member->node;
 }
 
+/// A group may take a knob away with false. That is no knob of its own.
 std::vector<Knob> TestCase::knobs() const {
   std::vector<Knob> all;
-  const auto add = [&](const scenario::Member* knobs, std::optional<std::size_t> group) {
-    if (knobs == nullptr) return;
-    for (const scenario::Member& knob : knobs->node.as<scenario::Table>()->members)
-      all.push_back({knob.key, *knob.node.as<scenario::Array>(), group});
+  const auto add = [&](const scenario::Node& owner, std::optional<std::size_t> group) {
+    for (const scenario::Member& knob : owner["knobs"].table().members)
+      if (!knob.node.array().empty()) all.push_back({knob.key, knob.node.array(), group});
   };
-  if (const scenario::Node* const of_all = find("", "nodes"))
-    add(of_all->as<scenario::Table>()->find("knobs"), {});
-  if (const scenario::Node* const groups = find("nodes", "group"))
-    for (std::size_t i = 0; i < groups->as<scenario::Array>()->size(); ++i)
-      add(groups->as<scenario::Array>()->at(i).as<scenario::Table>()->find("knobs"), i);
+  add(rest["nodes"], {});
+  const scenario::Array& groups = rest["nodes"]["group"].array();
+  for (std::size_t i = 0; i < groups.size(); ++i) add(groups[i], i);
   return all;
 }
 
 const scenario::Node* TestCase::choice_of(const Knob& knob) const {
-  const scenario::Node* const found = knob.group ? find("nodes", "group") : find("", "nodes");
-  if (found == nullptr) return nullptr;
-  const scenario::Node& owner = knob.group ? found->as<scenario::Array>()->at(*knob.group) : *found;
-
-  const scenario::Member* const values = owner.as<scenario::Table>()->find("values");
-  const scenario::Member* const own =
-      values == nullptr ? nullptr : values->node.as<scenario::Table>()->find(knob.name);
+  const scenario::Array& groups = rest["nodes"]["group"].array();
+  if (knob.group >= groups.size()) return nullptr;
+  const scenario::Node& owner = knob.group ? groups[*knob.group] : rest["nodes"];
+  const scenario::Member* const own = owner["values"].table().find(knob.name);
   return own == nullptr ? nullptr : &own->node;
 }
 

@@ -255,9 +255,7 @@ std::optional<Scenario> with_one_more(const char* parameter, const Scenario& sce
   changed.gossip.parameters[parameter] = more;
   if (std::string_view(parameter) != "fanout") return changed;
   if (more > scenario.cluster.nodes) return {};
-  const scenario::Member* publish = scenario.written ? scenario.written->find("publish") : nullptr;
-  const auto* written = publish != nullptr ? publish->node.as<scenario::Table>() : nullptr;
-  const bool is_own = written != nullptr && written->find("fanout") != nullptr;
+  const bool is_own = scenario.written && (*scenario.written)["publish"].table().find("fanout") != nullptr;
   if (!is_own && scenario.publish.fanout + 1 == more)
     changed.publish.fanout = static_cast<std::uint32_t>(more);
   return changed;

@@ -57,7 +57,7 @@ std::vector<std::string> unknown_to(const nlohmann::json& schema, const scenario
   if (!schema.contains("properties")) return unknown;
   const nlohmann::json& known = schema["properties"];
   const auto look_into = [&](const nlohmann::json& inner, const scenario::Node& node) {
-    if (const auto* table_inside = node.as<scenario::Table>(); table_inside != nullptr)
+    if (const auto table_inside = node.as<scenario::Table>(); table_inside != nullptr)
       for (std::string& key : unknown_to(inner, *table_inside)) unknown.push_back(std::move(key));
   };
   for (const scenario::Member& member : table.members) {
@@ -66,7 +66,7 @@ std::vector<std::string> unknown_to(const nlohmann::json& schema, const scenario
       continue;
     }
     look_into(known[member.key], member.node);
-    if (const auto* rules = member.node.as<scenario::Array>();
+    if (const auto rules = member.node.as<scenario::Array>();
         rules != nullptr && known[member.key].contains("items"))
       for (const scenario::Node& rule : *rules) look_into(known[member.key]["items"], rule);
   }

@@ -152,8 +152,7 @@ class Keeper {
   /// Returns the keys of [nodes] that say how a node starts, and in which the failure differs.
   std::vector<std::string_view> keys_of_the_failure() const {
     const auto text_of = [](const scenario::Scenario& scenario, std::string_view key) {
-      const scenario::Member* const member =
-          scenario.written->find("nodes")->node.as<scenario::Table>()->find(key);
+      const scenario::Member* const member = (*scenario.written)["nodes"].table().find(key);
       return member == nullptr ? "" : scenario::toml_lines({{*member}});
     };
     std::vector<std::string_view> keys;

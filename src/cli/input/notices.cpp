@@ -35,11 +35,11 @@ std::string notice_on_pairs(const scenario::Fault& fault) {
   if (fault.effect != scenario::Effect::separates ||
       !looks_like_sides(fault.get<std::vector<scenario::PartitionSides>>("between")))
     return "";
-  const auto& pairs = *fault.written.find("between")->node.as<scenario::Array>();
+  const auto& pairs = fault.written["between"].array();
   std::vector<std::string> cuts;
   for (const scenario::Node& pair : pairs) {
-    const auto is_list = [](const scenario::Node& side) { return side.as<scenario::Array>() != nullptr; };
-    if (std::ranges::any_of(*pair.as<scenario::Array>(), is_list)) return "";
+    const auto is_list = [](const scenario::Node& side) { return side.is<scenario::Array>(); };
+    if (std::ranges::any_of(pair.array(), is_list)) return "";
     for (const scenario::Node* earlier = pairs.data(); earlier != &pair; ++earlier)
       cuts.push_back(fmt::format("[{}, {}]", scenario::toml_value(*earlier), scenario::toml_value(pair)));
   }
@@ -54,7 +54,7 @@ std::string notice_on_pairs(const scenario::Fault& fault) {
 
 std::string notice_on_world(const scenario::Scenario& scenario) {
   const scenario::Member* world = scenario.written->find("world");
-  const auto* text = world == nullptr ? nullptr : world->node.as<scenario::Text>();
+  const auto text = world == nullptr ? nullptr : world->node.as<scenario::Text>();
   if (text == nullptr || text->text != "live" || scenario.programs.command.empty() ||
       scenario.programs.time == "real")
     return "";
@@ -75,11 +75,11 @@ std::string notice_on_list(std::string_view text, bool is_command) {
 
 /// Looks at each text within a node of the tree.
 void add_notices_on_lists(const scenario::Node& node, std::string_view key, std::vector<std::string>& all) {
-  if (const auto* text = node.as<scenario::Text>())
+  if (const auto text = node.as<scenario::Text>())
     all.push_back(notice_on_list(text->text, key == "command" || key == "run"));
-  if (const auto* array = node.as<scenario::Array>())
+  if (const auto array = node.as<scenario::Array>())
     for (const scenario::Node& each : *array) add_notices_on_lists(each, key, all);
-  if (const auto* table = node.as<scenario::Table>())
+  if (const auto table = node.as<scenario::Table>())
     for (const scenario::Member& each : table->members) add_notices_on_lists(each.node, each.key, all);
 }
 

@@ -38,7 +38,7 @@ std::string_view name_of(ParameterType type) {
 }
 
 std::string_view name_of(const Node& rule) {
-  const Text* name = rule.as<Table>()->find_text("name");
+  const auto name = rule.table().find_text("name");
   return name != nullptr ? std::string_view(name->text) : std::string_view();
 }
 
@@ -114,7 +114,7 @@ bool wipes(std::string_view body) {
   const Table table = parse_object(body);
   refuse_unknown_keys(table, "state");
   if (table.find("state") == nullptr) return true;
-  const Text* state = table.find_text("state");
+  const auto state = table.find_text("state");
   if (state == nullptr || (state->text != "wipe" && state->text != "keep"))
     refuse("/state", "\"state\" must be \"wipe\" or \"keep\"", "\"wipe\" or \"keep\"");
   return state->text == "wipe";
@@ -279,7 +279,7 @@ Response Api::faults() {
   Json all = Json::array();
   const std::vector<metrics::FaultHits> hits = cluster_.fault_hits();
   for (const Node& rule : rules_) {
-    Json shown = to_json(*rule.as<Table>());
+    Json shown = to_json(rule.table());
     for (const metrics::FaultHits& seen : hits)
       if (seen.name == name_of(rule))
         shown["evidence"] = {{"eligible", seen.eligible}, {"hit", seen.hit}, {"off", seen.off}};
@@ -295,7 +295,7 @@ Response Api::add_fault(std::string_view body) {
   Array rules = rules_;
   rules.push_back(opening_at(std::move(rule), whole_body(), now));
   put_in_force(std::move(rules), now);
-  return ok(to_json(*rules_.back().as<Table>()), 201);
+  return ok(to_json(rules_.back().table()), 201);
 }
 
 Response Api::change_fault(std::string_view name, std::string_view body) {
@@ -311,7 +311,7 @@ Response Api::change_fault(std::string_view name, std::string_view body) {
   for (Member& change : changes.members) rule.put(std::move(change));
   rules[index].where = whole_body();
   put_in_force(std::move(rules), now);
-  return ok(to_json(*rules_[index].as<Table>()));
+  return ok(to_json(rules_[index].table()));
 }
 
 Response Api::remove_fault(std::string_view name) {
@@ -333,7 +333,7 @@ Response Api::replace_faults(std::string_view body) {
   const Tick now = cluster_.status().now;
   Array rules;
   for (Node& rule : *given) {
-    if (rule.as<Table>() == nullptr)
+    if (!rule.is<Table>())
       refuse(to_string(rule.where), "must be an object, not " + describe(rule), "an object");
     rules.push_back(opening_at(std::move(std::get<Table>(rule.value)), rule.where, now));
   }
@@ -385,7 +385,7 @@ std::size_t Api::find(std::string_view name) const {
 /// Throws if another rule than `own` has the name. That rule is not in the body, so the error points to no
 /// place.
 void Api::refuse_taken_name(const Table& rule, std::size_t own) const {
-  const Text* name = rule.find_text("name");
+  const auto name = rule.find_text("name");
   const std::size_t index = name != nullptr ? find(name->text) : own;
   if (index == own || index == rules_.size()) return;
   refuse("/name", fmt::format("another fault is called {} already", quote(name->text)),

@@ -28,7 +28,7 @@ void put_span(Table& table, std::string key, Duration span) {
 }
 
 bool kills(const Table& rule) {
-  const Text* kind = rule.find_text("kind");
+  const auto kind = rule.find_text("kind");
   return kind != nullptr && kind->text == "kill";
 }
 
@@ -46,7 +46,7 @@ void advance_ramp(Table& rule, const scenario::Ramp& ramp, Duration passed) {
   Table& written = std::get<Table>(rule.find("ramp")->node.value);
   const double share = std::min(static_cast<double>(passed) / static_cast<double>(ramp.over), 1.0);
   const double value = std::lerp(ramp.from, ramp.to, share);
-  if (const Text* const to = written.find_text("to"); to != nullptr && parse_duration(to->text))
+  if (const auto to = written.find_text("to"); to != nullptr && parse_duration(to->text))
     put_span(written, "from", std::llround(value));
   else
     put(written, "from", value);
@@ -81,7 +81,7 @@ std::vector<Opening> openings(const scenario::Window& times, bool lasts, Tick fr
 
 /// Makes the rule's name unique: "split", "split 2", … A name has at most 64 letters.
 void rename(Table& rule, std::set<std::string>& names) {
-  const std::string name = rule.find_text("name")->text;
+  const std::string name = rule["name"].text();
   std::string free = name;
   for (int i = 2; !names.insert(free).second; ++i) free = fmt::format("{:.60} {}", name, i);
   put(rule, "name", Text{free, {}});
@@ -92,14 +92,14 @@ void rename(Table& rule, std::set<std::string>& names) {
 void ControlHistory::replace_faults(const Array& rules, const std::vector<scenario::Fault>& faults,
                                     Tick now) {
   std::set<std::string> in_force;
-  for (const Node& rule : rules) in_force.insert(scenario::to_toml(*rule.as<Table>()));
+  for (const Node& rule : rules) in_force.insert(scenario::to_toml(rule.table()));
   for (Done& done : done_)
     if (done.until == kNever && done.written.find('=') != std::string::npos &&
         in_force.erase(done.written) == 0)
       done.until = now;
   for (std::size_t i = 0; i < rules.size(); ++i)
-    if (std::string written = scenario::to_toml(*rules[i].as<Table>()); in_force.erase(written) > 0)
-      done_.push_back({*rules[i].as<Table>(), std::move(written), faults.at(i).window, now, kNever,
+    if (std::string written = scenario::to_toml(rules[i].table()); in_force.erase(written) > 0)
+      done_.push_back({rules[i].table(), std::move(written), faults.at(i).window, now, kNever,
                        scenario::longest_downtime(faults[i]).value_or(kNever), faults[i].ramp});
 }
 

@@ -37,9 +37,9 @@ Json parameters_of(const scenario::Fault& fault) {
   Json parameters = Json::object();
   for (const scenario::Member& member : fault.written.members) {
     if (member.key == "name" || member.key == "kind") continue;
-    if (const auto* text = member.node.as<scenario::Text>()) parameters[member.key] = text->text;
-    if (const auto* count = member.node.as<std::int64_t>()) parameters[member.key] = *count;
-    if (const auto* number = member.node.as<double>()) parameters[member.key] = *number;
+    if (const auto text = member.node.as<scenario::Text>()) parameters[member.key] = text->text;
+    if (const auto count = member.node.as<std::int64_t>()) parameters[member.key] = *count;
+    if (const auto number = member.node.as<double>()) parameters[member.key] = *number;
   }
   return parameters;
 }

@@ -82,15 +82,14 @@ class Translation {
       if (std::ranges::count(known, change.key) == 0)
         fail(change.where, fmt::format("the compose file has no service {}{}", quote(change.key),
                                        suggestion(change.key, known)));
-      else if (change.node.as<Table>() == nullptr && change.node.as<bool>() == nullptr)
+      else if (!change.node.is<Table>() && !change.node.is<bool>())
         fail(change.node.where,
              "a service in \"services\" must be false, true, or a table with keys of [nodes]");
   }
 
   /// A description that names a service decides. Else one of its profiles must be active, if it has any.
   bool is_wanted(const Yaml& service) const {
-    if (const Member* const change = changes_.find(service.key))
-      return change->node.as<bool>() == nullptr || *change->node.as<bool>();
+    if (const Member* const change = changes_.find(service.key)) return !change->node.is_false();
     const std::string active = ',' + project_.variable("COMPOSE_PROFILES").value_or("") + ',';
     const std::vector<Yaml> profiles = list_of(service["profiles"]);
     return profiles.empty() || active == ",*," || std::ranges::any_of(profiles, [&](const Yaml& each) {
@@ -246,9 +245,8 @@ class Translation {
         .set_text("hostname", hostname_for(service), yaml["hostname"] ? yaml["hostname"].where : yaml.where)
         .set_text("nodes", fmt::format("{}..{}", service.first, service.first + service.count - 1),
                   yaml.where);
-    if (const Member* const change = changes_.find(yaml.key);
-        change != nullptr && change->node.as<Table>() != nullptr)
-      merge_nodes(group, Table(*change->node.as<Table>()));
+    if (const Member* const change = changes_.find(yaml.key); change != nullptr && change->node.is<Table>())
+      merge_nodes(group, Table(change->node.table()));
     return group;
   }
 

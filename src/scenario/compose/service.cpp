@@ -184,7 +184,7 @@ Table group_of_service(const Yaml& service, const Project& project) {
                                                ? std::vector<std::string>{"CMD-SHELL", test.text}
                                                : arguments_in(test);
     const Node invariant = invariant_of_health(words, health.where);
-    if (invariant.as<bool>() != nullptr && !words.empty() && words.front() != "NONE")
+    if (invariant.is<bool>() && !words.empty() && words.front() != "NONE")
       fail(test.where,
            R"("test" must be a command, or a list that begins with "CMD", "CMD-SHELL" or "NONE")");
     group.set("invariants", Table().set(std::string(kHealthcheck), invariant.value, health.where),

@@ -153,7 +153,7 @@ struct RequestKeys : KeysOfTable {
            "the invariant must hold only if most of these nodes are up, with their data and their addresses",
        .fallback = "none",
        .only_in = {"invariants"}});
-  TypedKey<Bound> within = add("within", bound_with({}, nullptr),
+  TypedKey<Bound> within = add("within", bound_with({}, {}),
                                {.meaning = "an action must succeed in this time, and so must its effect; an "
                                            "invariant must hold again within this time after the faults",
                                 .fallback = "none",

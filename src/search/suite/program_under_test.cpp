@@ -15,11 +15,6 @@ namespace {
 
 using Zero = checks::MetricSpec::Zero;
 
-const scenario::Table* table_in(const scenario::Table& table, std::string_view key) {
-  const scenario::Member* member = table.find(key);
-  return member == nullptr ? nullptr : member->node.as<scenario::Table>();
-}
-
 /// The sum of a counter does not show whose writes have arrived, so a counter must deliver all.
 bool may_lose_without_faults(const ProgramUnderTest& program) {
   return !program.is_known_server && !workload::kind_named(program.workload).is_sum();
@@ -59,12 +54,12 @@ bool ProgramUnderTest::promises_delivery() const { return !expects_only_a_warnin
 ProgramUnderTest program_of(const scenario::Scenario& scenario) {
   const scenario::ProgramConfig& programs = scenario.programs;
   ProgramUnderTest program = {.command = programs.command, .workload = programs.workload, .file = scenario};
-  if (const scenario::Table* nodes = table_in(*scenario.written, "nodes")) program.keys = *nodes;
+  const scenario::Table& written = *scenario.written;
+  program.keys = written["nodes"].table();
   program.crash = programs.durable && program.keys.find("durable") != nullptr;
   for (const std::string_view key : {"command", "speaks", "workload", "logs", "durable"})
     program.keys.erase(key);
-  const scenario::Table* const cluster = table_in(*scenario.written, "cluster");
-  if ((cluster != nullptr && cluster->find("nodes") != nullptr) || !programs.groups.empty() ||
+  if (written["cluster"].table().find("nodes") != nullptr || !programs.groups.empty() ||
       !scenario.cluster.groups.empty())
     program.nodes = scenario.cluster.nodes;
   sort_expectations(scenario, program);

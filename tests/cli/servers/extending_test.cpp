@@ -47,15 +47,14 @@ files.start = "cat {dir}/conf; echo \"up $* A=$A B=$B\"; exec sleep infinity"
   /// Returns the paths of all requests that a description has in [nodes], such as "roles.leader".
   static std::vector<std::string> requests_in(const std::filesystem::path& file) {
     const scenario::Table tree = scenario::load(file).tree;
-    const scenario::Table& nodes = *tree.find("nodes")->node.as<scenario::Table>();
+    const scenario::Table& nodes = tree["nodes"].table();
     std::vector<std::string> all;
     for (const scenario::SingleRequest& each : scenario::kSingleRequests)
       if (nodes.find(each.key) != nullptr) all.emplace_back(each.key);
     if (nodes.find("remove") != nullptr) all.emplace_back("remove");
     for (const std::string key : {"actions", "roles", "invariants"})
       if (const scenario::Member* const table = nodes.find(key))
-        for (const scenario::Member& each : table->node.as<scenario::Table>()->members)
-          all.push_back(key + '.' + each.key);
+        for (const scenario::Member& each : table->node.table().members) all.push_back(key + '.' + each.key);
     return all;
   }
 
