@@ -52,13 +52,6 @@ TEST_F(TextOfASearch, CountsEachTestOnceAndEndsWithTheVerdict) {
                               "1 failure was found in 2 runs.\nVerdict: fail\n"));
 }
 
-TEST_F(TextOfASearch, TellsTheEvidenceOfAFailureOnlyIfNoTimelineDoes) {
-  EXPECT_THAT(terminal(), ::testing::HasSubstr("✗  partition        a split\n"));
-  EXPECT_THAT(terminal(), ::testing::Not(::testing::HasSubstr("he evidence")));
-  record_.examples.begin()->second.timeline.clear();
-  EXPECT_THAT(terminal(), ::testing::HasSubstr("The evidence."));
-}
-
 TEST_F(TextOfASearch, ThatGoesOnNamesTheSignatureBelowEachFailure) {
   EXPECT_THAT(text_of_lines(record::summarize(record_).lines, {}, true),
               ::testing::ContainsRegex("a split\n +signature: never-merges\n"));

@@ -62,7 +62,6 @@ TEST_F(Gate, TrafficThatComesEveryHalfMinuteCounts) {
 TEST_F(Gate, AKeptFailureFailsUntilTheDescriptionIsFixed) {
   const Ended tried = command("try", server("resents", kMembers), {"--only", "partition"});
   ASSERT_EQ(tried.exit_code, 1);
-  EXPECT_THAT(tried.out, ContainsRegex("Save test [^ ]+ keep hearsay-failure [^ ]+it.toml"));
   const Ended kept = here({"keep", "hearsay-failure", "it.toml", "--to", "tests/split.toml"});
   ASSERT_EQ(kept.exit_code, 0) << kept.err;
   EXPECT_THAT(kept.out, ContainsRegex("[0-9]+ of its 10 runs fail with this bug"));

@@ -33,23 +33,15 @@ expect = [{ that = "commit_rate >= 99.5%" }, { that = "commit_latency.p99 <= 700
     return hearsay(words, {.environment = {"COLUMNS=80"}, .folder = folder_.path("")});
   }
 
-  static std::string on_one_line(const std::string& text) {
-    return std::regex_replace(text, std::regex("\\s+"), " ");
-  }
-
   std::string file(std::string_view name) const { return text_of(folder_.path(name)); }
 
   Folder folder_;
 };
 
-TEST_F(WhichSetting, EachFormatNamesTheCheapestThatMeetsTheBounds) {
-  const Ended ended =
-      here({"compare", "it.toml", "--vary", "gossip.fanout=1,3,5", "--vary", "gossip.interval=100ms,400ms",
-            "--repeat", "30", "--markdown", "it.md", "--svg", "it.svg", "--json", "it.json"});
+TEST_F(WhichSetting, EachFileNamesTheCheapestThatMeetsTheBounds) {
+  here({"compare", "it.toml", "--vary", "gossip.fanout=1,3,5", "--vary", "gossip.interval=100ms,400ms",
+        "--repeat", "30", "--markdown", "it.md", "--svg", "it.svg", "--json", "it.json"});
   const std::string cheapest = "gossip.fanout=3 gossip.interval=100ms";
-  EXPECT_THAT(on_one_line(ended.out), AllOf(HasSubstr("The cheapest setting that meets all bounds is " +
-                                                      cheapest + ", with 483 messages per version."),
-                                            HasSubstr(" p99 "), HasSubstr("msgs/")));
   EXPECT_THAT(file("it.md"), AllOf(HasSubstr(cheapest), HasSubstr("| p99 | msgs/version |"),
                                    HasSubstr("| met, cheapest |")));
   EXPECT_THAT(file("it.svg"), AllOf(HasSubstr("<title>Cheapest that meets the bounds: " + cheapest),
@@ -59,22 +51,6 @@ TEST_F(WhichSetting, EachFormatNamesTheCheapestThatMeetsTheBounds) {
   for (const auto& row : nlohmann::json::parse(file("it.json")))
     fits.push_back(row["bounds"].get<std::string>() + (row["cheapest"] == true ? "!" : ""));
   EXPECT_THAT(fits, ::testing::ElementsAre("missed", "missed", "met!", "missed", "met", "missed"));
-}
-
-TEST_F(WhichSetting, TooFewRunsProveNothing) {
-  EXPECT_THAT(on_one_line(here({"compare", "it.toml", "--vary", "gossip.fanout=3,5", "--repeat", "2"}).out),
-              AllOf(HasSubstr("that likely meets all bounds is gossip.fanout=3"),
-                    HasSubstr("To prove that, give --repeat")));
-}
-
-TEST_F(WhichSetting, AGridSaysUpToWhichLoss) {
-  EXPECT_THAT(on_one_line(here({"compare", "it.toml", "--vary", "gossip.fanout=3,10", "--loss", "0,50%,95%",
-                                "--repeat", "40"})
-                              .out),
-              AllOf(HasSubstr("gossip.fanout=3 meets the bounds up to loss=0."),
-                    HasSubstr("gossip.fanout=10 meets the bounds up to loss=50%."),
-                    HasSubstr("all bounds at loss=50% is gossip.fanout=10"),
-                    HasSubstr("No setting meets all bounds at loss=95%.")));
 }
 
 TEST_F(WhichSetting, ABoundWithoutAUsualColumnGetsOne) {

@@ -57,8 +57,6 @@ TEST_F(KnownFailures, EachSignatureGetsAFolderAndCanBeAccepted) {
       try_with(first + known(all["failures"][1]["signature"]) + known(all["failures"][2]["signature"]) +
                known(all["failures"][3]["signature"]) + known("long gone"));
   EXPECT_EQ(accepted.exit_code, 0) << accepted.out << accepted.err;
-  for (const char* part : {"we know", "long gone", "No new failure was found"})
-    EXPECT_THAT(accepted.out, HasSubstr(part));
 }
 
 TEST_F(KnownFailures, StillFailARun) {

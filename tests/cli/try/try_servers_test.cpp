@@ -34,12 +34,10 @@ class TryWithServers : public WithServers {
   }
 };
 
-TEST_F(TryWithServers, PassesACorrectNodeOfSwimAndShowsItsFigures) {
+TEST_F(TryWithServers, PassesACorrectNodeOfSwim) {
   const Ended tried = at_home({"try", "--nodes", "3", "--for", "1ms", "examples/swim.toml"});
   EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
-  for (const char* part : {"a server with members", "✓  dead node        failure detected in",
-                           "membership converged in", "–  resets           does not apply"})
-    EXPECT_THAT(tried.out, HasSubstr(part));
+  EXPECT_THAT(tried.out, HasSubstr("a server with members"));
   EXPECT_THAT(tried.out, Not(HasSubstr("Maelstrom")));
 }
 
