@@ -11,8 +11,6 @@
 namespace hearsay::faults {
 namespace {
 
-bool drops_responses(const scenario::Fault& rule) { return rule.has("what") && !rule.is("what", "request"); }
-
 bool aims_at_opener(const scenario::Fault& rule) {
   return rule.opened_by.kind != scenario::Selector::Kind::all;
 }
@@ -44,7 +42,7 @@ void check_protocol(const Refusals& refuse) {
     refuse.key("protocol", fmt::format("must be \"udp\": TCP would hide {} from the program", fault.kind));
   if (target == TargetTraffic::connections && fault.protocol == "udp")
     refuse.key("protocol", "must be \"tcp\" or \"http\": UDP has no connections to cut");
-  if (drops_responses(fault) && fault.protocol != "http")
+  if (fault.traits().drops_responses && fault.protocol != "http")
     refuse.key("protocol", "must be \"http\": only HTTP has responses to drop");
 }
 
@@ -70,7 +68,7 @@ TrafficFilter::TrafficFilter(const scenario::Fault& rule)
   const bool any = !rule.spares_a_protocol();
   const bool tcp = rule.protocol == "tcp" || rule.protocol == "ip";
   const bool http = rule.protocol.empty() || rule.protocol == "http";
-  if (drops_responses(rule)) {
+  if (rule.traits().drops_responses) {
     requests_ = true;
     return;
   }

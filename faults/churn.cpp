@@ -8,6 +8,7 @@
 #include "faults/ramping.hpp"
 #include "faults/restarts.hpp"
 #include "faults/selection.hpp"
+#include "faults/traits.hpp"
 #include "faults/window.hpp"
 
 namespace hearsay::faults {
@@ -134,6 +135,12 @@ class Churn final : public NodeFault {
   Restarts restarts_;
 };
 
+scenario::FaultTraits traits_of_churn(const scenario::Fault& rule) {
+  scenario::FaultTraits traits = usual_traits(rule);
+  traits.strikes_at_random = true;
+  return traits;
+}
+
 }  // namespace
 
 Kind churn() {
@@ -155,7 +162,8 @@ Kind churn() {
                 .on_messages = false,
                 .lasting = true,
                 .ramps = {kRestart},
-                .effect = Effect::stops},
+                .effect = Effect::stops,
+                .traits = traits_of_churn},
       .takes_down = [](const scenario::Fault&) { return Takedown::Mode::kill; },
       .blocks = true,
       .instruction = "Kill and restart random nodes out of {nodes}",

@@ -7,6 +7,7 @@
 
 #include "faults/kinds.hpp"
 #include "faults/probability.hpp"
+#include "faults/traits.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -83,6 +84,13 @@ std::vector<FaultGenerator> generators_of_drop() {
        .is_simple = true}};
 }
 
+scenario::FaultTraits traits_of_drop(const scenario::Fault& rule) {
+  scenario::FaultTraits traits = usual_traits(rule);
+  traits.spares_requests = rule.says("what", "response");
+  traits.drops_responses = traits.spares_requests || rule.says("what", "both");
+  return traits;
+}
+
 }  // namespace
 
 Kind drop() {
@@ -103,7 +111,8 @@ Kind drop() {
                 .lasting = true,
                 .ramps = {"probability"},
                 .effect = Effect::drops,
-                .is_uniform = true},
+                .is_uniform = true,
+                .traits = traits_of_drop},
       .generators = generators_of_drop(),
       .target = TargetTraffic::losses,
       .instruction = "Drop {probability} of the {dropped}",

@@ -7,6 +7,7 @@
 
 #include "faults/kinds.hpp"
 #include "faults/selection.hpp"
+#include "faults/traits.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -74,6 +75,12 @@ std::vector<scenario::ParameterConflict> misfits_of_join(const scenario::Fault&,
       {"nodes", "leaves no node to join: at least one must be there from the start", "all nodes but one"}};
 }
 
+scenario::FaultTraits traits_of_join(const scenario::Fault& rule) {
+  scenario::FaultTraits traits = usual_traits(rule);
+  traits.repeats_per_node = true;
+  return traits;
+}
+
 }  // namespace
 
 std::vector<LateNode> late_nodes(const scenario::Scenario& scenario) {
@@ -98,7 +105,8 @@ Kind join() {
                 .on_messages = false,
                 .lasting = false,
                 .effect = Effect::joins,
-                .changes_cluster = [](const scenario::Fault&) { return true; }},
+                .changes_cluster = [](const scenario::Fault&) { return true; },
+                .traits = traits_of_join},
       .generators = {{.name = "join",
                       .noun = "a late join",
                       .keys =

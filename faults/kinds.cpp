@@ -9,6 +9,7 @@
 #include "faults/aim.hpp"
 #include "faults/restarts.hpp"
 #include "faults/takedown.hpp"
+#include "faults/traits.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::faults {
@@ -108,7 +109,7 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
     return refuse("", fmt::format("needs programs in [nodes]; {}", kind.why_not_elsewhere));
   if (has_programs && worlds != "servers" && worlds.find("programs") == std::string_view::npos)
     return refuse("", "does not work with programs in [nodes]");
-  if (has_programs && fault.kind == "drop" && !fault.is("what", "request") && !scenario.programs.server)
+  if (has_programs && fault.traits().drops_responses && !scenario.programs.server)
     refuse("", "does not work with programs in [nodes], whose messages have no responses");
   if ((fault.effect == Effect::skews || fault.effect == Effect::steps) && has_programs &&
       scenario.programs.time == "real")
@@ -126,14 +127,12 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
   }
   if (const std::optional<Takedown> way = takedown_in(fault); way && way->moves && !fault.has(kRestart))
     refuse("address", "needs \"restart_after\": a node that stays down gets no new address");
-  if (fault.has("address") && fault.is("address", "new") && scenario::has_one_host(scenario))
+  if (fault.traits().moves && scenario::has_one_host(scenario))
     refuse("address", "cannot be \"new\" with \"one_host\": all nodes have the same address");
-  else if (fault.has("address") && fault.is("address", "new") &&
-           scenario::has_fixed_addresses(scenario.programs))
+  else if (fault.traits().moves && scenario::has_fixed_addresses(scenario.programs))
     refuse("address", "cannot be \"new\" if containers have fixed addresses");
   if (const std::optional<Subnet>& subnet = scenario.programs.subnet;
-      fault.has("address") && fault.is("address", "new") && subnet &&
-      subnet->capacity() < 2 * scenario.cluster.nodes)
+      fault.traits().moves && subnet && subnet->capacity() < 2 * scenario.cluster.nodes)
     refuse("address", "cannot be \"new\": \"subnet\" in [nodes] is too small for two addresses of each node");
   if (fault.when && !has_programs)
     refuse("when", "needs programs in [nodes]: a built-in protocol has no log");
@@ -150,14 +149,19 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
       refuse(misfit.key, misfit.why, misfit.allowed);
 }
 
+Kind with_traits(Kind kind) {
+  if (kind.known.traits == nullptr) kind.known.traits = usual_traits;
+  return kind;
+}
+
 }  // namespace
 
 const std::vector<Kind>& kinds() {
 // Declares the function of a fault, and calls it.
-#define ROW(name)       \
-  [] {                  \
-    extern Kind name(); \
-    return name();      \
+#define ROW(name)               \
+  [] {                          \
+    extern Kind name();         \
+    return with_traits(name()); \
   }()
   static const std::vector<Kind> table = {
       ROW(action), ROW(burst),     ROW(churn),   ROW(corrupt), ROW(delay),    ROW(dns),

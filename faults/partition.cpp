@@ -14,6 +14,7 @@
 #include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 #include "faults/selection.hpp"
+#include "faults/traits.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -180,6 +181,14 @@ std::vector<FaultGenerator> generators_of_partition() {
        .is_simple = true}};
 }
 
+scenario::FaultTraits traits_of_partition(const scenario::Fault& rule) {
+  scenario::FaultTraits traits = usual_traits(rule);
+  if (const auto* const sides = rule.find<std::vector<scenario::PartitionSides>>("between"))
+    traits.sides = *sides;
+  traits.is_one_way = rule.says("direction", "one-way");
+  return traits;
+}
+
 }  // namespace
 
 std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& rule, std::uint64_t seed,
@@ -215,7 +224,8 @@ Kind partition() {
                 .lasting = true,
                 .on_links = false,
                 .check = check_partition,
-                .effect = Effect::separates},
+                .effect = Effect::separates,
+                .traits = traits_of_partition},
       .generators = generators_of_partition(),
       .milder = {{"how", "silent"}},
       .blocks = true,

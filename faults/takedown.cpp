@@ -14,10 +14,6 @@ namespace {
 /// No scenario file can have this state.
 constexpr const char* kSynced = "synced";
 
-bool says(const scenario::Fault& rule, std::string_view key, std::string_view word) {
-  return rule.has(key) && rule.is(key, word);
-}
-
 class TakingDown final : public MomentaryFault {
  public:
   TakingDown(const Context& context, Takedown::Mode how)
@@ -62,12 +58,12 @@ class TakingDown final : public MomentaryFault {
 
 Takedown takedown_of(const scenario::Fault& rule, Takedown::Mode how) {
   return {.how = how,
-          .wipe = says(rule, "state", "wipe"),
-          .is_busy = says(rule, "moment", "busy"),
-          .moves = says(rule, "address", "new"),
+          .wipe = rule.says("state", "wipe"),
+          .is_busy = rule.says("moment", "busy"),
+          .moves = rule.says("address", "new"),
           .grace = rule.has("grace") ? rule.get<Duration>("grace") : 0,
           .comes_back = rule.has(kRestart),
-          .syncs_first = says(rule, "state", kSynced)};
+          .syncs_first = rule.says("state", kSynced)};
 }
 
 std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::Mode how) {

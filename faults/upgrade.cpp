@@ -7,7 +7,9 @@
 #include "faults/restarts.hpp"
 #include "faults/selection.hpp"
 #include "faults/takedown.hpp"
+#include "faults/traits.hpp"
 #include "faults/window.hpp"
+#include "scenario/fault_times.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -91,6 +93,15 @@ class Upgrade final : public NodeFault {
   Restarts restarts_;
 };
 
+scenario::FaultTraits traits_of_upgrade(const scenario::Fault& rule) {
+  scenario::FaultTraits traits = usual_traits(rule);
+  if (!rule.says("by", "stop")) traits.grace.reset();
+  if (const auto* const gap = rule.find<Duration>("gap")) traits.gap = *gap;
+  traits.command = rule.find<std::string>("command");
+  traits.waits_for_ready = rule.says("wait", "ready");
+  return traits;
+}
+
 }  // namespace
 
 Kind upgrade() {
@@ -115,7 +126,8 @@ Kind upgrade() {
                 .on_messages = false,
                 .lasting = false,
                 .effect = Effect::stops,
-                .changes_cluster = [](const scenario::Fault& rule) { return rule.is("by", "stop"); }},
+                .changes_cluster = [](const scenario::Fault& rule) { return rule.is("by", "stop"); },
+                .traits = traits_of_upgrade},
       .generators = {{.name = "rolling restart",
                       .noun = "a rolling restart",
                       .keys =

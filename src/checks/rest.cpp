@@ -128,7 +128,8 @@ class Rest final : public Check {
   std::string why_not_judged() const {
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     if (faults.empty()) return "the run has no faults";
-    if (std::ranges::any_of(faults, [](const scenario::Fault& fault) { return fault.has("command"); }))
+    if (std::ranges::any_of(faults,
+                            [](const scenario::Fault& fault) { return fault.traits().command != nullptr; }))
       return "another release may send more by design";
     if (changed_ > 0 && changed_ + 2 > history_.nodes())
       return "fewer than two nodes are up and have kept their place";

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "scenario/fault_times.hpp"
+
 namespace hearsay::harness {
 namespace {
 
@@ -51,8 +53,7 @@ void FaultTriggers::hear(const history::LogLine& line) {
 }
 
 void FaultTriggers::note_end(const scenario::Fault& rule, Tick opens) {
-  const Duration length = rule.window.length == kNever ? 0 : rule.window.length;
-  busy_until_ = std::max(busy_until_, opens + length + scenario::longest_downtime(rule).value_or(0));
+  busy_until_ = std::max(busy_until_, opens + scenario::time_until_done(rule, scenario_.cluster.nodes));
 }
 
 Tick FaultTriggers::next() const {
@@ -100,7 +101,7 @@ std::optional<metrics::RunLog::Step> FaultTriggers::step_of(const Cue& cue, Tick
   metrics::RunLog::Step step = {cue.fault, now};
   for (std::size_t index = 0; index < selectors.size(); ++index) {
     const scenario::Selector& selector = *selectors[index];
-    const bool acts = !rule.role.empty() && &selector == &rule.get<scenario::Selector>("nodes");
+    const bool acts = !rule.role.empty() && &selector == rule.traits().nodes;
     if (selector.kind != Kind::role && !acts) continue;
     faults::NodeSelection written(selector, context, "nodes");
     std::vector<NodeId> nodes;

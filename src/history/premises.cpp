@@ -13,8 +13,8 @@ namespace {
 constexpr Duration kTooShortToUnseat = 100 * kMillisecond;
 
 bool is_short_delay(const scenario::Fault& fault) {
-  if (!fault.has("delay") || fault.ramp) return false;
-  const auto delay = fault.get<DurationModel>("delay");
+  if (fault.traits().delay == nullptr || fault.ramp) return false;
+  const DurationModel& delay = *fault.traits().delay;
   const Duration spread = delay.jitter > 0 ? delay.jitter : delay.mean;
   return delay.high <= kTooShortToUnseat ||
          (delay.shape != DurationModel::Shape::uniform &&
@@ -29,20 +29,18 @@ bool has_fixed_links(const scenario::Fault& fault) {
   const auto are_fixed = [](const scenario::PartitionSides& sides) {
     return is_fixed(sides.a) && is_fixed(sides.b);
   };
-  return fault.has("between")
-             ? std::ranges::all_of(fault.get<std::vector<scenario::PartitionSides>>("between"), are_fixed)
-             : are_fixed({fault.from, fault.to});
+  const auto sides = fault.traits().sides;
+  return sides.empty() ? are_fixed({fault.from, fault.to}) : std::ranges::all_of(sides, are_fixed);
 }
 
 /// Whether a fault with fixed links hits either direction between two nodes.
 bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
-  const auto hits = [&fault](NodeId from, NodeId to) {
-    if (!fault.has("between")) return scenario::selects(fault.from, from) && scenario::selects(fault.to, to);
-    return std::ranges::any_of(fault.get<std::vector<scenario::PartitionSides>>("between"),
-                               [=](const scenario::PartitionSides& sides) {
-                                 return scenario::selects(sides.a, from) && scenario::selects(sides.b, to) &&
-                                        !scenario::selects(sides.a, to);
-                               });
+  const auto hits = [&fault, pairs = fault.traits().sides](NodeId from, NodeId to) {
+    if (pairs.empty()) return scenario::selects(fault.from, from) && scenario::selects(fault.to, to);
+    return std::ranges::any_of(pairs, [=](const scenario::PartitionSides& sides) {
+      return scenario::selects(sides.a, from) && scenario::selects(sides.b, to) &&
+             !scenario::selects(sides.a, to);
+    });
   };
   return one != other && (hits(one, other) || hits(other, one));
 }
@@ -51,12 +49,9 @@ bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
 /// them may still lead, and drop those before it is lost.
 bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
             const std::vector<NodeId>& lost, const NodeLifecycles& lifecycles) {
-  if (!fault.is_on_messages)
-    return fault.effect != scenario::Effect::asks && fault.has("nodes") &&
-           is_fixed(fault.get<scenario::Selector>("nodes")) &&
-           std::ranges::none_of(deciders, [&](NodeId node) {
-             return scenario::selects(fault.get<scenario::Selector>("nodes"), node);
-           });
+  if (const scenario::Selector* const nodes = fault.traits().nodes; !fault.is_on_messages)
+    return fault.effect != scenario::Effect::asks && nodes != nullptr && is_fixed(*nodes) &&
+           std::ranges::none_of(deciders, [&](NodeId node) { return scenario::selects(*nodes, node); });
   if (!has_fixed_links(fault)) return false;
   const auto links_hit = [&](NodeId node) {
     return std::ranges::count_if(deciders, [&](NodeId other) { return hits_link(fault, node, other); });
@@ -83,9 +78,8 @@ bool can_block_quorum(const scenario::Fault& fault) {
       return !is_short_delay(fault);
     case Effect::damages:
     case Effect::drops:
-      return !is_brief &&
-             !((fault.is_uniform || fault.effect == Effect::damages) && fault.has("probability") &&
-               !fault.ramp && fault.get<double>("probability") <= 0.1);
+      return !is_brief && !((fault.is_uniform || fault.effect == Effect::damages) && !fault.ramp &&
+                            fault.traits().probability.value_or(1) <= 0.1);
     case Effect::separates:
     case Effect::pauses:
       return !is_brief;

@@ -31,13 +31,10 @@ std::string option_for_packets(const Fault& fault) {
 
 bool loses_requests(const Fault& fault) {
   return faults::kind_of(fault).target == faults::TargetTraffic::losses &&
-         faults::TrafficFilter(fault).takes_requests() &&
-         !(fault.has("what") && fault.is("what", "response"));
+         faults::TrafficFilter(fault).takes_requests() && !fault.traits().spares_requests;
 }
 
-bool is_turned_off(const Fault& fault) {
-  return fault.has("probability") && fault.get<double>("probability") == 0;
-}
+bool is_turned_off(const Fault& fault) { return fault.traits().probability == 0.0; }
 
 template <typename T>
 void add_once(std::vector<T>& all, T item) {
@@ -60,7 +57,7 @@ bool is_aimed(const Fault& fault, const scenario::Scenario& scenario) {
   const scenario::Selector any;
   return fault.from != any || fault.to != any || fault.opened_by != any || fault.port != 0 ||
          fault.window.at > 0 || fault.window.length != kNever || fault.when || fault.limit ||
-         (fault.has("what") && fault.is("what", "response")) ||
+         fault.traits().spares_requests ||
          std::ranges::count(scenario.faults, scenario::Effect::settles, &Fault::effect) > 0;
 }
 
@@ -95,7 +92,7 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::string& 
                    "The fault {}{} corrupts messages. They do not count as loss, even if nodes reject them.",
                    quote(fault.name), origin));
     if (!fault.may_drop()) continue;
-    const bool drops_responses = fault.has("what") && !fault.is("what", "request");
+    const bool drops_responses = fault.traits().drops_responses;
     if (drops_responses)
       add_once(
           legend.notes,
@@ -113,7 +110,7 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::string& 
         fmt::format("The measured loss {} the fault {}{}. {}",
                     fault.effect == scenario::Effect::separates ? "leaves out" : "includes",
                     quote(fault.name), origin, printable(faults::description_of(fault, scenario, false))));
-    if (adds_loss && fault.has("probability"))
+    if (adds_loss && fault.traits().probability)
       add_once(legend.advice,
                {fmt::format("To vary {} instead of adding a loss to it, give this option and no --loss:",
                             quote(fault.name)),
@@ -182,7 +179,7 @@ std::vector<std::string> dropping_faults(const Result& result) {
 std::string note_on_requests(const metrics::FaultHits& fault, const scenario::Scenario& scenario) {
   const auto rule = std::ranges::find(scenario.faults, fault.name, &Fault::name);
   if (fault.units.requests == 0 || rule == scenario.faults.end() || !rule->protocol.empty() ||
-      !loses_requests(*rule) || (rule->has("what") && rule->is("what", "both")))
+      !loses_requests(*rule) || rule->traits().drops_responses)
     return "";
   return fmt::format("The fault {} {} {} {}", quote(fault.name), kNoLossyNetwork, kAdviceOfPackets,
                      option_for_packets(*rule));

@@ -39,6 +39,9 @@ struct FaultKind {
   /// See Fault::changes_cluster; null: no fault of this kind does.
   bool (*changes_cluster)(const Fault& fault) = nullptr;
 
+  /// Says what the parameters of a fault mean. A fault with an error may lack some of them.
+  FaultTraits (*traits)(const Fault& fault) = nullptr;
+
   std::string_view name() const { return declaration.name; }
 };
 

@@ -57,6 +57,7 @@ class FaultReader {
       fault_.effect = is_momentary ? kind->momentary_effect : kind->effect;
       fault_.is_on_messages = kind->on_messages;
       fault_.is_uniform = kind->is_uniform;
+      fault_.traits_of = kind->traits;
       find_ramp(*kind);
       read_parameters(kind->declaration);
       read_selectors(*kind);

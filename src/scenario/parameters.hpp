@@ -39,6 +39,18 @@ struct Parameters {
     return std::get<T>(found->second);
   }
 
+  /// Returns null if there is no parameter of this name and type.
+  template <typename T>
+  const T* find(std::string_view parameter) const {
+    const auto found = parameters.find(parameter);
+    return found == parameters.end() ? nullptr : std::get_if<T>(&found->second);
+  }
+
+  /// Whether the parameter is there, and is this word.
+  bool says(std::string_view parameter, std::string_view word) const {
+    return has(parameter) && is(parameter, word);
+  }
+
   /// Whether this word was chosen for a parameter.
   bool is(std::string_view parameter, std::string_view word) const {
     return get<std::string>(parameter) == word;

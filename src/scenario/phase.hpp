@@ -22,7 +22,4 @@ struct Phase {
 /// possible downtime.
 std::vector<Phase> phases(const Scenario& scenario);
 
-/// How many nodes a fault with a gap takes, one after the other. Any other fault has one turn.
-std::int64_t turns_of(const Fault& fault, NodeId nodes);
-
 }  // namespace hearsay::scenario

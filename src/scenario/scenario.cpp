@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "base/random.hpp"
+#include "scenario/fault_times.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/stretch.hpp"
@@ -15,25 +16,6 @@ namespace {
 bool asks(const Scenario& scenario, MetricId metric) {
   return std::ranges::any_of(scenario.expectations,
                              [metric](const Expectation& each) { return each.condition.metric == metric; });
-}
-
-/// When the first window of a fault closes at the latest, or when it opens if it never closes. Then its nodes
-/// may still have to restart.
-Tick first_end_of(const Fault& fault, NodeId nodes, Duration start_within) {
-  const RandomTimes spread = fault.spread.value_or(RandomTimes{fault.window});
-  const Window& window = spread.earliest;
-  Tick end = window.at + (spread.keeps_end ? 0 : spread.at) +
-             (window.length == kNever ? 0 : window.length + spread.length);
-  if (fault.when) end += fault.when->after + (fault.when->within == kNever ? 0 : fault.when->within);
-  const Duration down = longest_downtime(fault).value_or(0);
-  end += down;
-  const bool stops = fault.has("grace") && (!fault.has("by") || fault.is("by", "stop"));
-  const Duration waits = (stops ? fault.get<Duration>("grace") : 0) +
-                         (fault.has("wait") && fault.is("wait", "ready") ? start_within : 0);
-  if (fault.has("gap"))  // one node after the other
-    end += (nodes - Tick{1}) * (down + fault.get<Duration>("gap") + waits);
-  if (fault.effect == Effect::joins) end += std::max<Tick>(nodes - Tick{2}, 0) * window.every;
-  return end + waits;
 }
 
 auto all_selectors(auto& fault) {
@@ -56,14 +38,6 @@ std::set<std::string> roles_in(const Fault& fault) {
   for (const Selector* selector : selectors_in(fault)) roles.insert(selector->role);
   roles.erase("");
   return roles;
-}
-
-std::optional<Duration> longest_downtime(const Fault& fault) {
-  if (!fault.has("restart_after")) return {};
-  if (const auto* fixed = std::get_if<Duration>(&fault.parameters.find("restart_after")->second))
-    return *fixed;
-  const auto& model = fault.get<DurationModel>("restart_after");
-  return model.high == kNever ? RandomDuration(model).max() : model.high;
 }
 
 Expectation expectation_that(std::string that, const Location& where, const std::vector<std::string>& faults,
@@ -125,8 +99,10 @@ std::vector<std::string*> commands_in(Scenario& scenario) {
   std::vector<std::string*> all = {&scenario.programs.command};
   for (Group& group : scenario.programs.groups) all.push_back(&group.command);
   for (Fault& fault : scenario.faults)
-    if (const auto command = fault.parameters.find("command"); command != fault.parameters.end())
-      all.push_back(&std::get<std::string>(command->second));
+    for (auto& [name, value] : fault.parameters)
+      if (auto* const text = std::get_if<std::string>(&value);
+          text != nullptr && text == fault.traits().command)
+        all.push_back(text);
   return all;
 }
 
@@ -237,7 +213,7 @@ Tick last_deadline(const Scenario& scenario) {
   Tick last = static_cast<Tick>(publish.versions) * publish.interval;
   if (scenario.programs.server)
     for (const Fault& fault : scenario.faults)
-      last = std::max(last, first_end_of(fault, scenario.cluster.nodes, scenario.programs.start_within));
+      last = std::max(last, latest_end(fault, scenario.cluster.nodes, scenario.programs.start_within));
   return std::max(last + publish.deadline, scenario.run.length);
 }
 

@@ -20,6 +20,7 @@
 #include "base/random_duration.hpp"
 #include "base/time.hpp"
 #include "scenario/condition.hpp"
+#include "scenario/fault_traits.hpp"
 #include "scenario/parameters.hpp"
 #include "scenario/programs.hpp"
 #include "scenario/selector.hpp"
@@ -136,7 +137,7 @@ struct Ramp {
 /// What a fault does. Code outside of the faults asks for this, and never for the name of a kind.
 enum class Effect : std::uint8_t {
   drops,
-  separates,  ///< it drops all messages between its sides, which the parameter "between" names
+  separates,  ///< it drops all messages between its sides
   damages,
   resets,  ///< connections
   delays,
@@ -195,6 +196,9 @@ struct Fault : Parameters {
 
   bool is_on_messages = false;
 
+  FaultTraits (*traits_of)(const Fault& fault) = nullptr;  ///< Its kind gives this function.
+  FaultTraits traits() const { return traits_of == nullptr ? FaultTraits() : traits_of(*this); }
+
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
 
   bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip"; }
@@ -221,9 +225,6 @@ inline bool is_cued(const Fault& fault) { return fault.when || !roles_in(fault).
 
 /// The name of the request that a fault with the effect `asks` makes.
 inline const std::string& action_of(const Fault& fault) { return fault.get<std::string>("do"); }
-
-/// How long a fault keeps a node down at most. Nothing: it restarts no node.
-std::optional<Duration> longest_downtime(const Fault& fault);
 
 /// The most faults of a scenario.
 inline constexpr std::size_t kMaxFaults = 250;

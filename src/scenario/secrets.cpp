@@ -169,7 +169,8 @@ std::vector<std::string> secrets_of(const Scenario& scenario) {
     finder.add_service(group.command, group.environment,
                        programs.groups_differ ? group.values : programs.values, group.server);
   for (const Fault& fault : scenario.faults)
-    if (fault.has("command")) finder.add_text(filled(fault.get<std::string>("command"), {programs.values}));
+    if (const std::string* const command = fault.traits().command)
+      finder.add_text(filled(*command, {programs.values}));
   if (scenario.written)
     for (const std::string& value : referenced_secrets(*scenario.written))
       secrets_in(value).empty() ? finder.add_file(value) : finder.add_text(value);

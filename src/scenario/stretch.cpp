@@ -5,12 +5,10 @@
 #include <map>
 #include <utility>
 
-#include "scenario/phase.hpp"
+#include "scenario/fault_times.hpp"
 
 namespace hearsay::scenario {
 namespace {
-
-constexpr const char* kDowntime = "restart_after";
 
 struct Stretch {
   double factor = 1;
@@ -38,25 +36,26 @@ Stretch stretch_of(const RunConfig& run, std::uint64_t seed) {
 
 /// Returns the length of one turn. It is 0 for a fault that repeats, or that has no end.
 Duration span_of(const Fault& fault) {
-  if (fault.window.every != 0) return 0;
-  return fault.window.length != kNever ? fault.window.length : longest_downtime(fault).value_or(0);
+  const Duration length = length_of_turn(fault);
+  return fault.window.every != 0 || length == kNever ? 0 : length;
 }
 
 Tick end_of_last_turn(const Fault& fault, NodeId nodes) {
-  const Duration span = span_of(fault);
-  const Duration step = span > 0 && fault.has("gap") ? span + fault.get<Duration>("gap") : 0;
-  return fault.window.at + span + (turns_of(fault, nodes) - 1) * step;
+  return fault.window.at + (span_of(fault) == 0 ? 0 : length_of_opening(fault, nodes));
+}
+
+void set_downtime(Fault& fault, const DurationModel& downtime) {
+  fault.parameters.insert_or_assign(std::string(fault.traits().downtime_key), downtime);
 }
 
 void lengthen(Fault& fault, Duration more) {
   if (more == 0) return;
   if (fault.window.length != kNever) {
     fault.window.length += more;
-  } else if (auto* const fixed = std::get_if<Duration>(&fault.parameters.at(kDowntime))) {
-    *fixed += more;
-  } else if (auto& range = std::get<DurationModel>(fault.parameters.at(kDowntime)); range.high != kNever) {
-    range.low += more;
-    range.high += more;
+  } else if (DurationModel longer = fault.traits().downtime.value(); longer.high != kNever) {
+    longer.low += more;
+    longer.high += more;
+    set_downtime(fault, longer);
   }
 }
 
@@ -80,7 +79,7 @@ class StretchedTime {
                                    {}, [](const auto& each) { return each.second.length; })
               ->second;
       longest.more =
-          std::max({longest.more, extra(longest), turns_of(fault, nodes) * (min - span_of(fault))});
+          std::max({longest.more, extra(longest), count_turns(fault, nodes) * (min - span_of(fault))});
     }
   }
 
@@ -118,7 +117,7 @@ void apply_stretch(Scenario& scenario) {
   run.unstretched = std::make_shared<const Scenario>(scenario);
   for (Fault& fault : scenario.faults) {
     const Duration shift = time.shift_of(fault.window.at);
-    lengthen(fault, (time.shift_of(end_of_last_turn(fault, nodes)) - shift) / turns_of(fault, nodes));
+    lengthen(fault, (time.shift_of(end_of_last_turn(fault, nodes)) - shift) / count_turns(fault, nodes));
     fault.window.at += shift;
   }
   if (const auto writes = static_cast<Duration>(scenario.publish.versions);
@@ -146,7 +145,7 @@ void undo_stretch(Scenario& scenario) {
     if (const auto same = std::ranges::find(before->faults, fault.name, &Fault::name);
         same != before->faults.end()) {
       fault.window = same->window;
-      if (same->has(kDowntime)) fault.parameters.insert_or_assign(kDowntime, same->parameters.at(kDowntime));
+      if (const auto downtime = same->traits().downtime) set_downtime(fault, *downtime);
     }
 }
 

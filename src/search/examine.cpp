@@ -123,9 +123,7 @@ bool join_earlier_failure(Tester& tester, Counterexample& failure) {
 bool may_be_too_small(const testgen::TestCase& candidate, const Test& failed,
                       const ProgramUnderTest& program) {
   constexpr NodeId kMinServers = 3;
-  const auto destroys = [](const testgen::TestStep& step) {
-    return step.is_death() || (step.has("state") && step.is("state", "wipe"));
-  };
+  const auto destroys = [](const testgen::TestStep& step) { return step.is_death() || step.traits().wipes; };
   return failed.only_warns() || (candidate.nodes < failed.test.nodes &&
                                  (program.nodes || (program.server() && candidate.nodes < kMinServers) ||
                                   std::ranges::any_of(candidate.steps, destroys)));

@@ -32,8 +32,7 @@ std::string why_left_out(const Test& test, const scenario::Scenario& file) {
   for (const testgen::TestStep& step : test.test.steps) {
     if (std::ranges::count(search.without, step.kind) > 0)
       return fmt::format("\"without\" in [search] has {}", quote(step.kind));
-    const bool is_emptied = step.has("state") && step.is("state", "wipe");
-    deaths += step.is_death() || is_emptied ? 1 : 0;
+    deaths += step.is_death() || step.traits().wipes ? 1 : 0;
   }
   return deaths > search.destroys.value_or(deaths)
              ? "more nodes would die or be emptied than \"destroys\" in [search] allows"

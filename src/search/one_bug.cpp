@@ -12,9 +12,10 @@ namespace {
 /// is a stop or a kill.
 std::string kind_of_step(const testgen::TestStep& step) {
   if (step.effect == scenario::Effect::asks) return scenario::action_of(step);
-  if (step.has("address") && step.is("address", "new")) return "new address";
-  if (!step.is_death() && step.has("state") && step.is("state", "wipe")) return "empty folder";
-  return step.kind != "upgrade" ? step.kind : step.has("by") && step.is("by", "stop") ? "stop" : "kill";
+  const scenario::FaultTraits traits = step.traits();
+  if (traits.moves) return "new address";
+  if (!step.is_death() && traits.wipes) return "empty folder";
+  return !traits.gap ? step.kind : traits.grace ? "stop" : "kill";
 }
 
 std::set<std::string> kinds_of_step(const Counterexample& failure) {

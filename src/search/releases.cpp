@@ -15,7 +15,7 @@ namespace {
 
 std::string command_key(const std::string& command) { return "command = " + scenario::toml_string(command); }
 
-bool installs(const testgen::TestStep& step) { return step.has("command"); }
+bool installs(const testgen::TestStep& step) { return step.traits().command != nullptr; }
 
 /// The first `count` nodes begin with the old release.
 void begin_old(testgen::TestCase& test, NodeId count, const ProgramUnderTest& program) {

@@ -11,8 +11,8 @@ namespace hearsay::testgen {
 std::set<NodeId> deaths_in(const TestCase& test) {
   std::set<NodeId> dead;
   for (const TestStep& step : test.steps) {
-    if (!step.is_death() || !step.has("nodes")) continue;
-    const auto& selector = step.get<scenario::Selector>("nodes");
+    if (!step.is_death() || step.traits().nodes == nullptr) continue;
+    const scenario::Selector& selector = *step.traits().nodes;
     if (selector.kind == scenario::Selector::Kind::role) continue;
     for (const NodeId node :
          faults::NodeSelection(selector, faults::context_of(step, test.seed, test.nodes), "nodes").nodes(0))

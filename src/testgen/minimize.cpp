@@ -69,8 +69,8 @@ TestCase without_gaps(const TestCase& test) {
 
 /// Some of the nodes of a step, each of which may stand for all. Nodes with a role are mostly the later ones.
 std::vector<NodeId> single_nodes(const TestStep& step, NodeId all) {
-  if (!step.has("nodes")) return {};
-  const auto& nodes = step.get<scenario::Selector>("nodes");
+  if (step.traits().nodes == nullptr) return {};
+  const scenario::Selector& nodes = *step.traits().nodes;
   if (nodes.drawn_anew() || (nodes.ranges.size() == 1 && nodes.ranges[0].first == nodes.ranges[0].last))
     return {};
   std::vector<NodeId> some;

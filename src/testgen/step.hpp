@@ -34,7 +34,7 @@ struct TestStep : scenario::Fault {
   Duration end(NodeId nodes) const;
 
   /// Whether its nodes stay down.
-  bool is_death() const { return effect == scenario::Effect::stops && !scenario::longest_downtime(*this); }
+  bool is_death() const { return effect == scenario::Effect::stops && !traits().downtime; }
 
   TestStep& set(std::string_view parameter, scenario::Value value);
   scenario::Table table(Tick opens = 0) const;

@@ -24,7 +24,7 @@ double worst_loss(const scenario::Scenario& scenario, std::string_view protocol)
   for (const scenario::Fault& fault : scenario.faults) {
     if (!fault.drops_uniformly() || (fault.spares_a_protocol() && fault.protocol != protocol)) continue;
     arrives *=
-        1 - (fault.ramp ? std::max(fault.ramp->from, fault.ramp->to) : fault.get<double>("probability"));
+        1 - (fault.ramp ? std::max(fault.ramp->from, fault.ramp->to) : fault.traits().probability.value());
   }
   return 1 - arrives - 1e-9;  // rounding must not move a loss over its bound
 }
@@ -36,10 +36,10 @@ bool is_plain_partition(const scenario::Fault& fault, NodeId nodes) {
     for (const scenario::NodeRange& range : side.ranges) count += range.last - range.first + 1;
     return count;
   };
-  const auto& pairs = fault.get<std::vector<scenario::PartitionSides>>("between");
+  const auto pairs = fault.traits().sides;
   const auto& [a, b] = pairs.front();
   const bool covers_all = b.kind == scenario::Selector::Kind::all || named(a) + named(b) == nodes;
-  return fault.is("direction", "both") && pairs.size() == 1 && covers_all;
+  return !fault.traits().is_one_way && pairs.size() == 1 && covers_all;
 }
 
 bool has_slow_links(const scenario::NetworkConfig& network) {
@@ -66,8 +66,8 @@ void SimulationCaveats::add(const scenario::Scenario& scenario) {
     if (fault.effect == scenario::Effect::separates)
       because(!is_plain_partition(fault, scenario.cluster.nodes),
               "a partition that does not split all nodes in two");
-    else if (fault.effect == scenario::Effect::stops && !fault.has("rate"))
-      because(fault.has("restart_after"), "nodes that start again");
+    else if (fault.effect == scenario::Effect::stops && !fault.traits().strikes_at_random)
+      because(fault.traits().downtime.has_value(), "nodes that start again");
     else
       because(!fault.drops_uniformly(), "faults of kind " + fault.kind);
   because(scenario.cluster.nodes > kMaxCheckedNodes, fmt::format("more than {} nodes", kMaxCheckedNodes));

@@ -12,6 +12,7 @@
 #include "faults/kinds.hpp"
 #include "gossip/protocol/protocols.hpp"
 #include "metrics/commit_counter.hpp"
+#include "scenario/fault_times.hpp"
 #include "tests/control/fake_cluster.hpp"
 
 namespace hearsay::control {

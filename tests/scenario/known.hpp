@@ -31,14 +31,20 @@ inline const Registry& known() {
         true,
         true,
         {"share", "delay"}},
-       {{"kill",
-         "stops nodes",
-         {{"nodes", Type::nodes, "", "which"},
-          {"restart_after", Type::duration, "never", "when they come back"},
-          {"state", Type::choice, "wipe", "what they remember", {"wipe", "keep"}}},
-         "live"},
-        false,
-        false},
+       {.declaration = {"kill",
+                        "stops nodes",
+                        {{"nodes", Type::nodes, "", "which"},
+                         {"restart_after", Type::duration, "never", "when they come back"},
+                         {"state", Type::choice, "wipe", "what they remember", {"wipe", "keep"}}},
+                        "live"},
+        .on_messages = false,
+        .lasting = false,
+        .traits =
+            [](const Fault& fault) {
+              const auto* const down = fault.find<Duration>("restart_after");
+              return down == nullptr ? FaultTraits()
+                                     : FaultTraits{.downtime = DurationModel{.low = *down, .high = *down}};
+            }},
        {{"split", "cuts sides", {{"between", Type::sides, "", "which"}}, "live"}, true, true, false},
        {{"strange",
          "does all else",

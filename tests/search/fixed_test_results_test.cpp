@@ -11,6 +11,7 @@
 
 #include "checks/finding_kinds.hpp"
 #include "runner/load.hpp"
+#include "scenario/fault_times.hpp"
 #include "search/list.hpp"
 #include "tests/search/searching.hpp"
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "runner/load.hpp"
+#include "scenario/fault_times.hpp"
 #include "scenario/groups.hpp"
 #include "search/list.hpp"
 #include "tests/search/searching.hpp"

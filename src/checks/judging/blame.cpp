@@ -261,7 +261,8 @@ bool may_touch(const scenario::Fault& fault, NodeId node) {
     return each.kind != scenario::Selector::Kind::ids || each.random() || scenario::selects(each, node);
   };
   if (fault.is_on_messages) return may_have(fault.from) || may_have(fault.to);
-  return !fault.has("nodes") || may_have(fault.get<scenario::Selector>("nodes"));
+  const scenario::Selector* const nodes = fault.traits().nodes;
+  return nodes == nullptr || may_have(*nodes);
 }
 
 }  // namespace

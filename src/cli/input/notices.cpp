@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -19,7 +20,7 @@ namespace hearsay::cli {
 namespace {
 
 /// Whether each pair also reads as a list of nodes, and no two of these lists share a node.
-bool looks_like_sides(const std::vector<scenario::PartitionSides>& pairs) {
+bool looks_like_sides(std::span<const scenario::PartitionSides> pairs) {
   std::vector<scenario::NodeRange> all;
   for (const scenario::PartitionSides& pair : pairs)
     for (const scenario::Selector* side : {&pair.a, &pair.b}) {
@@ -32,9 +33,7 @@ bool looks_like_sides(const std::vector<scenario::PartitionSides>& pairs) {
 }
 
 std::string notice_on_pairs(const scenario::Fault& fault) {
-  if (fault.effect != scenario::Effect::separates ||
-      !looks_like_sides(fault.get<std::vector<scenario::PartitionSides>>("between")))
-    return "";
+  if (!looks_like_sides(fault.traits().sides)) return "";
   const auto& pairs = fault.written["between"].array();
   std::vector<std::string> cuts;
   for (const scenario::Node& pair : pairs) {

@@ -104,7 +104,7 @@ std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, No
   for (auto group = groups.begin(); group != own; ++group)
     if (group->nodes.ranges.empty()) all.push_back(group->command);
   for (const scenario::Fault& fault : scenario.faults)
-    if (fault.has("command")) all.push_back(fault.get<std::string>("command"));
+    if (const std::string* const command = fault.traits().command) all.push_back(*command);
   return all;
 }
 

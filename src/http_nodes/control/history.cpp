@@ -8,7 +8,10 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "faults/kinds.hpp"
+#include "faults/restarts.hpp"
 #include "faults/window.hpp"
+#include "scenario/fault_times.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::control {
@@ -27,18 +30,13 @@ void put_span(Table& table, std::string key, Duration span) {
   put(table, std::move(key), Text{format_duration(span), {}});
 }
 
-bool kills(const Table& rule) {
-  const auto kind = rule.find_text("kind");
-  return kind != nullptr && kind->text == "kill";
-}
-
-/// Makes a fault last as long as `span`, and a kill at most that long: then its nodes restart.
-void end_after(Table& rule, Duration span, Duration longest_downtime) {
-  if (!kills(rule)) {
+/// Makes a fault last as long as `span`. One that acts at one moment keeps its nodes down at most that long.
+void end_after(Table& rule, Duration span, bool lasts, Duration longest_downtime) {
+  if (lasts) {
     rule.erase("until");
     return put_span(rule, "for", span);
   }
-  if (span < longest_downtime) put_span(rule, "restart_after", span);
+  if (span < longest_downtime) put_span(rule, std::string(faults::kRestart), span);
 }
 
 /// Lets the ramp of `rule` begin at the value that it has after `passed`.
@@ -99,7 +97,8 @@ void ControlHistory::replace_faults(const Array& rules, const std::vector<scenar
       done.until = now;
   for (std::size_t i = 0; i < rules.size(); ++i)
     if (std::string written = scenario::to_toml(rules[i].table()); in_force.erase(written) > 0)
-      done_.push_back({rules[i].table(), std::move(written), faults.at(i).window, now, kNever,
+      done_.push_back({rules[i].table(), std::move(written), faults.at(i).window,
+                       faults::is_lasting(faults[i]), now, kNever,
                        scenario::longest_downtime(faults[i]).value_or(kNever), faults[i].ramp});
 }
 
@@ -111,7 +110,7 @@ void ControlHistory::act_on_node(NodeId node, std::string_view verb, bool wipes,
   put(rule, "kind", Text{std::string(verb), {}});
   put(rule, "nodes", std::int64_t{node});
   if (verb == "kill" && !wipes) put(rule, "state", Text{"keep", {}});
-  done_.push_back({std::move(rule), fmt::format("{} {}", verb, node), {.at = now}, now});
+  done_.push_back({std::move(rule), fmt::format("{} {}", verb, node), {.at = now}, verb != "kill", now});
 }
 
 /// Ends the last action on the node.
@@ -128,13 +127,13 @@ std::optional<std::string> ControlHistory::to_toml(std::uint64_t versions) const
   Array rules;
   for (const Done& done : done_)
     for (const auto& [opened, begin, end, repeats] :
-         openings(done.window, !kills(done.rule), done.from, done.until)) {
+         openings(done.window, done.lasts, done.from, done.until)) {
       Table rule = done.rule;
       rename(rule, names);
       if (begin > 0) put_span(rule, "at", begin);
       if (done.ramp && begin > opened) advance_ramp(rule, *done.ramp, begin - opened);
       if (!repeats) rule.erase("every");
-      if (end != kNever) end_after(rule, end - begin, done.longest_downtime);
+      if (end != kNever) end_after(rule, end - begin, done.lasts, done.longest_downtime);
       rules.push_back({{}, std::move(rule)});
     }
   if (rules.size() > scenario::kMaxFaults) return {};

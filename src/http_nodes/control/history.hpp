@@ -35,6 +35,7 @@ class ControlHistory {
     scenario::Table rule;
     std::string written;  // the rule as it was given; for an action on a node, such as "kill 3"
     scenario::Window window;
+    bool lasts;  // it acts as long as its window is open
     Tick from;
     Tick until = kNever;
     Duration longest_downtime = kNever;

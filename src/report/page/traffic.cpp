@@ -138,8 +138,8 @@ Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) 
                        fault.effect == Effect::stalls || fault.effect == Effect::skews;
     if (!holds || run.faults.at(index).off) continue;
     const faults::Window window(fault.window);
-    faults::NodeSelection chosen(fault.get<scenario::Selector>("nodes"),
-                                 faults::context_of(fault, run.seed, run.nodes), "nodes");
+    faults::NodeSelection chosen(*fault.traits().nodes, faults::context_of(fault, run.seed, run.nodes),
+                                 "nodes");
     faults::NodeLimit limit(fault.limit);
     for (std::uint64_t opening = 0; opening < std::min(window.first_from(run.duration + 1), kMax); ++opening)
       for (const NodeId node : chosen.nodes(opening)) {

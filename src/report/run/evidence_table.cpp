@@ -83,11 +83,11 @@ std::string hits_in_words(const FaultHits& fault, std::uint32_t runs) {
 std::string description_of_run(scenario::Fault rule, const FaultHits& fault, const Result& result) {
   constexpr std::size_t kMaxVictims = 20;
   const auto description = [&] { return faults::description_of(rule, result.scenario, true); };
-  const bool has_rate = fault.on_nodes && rule.has("rate");  // It draws one node after the other.
+  const bool draws_nodes = rule.traits().strikes_at_random;
   if (!fault.opened ||
-      (!has_rate && std::ranges::none_of(scenario::selectors_in(rule), &scenario::Selector::drawn_anew)))
+      (!draws_nodes && std::ranges::none_of(scenario::selectors_in(rule), &scenario::Selector::drawn_anew)))
     return description();
-  if (rule.window.every == 0 && !has_rate) {
+  if (rule.window.every == 0 && !draws_nodes) {
     if (rule.effect == scenario::Effect::stops && fault.instants == 1 && !fault.victims.empty() &&
         fault.victims.size() < FaultHits::kMaxTimes) {
       std::vector<NodeId> victims = fault.victims;
@@ -165,7 +165,7 @@ std::string description_of(const FaultHits& fault, const Result& result) {
   if (rule == result.scenario.faults.end()) return "";
   const std::string text = result.outcome.runs == 1 ? description_of_run(*rule, fault, result)
                                                     : description_of_runs(*rule, result);
-  return rule->has("command") || rule->when
+  return rule->traits().command != nullptr || rule->when
              ? SecretMasker(scenario::secrets_of(result.scenario), Audience::people).masked(text)
              : text;
 }

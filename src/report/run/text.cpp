@@ -34,9 +34,9 @@ bool spares_initiator(const scenario::Fault& fault, const scenario::Scenario& sc
   const auto has_it = [](const scenario::Selector& side) {
     return side.kind == scenario::Selector::Kind::all || side.kind == scenario::Selector::Kind::initiator;
   };
-  return std::ranges::none_of(
-      fault.get<std::vector<scenario::PartitionSides>>("between"),
-      [&](const scenario::PartitionSides& pair) { return has_it(pair.a) || has_it(pair.b); });
+  return std::ranges::none_of(fault.traits().sides, [&](const scenario::PartitionSides& pair) {
+    return has_it(pair.a) || has_it(pair.b);
+  });
 }
 
 std::string faults_in(const Result& result, const TextStyle& style) {

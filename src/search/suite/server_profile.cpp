@@ -124,9 +124,10 @@ class ServerTests {
   /// A fault on the first or the last member also hits the first or the last node of each further cluster,
   /// and so on.
   void hit_further_clusters(TestStep& step) const {
-    if (!step.has("nodes") || step.effect == scenario::Effect::asks || step.effect == scenario::Effect::joins)
+    if (step.traits().nodes == nullptr || step.effect == scenario::Effect::asks ||
+        step.effect == scenario::Effect::joins)
       return;
-    const auto& chosen = step.get<scenario::Selector>("nodes");
+    const scenario::Selector& chosen = *step.traits().nodes;
     std::set<NodeId> all;
     for (const auto& [name, cluster] : scenario::clusters_among(program_.file.programs, blank_.nodes))
       for (std::size_t i = 0; !name.empty() && !chosen.ranges.empty() && i < members_.size(); ++i)
