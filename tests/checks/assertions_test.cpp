@@ -63,8 +63,7 @@ TEST(Assertions, ALineThatIsNoneOnlyWarns) {
        {std::string("cut off"), std::string(R"("message": 3)"), R"("x": )" + std::string(100'000, '[')}) {
     const metrics::ProgramResult found = asserting({object});
     EXPECT_TRUE(mistakes_in(found).empty());
-    EXPECT_THAT(found.findings_of(kWarning).at(0).text,
-                HasSubstr("not checked: node 1 wrote an assertion that is none"));
+    EXPECT_EQ(found.findings_of(kWarning).at(0).kind.name, "unread-assertion");
   }
 }
 

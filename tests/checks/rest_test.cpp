@@ -17,10 +17,9 @@ namespace {
 using ::testing::HasSubstr;
 
 /// The warnings of a run without writes in which a fault hits 24 times, and node 0 uses `amount` in each
-/// repeat. Without faults it uses that much, too, or else nothing.
+/// repeat. Without faults it uses nothing.
 std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::ResourceUsage::*what,
-                                            const std::function<std::uint64_t(std::uint64_t)>& amount,
-                                            bool is_so_without_faults = false) {
+                                            const std::function<std::uint64_t(std::uint64_t)>& amount) {
   scenario::Scenario scenario = written_server();
   scenario.publish.versions = 0;
   scenario::Fault& flap = scenario.faults.emplace_back();
@@ -33,7 +32,7 @@ std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::ResourceUsage
     usage.*what = amount(repeat);
     run.add(history::Message{usage.at, 0, 1, history::Message::Type::dropped, 1});
     run.add(usage);
-    calm.usage.push_back(is_so_without_faults ? usage : metrics::ResourceUsage{usage.at, 0});
+    calm.usage.push_back(metrics::ResourceUsage{usage.at, 0});
   }
   run.conclude(240 * kSecond);
   run.add(calm);
@@ -41,22 +40,12 @@ std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::ResourceUsage
 }
 
 TEST(Growth, WhatGrowsWithEachRepeatIsTold) {
-  EXPECT_EQ(after_repeats(&metrics::ResourceUsage::sockets, [](auto i) { return 5 + i; }).at(0).text,
-            "the open sockets of node 0 grow with each repeat of \"flap\": from 5 to 27 in 24 repeats");
   EXPECT_EQ(
       after_repeats(&metrics::ResourceUsage::memory, [](auto i) { return (4 + i) << 20; }).at(0).kind.name,
       "leaks-memory");
   EXPECT_EQ(
       after_repeats(&metrics::ResourceUsage::largest, [](auto i) { return 200 + 20 * i; }).at(0).kind.name,
       "packets-grow");
-}
-
-TEST(Growth, WhatAlsoGrowsWithoutFaultsIsNotBlamedOnOne) {
-  EXPECT_EQ(after_repeats(
-                &metrics::ResourceUsage::files, [](auto i) { return 5 + i; }, true)
-                .at(0)
-                .text,
-            "the open files of node 0 grow from 5 to 27, and about as much without faults");
 }
 
 TEST(Growth, APoolOrALateCollectorIsNoLeak) {

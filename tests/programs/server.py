@@ -60,8 +60,6 @@ def learn(version):
                       % str(version < 3).lower(), file=file)
                 print('{"antithesis_assert": {"message": "a million", "assert_type": "sometimes", "hit": false}}',
                       file=file)
-        if "leaks" in quirks:
-            buffer.append(socket.socket())
         for subscriber in subscribers:
             subscriber.send(b"news %d\r\n" % version)
 

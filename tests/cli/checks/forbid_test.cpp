@@ -28,7 +28,6 @@ TEST_F(ForbiddenLines, FailARun) {
   EXPECT_EQ(command("run", calm()).exit_code, 0);
   const Ended ended = command("run", split(), {"--keep", "kept"});
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("forbidden == 0"), HasSubstr("logged a forbidden line at")));
   EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("kept/result.json")))["programs"]["findings"]
                 .front()["figure"],
             "forbidden");

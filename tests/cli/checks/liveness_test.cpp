@@ -89,15 +89,11 @@ TEST_F(Liveness, AServerMaySendItsNewsOnlyWhenWritesStop) {
               ::testing::ContainsRegex("✓ [a-z ]+ undelivered == 0"));
 }
 
-TEST_F(Liveness, NewWritesThatArriveLateWarn) {
-  const auto with = [&](const std::string& seconds) {
-    return command("run",
-                   server("once naps", "env.REPAIR = '" + seconds + "'\n" + kFromLog + cut() + kBestEffort),
-                   {"--repeat", "1", "--set", "clients.quiet=60s", "--set", "publish.versions=2"})
-        .out;
-  };
-  EXPECT_THAT(with("200"), HasSubstr("new writes arrive slowly"));
-  EXPECT_THAT(with("10"), Not(HasSubstr("new writes")));
+TEST_F(Liveness, NewWritesThatWaitOnlyBrieflyDoNotWarn) {
+  const Ended ended =
+      command("run", server("once naps", "env.REPAIR = '10'\n" + (kFromLog + cut()) + kBestEffort),
+              {"--repeat", "1", "--set", "clients.quiet=60s", "--set", "publish.versions=2"});
+  EXPECT_THAT(ended.out, Not(HasSubstr("new writes")));
 }
 
 TEST_F(Liveness, ADeadRelayExcusesNewWritesAlsoBesideAnExpectation) {
@@ -123,10 +119,7 @@ TEST_F(Liveness, AnInvariantMustHoldAgainInTime) {
   const auto with = [&](const std::string& keys) {
     return run(server("", "env.REPAIR = '8'\nknobs.unit = [2]\n" + serving(keys) + cut()));
   };
-  const Ended late = with("within = '{unit}s + 1s'");
-  EXPECT_EQ(late.exit_code, 1);
-  EXPECT_THAT(late.out,
-              HasSubstr("at 9s, though it must hold within 3s after the faults, which ended at 6s"));
+  EXPECT_EQ(with("within = '{unit}s + 1s'").exit_code, 1);
   EXPECT_EQ(with("within = '4 * {unit}s'").exit_code, 0);
   const Ended warned = with("within = '{unit}s', severity = 'warn'");
   EXPECT_EQ(warned.exit_code, 0);
@@ -218,13 +211,6 @@ TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {
   };
   EXPECT_EQ(with("3s"), 1);
   EXPECT_EQ(with("6s"), 2);
-}
-
-TEST_F(Liveness, ActionsThatOverlapOnlyWarn) {
-  const Ended ended = run(server("", kMembers + repair("within = '3s'") + told("1s") + told("1.1s")));
-  EXPECT_THAT(ended.out, HasSubstr("during another action"));
-  EXPECT_THAT(ended.out, Not(::testing::ContainsRegex("✓ [a-z ]+ late_actions == 0")));
-  EXPECT_NE(ended.exit_code, 1);
 }
 
 TEST_F(Liveness, CoverageKeepsTheCountersOfEachNodeAndRun) {

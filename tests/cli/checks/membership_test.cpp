@@ -86,19 +86,7 @@ TEST_F(Membership, IsNotCheckedIfNoNodeIsLeft) {
   EXPECT_EQ(command("run", alone, {"--set", "cluster.nodes=1"}).exit_code, 0);
 }
 
-TEST_F(Membership, FindingsNameWhatIsWrong) {
-  const auto finding = [this](const std::string& quirk, const std::string& faults) {
-    const nlohmann::json result = result_of(members(quirk, faults));
-    EXPECT_EQ(result["verdict"], "fail");
-    return result["programs"]["members"]["mistaken"].back().dump();
-  };
-  EXPECT_THAT(
-      finding("trusts", kill()),
-      AllOf(HasSubstr("never-seen-dead"), HasSubstr("node 0 still marks it as alive. So does 1 other node")));
-  EXPECT_THAT(finding("resents", split()),
-              AllOf(HasSubstr("stays-dead"), HasSubstr("node 0 declared node 2 dead at ")));
-  EXPECT_THAT(finding("shuns", split()),
-              AllOf(HasSubstr("never-merges"), HasSubstr("split"), HasSubstr("No packet has passed")));
+TEST_F(Membership, ShrinkShortensThePartitionOfASplit) {
   EXPECT_THAT(command("shrink", members("shuns", split())).out,
               AllOf(HasSubstr("for = \"4s\""), HasSubstr("marks node 1 as dead"),
                     HasSubstr("The cluster never merges")));

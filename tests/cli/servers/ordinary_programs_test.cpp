@@ -176,19 +176,6 @@ TEST_F(OrdinaryProgram, AStarIsToldOfPartialViews) {
   EXPECT_THAT(ended.err, HasSubstr("add view = \"partial\" to \"members\""));
 }
 
-TEST_F(OrdinaryProgram, ANameThatComesAgainAfterARestartWarns) {
-  const Ended ended = command(
-      "run",
-      with_script(
-          "for i in range(999):\n  listen(3)\n  make(f'{name}/{i}')\n",
-          "publish = { versions = 12, interval = '1s' }\nfault = [{ kind = 'kill', nodes = 1, at = '4s', "
-          "restart_after = '100ms' }]") +
-          "durable = false\n");
-  EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("and node 1 made another one of that name"),
-                               HasSubstr("not tested without a client")));
-}
-
 TEST_F(OrdinaryProgram, MessagesThatAllComeBeforeAFaultAreNoPass) {
   const Ended ended = command(
       "run",

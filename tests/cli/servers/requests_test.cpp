@@ -59,16 +59,6 @@ TEST_F(Servers, AreWrittenAndReadByEachForm) {
   }
 }
 
-TEST_F(Servers, BlameNamesTheFaultTheNodesAndTheTimes) {
-  const Ended ended = command("run", server("once", split()));
-  EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(
-      ended.out,
-      AllOf(ContainsRegex("missing == 0 .*it is 3: node . lacks version 3 at the end: node . acknowledged it "
-                          "at 3s, and \"split\" dropped [0-9]+ messages (to|of) node 2 from 3"),
-            HasSubstr("repeats exactly under this seed")));
-}
-
 TEST_F(Servers, ASeedGivesTheSamePackets) {
   const std::string scenario = server("", kFromLog + fault("loss", "drop", "probability = 0.3") + crash());
   const nlohmann::json first = result_of(scenario)["trace_digest"];

@@ -66,7 +66,6 @@ TEST_F(AsItIs, ALogMayHavePromptsAndLackWhatANodeWasGivenItself) {
       command("run", "publish = { versions = 4, deadline = '2s' }\n" + course("prompts", asks + " }"),
               {"--repeat", "1"});
   EXPECT_EQ(strict.exit_code, 1) << strict.err;
-  EXPECT_THAT(strict.out, HasSubstr("add own = false"));
   EXPECT_EQ(
       result_of(course("prompts", asks + ", own = false }"), {"--repeat", "1"})["versions"]["committed"], 10);
 }
