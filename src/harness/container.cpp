@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "base/errors.hpp"
+#include "base/shell.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -116,7 +117,7 @@ std::vector<std::string> Container::words_for(const std::string& command) const 
   }
   if (!rest.empty())
     for (std::string& word :
-         host::plain_words(rest).value_or(std::vector<std::string>{"/bin/sh", "-c", std::string(rest)}))
+         plain_words(rest).value_or(std::vector<std::string>{"/bin/sh", "-c", std::string(rest)}))
       words.push_back(std::move(word));
   if (words.empty())
     throw CannotRun(
@@ -167,9 +168,9 @@ std::shared_ptr<const host::PrivatePaths> Container::root_for(const host::NodeFo
 }
 
 bool Container::has_program(const std::string& name) const {
-  return std::ranges::any_of(
-      host::paths_of_program(name, settings_->environment),
-      [this](const std::string& path) { return access(image_.place_of(path).c_str(), X_OK) == 0; });
+  return std::ranges::any_of(host::paths_in(settings_->environment, name), [this](const std::string& path) {
+    return access(image_.place_of(path).c_str(), X_OK) == 0;
+  });
 }
 
 }  // namespace hearsay::harness

@@ -4,24 +4,16 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <filesystem>
-#include <iterator>
 #include <optional>
-#include <sstream>
 #include <string_view>
 #include <system_error>
 #include <utility>
 
+#include "base/shell.hpp"
+
 namespace hearsay::host {
 namespace {
-
-/// Whether a text begins with NAME=.
-bool is_assignment(std::string_view text) {
-  const auto is_of_name = [](unsigned char letter) { return std::isalnum(letter) != 0 || letter == '_'; };
-  const auto end = std::ranges::find_if_not(text, is_of_name);
-  return end != text.begin() && end != text.end() && *end == '=';
-}
 
 std::string_view variable_in(const std::vector<std::string>& environment, const std::string& name) {
   const auto own = std::ranges::find_if(
@@ -55,9 +47,10 @@ void ask_rust_for_backtraces(std::vector<std::string>& environment) {
 /// Where a shell would find the program. Empty if that is not clear.
 std::string find_program(const std::string& name, const std::vector<std::string>& environment) {
   if (name.find('/') != std::string::npos) return name;
-  std::istringstream folders(std::string(variable_in(environment, "PATH")));
-  for (std::string folder; std::getline(folders, folder, ':') && folder.starts_with('/');)
-    if (std::string file = folder.append("/").append(name); access(file.c_str(), X_OK) == 0) return file;
+  for (const std::string& file : paths_in(environment, name)) {
+    if (!file.starts_with('/')) break;
+    if (access(file.c_str(), X_OK) == 0) return file;
+  }
   return "";
 }
 
@@ -67,13 +60,10 @@ std::string find_program(const std::string& name, const std::vector<std::string>
 std::string script_of(const std::string& line) {
   constexpr std::array kOnlyOfShell = {"!", ".", ":", "cd", "command", "eval", "exec", "exit", "type"};
   if (line.find_first_of(";&|<>()\n") != std::string::npos) return line;
-  std::istringstream parts(line);
-  const std::vector<std::string> words =
-      plain_words(line).value_or(std::vector<std::string>(std::istream_iterator<std::string>(parts), {}));
-  const auto name = std::ranges::find_if_not(words, is_assignment);
-  if (name == words.end() || std::count(kOnlyOfShell.begin(), kOnlyOfShell.end(), *name) > 0) return line;
-  return (name == words.begin() && name->find_first_of("= ") != std::string::npos ? "exec " : "exec env ") +
-         line;
+  const std::vector<ShellWord> words = leading_words(line);
+  if (words.empty() || std::ranges::count(kOnlyOfShell, words[0].text) > 0) return line;
+  const bool is_first = words[0].begin == line.find_first_not_of(" \t");
+  return (is_first && words[0].text.find_first_of("= ") != std::string::npos ? "exec " : "exec env ") + line;
 }
 
 /// Only the kernel can see the files of the image as the program does, so it tries each folder of PATH.
@@ -83,7 +73,7 @@ std::vector<Launch> launches_in_image(const Command& command, Launch shell) {
       command.words.empty() ? plain_words(command.line) : command.words;
   std::vector<Launch> all;
   for (const std::string& path :
-       words ? paths_of_program(words->front(), shell.environment) : std::vector<std::string>())
+       words ? paths_in(shell.environment, words->front()) : std::vector<std::string>())
     all.push_back({path, *words, shell.environment, shell.folder});
   if (command.words.empty()) all.push_back(shell);
   return all;
@@ -91,39 +81,14 @@ std::vector<Launch> launches_in_image(const Command& command, Launch shell) {
 
 }  // namespace
 
-std::optional<std::vector<std::string>> plain_words(std::string_view line) {
-  constexpr std::string_view kSpecial = "$`\\*?[~;&|<>(){}#!\n";
-  std::vector<std::string> words;
-  char quote = 0;
-  bool in_word = false;
-  for (const char letter : line) {
-    const std::string_view special = quote == 0 ? kSpecial : kSpecial.substr(0, quote == '"' ? 3 : 0);
-    if (special.find(letter) != std::string_view::npos) return {};
-    const bool was_in_word = std::exchange(in_word, quote != 0 || (letter != ' ' && letter != '\t'));
-    if (!in_word) continue;
-    if (!was_in_word) words.emplace_back();
-    if (quote == 0 ? letter == '"' || letter == '\'' : letter == quote)
-      quote = quote == 0 ? letter : '\0';
-    else
-      words.back() += letter;
-  }
-  if (quote != 0 || words.empty()) return {};
-  return words;
-}
-
 void set_variable(std::vector<std::string>& environment, const std::string& assignment) {
   const std::string_view name = std::string_view(assignment).substr(0, assignment.find('=') + 1);
   std::erase_if(environment, [name](const std::string& each) { return each.starts_with(name); });
   environment.push_back(assignment);
 }
 
-std::vector<std::string> paths_of_program(const std::string& name,
-                                          const std::vector<std::string>& environment) {
-  std::vector<std::string> paths;
-  std::istringstream folders(std::string(variable_in(environment, "PATH")));
-  for (std::string folder; name.find('/') == std::string::npos && std::getline(folders, folder, ':');)
-    paths.push_back(std::filesystem::path(folder) / name);
-  return paths.empty() ? std::vector{name} : paths;
+std::vector<std::string> paths_in(const std::vector<std::string>& environment, const std::string& program) {
+  return paths_of_program(program, variable_in(environment, "PATH"));
 }
 
 std::vector<Launch> launches_of(const Command& command, const std::string& node_folder) {
@@ -151,7 +116,7 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
   ask_rust_for_backtraces(shell.environment);
   if (command.container) return launches_in_image(command, shell);
   const std::optional<std::vector<std::string>> words = plain_words(command.line);
-  if (!words || is_assignment(words->front())) return {shell};
+  if (!words || sets_variable(words->front())) return {shell};
   const std::string path = find_program(words->front(), shell.environment);
   if (path.empty()) return {shell};
   return {{path, *words, shell.environment, shell.folder}, shell};

@@ -33,15 +33,11 @@ struct Command {
 inline std::string assertions_of(const std::string& node_folder) { return node_folder + ".assert/all"; }
 inline constexpr std::string_view kAssertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT=";
 
-/// The words of a line, as a shell reads them. Nothing if the line has more than words and quotes.
-std::optional<std::vector<std::string>> plain_words(std::string_view line);
-
 /// Sets a variable of the form NAME=value, in the place of an earlier one.
 void set_variable(std::vector<std::string>& environment, const std::string& assignment);
 
 /// Returns each path at which a shell with these variables would look for a program.
-std::vector<std::string> paths_of_program(const std::string& name,
-                                          const std::vector<std::string>& environment);
+std::vector<std::string> paths_in(const std::vector<std::string>& environment, const std::string& program);
 
 /// The ways to start a command, the fastest first: without a shell if the line has only plain words, and with
 /// one. NODE_DIR is `node_folder`.

@@ -23,6 +23,7 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/load.hpp"
 #include "cli/input/notices.hpp"
+#include "cli/input/started_program.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
@@ -67,14 +68,13 @@ std::string command_of(const SweepOptions& options) {
 }
 
 /// A checksum of the program in [nodes], as a comment. A changed program gives other results, so it cannot
-/// continue a sweep. The program is the first file that its command names, except an interpreter before
-/// another file.
+/// continue a sweep.
 std::string checksum_of_programs(const std::vector<Variant>& variants) {
   std::set<std::string> files;
   for (const Variant& variant : variants) {
     scenario::Scenario scenario = variant.scenario;
     for (const std::string* command : scenario::commands_in(scenario)) {
-      const std::filesystem::path found = program_file(*command, scenario.programs.folder);
+      const std::filesystem::path found = checksummed_file(*command, scenario.programs.folder);
       if (!found.empty()) files.insert(found);
     }
   }

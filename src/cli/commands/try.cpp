@@ -15,6 +15,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/started_program.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
@@ -141,7 +142,8 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   if (!options.store.empty()) open_search(search, options.store);
   if (shards.shard) return try_shard(plan, options, search);
   std::vector<std::string> inputs = probed->files;
-  for (const std::filesystem::path& file : program_files(commands, programs.folder)) inputs.push_back(file);
+  for (const std::filesystem::path& file : checksummed_files(commands, programs.folder))
+    inputs.push_back(file);
   return try_on_slurm(options, inputs, std::move(search));
 }
 

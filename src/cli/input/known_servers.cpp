@@ -10,7 +10,7 @@
 #include "base/unicode.hpp"
 #include "cli/input/images.hpp"
 #include "cli/input/shell_command.hpp"
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
 #include "discovery/shipped.hpp"
 #include "runner/load.hpp"
 #include "scenario/groups.hpp"

@@ -5,7 +5,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "cli/input/shell_command.hpp"
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 

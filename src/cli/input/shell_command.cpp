@@ -7,10 +7,12 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <span>
 #include <string_view>
 #include <system_error>
 
 #include "base/errors.hpp"
+#include "base/shell.hpp"
 #include "base/text.hpp"
 #include "cli/input/examples.hpp"
 
@@ -24,49 +26,10 @@ bool is_file(const fs::path& path) {
   return fs::is_regular_file(path, error);
 }
 
-/// Whether the word has the form NAME=VALUE.
-bool sets_variable(std::string_view word) {
-  const std::size_t end =
-      word.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_");
-  return end > 0 && end < word.size() && word[end] == '=';
-}
-
 /// The path of a program, quoted so that the shell does not take it for a variable either.
 std::string program_word(const std::string& path) {
   const std::string word = shell_word(path);
   return word == path && path.find('=') != std::string::npos ? "'" + path + "'" : word;
-}
-
-struct ShellWord {
-  std::string text;  ///< without its quotes
-  std::size_t begin;
-  std::size_t end;
-};
-
-/// The words of the first simple command in `command`, after those that set variables. Expands nothing.
-std::vector<ShellWord> words_of_command(std::string_view command, bool keeps_variables = false) {
-  std::vector<ShellWord> words;
-  constexpr std::string_view kEnds = " \t;&|<>()\n";
-  constexpr std::string_view kEscapedInQuotes = "\"\\$`";
-  for (std::size_t at = command.find_first_not_of(" \t"); at < command.size();
-       at = command.find_first_not_of(" \t", at)) {
-    ShellWord word{"", at, at};
-    for (char open = 0; at < command.size() && (open != 0 || kEnds.find(command[at]) == kEnds.npos); ++at) {
-      const char letter = command[at];
-      const bool escapes =
-          letter == '\\' && at + 1 < command.size() &&
-          (open == 0 || (open == '"' && kEscapedInQuotes.find(command[at + 1]) != std::string_view::npos));
-      if (open == 0 ? letter == '\'' || letter == '"' : letter == open)
-        open = open == 0 ? letter : '\0';
-      else
-        word.text += escapes ? command[++at] : letter;
-    }
-    if (at == word.begin) break;
-    word.end = at;
-    if (keeps_variables || !words.empty() || !sets_variable(command.substr(word.begin)))
-      words.push_back(word);
-  }
-  return words;
 }
 
 /// The first line of a file, with its carriage return, or as much of it as the kernel reads.
@@ -123,7 +86,7 @@ std::string joined_command(const std::vector<std::string>& words) {
 std::string shell_command(const std::string& command, const std::string& folder) {
   if (is_file(fs::path(folder) / command)) return program_word(command);
   std::string changed = command;
-  const std::vector<ShellWord> words = folder.empty() ? words_of_command(command) : std::vector<ShellWord>();
+  const std::vector<ShellWord> words = folder.empty() ? leading_words(command) : std::vector<ShellWord>();
   for (auto word = words.rbegin(); word != words.rend(); ++word) {
     const std::string path =
         word->text.find('/') == std::string::npos ? word->text : own_or_example(word->text);
@@ -134,7 +97,7 @@ std::string shell_command(const std::string& command, const std::string& folder)
 
 std::string checked_command(const std::string& command, const std::string& folder) {
   std::string checked = shell_command(command, folder);
-  const std::vector<ShellWord> words = words_of_command(checked);
+  const std::vector<ShellWord> words = leading_words(checked);
   if (words.empty() || words[0].text.find('/') == std::string::npos) return checked;
   const fs::path script = fs::path(folder) / words[0].text;
   const std::string line = is_file(script) ? first_line_of(script) : "";
@@ -145,42 +108,27 @@ std::string checked_command(const std::string& command, const std::string& folde
 }
 
 ProgramInCommand program_in(const std::string& command) {
-  const std::vector<ShellWord> words = words_of_command(command);
+  const std::vector<ShellWord> words = leading_words(command);
   if (words.empty()) return {command, "", ""};
   return {command.substr(0, words[0].begin), words[0].text, command.substr(words[0].end)};
-}
-
-std::vector<SimpleCommand> simple_commands_in(std::string_view command) {
-  std::vector<SimpleCommand> all;
-  for (std::size_t begin = 0;
-       (begin = command.find_first_not_of(" \t;&|<>()\n")) != std::string_view::npos;) {
-    const std::vector<ShellWord> words = words_of_command(command.substr(begin), true);
-    all.push_back({std::string(command.substr(0, begin)), {}});
-    for (const ShellWord& word : words) all.back().words.push_back(word.text);
-    command.remove_prefix(begin + words.back().end);
-  }
-  return all;
 }
 
 /// A word that is no file may be a command itself, as after `sh -c`.
 std::vector<fs::path> files_in(const std::string& command, const std::string& folder) {
   std::vector<fs::path> files;
-  for (std::size_t at = 0; at < command.size();) {
-    const std::vector<ShellWord> words = words_of_command(std::string_view(command).substr(at));
-    for (const ShellWord& word : words) {
+  for (const SimpleCommand& part : simple_commands_in(command))
+    for (const ShellWord& word :
+         std::span(std::ranges::find_if_not(part.words, &ShellWord::sets_variable), part.words.end())) {
       if (is_file(fs::path(folder) / word.text))
         files.push_back(fs::path(folder) / word.text);
       else if (word.text.size() < word.end - word.begin)
         std::ranges::move(files_in(word.text, folder), std::back_inserter(files));
     }
-    at = words.empty() ? command.find_first_of(";&|<>()\n", at) : at + words.back().end;
-    if (at != std::string::npos) ++at;
-  }
   return files;
 }
 
 std::string why_it_may_not_start(const std::string& command) {
-  const std::vector<ShellWord> words = words_of_command(command);
+  const std::vector<ShellWord> words = leading_words(command);
   if (words.empty()) return "";
   const std::string& program = words[0].text;
   const bool is_path = program.find('/') != std::string::npos;

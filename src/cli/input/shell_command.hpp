@@ -4,7 +4,6 @@
 
 #include <filesystem>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace hearsay::cli {
@@ -28,14 +27,6 @@ struct ProgramInCommand {
   std::string after;
 };
 ProgramInCommand program_in(const std::string& command);
-
-struct SimpleCommand {
-  std::string before;              ///< These operators stand before it, such as "&& " or "> ".
-  std::vector<std::string> words;  ///< They have no quotes. Those that set variables are among them.
-};
-
-/// Cuts a command at the operators of the shell.
-std::vector<SimpleCommand> simple_commands_in(std::string_view command);
 
 /// The files that `command` names, in its order. `folder` is where it starts.
 std::vector<std::filesystem::path> files_in(const std::string& command, const std::string& folder);

@@ -14,7 +14,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
 #include "discovery/drafting/first_look.hpp"
 #include "harness/images/image.hpp"
 #include "runner/interrupt.hpp"

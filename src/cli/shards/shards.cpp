@@ -11,8 +11,7 @@
 
 #include "base/errors.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/input/shell_command.hpp"
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
 #include "runner/slurm.hpp"
 #include "store/checksum.hpp"
 
@@ -21,17 +20,14 @@ namespace {
 
 constexpr std::size_t kDigitsOfName = 12;
 
-/// The file that the shell finds for a name such as "serf". Empty for a path and for an interpreter.
-std::filesystem::path found_on_path(const std::string& name) {
-  if (std::getenv("PATH") == nullptr || name.find('/') != std::string::npos || interprets(name)) return {};
-  return installed_file(name);
-}
-
 std::string why_not_for_sbatch(const std::string& option) {
   if (!option.starts_with('-')) return "takes one option of sbatch, such as --sbatch=--partition=night";
   for (const std::string_view own :
        {"--array", "--job-name", "--output", "--error", "--chdir", "--wrap", "-a", "-J", "-o", "-e", "-D"})
     if (option.starts_with(own)) return fmt::format("cannot take {}: Hearsay sets up the jobs itself", own);
+  const std::string name = option.substr(0, option.find('='));
+  if (option.starts_with("-M") || name == "--cluster" || name == "--clusters")
+    return "cannot take --clusters: Hearsay follows its jobs only in the queue of the local cluster";
   return "";
 }
 
@@ -92,24 +88,6 @@ std::string ShardOptions::job_name(const std::vector<std::string>& work) const {
   return "hearsay-" + checksum.text().substr(0, kDigitsOfName);
 }
 
-std::filesystem::path program_file(const std::string& command, const std::string& folder) {
-  std::filesystem::path found;
-  for (const std::filesystem::path& path : files_in(command, folder)) {
-    if (!found.empty() && !interprets(found, path)) break;  // others may be logs or data, which change
-    found = path;
-  }
-  return found;
-}
-
-std::set<std::filesystem::path> program_files(const std::vector<std::string>& commands,
-                                              const std::string& folder) {
-  std::set<std::filesystem::path> files;
-  for (const std::string& command : std::set(commands.begin(), commands.end()))
-    files.insert({program_file(command, folder), found_on_path(program_in(command).program)});
-  files.erase("");
-  return files;
-}
-
 std::string short_checksum(const std::string& text) {
   store::Checksum checksum;
   checksum(text);
@@ -119,7 +97,7 @@ std::string short_checksum(const std::string& text) {
 std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
                      const std::string& folder, const std::string& description) {
   std::set<std::string> sums;  // paths may differ from machine to machine
-  for (const std::filesystem::path& file : program_files(commands, folder)) {
+  for (const std::filesystem::path& file : checksummed_files(commands, folder)) {
     std::ostringstream bytes;
     bytes << std::ifstream(file, std::ios::binary).rdbuf();
     sums.insert(short_checksum(bytes.str()));

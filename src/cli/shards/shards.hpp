@@ -34,14 +34,6 @@ struct ShardOptions {
   std::string job_name(const std::vector<std::string>& work) const;
 };
 
-/// The program of a command: the first file that it names, except an interpreter before another file. Empty
-/// if it names none. `folder` is where the command starts.
-std::filesystem::path program_file(const std::string& command, const std::string& folder);
-
-/// The files of the programs of these commands, also those that the shell finds on PATH.
-std::set<std::filesystem::path> program_files(const std::vector<std::string>& commands,
-                                              const std::string& folder = "");
-
 /// Returns a checksum of twelve digits.
 std::string short_checksum(const std::string& text);
 

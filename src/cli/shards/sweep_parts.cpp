@@ -14,6 +14,7 @@
 
 #include "base/errors.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/started_program.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/old_stores.hpp"
 #include "cli/runs/stored.hpp"
@@ -165,7 +166,7 @@ void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& varia
   scenario::Scenario first = variants.front().scenario;
   std::vector<std::string> inputs = first.files;
   for (const std::string* command : scenario::commands_in(first))
-    for (const std::filesystem::path& file : program_files({*command}, first.programs.folder))
+    for (const std::filesystem::path& file : checksummed_files({*command}, first.programs.folder))
       inputs.push_back(file);
   runner::run_on_slurm(
       {.name = options.job_name({sweep.command, sweep.path, sweep.maker, store.plan().scenario}),

@@ -14,7 +14,7 @@
 #include "cli/input/load.hpp"
 #include "cli/input/notices.hpp"
 #include "cli/input/shell_command.hpp"
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
 #include "runner/load.hpp"
 #include "scenario/load.hpp"
 #include "scenario/pattern.hpp"

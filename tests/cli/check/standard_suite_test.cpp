@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

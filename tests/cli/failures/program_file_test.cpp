@@ -1,6 +1,6 @@
 // Which program a report names.
 
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
 
 #include <gtest/gtest.h>
 

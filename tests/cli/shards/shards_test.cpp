@@ -153,7 +153,9 @@ TEST_F(Shards, RefuseBadOptions) {
   for (const ShardWords& options : {ShardWords{"--shard", "1/2", "--gate"},
                                     {"--shard", "1/2", "--on", "slurm"},
                                     {"--tasks", "2"},
-                                    {"--on", "slurm", "--sbatch=--array=1"}})
+                                    {"--on", "slurm", "--sbatch=--array=1"},
+                                    {"--on", "slurm", "--sbatch=--clusters=other"},
+                                    {"--on", "slurm", "--sbatch=-Mother"}})
     EXPECT_EQ(sweep(options).exit_code, 64) << options.back();
 }
 

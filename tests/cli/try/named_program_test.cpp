@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

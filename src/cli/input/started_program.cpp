@@ -1,0 +1,275 @@
+#include "cli/input/started_program.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <fstream>
+#include <map>
+#include <span>
+#include <system_error>
+
+#include "base/shell.hpp"
+#include "base/text.hpp"
+#include "cli/input/shell_command.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using scenario::Pattern;
+
+constexpr const char* kUsualPath = "/usr/bin:/bin";
+
+bool is_plain_file(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::is_regular_file(path, error);
+}
+
+std::filesystem::path executable_file(const std::string& program, const std::filesystem::path& folder,
+                                      const std::string& path) {
+  for (const std::string& each : paths_of_program(program, path))
+    if (const std::filesystem::path file = folder / each;
+        is_plain_file(file) && access(file.c_str(), X_OK) == 0)
+      return file;
+  return {};
+}
+
+/// Reads a command as a shell would run it, and keeps the program that fits best.
+class ProgramFinder {
+ public:
+  explicit ProgramFinder(const std::string& folder) : folder_(folder) {}
+
+  const StartedProgram& found() const { return found_; }
+
+  /// Returns whether the word has the form NAME=value, and then sets that variable.
+  bool assign(const std::string& word) {
+    if (!sets_variable(word)) return false;
+    variables_[word.substr(0, word.find('='))] = word.substr(word.find('=') + 1);
+    return true;
+  }
+
+  /// Leaves out the files of redirections, and the filters behind a pipe.
+  void read(const std::string& command) {
+    static const Pattern is_beside(R"([<>]&?\s*\(?\s*$|(?:^|[^|])\|&?\s*$)");
+    for (const SimpleCommand& each : simple_commands_in(command))
+      if (!is_beside.is_in(each.before)) read_words(each.words);
+  }
+
+ private:
+  using Words = std::span<const ShellWord>;
+
+  /// A program takes the place of one that has no higher rank.
+  enum class Rank : std::uint8_t { tool, missing, installed, replaces_shell };
+
+  std::string value_of(const std::string& name) const {
+    if (variables_.contains(name)) return variables_.at(name);
+    const char* const value = std::getenv(name.c_str());
+    return value != nullptr ? value : name == "PATH" ? kUsualPath : "";
+  }
+
+  std::string expanded(const std::string& word) const {
+    static const Pattern variable(R"((\$\{\w+\}|\$\w+|^~))");
+    std::string text;
+    const char* done = word.data();
+    for (const std::string_view match : variable.all_in(word)) {
+      std::string name(match == "~" ? "HOME" : match.substr(1));
+      std::erase_if(name, [](char letter) { return letter == '{' || letter == '}'; });
+      text.append(done, match.data())
+          .append(name == "PWD" ? std::filesystem::absolute(folder_ / ".").string() : value_of(name));
+      done = match.data() + match.size();
+    }
+    return text.append(done, word.data() + word.size());
+  }
+
+  std::filesystem::path file_of(const std::string& program) const {
+    return executable_file(program, folder_, value_of("PATH"));
+  }
+
+  /// After a wrapper, the next word that is a program counts. The words before that are options.
+  void read_words(Words words) {
+    static const Pattern keyword(R"(^(?:if|then|elif|else|while|until|do|export|[{!])$)");
+    static const Pattern wrapper(
+        R"(^(?:env|exec|command|time|timeout|nice|ionice|chrt|taskset|prlimit|nohup|setsid|stdbuf|tini|dumb-init|valgrind)$)");
+    static const Pattern shell(R"(^(?:[bd]?a|z|k)?sh$)");
+    static const Pattern takes_command(R"(^-[a-z]*c$)");
+    bool is_wrapped = false;
+    bool replaces_shell = false;
+    for (; !words.empty(); words = words.subspan(1)) {
+      const std::string word = expanded(words.front().text);
+      const std::string name = std::filesystem::path(word).filename();
+      const Words rest = words.subspan(1);
+      if (assign(word) || keyword.is_in(word)) continue;
+      if (!rest.empty() && (word == "cd" || (is_wrapped && word == "-C"))) {
+        folder_ /= expanded(rest.front().text);
+        words = rest;
+      } else if (wrapper.is_in(name) && !word.starts_with('.')) {
+        is_wrapped = true;
+        replaces_shell |= name == "exec";
+      } else if (!is_wrapped || !file_of(word).empty()) {
+        const auto option =
+            std::ranges::find_if(rest, [](const ShellWord& each) { return takes_command.is_in(each.text); });
+        const bool has_command =
+            shell.is_in(name) && rest.end() - option > 1 && script_in({rest.begin(), option}).name.empty();
+        return has_command ? read(option[1].text) : offer(word, rest, replaces_shell);
+      }
+    }
+  }
+
+  void offer(const std::string& word, Words arguments, bool replaces_shell) {
+    static const Pattern tool(
+        R"(^(?:[\[}:.]|true|false|test|for|fi|done|wait|trap|set|ulimit|umask|source|exit|kill|sleep|echo|printf|cat|tee|tail|sed|grep|mkdir|rm|cp|mv|ln|touch|chmod|hostname|date|dirname|pwd|expr|seq)$)");
+    StartedProgram started = {{word, file_of(word)}};
+    const Rank rank = tool.is_in(word)               ? Rank::tool
+                      : started.program.path.empty() ? Rank::missing
+                      : replaces_shell               ? Rank::replaces_shell
+                                                     : Rank::installed;
+    if (rank < rank_) return;
+    if (NamedFile script = script_in(arguments); interprets(started.program.path, script.path))
+      started.script = std::move(script);
+    found_ = std::move(started);
+    rank_ = rank;
+  }
+
+  /// Returns the first file among the arguments of an interpreter, or the module of Python's -m.
+  NamedFile script_in(Words arguments) const {
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+      std::string name = expanded(arguments[i].text);
+      if (is_plain_file(folder_ / name)) return {name, folder_ / name};
+      if (i == 0 || arguments[i - 1].text != "-m") continue;
+      std::ranges::replace(name, '.', '/');
+      for (const std::string& file : {name + ".py", name + "/__main__.py"})
+        if (is_plain_file(folder_ / file)) return {file, folder_ / file};
+      return {"the module " + arguments[i].text};
+    }
+    return {};
+  }
+
+  std::filesystem::path folder_;
+  std::map<std::string, std::string> variables_;
+  StartedProgram found_;
+  Rank rank_ = Rank::tool;
+};
+
+/// Whether an executable file is not written for the interpreter of `own`.
+bool has_other_language(const std::filesystem::path& file, const StartedProgram& own) {
+  static const Pattern in_first_line(
+      R"(^#![ \t]*(?:\S*/env[ \t]+(?:(?:-\S+|\S+=\S*)[ \t]+)*)?(?:\S*/)?([A-Za-z]+))");
+  static const Pattern without_version("^[a-z]+");
+  std::string head(256, '\0');
+  std::ifstream(file, std::ios::binary).read(head.data(), std::ssize(head));
+  if (head.starts_with("\177ELF")) return true;
+  const std::string ours(without_version.first_in(own.program.path.filename().string()));
+  const std::string_view theirs = in_first_line.first_in(head);
+  if (ours.ends_with("sh")) return !theirs.empty() && theirs != ours && theirs != "sh";
+  if (file.has_extension() && file.extension() == own.script.path.extension()) return false;
+  return theirs.empty() ? file.extension() == ".sh" : theirs != ours;
+}
+
+/// The file that the shell finds for a name such as "serf". Empty for a path and for an interpreter.
+std::filesystem::path found_on_path(const std::string& name) {
+  if (std::getenv("PATH") == nullptr || name.find('/') != std::string::npos || interprets(name)) return {};
+  return installed_file(name);
+}
+
+/// Adds the words of a part of a command that begins at `offset`. The words within a quoted one follow it,
+/// since that may be a command itself, as after `sh -c`.
+void add_nested_words(std::string_view part, std::size_t offset, std::vector<ShellWord>& all) {
+  for (const SimpleCommand& simple : simple_commands_in(part))
+    for (const ShellWord& word : simple.words) {
+      all.push_back({word.text, offset + word.begin, offset + word.end});
+      const std::string_view written = part.substr(word.begin, word.end - word.begin);
+      const bool is_quoted = written.size() > 2 && written.front() == written.back() &&
+                             (written.front() == '"' || written.front() == '\'');
+      if (is_quoted && word.text.find_first_of(" \t\n;&|()") != std::string::npos)
+        add_nested_words(written.substr(1, written.size() - 2), offset + word.begin + 1, all);
+    }
+}
+
+}  // namespace
+
+std::filesystem::path installed_file(const std::string& program) {
+  const char* const path = std::getenv("PATH");
+  return executable_file(program, "", path == nullptr ? kUsualPath : path);
+}
+
+bool interprets(const std::filesystem::path& program, const std::filesystem::path& file) {
+  static const Pattern interpreter(
+      R"(^(?:env|python|pypy|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
+  // Many servers are called "node", too, and their first file is a configuration.
+  static const Pattern node(R"(^node[\d.]*$)");
+  static const Pattern of_javascript(R"(^(?:\.[cm]?[jt]sx?)?$)");
+  const std::string name = program.filename();
+  return node.is_in(name) ? of_javascript.is_in(file.extension().string()) : interpreter.is_in(name);
+}
+
+StartedProgram program_started_by(const std::string& command, const std::string& folder,
+                                  const std::vector<std::string>& variables) {
+  ProgramFinder finder(folder);
+  for (const std::string& variable : variables) finder.assign(variable);
+  finder.read(command);
+  return finder.found().program.name.empty() ? StartedProgram{{command}} : finder.found();
+}
+
+std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
+                               const std::string& folder) {
+  namespace fs = std::filesystem;
+  const auto started_by = [&](const std::string& text) { return program_started_by(text, folder, {}); };
+  const StartedProgram asked = started_by(
+      shell_word(other) + ' ' + (own.script.path.empty() ? "" : shell_word(fs::absolute(own.script.path))));
+  const bool is_script = !own.script.name.empty() && asked.script.name.empty();
+  const auto part = is_script ? &StartedProgram::script : &StartedProgram::program;
+  const bool is_on_path = !is_script && !asked.program.path.empty() && other.find('/') == std::string::npos;
+  fs::path file = fs::path(folder) / other;
+  if (is_script && !is_plain_file(file)) file = asked.program.path;
+  const bool runs_alone = is_script && access(file.c_str(), X_OK) == 0 && has_other_language(file, own);
+  const std::string path = !is_on_path && is_plain_file(file) ? fs::absolute(file).string() : other;
+  const auto is_own = [&](const std::string& name) {
+    std::error_code error;
+    return name == (own.*part).name ||
+           (fs::path(name).filename() == (own.*part).path.filename() &&
+            fs::equivalent((started_by(is_script ? "sh " + name : name).*part).path, (own.*part).path,
+                           error));
+  };
+  std::vector<ShellWord> words;
+  add_nested_words(command, 0, words);
+  const auto is_interpreter = [&](const ShellWord& each) {
+    return each.text == own.program.name || started_by(each.text).program.name == own.program.name;
+  };
+  std::size_t changed_from = std::string::npos;
+  for (std::size_t i = words.size(); i-- > 0;) {
+    const std::size_t end = words[i].end;
+    const std::string before = command.substr(0, words[i].begin);
+    // An argument may have the program's name, too.
+    if (end > changed_from || !is_own(words[i].text) ||
+        (started_by(before.substr(before.find_last_of(";&|()\n") + 1) + shell_word(path)).*part).name != path)
+      continue;
+    while (runs_alone && !is_interpreter(words[i]))
+      if (i-- == 0) return shell_word(path);
+    changed_from = words[i].begin;
+    command.replace(changed_from, end - changed_from, shell_word(path));
+  }
+  if (changed_from != std::string::npos) return command;
+  return runs_alone && started_by(command) == own ? shell_word(path) : "";
+}
+
+std::filesystem::path checksummed_file(const std::string& command, const std::string& folder) {
+  std::filesystem::path found;
+  for (const std::filesystem::path& path : files_in(command, folder)) {
+    if (!found.empty() && !interprets(found, path)) break;  // others may be logs or data, which change
+    found = path;
+  }
+  return found;
+}
+
+std::set<std::filesystem::path> checksummed_files(const std::vector<std::string>& commands,
+                                                  const std::string& folder) {
+  std::set<std::filesystem::path> files;
+  for (const std::string& command : std::set(commands.begin(), commands.end()))
+    files.insert({checksummed_file(command, folder), found_on_path(program_in(command).program)});
+  files.erase("");
+  return files;
+}
+
+}  // namespace hearsay::cli
