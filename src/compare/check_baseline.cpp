@@ -84,10 +84,6 @@ void tell_changes(const BaselineEntry& before, const std::string& program, Check
   }
 }
 
-std::string commit_rule(const Scenario& scenario) {
-  return scenario.cluster.commit == scenario::CommitRule::all ? "all" : "alive";
-}
-
 }  // namespace
 
 void compare_keys(BaselineEntry& before, const CheckTerms& terms, CheckJob& work) {
@@ -143,7 +139,7 @@ baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::O
   if (keys.contains("gossip.like")) keys["gossip.protocol"] = work.scenario.gossip.protocol;
   return {.program = terms.program,
           .world = work.scenario.world,
-          .commit = commit_rule(work.scenario),
+          .commit = regression::scale_of(work.scenario).at("cluster.commit"),
           .keys = std::move(keys),
           .samples = regression::samples_of(work.scenario, outcome),
           .time = time_of(outcome),
@@ -152,13 +148,10 @@ baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::O
 
 std::vector<std::string> mismatches(const BaselineEntry& before, const Scenario& scenario) {
   std::vector<std::string> all;
-  const auto compare = [&](std::string_view what, const auto& then, const auto& now) {
-    if (then != now) all.push_back(fmt::format("{} is {} and was {}", what, now, then));
-  };
-  compare("world", before.world, scenario.world);
-  compare("cluster.nodes", before.samples.nodes, scenario.cluster.nodes);
-  compare("cluster.commit", before.commit, commit_rule(scenario));
-  compare("publish.versions", before.samples.versions, scenario.publish.versions);
+  const Keys then =
+      regression::scale_of(before.world, before.samples.nodes, before.commit, before.samples.versions);
+  for (const auto& [key, now] : regression::scale_of(scenario))
+    if (then.at(key) != now) all.push_back(fmt::format("{} is {} and was {}", key, now, then.at(key)));
   return all;
 }
 

@@ -8,6 +8,7 @@
 #include "regression/unpaired_test.hpp"
 #include "report/compare/choice.hpp"
 #include "runner/runs_at_once.hpp"
+#include "scenario/key_role.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::compare {
@@ -15,7 +16,7 @@ namespace {
 
 /// Whether more runs may show if a setting meets its bounds.
 bool has_open_bound(const Variant& variant, const verdict::ScenarioResult& judgement) {
-  return std::ranges::any_of(variant.settings, report::is_setting_key, &Setting::key) &&
+  return std::ranges::any_of(variant.settings, scenario::is_of_program, &Setting::key) &&
          judgement.verdict == verdict::Verdict::inconclusive &&
          std::ranges::any_of(judgement.expectations, [](const verdict::ExpectationResult& each) {
            return each.severity == scenario::Severity::fail && each.runs_to_decide > 0;

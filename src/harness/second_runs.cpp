@@ -14,6 +14,8 @@
 #include "checks/judging/verify.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
+#include "scenario/key_role.hpp"
+#include "scenario/keys.hpp"
 #include "scenario/written.hpp"
 #include "workload/generator.hpp"
 
@@ -26,17 +28,17 @@ using scenario::Scenario;
 /// All that a fault-free run depends on.
 std::string identity_of(Scenario fault_free) {
   std::string text =
-      fmt::format("{} {} {} {} {} {} {}\n", name_of(fault_free.programs.purpose), fault_free.run.length,
-                  fault_free.cluster.nodes, fault_free.publish.versions, fault_free.publish.interval,
-                  fault_free.publish.keys, workload::clients_of(fault_free));
+      fmt::format("{} {} {} {} {} {} {} {} {}\n", name_of(fault_free.programs.purpose),
+                  fault_free.programs.workload, static_cast<int>(fault_free.cluster.commit),
+                  fault_free.run.length, fault_free.cluster.nodes, fault_free.publish.versions,
+                  fault_free.publish.interval, fault_free.publish.keys, workload::clients_of(fault_free));
   for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
-  for (const std::string_view name : {"nodes", "cluster", "network"}) {
-    const scenario::Member* member = fault_free.written ? fault_free.written->find(name) : nullptr;
-    if (member == nullptr || !member->node.is<scenario::Table>()) continue;
-    scenario::Table keys = member->node.table();
-    for (const std::string_view key : {"logs", "durable", "time"}) keys.erase(key);
-    text += scenario::to_toml(keys);
-  }
+  if (!fault_free.written) return text;
+  // Only some tests of a search write "durable" and "time", and all of them share one yardstick.
+  for (const auto& [key, value] : scenario::keys_of(*fault_free.written))
+    if ((scenario::is_of_program(key) || scenario::role_of(key) == scenario::KeyRole::network) &&
+        key != "nodes.durable" && key != "nodes.time")
+      text += fmt::format("{} = {:?}\n", key, value);
   return text;
 }
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <initializer_list>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -11,6 +11,7 @@
 #include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "regression/samples.hpp"
+#include "scenario/key_role.hpp"
 #include "scenario/keys.hpp"
 
 namespace hearsay::regression {
@@ -42,6 +43,12 @@ std::multiset<Keys> node_faults(const Keys& keys) {
   return all;
 }
 
+using scenario::KeyRole;
+
+bool agree_in(std::initializer_list<KeyRole> roles, const Keys& one, const Keys& other) {
+  return scenario::keys_with(roles, one) == scenario::keys_with(roles, other);
+}
+
 }  // namespace
 
 Keys rules_of(const scenario::Scenario& scenario) {
@@ -67,28 +74,33 @@ bool has_effect(const Keys& keys, scenario::Effect effect) {
   });
 }
 
-bool asks_the_same(Keys before, Keys now) {
-  const auto is_other = [](const auto& key) {
-    constexpr std::array kParts = {"fault.",       "publish.versions", "nodes.write",  "nodes.read",
-                                   "nodes.delete", "nodes.members",    "nodes.agree",  "nodes.forbid",
-                                   "nodes.check",  "nodes.durable",    "nodes.expires"};
-    return std::ranges::none_of(kParts, [&](const char* part) { return key.first.starts_with(part); });
-  };
-  std::erase_if(before, is_other);
-  std::erase_if(now, is_other);
-  return before == now;
+Keys scale_of(const std::string& world, NodeId nodes, const std::string& commit, std::uint64_t versions) {
+  return {{"world", world},
+          {"cluster.nodes", fmt::to_string(nodes)},
+          {"cluster.commit", commit},
+          {"publish.versions", fmt::to_string(versions)}};
 }
 
-bool has_same_load(Keys before, Keys now) {
-  if (!asks_the_same(before, now)) return false;
-  const auto is_other = [](const auto& key) {
-    constexpr std::array kParts = {"publish.", "clients.",       "network.",      "run.length",
-                                   "run.age",  "nodes.workload", "nodes.topology"};
-    return std::ranges::none_of(kParts, [&](const char* part) { return key.first.starts_with(part); });
+Keys scale_of(const scenario::Scenario& scenario) {
+  return scale_of(scenario.world, scenario.cluster.nodes,
+                  scenario.cluster.commit == scenario::CommitRule::all ? "all" : "alive",
+                  scenario.publish.versions);
+}
+
+bool asks_the_same(const Keys& before, const Keys& now) {
+  return agree_in({KeyRole::fault, KeyRole::question}, before, now);
+}
+
+bool has_same_load(const Keys& before, const Keys& now) {
+  return asks_the_same(before, now) && agree_in({KeyRole::network, KeyRole::load}, before, now);
+}
+
+bool have_same_conditions(const scenario::Scenario& one, const scenario::Scenario& other) {
+  const auto keys = [](const scenario::Scenario& each) {
+    return each.written ? scenario::keys_of(*each.written) : Keys();
   };
-  std::erase_if(before, is_other);
-  std::erase_if(now, is_other);
-  return before == now;
+  return scale_of(one) == scale_of(other) && rules_of(one) == rules_of(other) &&
+         agree_in({KeyRole::network, KeyRole::load, KeyRole::fault}, keys(one), keys(other));
 }
 
 bool has_expectation(const Keys& keys, const std::string& text) {

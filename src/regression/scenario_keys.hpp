@@ -2,6 +2,7 @@
 
 // What the keys of two scenarios tell about the metrics that can be compared.
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -21,11 +22,18 @@ bool same_node_faults(const Keys& before, const scenario::Scenario& now);
 /// Whether one of the faults on nodes in `keys` has this effect.
 bool has_effect(const Keys& keys, scenario::Effect effect);
 
+/// Returns the value of each key with the role `scale`, also if the scenario does not write it.
+Keys scale_of(const scenario::Scenario& scenario);
+Keys scale_of(const std::string& world, NodeId nodes, const std::string& commit, std::uint64_t versions);
+
 /// Whether the faults and the requests of two scenarios are the same. The program itself may differ.
-bool asks_the_same(Keys before, Keys now);
+bool asks_the_same(const Keys& before, const Keys& now);
 
 /// Whether the clients, the network and the length of the runs are the same, too.
-bool has_same_load(Keys before, Keys now);
+bool has_same_load(const Keys& before, const Keys& now);
+
+/// Whether two scenarios differ only in their programs, and have the same expectations.
+bool have_same_conditions(const scenario::Scenario& one, const scenario::Scenario& other);
 
 /// `text` is what `text_of` returns.
 bool has_expectation(const Keys& keys, const std::string& text);

@@ -37,6 +37,7 @@
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/key_role.hpp"
 #include "scenario/keys.hpp"
 #include "scenario/mount_date.hpp"
 #include "store/baseline/baseline.hpp"
@@ -50,9 +51,11 @@ using scenario::Scenario;
 
 constexpr std::uint32_t kRunsOfACheck = 1'000;
 
-/// Keys that are not stored: other parts of a block have them, or they do not affect results.
-const std::set<std::string> kNoKeys = {
-    "name", "seed", "world", "cluster.nodes", "cluster.commit", "cluster.start_port", "publish.versions"};
+/// A baseline has fields of its own for the scale, the name and the seed. It needs no port.
+bool is_unstored(const std::string& key) {
+  return scenario::role_of(key) == scenario::KeyRole::scale || key == "name" || key == "seed" ||
+         key == "cluster.start_port";
+}
 
 /// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from
 /// the baseline.
@@ -82,7 +85,7 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
          scenario::keys_of(scenario::without_date_of_mounts(*scenario.written)))  // "KILL" is "kill"
       if (keys.contains(key)) keys[key] = usual;
     if (overrides.loss) keys[kLossKey] = *overrides.loss;
-    std::erase_if(keys, [](const auto& key) { return kNoKeys.contains(key.first); });
+    std::erase_if(keys, [](const auto& key) { return is_unstored(key.first); });
     const auto [first, is_new] = files.emplace(scenario.name, scenario.file);
     if (!is_new)
       problems.push_back(
@@ -265,7 +268,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
                          "the baseline; default: {}, {} for live nodes, and up to {} for programs",
                          kRunsOfACheck, regression::kFirstRuns, regression::kMaxRuns));
   add_jobs(command, options->jobs);
-  command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");
+  command.add_flag("--dry-run", options->dry_run, kMeaningOfDryRun);
   command.add_flag("--quiet", options->quiet, "Do not show progress");
   for (const report::CheckFormat& format : report::check_formats())
     options->outputs.add_to(command, format.name, format.summary);

@@ -9,20 +9,17 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "cli/input/shell_command.hpp"
-#include "cli/output/program_file.hpp"
+#include "cli/input/started_program.hpp"
+#include "scenario/key_role.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-/// The old command carries these keys of [nodes].
-constexpr std::array<std::string_view, 4> kKeysInOldCommand = {"command", "env", "knobs", "values"};
+using scenario::KeyRole;
 
-/// These keys of [nodes] decide how a node starts, and no command can carry them.
-constexpr std::array<std::string_view, 16> kKeysOfStart = {
-    "absent", "after",    "date",        "dir",  "files",   "group",   "hostname", "image",
-    "names",  "one_host", "one_process", "port", "private", "restart", "subnet",   "time"};
+KeyRole role_in_nodes(std::string_view key) { return scenario::role_of(fmt::format("nodes.{}", key)); }
 
 /// A search takes these parts of a description, besides [nodes].
 constexpr std::array<std::string_view, 3> kPartsThatJudge = {"expect", "known", "search"};
@@ -82,7 +79,7 @@ std::string with_old_variables(const search::ProgramUnderTest& old, const search
 std::string command_of_old_description(const search::ProgramUnderTest& old,
                                        const search::ProgramUnderTest& program) {
   for (const std::string_view key : differing_keys_of_nodes(old, program))
-    if (std::ranges::count(kKeysOfStart, key) > 0)
+    if (role_in_nodes(key) == KeyRole::start)
       throw InputError(fmt::format(
           "--from: the two descriptions differ in {} of [nodes], or in a value that it uses. That changes "
           "how "
@@ -131,8 +128,7 @@ std::vector<std::string_view> keys_that_do_not_count(const search::ProgramUnderT
                                                      const search::ProgramUnderTest& program) {
   std::vector<std::string_view> keys;
   for (const std::string_view key : differing_keys_of_nodes(old, program))
-    if (std::ranges::count(kKeysInOldCommand, key) + std::ranges::count(kKeysOfStart, key) == 0)
-      keys.push_back(key);
+    if (role_in_nodes(key) != KeyRole::setting && role_in_nodes(key) != KeyRole::start) keys.push_back(key);
   for (const std::string_view key : kPartsThatJudge)
     if (meaning_of_key(written_description(old), key, old) !=
         meaning_of_key(written_description(program), key, program))

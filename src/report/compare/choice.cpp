@@ -15,7 +15,7 @@
 #include "regression/scenario_keys.hpp"
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"
-#include "scenario/keys.hpp"
+#include "scenario/key_role.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -75,29 +75,17 @@ std::optional<RowCost> cost_of_bytes(const metrics::MetricStats& bytes, const Re
 
 std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) {
   std::vector<Setting> values = row.settings;
-  std::erase_if(values, [&](const Setting& each) { return is_setting_key(each.key) != are_settings; });
+  std::erase_if(values,
+                [&](const Setting& each) { return scenario::is_of_program(each.key) != are_settings; });
   return values;
 }
 
-/// Returns the keys of the network and the load, without those that are settings.
-regression::Keys load_of(const scenario::Scenario& scenario) {
-  regression::Keys keys = scenario.written ? scenario::keys_of(*scenario.written) : regression::Keys();
-  std::erase_if(keys, [](const auto& each) {
-    const std::string& key = each.first;
-    return is_setting_key(key) ||
-           !(key.starts_with("network.") || key.starts_with("publish.") || key.starts_with("clients."));
-  });
-  return keys;
-}
-
-/// Files compete with each other only if they have the same nodes, network, load, faults and expectations.
-bool have_same_conditions(const VariantResult& one, const VariantResult& other) {
+/// Files compete with each other only under the same conditions.
+bool are_rivals(const VariantResult& one, const VariantResult& other) {
   const scenario::Scenario& first = one.result.scenario;
   const scenario::Scenario& second = other.result.scenario;
   return values_of_row(one, false) == values_of_row(other, false) &&
-         (first.file == second.file ||
-          (first.cluster.nodes == second.cluster.nodes && load_of(first) == load_of(second) &&
-           regression::rules_of(first) == regression::rules_of(second)));
+         (first.file == second.file || regression::have_same_conditions(first, second));
 }
 
 class Chooser {
@@ -110,7 +98,7 @@ class Chooser {
       costs_.push_back(cost_of(rows_[row]));
       if (build_in(rows_[row].settings) == kOldBuild) continue;  // Nobody will deploy it.
       auto group = std::ranges::find_if(
-          groups_, [&](const Rivals& each) { return have_same_conditions(rows_[each.front()], rows_[row]); });
+          groups_, [&](const Rivals& each) { return are_rivals(rows_[each.front()], rows_[row]); });
       (group == groups_.end() ? groups_.emplace_back() : *group).push_back(row);
     }
     describe_reaches();
@@ -282,11 +270,6 @@ class Chooser {
 std::string_view to_string(BoundsFit fit) {
   constexpr std::array kWords = {"missed", "likely missed", "unknown", "likely met", "met"};
   return kWords.at(static_cast<std::size_t>(fit));
-}
-
-bool is_setting_key(const std::string& key) {
-  return key.starts_with("gossip.") || key.starts_with("nodes.") || key == "publish.fanout" ||
-         key == "publish.retry";
 }
 
 std::optional<RowCost> cost_of(const VariantResult& row) {

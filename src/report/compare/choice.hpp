@@ -36,9 +36,6 @@ struct Choice {
 
 Choice choice_of(const ComparisonResult& comparison);
 
-/// Whether the key configures the nodes, and not what they must endure.
-bool is_setting_key(const std::string& key);
-
 /// What a row costs: the bytes of servers per acknowledged write, or per run if they take no writes. For
 /// other nodes, it is the messages per version.
 struct RowCost {

@@ -6,11 +6,13 @@
 
 #include <algorithm>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "scenario/key_role.hpp"
 #include "scenario/reader.hpp"
 #include "scenario/types.hpp"
 
@@ -42,6 +44,7 @@ struct DeclaredKey {
   std::string_view name;
   KeyDocumentation about;
   std::function<AllowedValues(const KeyContext&)> allowed;
+  std::optional<KeyRole> role = {};  ///< Only the keys of a KeysWithRoles have one.
 
   bool is_in(std::string_view variant) const {
     return about.only_in.empty() || std::ranges::count(about.only_in, variant) > 0;
@@ -109,6 +112,27 @@ class KeysOfTable {
     };
     return {all.emplace_back(DeclaredKey{name, std::move(about), allowed}), std::move(type)};
   }
+};
+
+/// The keys of a table whose keys differ in their roles, so each must name its own. The keys of any other
+/// table have the role of the key that holds it.
+class KeysWithRoles : public KeysOfTable {
+ protected:
+  using KeysOfTable::KeysOfTable;
+
+  template <typename Type>
+  auto add(std::string_view name, KeyRole role, Type&& type, KeyDocumentation about) {
+    auto key = KeysOfTable::add(name, std::forward<Type>(type), std::move(about));
+    key.role = all.back().role = role;
+    return key;
+  }
+
+  DeclaredKey add_table(std::string_view name, KeyRole role, std::string_view table) {
+    return add(name, role, "", {.holds = table});
+  }
+
+  /// Declares a key that is another KeysWithRoles.
+  DeclaredKey add_section(std::string_view name) { return KeysOfTable::add_table(name, name); }
 };
 
 template <typename Keys>

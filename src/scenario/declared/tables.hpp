@@ -17,56 +17,57 @@ namespace hearsay::scenario {
 
 inline constexpr std::int64_t kMaxKeys = 10'000;
 
-struct TopKeys : KeysOfTable {
-  TopKeys() : KeysOfTable("") {}
+struct TopKeys : KeysWithRoles {
+  TopKeys() : KeysWithRoles("") {}
 
   TypedKey<std::string> name =
-      add("name", plain_text("thirty percent loss"),
+      add("name", KeyRole::neutral, plain_text("thirty percent loss"),
           {"what results and baselines call the scenario", "the name of the file, without .toml"});
   TypedKey<std::int64_t> seed =
-      add("seed", whole_number(0, kNoBound, 7),
+      add("seed", KeyRole::neutral, whole_number(0, kNoBound, 7),
           {"decides all random choices: the same seed makes the same ones", fmt::to_string(plain().seed)});
   TypedKey<std::string> world = add(
-      "world", +[](const KeyContext& context) { return choice(context.known->worlds); },
+      "world", KeyRole::scale, +[](const KeyContext& context) { return choice(context.known->worlds); },
       {"live: HTTP servers on real sockets, in real time; sim: simulated, in virtual time", plain().world});
-  DeclaredKey extends = add("extends",
+  DeclaredKey extends = add("extends", KeyRole::neutral,
                             "the path of a file, relative to this one, such as \"base.toml\"; a compose "
                             "file; or a known server, such as \"serf\"",
                             {"another scenario, whose keys apply unless this one sets them", "none"});
-  DeclaredKey services = add("services", "a table such as { grafana = false, web = { member = false } }",
-                             {"changes the services of the compose file that this one extends: false leaves "
-                              "one out, true takes one of "
-                              "another profile, and a table gives one keys of [nodes]",
-                              "none"});
-  DeclaredKey cluster = add_table("cluster", "cluster");
-  DeclaredKey nodes = add_table("nodes", "nodes");
-  DeclaredKey network = add_table("network", "network");
-  DeclaredKey gossip = add_table("gossip", "gossip");
-  DeclaredKey publish = add_table("publish", "publish");
-  DeclaredKey clients = add_table("clients", "clients");
-  DeclaredKey run = add_table("run", "run");
-  DeclaredKey fault = add_table("fault", "fault");
-  DeclaredKey expect = add_table("expect", "expect");
-  DeclaredKey search = add_table("search", "search");
-  DeclaredKey known = add_table("known", "known");
+  DeclaredKey services =
+      add("services", KeyRole::start, "a table such as { grafana = false, web = { member = false } }",
+          {"changes the services of the compose file that this one extends: false leaves "
+           "one out, true takes one of "
+           "another profile, and a table gives one keys of [nodes]",
+           "none"});
+  DeclaredKey cluster = add_section("cluster");
+  DeclaredKey nodes = add_section("nodes");
+  DeclaredKey network = add_table("network", KeyRole::network, "network");
+  DeclaredKey gossip = add_table("gossip", KeyRole::setting, "gossip");
+  DeclaredKey publish = add_section("publish");
+  DeclaredKey clients = add_table("clients", KeyRole::load, "clients");
+  DeclaredKey run = add_section("run");
+  DeclaredKey fault = add_table("fault", KeyRole::fault, "fault");
+  DeclaredKey expect = add_table("expect", KeyRole::expectation, "expect");
+  DeclaredKey search = add_table("search", KeyRole::expectation, "search");
+  DeclaredKey known = add_table("known", KeyRole::expectation, "known");
 };
 
-struct ClusterKeys : KeysOfTable {
-  ClusterKeys() : KeysOfTable("cluster") {}
+struct ClusterKeys : KeysWithRoles {
+  ClusterKeys() : KeysWithRoles("cluster") {}
 
   TypedKey<std::int64_t> nodes = add(
-      "nodes", whole_number(1, kMaxNodes, 50),
+      "nodes", KeyRole::scale, whole_number(1, kMaxNodes, 50),
       {"how many nodes the cluster has; their ids begin at 0; servers have 5 unless you say otherwise", ""});
   TypedKey<std::int64_t> start_port =
-      add("start_port", whole_number(0, kHighestPort, 8000),
+      add("start_port", KeyRole::neutral, whole_number(0, kHighestPort, 8000),
           {"the port of node 0 in a live cluster, followed by those of the others; 0: free ports",
            fmt::to_string(plain().cluster.start_port)});
   TypedKey<std::string> commit =
-      add("commit", choice({"all", "alive"}),
+      add("commit", KeyRole::scale, choice({"all", "alive"}),
           {"a version is committed when all nodes have it, or all nodes that are up", "all"});
-  DeclaredKey groups =
-      add("groups", "a table of selectors, such as { edge = \"0..9\", victims = { count = 2 } }",
-          {"names for sets of nodes, which selectors can use", "none"});
+  DeclaredKey groups = add("groups", KeyRole::network,
+                           "a table of selectors, such as { edge = \"0..9\", victims = { count = 2 } }",
+                           {"names for sets of nodes, which selectors can use", "none"});
 };
 
 struct NetworkKeys : KeysOfTable {
@@ -95,79 +96,81 @@ struct LatencyGroupKeys : KeysOfTable {
           {"how long these messages take; the first group that matches decides", ""});
 };
 
-struct PublishKeys : KeysOfTable {
-  PublishKeys() : KeysOfTable("publish") {}
+struct PublishKeys : KeysWithRoles {
+  PublishKeys() : KeysWithRoles("publish") {}
 
   TypedKey<std::int64_t> versions =
-      add("versions", whole_number(1, kMaxVersions, 20),
+      add("versions", KeyRole::scale, whole_number(1, kMaxVersions, 20),
           {"how many versions a run publishes; for a program, how many writes. A server with \"members\", "
            "\"agree\", invariants or an image may have 0",
            fmt::to_string(plain().publish.versions) + "; 0 for a server without \"write\""});
-  TypedKey<Duration> interval = add(
-      "interval", +[](const KeyContext& context) { return duration(context.known->endless ? 1 : 0, "1s"); },
-      {"time between versions; version k is published at k times the interval",
-       format_duration(plain().publish.interval)});
-  TypedKey<Duration> deadline = add("deadline", duration(1, "30s"),
+  TypedKey<Duration> interval =
+      add("interval", KeyRole::load,
+          +[](const KeyContext& context) { return duration(context.known->endless ? 1 : 0, "1s"); },
+          {"time between versions; version k is published at k times the interval",
+           format_duration(plain().publish.interval)});
+  TypedKey<Duration> deadline = add("deadline", KeyRole::load, duration(1, "30s"),
                                     {"a version is lost if it is not committed within this time",
                                      format_duration(plain().publish.deadline)});
   TypedKey<bool> retry =
-      add("retry", yes_or_no(),
+      add("retry", KeyRole::setting, yes_or_no(),
           {"the initiator sends a version again if no node answers", fmt::to_string(plain().publish.retry)});
   TypedKey<std::int64_t> fanout =
-      add("fanout", +[](const KeyContext& context) { return count_of_nodes(1, *context.members, 3); },
+      add("fanout", KeyRole::setting,
+          +[](const KeyContext& context) { return count_of_nodes(1, *context.members, 3); },
           {"to how many random nodes the initiator sends each version", "the fanout of [gossip]"});
-  TypedKey<std::int64_t> keys = add("keys", whole_number(1, kMaxKeys, 10),
+  TypedKey<std::int64_t> keys = add("keys", KeyRole::load, whole_number(1, kMaxKeys, 10),
                                     {"how many different keys versions can write; needs \"entries\", or a "
                                      "server with {key}. With \"owned\", each node gets at least one",
                                      fmt::to_string(plain().publish.keys)});
   DeclaredKey entries =
-      add("entries", "a whole number from 0 to \"keys\", such as 1",
+      add("entries", KeyRole::load, "a whole number from 0 to \"keys\", such as 1",
           {"how many keys each version writes; above 0, nodes write the versions, not the initiator",
            fmt::to_string(plain().publish.entries)});
   TypedKey<Selector> writers =
-      add("writers", selector_in<SelectorContext::nodes>,
+      add("writers", KeyRole::load, selector_in<SelectorContext::nodes>,
           {"a random one of these nodes writes each version; needs \"entries\"", "*"});
 };
 
-struct RunKeys : KeysOfTable {
-  RunKeys() : KeysOfTable("run") {}
+struct RunKeys : KeysWithRoles {
+  RunKeys() : KeysWithRoles("run") {}
 
   TypedKey<Duration> length =
-      add("length", duration(1, "5m"),
+      add("length", KeyRole::load, duration(1, "5m"),
           {"for servers: faults act at least this long, even if the last write comes earlier",
            "1m with \"members\", else none"});
   TypedKey<Duration> warmup =
-      add("warmup", duration(0, "5s"),
+      add("warmup", KeyRole::fault, duration(0, "5s"),
           {"faults without \"at\" start after this time", format_duration(plain().run.warmup)});
   TypedKey<Duration> settle =
-      add("settle", duration(0, "10s"),
+      add("settle", KeyRole::fault, duration(0, "10s"),
           {"faults without \"for\" or \"until\" end this long before publishing ends; 0s: they do not end",
            format_duration(plain().run.settle)});
   TypedKey<DurationModel> age =
-      add("age", duration_range(),
+      add("age", KeyRole::load, duration_range(),
           {"for servers: the formed cluster idles this long before time 0, and that traffic is not counted. "
            "Consecutive seeds spread over a range such as \"0s..30s\". Let it cover the slowest timer",
            "up to a few seconds"});
   TypedKey<std::int64_t> repeat =
-      add("repeat", whole_number(1, 1'000'000, 20),
+      add("repeat", KeyRole::neutral, whole_number(1, 1'000'000, 20),
           {"`hearsay run` makes this many runs, with seed, seed + 1, …, unless it has --repeat or --stop-at. "
            "The scenario that --keep saves makes only one run",
            "none"});
   TypedKey<std::string> bounds =
-      add("bounds", choice({"proven", "measured"}),
+      add("bounds", KeyRole::expectation, choice({"proven", "measured"}),
           {"how expectations on the commit rate and on percentiles of the latency are judged. \"proven\" "
            "needs statistical evidence about the true value. \"measured\" compares the bound with the "
            "measured value, so it needs no further runs, but another seed may give another verdict",
            "proven"});
   TypedKey<std::int64_t> first_runs =
-      add("first_runs", whole_number(2, 200, 6),
+      add("first_runs", KeyRole::neutral, whole_number(2, 200, 6),
           {"`hearsay check` begins with this many runs of a program, and adds runs only if something looks "
            "worse. Few runs find only changes that most runs show",
            "50"});
   TypedKey<std::int64_t> exact_seed =
-      add("exact_seed", whole_number(0, kNoBound, 7),
+      add("exact_seed", KeyRole::fault, whole_number(0, kNoBound, 7),
           {"with this seed, each range in \"at\", \"for\" and \"until\" gives its lowest value", "none"});
-  TypedKey<Duration> stretch = add("stretch", duration(1, "1m"),
+  TypedKey<Duration> stretch = add("stretch", KeyRole::fault, duration(1, "1m"),
                                    {"most runs after the one with \"exact_seed\" have longer faults, and "
                                     "some have faults of at least this length",
                                     "none"});
