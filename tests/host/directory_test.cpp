@@ -15,6 +15,23 @@ TEST(Directory, FindsAMachineByItsAddress) {
   EXPECT_TRUE(directory.is_for_machines(free)) << "it is nobody's localhost";
 }
 
+TEST(Directory, FitsFixedAndFreeAddressesIntoAFullSubnet) {
+  constexpr std::uint32_t kNetwork = 10U << 24;
+  const auto last_bytes = [&](int prefix) {
+    Directory directory({"a", "b", "c", "d", "e"}, Subnet{kNetwork, prefix, 1});
+    directory.fix_address(0, kNetwork + 2);
+    directory.fix_address(1, kNetwork + 4);
+    std::vector<int> all;
+    for (std::size_t machine = 0; machine < directory.size(); ++machine) {
+      all.push_back(directory.address(machine).ip.back());
+      EXPECT_EQ(directory.machine_at(directory.address(machine)), machine);
+    }
+    return all;
+  };
+  EXPECT_EQ(last_bytes(29), (std::vector{2, 4, 3, 5, 6}));
+  EXPECT_EQ(last_bytes(24), (std::vector{2, 4, 6, 7, 8}));  // Saved failures rely on these.
+}
+
 TEST(Directory, FindsAMachineAtTheBeginningOfAText) {
   const Directory directory({"n0", "n1"});
   for (const char* text : {"n1", "n1.dc1", "127.0.1.2", "127.0.1.2:7946"})

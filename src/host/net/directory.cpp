@@ -1,5 +1,6 @@
 #include "host/net/directory.hpp"
 
+#include <algorithm>
 #include <cctype>
 #include <utility>
 
@@ -23,13 +24,34 @@ Address Directory::address(std::size_t machine, std::uint16_t port) const {
   const auto own = static_cast<std::uint32_t>(machine + 1);
   if (!subnet_) return Address::of_number(127U << 24 | (1 + moves_[machine] % kNetworks) << 8 | own, port);
   const auto all = static_cast<std::uint32_t>(size());
-  std::uint32_t number =
-      subnet_->first + subnet_->skipped + own + all * (moves_[machine] % (subnet_->capacity() / all));
+  std::uint32_t fixed_before = 0;
   for (const auto& [fixed, owner] : fixed_) {
     if (owner == machine) return Address::of_number(fixed, port);
-    if (fixed <= number) ++number;
+    fixed_before += owner < machine ? 1 : 0;
   }
+  const std::uint32_t begin = subnet_->first + subnet_->skipped;
+  const std::uint32_t number =
+      is_tight() ? after_fixed(begin, begin + own - fixed_before)
+                 : after_fixed(0, begin + own + all * (moves_[machine] % (subnet_->capacity() / all)));
   return Address::of_number(number, port);
+}
+
+/// Moves an address up by one for each fixed one above `begin` that it passes.
+std::uint32_t Directory::after_fixed(std::uint32_t begin, std::uint32_t number) const {
+  for (const auto& [fixed, owner] : fixed_)
+    if (fixed > begin && fixed <= number) ++number;
+  return number;
+}
+
+/// A machine with a fixed address leaves its usual one unused. Returns whether the subnet lacks the space for
+/// that.
+bool Directory::is_tight() const {
+  std::size_t last = size();
+  while (last > 0 && std::ranges::count(fixed_, last - 1, [](const auto& each) { return each.second; }) > 0)
+    --last;
+  const Subnet& subnet = subnet_.value();
+  return after_fixed(0, subnet.first + subnet.skipped + static_cast<std::uint32_t>(last)) >=
+         subnet.broadcast();
 }
 
 void Directory::move(std::size_t machine) {

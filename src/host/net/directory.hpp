@@ -72,6 +72,9 @@ class Directory {
   std::optional<std::size_t> machine_in(std::string_view text) const;
 
  private:
+  std::uint32_t after_fixed(std::uint32_t begin, std::uint32_t number) const;
+  bool is_tight() const;
+
   std::vector<std::string> names_;
   std::optional<Subnet> subnet_;
   std::vector<std::uint32_t> moves_;  // by machine
