@@ -71,9 +71,11 @@ std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
   return ports;
 }
 
+/// A client's connection does not count: it may have come in this very instant, before the node could run.
 bool Stack::has_unread_input() const {
   return std::ranges::any_of(bound_, [](const auto& each) {
-    return each.second->has_waiting() || (each.second->chose_port_ && !each.second->datagrams_.empty());
+    return !std::ranges::all_of(each.second->waiting_, &Connection::is_of_client) ||
+           (each.second->chose_port_ && !each.second->datagrams_.empty());
   });
 }
 
