@@ -220,6 +220,7 @@ class Columns final : private faults::NodeControl {
     const VersionIndex index = commit_counter_.open(version, at);
     rounds_.open(at);
     last_.push_back(at);
+    tries_due_.push_back(0);
     network_.faults().count_pending_hits();
     observer_.published(version);
     tell_cluster(index, at, 0);
@@ -227,6 +228,7 @@ class Columns final : private faults::NodeControl {
 
   void try_again() {
     const Try next = due_tries_.extract(due_tries_.begin()).value();
+    --tries_due_[next.version];
     tell_cluster(next.version, next.at, next.number);
   }
 
@@ -263,7 +265,7 @@ class Columns final : private faults::NodeControl {
 
   void fail_try(VersionIndex version, Tick at) {
     const auto next = tries_.fail(version, at, commit_counter_.deadline(version));
-    if (next) due_tries_.insert({next->at, version, next->number});
+    if (next && due_tries_.insert({next->at, version, next->number}).second) ++tries_due_[version];
   }
 
   /// Sends the messages of some nodes that have this round at `last` or before. No window of a fault opens or
@@ -391,7 +393,7 @@ class Columns final : private faults::NodeControl {
 
   void settle_if_over(VersionIndex version, Tick at) {
     if (commit_counter_.is_settled(version) || commit_counter_.in_flight(version) != 0) return;
-    if (std::ranges::find(due_tries_, version, &Try::version) != due_tries_.end()) return;
+    if (tries_due_[version] > 0) return;
     if (rounds_.pending(version, [this](NodeId node, Tick learned) { return has_rounds(node, learned); }))
       return;
     const bool deaths_may_commit = scenario_.cluster.commit == scenario::CommitRule::alive &&
@@ -439,6 +441,7 @@ class Columns final : private faults::NodeControl {
     friend auto operator<=>(const Unanswered&, const Unanswered&) = default;
   };
   std::set<Try> due_tries_;               // of the initiator
+  std::vector<std::uint32_t> tries_due_;  // by version
   std::multiset<Unanswered> unanswered_;  // its messages on their way
 
   std::vector<Tick> last_;  // by version: when a message of it last left or arrived
