@@ -173,6 +173,9 @@ TEST_F(ApiTest, TellsItsFiguresToPrometheus) {
   const std::string text = ask("GET", "/metrics").body;
   EXPECT_THAT(text, HasSubstr("hearsay_fault_hits_total{fault=\"bad wifi\"} 9\n"));
   EXPECT_THAT(text, HasSubstr("hearsay_nodes{state=\"all\"} 6\n"));
+  EXPECT_THAT(text, HasSubstr("# TYPE hearsay_messages_in_flight gauge\n"));
+  EXPECT_THAT(text, HasSubstr("hearsay_messages_total{fate=\"sent\"}"));
+  EXPECT_EQ(text.find("fate=\"in_flight\""), std::string::npos);
   EXPECT_TRUE(text.ends_with("# EOF\n"));
 }
 

@@ -254,10 +254,12 @@ Response Api::metrics() {
               {"{state=\"committed\"}", now.committed},
               {"{state=\"lost\"}", latencies.lost()}});
   Samples messages;
-  const Json counts = account(now.messages);
+  Json counts = account(now.messages);
+  counts.erase("in_flight");  // A counter must never fall.
   for (const auto& [name, count] : counts.items())
     messages.emplace_back(fmt::format("{{fate=\"{}\"}}", name), count.get<std::uint64_t>());
   add("messages", "counter", "Messages by outcome.", messages);
+  add("messages_in_flight", "gauge", "Messages on their way.", Samples{{"", now.messages.in_flight}});
   Samples hits;
   for (const metrics::FaultHits& fault : cluster_.fault_hits())
     hits.emplace_back(
