@@ -32,6 +32,12 @@ std::vector<std::string> search_values(const std::string& text, const TakesValue
   return parse_search_axis("key=" + text, taken).values;
 }
 
+TEST(Vary, AnEscapedOrLoneQuoteSwallowsNoValue) {
+  EXPECT_EQ(values(R"("a\"b","c,d",e)"), (std::vector<std::string>{R"("a\"b")", R"("c,d")", "e"}));
+  EXPECT_EQ(values(R"(a\"b,c\"d,it's,e)"), (std::vector<std::string>{R"(a\"b)", R"(c\"d)", "it's", "e"}));
+  EXPECT_EQ(values(R"("a\\",'b\',c)"), (std::vector<std::string>{R"("a\\")", R"('b\')", "c"}));
+}
+
 TEST(Vary, AListIsPartedAtItsCommas) {
   EXPECT_THAT(values("2,3,4"), ElementsAre("2", "3", "4"));
   EXPECT_THAT(values("30%"), ElementsAre("30%"));

@@ -162,25 +162,30 @@ Axis search_axis_of(const std::string& key, const Range& range, const Location& 
   return axis;
 }
 
+/// Returns the length of the text that belongs to the first character: a string in quotes, or an escaped
+/// quote. A quote that never closes is an ordinary character.
+std::size_t length_of_first(std::string_view text) {
+  if (text.starts_with("\\\"")) return 2;
+  const char quote = text.front();
+  if (quote != '"' && quote != '\'') return 1;
+  for (std::size_t at = 1; at < text.size(); at += quote == '"' && text[at] == '\\' ? 2 : 1)
+    if (text[at] == quote) return at + 1;
+  return 1;
+}
+
 /// Splits at commas that are not in brackets or quotes.
 std::vector<std::string> split(std::string_view text) {
   std::vector<std::string> parts(1);
   int depth = 0;
-  char quote = 0;
-  for (const char letter : text) {
-    if (quote != 0) {
-      if (letter == quote) quote = 0;
-    } else if (letter == '"' || letter == '\'') {
-      quote = letter;
-    } else if (letter == '[' || letter == '{') {
-      ++depth;
-    } else if (letter == ']' || letter == '}') {
-      --depth;
-    } else if (letter == ',' && depth == 0) {
+  while (!text.empty()) {
+    const std::string_view first = text.substr(0, length_of_first(text));
+    text.remove_prefix(first.size());
+    if (first == "[" || first == "{") ++depth;
+    if (first == "]" || first == "}") --depth;
+    if (first == "," && depth == 0)
       parts.emplace_back();
-      continue;
-    }
-    parts.back() += letter;
+    else
+      parts.back() += first;
   }
   for (std::string& part : parts) part = std::string(trimmed(part));
   return parts;
