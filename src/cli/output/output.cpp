@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <deque>
 #include <filesystem>
+#include <set>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -119,10 +120,22 @@ bool any_is_same(Name begin, Name end, const std::string& file) {
 }  // namespace
 
 void Outputs::add_to(CLI::App& command, std::string_view format, std::string_view summary) {
+  const auto take = [this, index = formats_.size()](const std::vector<std::string>& names) {
+    files_[index] = names.back();
+    std::set<fs::path> taken = {fs::path(names.back()).lexically_normal()};
+    for (const std::string& name : names)
+      if (taken.insert(fs::path(name).lexically_normal()).second) copies_.emplace(index, name);
+  };
   formats_.emplace_back(format);
+  files_.emplace_back();
   command
-      .add_option(fmt::format("--{}", format), files_.emplace_back(),
-                  fmt::format("Write {}; - for standard output", summary))
+      .add_option_function<std::vector<std::string>>(fmt::format("--{}", format), take,
+                                                     fmt::format("Write {}; - for standard output", summary))
+      ->expected(1)
+      ->allow_extra_args(false)
+      // A page links to the files beside it, so it can have no copy.
+      ->multi_option_policy(format == "html" ? CLI::MultiOptionPolicy::Throw
+                                             : CLI::MultiOptionPolicy::TakeAll)
       ->type_name("FILE")
       ->group("Results")
       ->transform(with_dash_for_stdout)
@@ -143,6 +156,7 @@ void Outputs::add_details_to(CLI::App& command, const std::string& meaning) {
 
 std::vector<std::string> Outputs::asked_for() const {
   std::vector<std::string> names(files_.begin(), files_.end());
+  for (const auto& [format, name] : copies_) names.push_back(name);
   names.push_back(trace_);
   std::erase(names, "");
   return names;
@@ -198,16 +212,19 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
   int exit_code = kPass;
   for (std::size_t i = 0; i < files_.size(); ++i) {
     if (files_[i].empty()) continue;
-    std::string written = text(i);
+    const std::string written = text(i);
     if (written.empty()) continue;  // nothing was measured, so an earlier file is worth more
     has_written_ = true;
-
-    if (files_[i] == kStdout) {
-      print(VerbatimText{std::move(written)});
-    } else if (const std::string wrong = write_file(files_[i], written); !wrong.empty()) {
-      complain(fmt::format("cannot write {}: {}\n", files_[i], wrong));
-      exit_code = kCannotRun;
-    }
+    std::vector names = {files_[i]};
+    for (const auto& [format, name] : copies_)
+      if (format == i) names.push_back(name);
+    for (const std::string& name : names)
+      if (name == kStdout) {
+        print(VerbatimText{written});
+      } else if (const std::string wrong = write_file(name, written); !wrong.empty()) {
+        complain(fmt::format("cannot write {}: {}\n", name, wrong));
+        exit_code = kCannotRun;
+      }
   }
   return exit_code;
 }

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -28,7 +28,8 @@ inline constexpr std::string_view kTraceSummary =
 /// stdout.
 class Outputs {
  public:
-  /// Adds the option `--FORMAT FILE`.
+  /// Adds the option `--FORMAT FILE`. If it is repeated, each file gets the text: a CI job adds its own to
+  /// the user's.
   void add_to(CLI::App& command, std::string_view format, std::string_view summary);
 
   /// Adds `--trace FILE`.
@@ -104,7 +105,8 @@ class Outputs {
   bool to_stdout() const;
   int for_people() const;
 
-  std::deque<std::string> files_;  // by format; empty: not asked for; options point to the elements
+  std::vector<std::string> files_;                  // by format; empty: not asked for
+  std::multimap<std::size_t, std::string> copies_;  // the further files of a format
   std::vector<std::string> formats_;
   mutable bool has_written_ = false;
   std::string trace_;  // empty: not asked for
