@@ -13,6 +13,7 @@
 #include "base/units.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/input/arguments.hpp"
 #include "cli/input/notices.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/kept_run.hpp"
@@ -111,7 +112,7 @@ void add_run(CLI::App& app, int& exit_code) {
   add_duration(command, "--timeout", options->timeout, "Interrupt each scenario after this time");
   command.add_flag("--fail-fast", options->fail_fast, "Stop after the first scenario that does not pass");
   command.add_flag("--page", options->page, "Serve a page that shows a live run while it lasts");
-  command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");
+  command.add_flag("--dry-run", options->dry_run, kMeaningOfDryRun);
   command.add_flag("--quiet", options->quiet, "Print only the summary, and no progress");
   for (const report::Format& format : report::formats())
     options->outputs.add_to(command, format.name, format.summary);

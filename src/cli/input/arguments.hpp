@@ -13,6 +13,9 @@
 
 namespace hearsay::cli {
 
+inline constexpr const char* kMeaningOfDryRun =
+    "Check the input, and run no scenario. Containers still start once, to show their ports and jobs";
+
 /// Adds an option that takes a duration with its unit, such as 30s.
 CLI::Option* add_duration(CLI::App& command, const std::string& name, std::optional<Duration>& value,
                           const std::string& meaning);

@@ -10,6 +10,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/input/arguments.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
 #include "compare/relative_result.hpp"
@@ -42,7 +43,7 @@ void GridOptionsOfRuns::add_measuring_to(CLI::App& command, std::string_view eac
   add_repeat(command, repeat,
              fmt::format("Run each {} N times, with seed, seed + 1, …, and merge the results", each));
   add_jobs(command, jobs);
-  command.add_flag("--dry-run", dry_run, "Validate everything and start nothing");
+  command.add_flag("--dry-run", dry_run, kMeaningOfDryRun);
   command.add_flag("--quiet", quiet, "Do not show progress");
   add_old_options(command, old);
 }
