@@ -5,6 +5,7 @@
 #include <set>
 
 #include "runner/load.hpp"
+#include "scenario/fault_times.hpp"
 
 namespace hearsay::testgen {
 namespace {
