@@ -47,7 +47,7 @@ std::vector<FaultGenerator> generators_of_skew() {
                },
            .min_nodes = 1},
           {.name = "step",
-           .noun = "a step of a clock",
+           .noun = "a clock jump",
            .keys =
                [](const RandomSource& random, const GeneratorContext& generator_context) {
                  return fmt::format("{}\nstep = \"{}{}\"", generator_context.some(random),

@@ -31,7 +31,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kPhrases 
      {"protocol", " over {}"},
      {"port", " on port {}"},
      {"opened_by", ", only on connections that {} opened"},
-     {"limit", ", but only the first {}"}}};
+     {"limit", ", but at most {} in all"}}};
 
 /// Returns the nodes that the selector of this field means in one opening.
 std::vector<NodeId> nodes_of_field(const Selector& selector, const Context& context, std::string_view field,

@@ -62,10 +62,10 @@ class Actions final : public Check {
     if (marks_.emplace(mark, action->overlaps ? kInitiator : action->node).second)
       context_.found.add(
           action->overlaps ? kWarning : kMetric,
-          {.text = fmt::format("{}, {}, and {} within {}: {}", notes,
-                               action->overlaps ? "during another action" : "while no fault acted",
-                               is_late ? "did not succeed" : "its effect did not show",
-                               format_duration(request.within), action->why),
+          {.text = fmt::format(
+               "{}{}, and {} within {}{}: {}", notes, action->overlaps ? "" : ", while no fault acted",
+               is_late ? "did not succeed" : "its effect did not show", format_duration(request.within),
+               action->overlaps ? " (another action overlapped it)" : "", action->why),
            .kind = {action->overlaps ? kLateOverlap : "late-action",
                     "an action should succeed, and take effect, in the time that \"within\" allows"},
            .node = action->node,

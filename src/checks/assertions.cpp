@@ -67,7 +67,8 @@ class Assertions final : public Check {
     try {
       take(all.at("antithesis_assert"), details, *line);
     } catch (const Json::exception&) {
-      doubt(*line, "that is none: " + quoted_output(line->line));
+      doubt(*line, R"(that Hearsay cannot read (it needs JSON with "message" and "condition"): )" +
+                       quoted_output(line->line));
     }
   }
 

@@ -122,7 +122,7 @@ metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
                      : between.lacks_new_incarnation ? "a restarted node stays unknown: "
                      : between.declared == kNever    ? "a live node stays unknown: "
                      : is_young                      ? "a live node is still believed dead: "
-                                                     : "a live node is believed dead, and stays so: ";
+                                                     : "a live node stays marked as dead: ";
   if (between.lacks_new_incarnation)
     text +=
         fmt::format("at {} node {} still does not know the restarted node {}{}", format_time(end), node,
@@ -153,9 +153,9 @@ metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
             .at = declared,
             .blamed = blamed,
             .observed = observed};
-  const std::string packets =
-      talks ? ". Packets do pass between the two"
-            : fmt::format(". No packet has passed between the two since {}", format_time(between.passed));
+  const std::string packets = talks ? ". Yet packets pass between the two nodes"
+                                    : fmt::format(". No packet has passed between the two nodes since {}",
+                                                  format_time(between.passed));
   metrics::FindingKind kind = talks ? kStaysDead : kNeverMerges;
   if (talks && between.lacks_new_incarnation)
     kind.should = "a node should accept the new incarnation of a restarted peer";
@@ -255,7 +255,7 @@ void Beliefs::add_deaths(const history::Outages& outages, metrics::ProgramResult
                                               death->from - kGrace, blamed, death->from);
     found.add(
         kFalseDeaths,
-        {.text = fmt::format("first, node {} declared node {} dead at {}, though it was up and reachable{}{}",
+        {.text = fmt::format("node {} declared node {} dead at {}, though that node was up and reachable{}{}",
                              death->node, death->about, format_time(death->from),
                              losses.empty() ? "" : ". Before that, ", losses),
          .kind = {std::string(kFalseDeaths)},
@@ -264,10 +264,10 @@ void Beliefs::add_deaths(const history::Outages& outages, metrics::ProgramResult
          .blamed = blamed});
   }
   if (const std::optional<Case>& death = death_after_step_)
-    found.add(kWarning, {.text = fmt::format("a wall clock jumped at {}, and at {} node {} declared node {} "
-                                             "dead, though it was up and reachable",
-                                             format_time(death->from), format_time(death->until), death->node,
-                                             death->about),
+    found.add(kWarning, {.text = fmt::format("node {} declared node {} dead at {}, though that node was up "
+                                             "and reachable. A wall clock had jumped at {}",
+                                             death->node, death->about, format_time(death->until),
+                                             format_time(death->from)),
                          .kind = kWallClock,
                          .node = death->node,
                          .at = death->until});

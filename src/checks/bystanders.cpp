@@ -46,8 +46,8 @@ class Bystanders final : public Check {
     const auto& [death, cause] = *first_;
     found.add(
         kBystanders,
-        {.text = fmt::format("while node {} reached only a part of the cluster, healthy nodes declared each "
-                             "other dead {}: first, node {} declared node {} dead at {}",
+        {.text = fmt::format("while node {} reached only a part of the cluster, other nodes declared a "
+                             "reachable peer dead {}. First, node {} declared node {} dead at {}",
                              cause, deaths_ == 1 ? "once" : format_count(deaths_, "time"), death.node,
                              death.about, format_time(death.at)),
          .kind = {"harms-bystanders",

@@ -141,9 +141,11 @@ metrics::Finding finding_of_end(const history::History& history, std::string_vie
                                 const history::NodeChange& end) {
   constexpr Duration kToRead = 10 * kSecond;
   const ProcessExit& exit = end.exit.value();
+  const std::string when = history.has_begun() ? "at " + format_time(end.at) : "before clients began";
   metrics::Finding finding = {
-      .text = fmt::format("{}node {} {} {}", who, end.node, exit.words,
-                          history.has_begun() ? "at " + format_time(end.at) : "before clients began"),
+      .text = exit.by == ProcessExit::Cause::hang
+                  ? fmt::format("{}node {} hung {}: it {}", who, end.node, when, exit.words)
+                  : fmt::format("{}node {} {} {}", who, end.node, exit.words, when),
       .kind = exit.by == ProcessExit::Cause::hang ? kHang : kCrash,
       .node = end.node,
       .at = history.has_begun() ? end.at : 0,

@@ -139,7 +139,7 @@ class DataRecovery final : public Check {
         found.worst_cases.push_back(
             {std::string(kNotRefilled),
              fmt::format(
-                 "node {} restarted at {}, and at {} it has not shown {} again, such as version {}, which "
+                 "node {} restarted at {}, and at {} it has not shown {} again, such as write {}, which "
                  "node {} has",
                  node, format_time(started), format_time(history_.phase().at),
                  format_count(lacking.size(), "older write"), lacking.front() + 1,
@@ -191,8 +191,8 @@ class DataRecovery final : public Check {
     const auto [at, index, node] = last_repair();
     if (at <= fault_free_since()) return "";
     if (observed_.trail(index, node).held) return arrival_in_words(context_, index, node, at) + ended;
-    return fmt::format("node {} served version {} until {}, though its owner had gone down{}", node,
-                       index + 1, format_time(at), ended);
+    return fmt::format("node {} served write {} until {}, though its owner had gone down{}", node, index + 1,
+                       format_time(at), ended);
   }
 
   /// A key is wrong if nodes differ in it before its first write after the faults, or since an older value
@@ -264,7 +264,7 @@ class DataRecovery final : public Check {
         index, sample.node, lacked, sample.at,
         {"slow-recovery", "a node should get the data of a peer back as soon as it sees that peer again"});
     gone_->text = fmt::format(
-        "data recovers slowly: node {} had served version {}, but lacked it from {} to {}. The "
+        "data recovers slowly: node {} had served write {}, but lacked it from {} to {}. The "
         "faults ended at {}{}",
         sample.node, index + 1, format_time(lacked), format_time(sample.at), format_time(fault_free_since()),
         scenario::has_members(scenario_) && has_full_views()
@@ -280,7 +280,7 @@ class DataRecovery final : public Check {
         finding_of(index, node, from, trail.lacked,
                    {"back-for-a-while", "a node should remember what it has dropped, and not take it again"});
     came_back_->text = fmt::format(
-        "version {} is back for a while: {} at {}, and node {} dropped it, but served it again "
+        "the value of write {} came back for a while: {} at {}. Node {} dropped it, but served it again "
         "from {} to {}",
         index + 1,
         history_.required_writes().is_orphan(index) ? "its owner went down" : "a client deleted it",

@@ -80,7 +80,7 @@ class Delivery final : public Check {
         observed_.acknowledged() == 0
             ? (scenario::makes_messages(context_.scenario) ? "the program made no message"
                                                            : "no node acknowledged a write")
-        : !blind.empty() ? "the read cannot show the writes of a node that restarted or lost its subscription"
+        : !blind.empty() ? "\"read\" cannot show the writes of a node that restarted or lost its subscription"
                          : "no node is required to keep any write";
     for (const std::string_view metric : {kGone, kMissing})
       if (has_judged_earlier)
@@ -132,14 +132,14 @@ class Delivery final : public Check {
     const history::NodeLifecycles::Lifecycle& lifecycle = context_.history.lifecycles().of(node);
     const history::LackingNodes first =
         context_.history.required_writes().of(indices.front(), context_.history.witnesses());
-    const std::string_view who = first.behind.back() == node ? "it does" : "others do";
+    const std::string_view who = first.behind.back() == node ? "it still lacks" : "others still lack";
     metrics::Finding finding = {
-        .text = fmt::format("node {} {}, and at {} {} not show {} from {}", node, lifecycle.novelty,
-                            format_time(context_.history.phase().at), who,
-                            format_count(indices.size(), has_only_restarted(node) ? "write" : "older write"),
-                            has_only_restarted(node) ? "soon after that"
-                            : lifecycle.owes_past    ? "before that"
-                                                     : "before it was a member"),
+        .text =
+            fmt::format("node {} {}, and at {} {} {} from {}", node, lifecycle.novelty,
+                        format_time(context_.history.phase().at), who, format_count(indices.size(), "write"),
+                        has_only_restarted(node) ? "soon after that"
+                        : lifecycle.owes_past    ? "before that"
+                                                 : "before it was a member"),
         .kind = kNoCatchUp,
         .version = Version{indices.front()} + 1,
         .node = node,
@@ -151,9 +151,9 @@ class Delivery final : public Check {
   metrics::Finding unseen(NodeId node, std::size_t versions) const {
     const Tick since = observed_.holder(node).blind_until;
     return {.text = fmt::format(
-                "not checked: {} that node {} did not show; \"read\" follows it anew since {}, and cannot "
-                "see what it had by then. A \"read\" with \"every\" can",
-                format_count(versions, "write"), node, format_time(since)),
+                "node {} restarted or lost its subscription, and has not shown {} from before {}. This "
+                "\"read\" cannot tell whether the node has {}. To check that, poll with \"every\"",
+                node, format_count(versions, "write"), format_time(since), versions == 1 ? "it" : "them"),
             .kind = kUnseen,
             .node = node,
             .at = since};
@@ -176,7 +176,7 @@ Kind delivery() {
                    .may_mend = true,
                    .is_loss = true,
                    .timeline = MetricSpec::TimelineKind::version,
-                   .title = "Version {version} is lost",
+                   .title = "Write {version} is lost",
                    .breach = "the cluster has lost",
                    .item = "write",
                    .is_symptom = true,
@@ -189,8 +189,8 @@ Kind delivery() {
                    .may_mend = true,
                    .is_loss = true,
                    .timeline = MetricSpec::TimelineKind::version,
-                   .title = "Node {node} lacks version {version}",
-                   .breach = "a node lacks",
+                   .title = "Node {node} lacks write {version}",
+                   .breach = "nodes lack",
                    .item = "write",
                    .is_symptom = true,
                    .state = MetricSpec::State::seen}},

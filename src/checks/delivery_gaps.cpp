@@ -24,13 +24,13 @@ void DeliveryGaps::add(VersionIndex index, bool has_finding) {
       lacking = lacking.value_or(node);
   }
   if (!is_shown && !unseen) {
-    if (!has_finding) lost_.add([&] { return fmt::format("no running node has version {}", index + 1); });
-    return maybe_lacking_.add([&] { return fmt::format("version {} is lost", index + 1); });
+    if (!has_finding) lost_.add([&] { return fmt::format("no running node has write {}", index + 1); });
+    return maybe_lacking_.add([&] { return fmt::format("write {} is lost", index + 1); });
   }
   if (!is_shown) maybe_lost_.add([&] { return why_unseen(*unseen); });
   if (has_finding) return;
   if (lacking)
-    lacking_.add([&] { return fmt::format("node {} lacks version {}", *lacking, index + 1); });
+    lacking_.add([&] { return fmt::format("node {} lacks write {}", *lacking, index + 1); });
   else if (unseen)
     maybe_lacking_.add([&] { return why_unseen(*unseen); });
 }

@@ -168,8 +168,8 @@ class Detectors final : public Check {
       finding.mark =
           printable(first.function.empty() ? second.function : first.function + " and " + second.function);
     } else {
-      finding.text = fmt::format("node {} reported {} by {} {}, in {}", node, quoted_output(report.what),
-                                 report.detector, when, words_of(first));
+      finding.text = fmt::format("{} reported {} on node {} {}, in {}", report.detector,
+                                 quoted_output(report.what), node, when, words_of(first));
       finding.mark = report.what;
       finding.frame = printable(first.function);
     }

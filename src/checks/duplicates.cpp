@@ -57,13 +57,14 @@ class Duplicates final : public Check {
       const std::string often = max.times / min == 2 ? "twice" : "more than once";
       return found.add(
           kDuplicates,
-          {.text =
-               fmt::format("node {} delivers version {} {}: \"read\" shows it {} times {}, and some only {}",
-                           max.node, max.index + 1, often, max.times,
-                           max.first == max.last
-                               ? "at " + format_time(max.last)
-                               : fmt::format("from {} to {}", format_time(max.first), format_time(max.last)),
-                           min == 1 ? "once" : fmt::format("{} times", min)),
+          {.text = fmt::format(
+               "node {} delivered write {} {}: \"read\" showed it {} times {}, but showed another write only "
+               "{}",
+               max.node, max.index + 1, often, max.times,
+               max.first == max.last
+                   ? "at " + format_time(max.last)
+                   : fmt::format("between {} and {}", format_time(max.first), format_time(max.last)),
+               min == 1 ? "once" : fmt::format("{} times", min)),
            .kind = {"delivers-twice", "a node should detect a duplicate write, however late it comes"},
            .version = Version{max.index} + 1,
            .node = max.node,
@@ -128,7 +129,7 @@ Kind duplicates() {
   return {.name = "duplicates",
           .metrics = {wished(
               kDuplicates, "1 if a server delivers a write more than once in one incarnation",
-              "no write is delivered twice", "Node {node} delivers version {version} twice",
+              "no write is delivered twice", "Node {node} delivers write {version} twice",
               "this needs a server whose \"read\" shows only writes, and is neither \"wire\" nor a map")},
           .applies = can_show_duplicates,
           .make = make<Duplicates>,

@@ -43,7 +43,7 @@ class DurableOwners final : public Check {
           {.text = write.deletes
                        ? fmt::format("node {} deleted key {} at {}, and serves it after a restart",
                                      write.node, write.key, format_time(write.acknowledged))
-                       : fmt::format("node {} acknowledged version {} at {}, and lacks it after a restart",
+                       : fmt::format("node {} acknowledged write {} at {}, and lacks it after a restart",
                                      write.node, index + 1, format_time(write.acknowledged)),
            .kind = {"forgets-its-own", kAnswersEarly.should},
            .version = Version{index} + 1,
@@ -97,7 +97,7 @@ Kind durable_owners() {
                        .gravity = 2,
                        .may_mend = true,
                        .timeline = MetricSpec::TimelineKind::version,
-                       .title = "Node {node} forgets its version {version}",
+                       .title = "Node {node} forgets its write {version}",
                        .none = "this needs owned = true in [nodes], and writes"}},
           .applies =
               [](const scenario::Scenario& scenario) {

@@ -64,7 +64,7 @@ inline const metrics::FindingKind kNotKept = {"not-kept",
 inline const metrics::FindingKind kNotRecovered = {
     "not-recovered", "a node that comes back should ask others for what it lacks"};
 inline const metrics::FindingKind kNotRetried = {
-    "not-retried", "a node should send a version again until the other one has answered"};
+    "not-retried", "a node should send a write again until its peer has answered"};
 inline const metrics::FindingKind kNotSent = {
     "not-sent", "a node that gets a write from a client should send it to others"};
 inline const metrics::FindingKind kNotReached = {
@@ -108,7 +108,7 @@ inline const metrics::FindingKind kWrongSource = {"wrong-source",
 inline const metrics::FindingKind kUnknownDestination = {
     "unknown-destination", "a node should send messages only to nodes that exist"};
 inline const metrics::FindingKind kFlood = {"flood",
-                                            "a node should send a version on only if it did not know it"};
+                                            "a node should forward a write only if it did not know it"};
 inline const metrics::FindingKind kFloodOfOne = {"flood",
                                                  "a node should wait before it sends a message again"};
 inline const metrics::FindingKind kTruncates = {

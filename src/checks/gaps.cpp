@@ -48,13 +48,15 @@ std::string gaps_in_words(const scenario::MetricSpec& metric, const metrics::Pro
   const std::string runs = found.stats.size() > 1 ? " in " + format_count(found.stats.size(), "run") : "";
   const Gaps gaps = gaps_of(metric.name, found);
   std::string text;
-  if (gaps.tolerated > 0)
-    text = fmt::format("{} {}{}, which is tolerated{}", metric.breach,
-                       format_count(gaps.tolerated, metric.item), runs, example(GapCount::Kind::tolerated));
+  if (gaps.tolerated > 0) {
+    const std::string count = format_count(gaps.tolerated, metric.item) + runs;
+    text = (metric.breach.empty() ? "Hearsay tolerates " + count
+                                  : fmt::format("{} {}, which is tolerated", metric.breach, count)) +
+           example(GapCount::Kind::tolerated);
+  }
   if (gaps.unchecked > 0)
-    text += fmt::format("{}{}{} {} not checked{}", text.empty() ? "" : "; ",
-                        format_count(gaps.unchecked, metric.item), runs, gaps.unchecked == 1 ? "was" : "were",
-                        example(GapCount::Kind::unchecked));
+    text += fmt::format("{}this check leaves out {}{}{}", text.empty() ? "" : "; ",
+                        format_count(gaps.unchecked, metric.item), runs, example(GapCount::Kind::unchecked));
   return text;
 }
 

@@ -45,7 +45,7 @@ struct Gaps {
 
 Gaps gaps_of(std::string_view metric, const metrics::ProgramResult& found);
 
-/// Returns "a node lacks 3 writes, which is tolerated", or "" if the metric has no gaps.
+/// Returns "nodes lack 3 writes, which is tolerated", or "" if the metric has no gaps.
 std::string gaps_in_words(const scenario::MetricSpec& metric, const metrics::ProgramResult& found,
                           bool has_examples);
 

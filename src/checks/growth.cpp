@@ -185,7 +185,7 @@ class Growth final : public Check {
     const std::string amounts = fmt::format("from {} to {}{}", (grown.marks.front() + unit / 2) / unit,
                                             (grown.marks.back() + unit / 2) / unit, units);
     if (!is_by_fault)
-      return {.text = fmt::format("{} {}, and about as much without faults", what, amounts),
+      return {.text = fmt::format("{} {}. A run without faults shows about the same growth", what, amounts),
               .kind = {"grows-anyway", "a node's resource use should not grow over time"},
               .node = grown.node};
     return {.text = fmt::format("{} with each repeat of {}: {} in {} repeats", what, quote(fault_->name),

@@ -46,8 +46,8 @@ metrics::Finding finding_of(const history::InvariantReply& reply, const scenario
   std::string answer(reply.answer);
   std::ranges::replace(answer, '\n', ' ');
   return {
-      .text = fmt::format("node {} breaks the invariant {} {}: {}", reply.node, quote(reply.invariant), when,
-                          answer.empty() ? std::string(reply.failure) : quoted_output(answer)),
+      .text = fmt::format("node {} violates the invariant {} {}: {}", reply.node, quote(reply.invariant),
+                          when, answer.empty() ? std::string(reply.failure) : quoted_output(answer)),
       .kind = {"invariant", request.is_always
                                 ? "the invariant should hold on each node at any time"
                                 : "the invariant should hold on each node once the cluster has converged"},
@@ -206,7 +206,7 @@ class Always final : public Check {
     if (reply->is_excepted && reply->holds == false) {
       if (reply->follows_other_step && silent_[{name, reply->node}].empty())
         note_doubt(context_.found, name,
-                   fmt::format("node {} broke it at {}, after a step that \"except\" does not name. An "
+                   fmt::format("node {} violated it at {}, after a step that \"except\" does not name. An "
                                "earlier step had suspended it",
                                reply->node, format_time(reply->at)));
       if (kWarns && ask.within == 0) excepted_[{name, reply->node}] = finding_of(*reply, ask, "at the end");

@@ -15,11 +15,16 @@ using history::Entries;
 
 namespace {
 
-/// Returns "nodes 1 and 2 serve 7".
-std::string who_serves(const std::vector<NodeId>& nodes, std::vector<VersionIndex> values) {
+std::string values_in_words(std::vector<VersionIndex> values) {
+  if (values.empty()) return "nothing";
   for (VersionIndex& each : values) ++each;
+  return fmt::format("the value{} {}", values.size() == 1 ? "" : "s", fmt::join(values, " and "));
+}
+
+/// Returns "nodes 1 and 2 serve the value 7".
+std::string who_serves(const std::vector<NodeId>& nodes, const std::vector<VersionIndex>& values) {
   return fmt::format("{} serve{} {}", nodes_in_words(nodes), nodes.size() == 1 ? "s" : "",
-                     values.empty() ? "nothing" : fmt::format("{}", fmt::join(values, " and ")));
+                     values_in_words(values));
 }
 
 }  // namespace
@@ -27,8 +32,8 @@ std::string who_serves(const std::vector<NodeId>& nodes, std::vector<VersionInde
 std::string KeyHistory::deed(VersionIndex write) const {
   const history::ObservedVersions::Write& own = observed_.write(write);
   return fmt::format("node {} {} at {}{}", own.node,
-                     own.deletes ? "deleted it" : fmt::format("wrote {}", write + 1), format_time(own.asked),
-                     observed_.is_acknowledged(write) ? "" : ", unacknowledged");
+                     own.deletes ? "deleted it" : fmt::format("wrote the value {}", write + 1),
+                     format_time(own.asked), observed_.is_acknowledged(write) ? "" : ", unacknowledged");
 }
 
 /// As a further sentence; empty if no fault hit the node since then.
@@ -56,9 +61,8 @@ metrics::Finding KeyHistory::diverged(
   for (const VersionIndex write : carried) deeds.push_back(deed(write));
   const Tick last = observed_.write(key_.writes.back()).asked;
   std::set<FaultId> blamed;
-  return {.text = fmt::format("nodes differ in key {} at the end: {}. Of its writes, {}{}", name_,
-                              fmt::join(parts, "; "), fmt::join(deeds, "; "),
-                              what_hit(fewest->front(), last, blamed)),
+  return {.text = fmt::format("for key {} at the end, {}. Before that, {}{}", name_, fmt::join(parts, "; "),
+                              fmt::join(deeds, "; "), what_hit(fewest->front(), last, blamed)),
           .kind = {"diverges", "all nodes should get every write, and choose the same one of two"},
           .version = Version{key_.writes.back()} + 1,
           .node = fewest->front(),
@@ -110,24 +114,23 @@ std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write, std::se
           ? ""
           : fmt::format(", and node {} served it again at {}", writer, format_time(serves_since(writer)));
   const std::string kept =
-      keepers.empty()
-          ? fmt::format("Node {} served {} again at {}", first, value + 1, format_time(serves_since(first)))
-          : fmt::format("{} kept {}", capitalized(nodes_in_words(keepers)), value + 1);
+      keepers.empty() ? fmt::format("Node {} served the value {} again at {}", first, value + 1,
+                                    format_time(serves_since(first)))
+                      : fmt::format("{} kept the value {}", capitalized(nodes_in_words(keepers)), value + 1);
   return kept + again + what_hit(first, written, blamed);
 }
 
 metrics::Finding KeyHistory::came_back(std::vector<VersionIndex> values, VersionIndex value,
                                        VersionIndex write) const {
-  for (VersionIndex& each : values) ++each;
   const history::ObservedVersions::Write& later = observed_.write(write);
   std::set<FaultId> blamed;
   return {
-      .text = fmt::format("{} comes back: at the end, key {} is {} on all nodes. {}. Node {} served that at "
+      .text = fmt::format("{} comes back: at the end, key {} has {} on all nodes. {}. Node {} served it at "
                           "{}, and {} at {}. {}",
-                          later.deletes ? "a deleted key" : "an old value", name_, fmt::join(values, " and "),
-                          capitalized(deed(value)), later.node,
+                          later.deletes ? "a deleted key" : "an old value", name_,
+                          values_in_words(std::move(values)), capitalized(deed(value)), later.node,
                           format_time(history_.entries().shown_before(value, write)),
-                          later.deletes ? "deleted the key" : fmt::format("wrote {}", write + 1),
+                          later.deletes ? "deleted the key" : fmt::format("overwrote it with {}", write + 1),
                           format_time(later.asked), who_kept(value, write, blamed)),
       .kind = later.deletes
                   ? metrics::FindingKind{"key-comes-back",

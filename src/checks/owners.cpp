@@ -46,10 +46,10 @@ class Owners final : public Check {
     const bool is_back = history_.lifecycles().runs(owner);
     const Tick went_down = history_.lifecycles().last_end(owner).at;
     return {
-        .text = fmt::format(
-            "{} still serve{} version {} at the end, though its owner, node {}, went down at {}{}",
-            nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", index + 1, owner, format_time(went_down),
-            is_back ? ", and came back without it" : " permanently"),
+        .text =
+            fmt::format("{} still serve{} write {} at the end, though its owner, node {}, went down at {}{}",
+                        nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", index + 1, owner,
+                        format_time(went_down), is_back ? ", and came back without it" : ", and stayed down"),
         .kind = {"orphan", "a node should drop the writes that their owner no longer serves"},
         .version = Version{index} + 1,
         .node = keepers.front(),
@@ -73,7 +73,9 @@ Kind owners() {
                        .gravity = 1,
                        .may_mend = true,
                        .timeline = MetricSpec::TimelineKind::version,
-                       .title = "Node {node} still serves version {version}"}},
+                       .title = "Node {node} still serves write {version}",
+                       .breach = "it is",
+                       .item = "orphaned write"}},
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario.programs.owned && scenario.publish.versions > 0;

@@ -52,10 +52,10 @@ class Progress final : public Check {
     if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
     found.add(
         kStalled,
-        {.text = fmt::format("while node {} is frozen, healthy node {} gets no update for {}: version {} was "
-                             "written at healthy node {} at {}. Without faults, it takes at most {}",
-                             longest_.frozen, longest_.node, format_time(longest_.length), longest_.index + 1,
-                             observed_.write(longest_.index).node,
+        {.text = fmt::format("while node {} was paused, node {} got no new write for {}, although node {} "
+                             "accepted write {} at {}. Without faults, a write arrives within {}",
+                             longest_.frozen, longest_.node, format_time(longest_.length),
+                             observed_.write(longest_.index).node, longest_.index + 1,
                              format_time(observed_.write(longest_.index).asked), format_time(*spread_)),
          .kind = {"waits-for-frozen", "a node should not wait for one peer before it talks to the others"},
          .version = Version{longest_.index} + 1,

@@ -126,7 +126,7 @@ class Sums final : public Check {
     const double excess = sum.value - static_cast<double>(all.acknowledged);
     metrics::Finding finding = {
         .text = fmt::format("node {} has the sum {} at the end, instead of {}: {} too {}{}", node, sum.value,
-                            all.acknowledged, std::abs(excess), excess > 0 ? "much" : "little",
+                            all.acknowledged, std::abs(excess), excess > 0 ? "high" : "low",
                             adds_worth(excess, all)),
         .kind = kWrongSum,
         .node = node,
@@ -141,9 +141,9 @@ class Sums final : public Check {
       finding.text += ". " + capitalized(suspicion->text);
       finding.kind = suspicion->kind;
     } else if (sum.fell != kNever && sum.value < sum.before) {
-      finding.text +=
-          fmt::format(". Its sum was {}, and had fallen at {}", sum.before, format_time(sum.fell)) +
-          history_.logged(node, sum.fell, sum.fell);
+      finding.text += fmt::format(". Its sum had been {}, but a read at {} showed less", sum.before,
+                                  format_time(sum.fell)) +
+                      history_.logged(node, sum.fell, sum.fell);
       finding.kind = kSumFalls;
       finding.at = sum.fell;
     } else if (holder.killed != kNever) {
@@ -167,13 +167,14 @@ class Sums final : public Check {
     std::vector<std::string> adds;
     for (const VersionIndex index :
          workload::parts_of(static_cast<std::int64_t>(counts_twice ? excess : -excess), observed_))
-      adds.push_back(fmt::format("{} at node {}", observed_.write(index).value, observed_.write(index).node));
+      adds.push_back(
+          fmt::format("{:+} at node {}", observed_.write(index).value, observed_.write(index).node));
     if (adds.empty()) return "";
     const std::size_t more = adds.size() - std::min(adds.size(), kMaxNamed);
     adds.resize(adds.size() - more);
-    return fmt::format(", as if it {} the add{} of {}{}", counts_twice ? "counted twice" : "lacked",
-                       adds.size() == 1 ? "" : "s", fmt::join(adds, ", "),
-                       more == 0 ? "" : fmt::format(" and {} more", more));
+    return fmt::format(", as if it {} {}{}: {}{}", counts_twice ? "counted" : "lacked",
+                       format_count(adds.size() + more, "add"), counts_twice ? " twice" : "",
+                       fmt::join(adds, ", "), more == 0 ? "" : fmt::format(" and {} more", more));
   }
 
   const history::History& history_;

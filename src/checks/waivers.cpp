@@ -39,15 +39,16 @@ class Waivers final : public Check {
       if ((!waiver.request->is_always && !history_.is_up(node)) || !names.insert(name).second) continue;
       if (!waiver.request->only_warns)
         found.measure(stats_of_waivers(waiver.request->is_always ? kBreaches : kBroken)).add(1);
-      found.bounds.try_emplace("the invariant " + quote(name),
-                               fmt::format("it does not hold on node {}, but {}", node, waiver.why));
-      found.add(kWaived,
-                {.text = fmt::format("node {} breaks the invariant {}. A single run tolerates that, since {}",
-                                     node, quote(name), waiver.why),
-                 .kind = {"waived-invariant"},
-                 .node = node,
-                 .at = history_.phase().at,
-                 .mark = std::string(name)});
+      found.bounds.try_emplace(
+          "the invariant " + quote(name),
+          fmt::format("node {} violates it, but that is tolerated, since {}", node, waiver.why));
+      found.add(kWaived, {.text = fmt::format(
+                              "node {} violates the invariant {}. A single run tolerates that, since {}",
+                              node, quote(name), waiver.why),
+                          .kind = {"waived-invariant"},
+                          .node = node,
+                          .at = history_.phase().at,
+                          .mark = std::string(name)});
     }
     found.measure(kWaived).add(std::ssize(names));
   }

@@ -94,17 +94,16 @@ class Writes final : public Check {
     for (const auto& [node, error] : errors_) {
       if (lacking == 0 || takers_.contains(node)) continue;
       --lacking;
-      found.add(kStaysReadOnly,
-                {.text = fmt::format("node {} still takes no write at {}, long after the faults: {}. Without "
-                                     "faults {} take writes, and now {}",
-                                     node, format_time(last_), why(error), format_count(before, "node"),
-                                     takers_.size()),
-                 .kind = kReadOnly,
-                 .node = node,
-                 .scope = {{metrics::Symptom::refusal},
-                           {{takers_.empty() ? kInitiator : node}},
-                           taken_.contains(node) ? taken_.at(node) : 0,
-                           last_}});
+      found.add(kStaysReadOnly, {.text = fmt::format("node {} still accepts no write at {}: {}. Writes now "
+                                                     "succeed at {}; without faults, they succeed at {}",
+                                                     node, format_time(last_), why(error),
+                                                     format_count(takers_.size(), "node"), before),
+                                 .kind = kReadOnly,
+                                 .node = node,
+                                 .scope = {{metrics::Symptom::refusal},
+                                           {{takers_.empty() ? kInitiator : node}},
+                                           taken_.contains(node) ? taken_.at(node) : 0,
+                                           last_}});
     }
   }
 

@@ -115,7 +115,8 @@ void Control::start(NodeId node, Duration after, std::string words) {
                                                               !down.mapped().wipe && !doubt.empty() &&
                                                               !std::exchange(has_doubted_, true))
     history_.add(metrics::Finding{
-        .text = fmt::format("node {} may have kept more than a real loss of power leaves: {}", node, doubt),
+        .text = fmt::format("node {} may have kept data that a real power failure would destroy: {}", node,
+                            doubt),
         .kind = checks::kKeepsUnsynced,
         .node = node,
         .at = now()});

@@ -159,7 +159,7 @@ class Phases : private AfterTheRead {
   std::string why_broken_off() {
     return goes_on()                  ? ""
            : world_.found().cut_short ? checks::why_cut_short(world_.found())
-                                      : "the run did not come to its end";
+                                      : "the run ended early";
   }
 
   /// Starts all nodes, and waits until the cluster has formed. Throws CannotRun if it does not, since the

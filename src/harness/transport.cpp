@@ -19,11 +19,10 @@ metrics::Finding flood_among_nodes(const std::string& what, const std::vector<st
   const auto max = std::ranges::max_element(sent);
   const auto node = static_cast<NodeId>(max - sent.begin());
   if (4 * *max > 3 * std::reduce(sent.begin(), sent.end()))
-    return {.text = fmt::format("node {} floods the network: {} are on their way", node, what),
+    return {.text = fmt::format("node {} floods the network: {} are in flight", node, what),
             .kind = checks::kFloodOfOne,
             .node = node};
-  return {.text = fmt::format("the nodes flood each other: {} are on their way", what),
-          .kind = checks::kFlood};
+  return {.text = fmt::format("the nodes flood each other: {} are in flight", what), .kind = checks::kFlood};
 }
 
 }  // namespace hearsay::harness

@@ -131,23 +131,23 @@ void Excuses::take(const NodeChange& change) {
     add_outsider(*change.removes, change.by, change.at, "after its removal");
   if (const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(change.node);
       change.goes_down() && incarnation.has_given_in)
-    all_.push_back(
-        {Excuse::Cause::failed_join, outages_.faults_that_took(change.node, incarnation.started), change.node,
-         fmt::format(
-             "faults dropped the packets of node {} while it joined, so Hearsay starts it again after them: ",
-             change.node),
-         change.at, change.at});
+    all_.push_back({Excuse::Cause::failed_join, outages_.faults_that_took(change.node, incarnation.started),
+                    change.node,
+                    fmt::format("node {} gave up joining while faults dropped its packets, so Hearsay "
+                                "restarts it after the faults. ",
+                                change.node),
+                    change.at, change.at});
 }
 
 void Excuses::add_start(NodeId node, Tick now) {
   const NodeChange& end = lifecycles_.last_end(node);
   if (!end.lost.empty())
-    all_.push_back(
-        {Excuse::Cause::lost_data,
-         {end.by},
-         node,
-         fmt::format("node {} lost power at {}, and with it {}. ", node, format_time(end.at), end.lost),
-         now});
+    all_.push_back({Excuse::Cause::lost_data,
+                    {end.by},
+                    node,
+                    fmt::format("node {} lost power at {}. That destroyed what it had not synced: {}. ", node,
+                                format_time(end.at), end.lost),
+                    now});
   if (end.moves || lifecycles_.of(node).emptied == end.at)
     add_outsider(node, end.by, now, end.moves ? "at a new address" : "with an empty folder");
 }

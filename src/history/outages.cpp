@@ -67,7 +67,8 @@ std::string Outages::text_of(const Absence& absence, const std::string& whom,
     return fmt::format("{} crashed at {}", whom, format_time(absence.from));
   if (absence.has_exited) return fmt::format("{} exited at {}", whom, format_time(absence.from));
   return fmt::format("{} {} at {}{}", name_of(absence.by, blamed), absence.deed(whom),
-                     format_time(absence.from), absence.why == Type::wiped ? " and wiped its data" : "");
+                     format_time(absence.from),
+                     absence.why == Type::wiped && absence.until != kNever ? " and wiped its data" : "");
 }
 
 std::span<const Tick> Outages::lost_within(NodeId node, Direction way, std::size_t fault, Tick since,
@@ -83,8 +84,8 @@ std::string Outages::text_of(std::span<const Tick> losses, NodeId node, Directio
   const std::string first = format_time(losses.front());
   const std::string last = format_time(losses.back());
   return fmt::format("{} dropped {} {} node {} {}", name_of(static_cast<FaultId>(fault + 1), blamed),
-                     format_count(losses.size(), "message"), way == Direction::to ? "to" : "of", node,
-                     first == last ? "at " + first : fmt::format("from {} to {}", first, last));
+                     format_count(losses.size(), "message"), way == Direction::to ? "to" : "from", node,
+                     first == last ? "at " + first : fmt::format("between {} and {}", first, last));
 }
 
 std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<FaultId>& blamed,

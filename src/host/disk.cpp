@@ -48,7 +48,7 @@ void Disk::sync(const std::filesystem::path& path, std::optional<off_t> until) {
     until = std::max(*until, length.mapped());
   if (ageing_) ageing_->sync(outer, until);
   if (!safe_.sync(outer, until))
-    of_outside_ = "it syncs files outside of its data directory, and those lose nothing";
+    of_outside_ = "it syncs files outside of its data directory, and the fault does not affect those";
 }
 
 void Disk::sync_all() {

@@ -60,7 +60,7 @@ struct RecoveryWaits {
 
 /// Says why a run with `cut_short` has no verdict.
 inline constexpr const char* kCutShort =
-    R"(a run spent its budget of steps; "budget" in [clients] sets a larger one)";
+    R"(a run reached its limit on work; "budget" in [clients] raises it)";
 
 /// What a run showed of the user's own program, if nodes run it.
 struct ProgramResult {

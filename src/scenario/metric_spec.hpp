@@ -47,8 +47,8 @@ struct MetricSpec {
   TimelineKind timeline = TimelineKind::moment;
   std::string_view title = {};  ///< of a finding; {node} and {version} stand for its own
 
-  /// These two say what is tolerated, with its count between them: "a node lacks 3 writes".
-  std::string_view breach = "it has";
+  /// These two say what the metric counts, with the count between them: "nodes lack 3 writes".
+  std::string_view breach = {};
   std::string_view item = "violation";
 
   // Of a metric that is not always 0.

@@ -34,9 +34,9 @@ metrics::Finding first_loss(const metrics::Outcome& outcome) {
   const auto lost =
       std::ranges::find(outcome.versions, metrics::VersionEnd::lost, &metrics::VersionRecord::end);
   if (lost == outcome.versions.end()) return {};
-  return {
-      .run = lost->run,
-      .text = fmt::format("version {} reaches {} of {} nodes", lost->version, lost->holding, lost->required)};
+  return {.run = lost->run,
+          .text = fmt::format("{} {} reaches {} of {} nodes", outcome.programs ? "write" : "version",
+                              lost->version, lost->holding, lost->required)};
 }
 
 metrics::Finding finding_for(const Condition& condition, const metrics::Outcome& outcome) {

@@ -87,7 +87,8 @@ std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
   if (condition.metric == MetricId::messages) return "no node learned anything";
   if (condition.metric == MetricId::converged || condition.metric == MetricId::staleness)
     return "no node wrote anything";
-  if (condition.metric != MetricId::recovery) return "no version was committed or lost yet";
+  if (condition.metric != MetricId::recovery)
+    return outcome.programs ? "no write was committed or lost yet" : "no version was committed or lost yet";
   if (outcome.runs == 1) return "the run ended before the faults had healed";
   return fmt::format("{} of {} runs ended before the faults had healed", outcome.recovery->unhealed,
                      outcome.runs);
@@ -195,7 +196,8 @@ std::string other_lost_versions(const Condition& condition, const Outcome& outco
   const std::uint64_t lost = metrics::summarize(outcome).lost;
   if (condition.holds(static_cast<double>(lost))) return "";
   const std::string total =
-      fmt::format("; {} {} lost in all, but ", format_count(lost, "version"), lost == 1 ? "was" : "were");
+      fmt::format("; {} {} lost in all, but ", format_count(lost, outcome.programs ? "write" : "version"),
+                  lost == 1 ? "was" : "were");
   if (!during.empty())
     return total + fmt::format("only those that a run published during {} count", quote(during));
   if (outcome.added == 0 || outcome.programs) return total + "the bound is for each run alone";
@@ -243,25 +245,56 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   return text;
 }
 
+/// What programs did wrong in one run.
+struct Story {
+  std::string text;
+  std::size_t findings = 0;  ///< how many it covers
+  bool names_write = false;
+};
+
 /// The first thing that programs did wrong, for a condition on programs. Of crashes, lines and the like, it
 /// also tells a few with other signatures.
-std::string first_finding(const Condition& condition, const Outcome& outcome, std::size_t run) {
+Story story_of(const Condition& condition, const Outcome& outcome, std::size_t run) {
   if (condition.metric == MetricId::signature && outcome.programs)
     if (const metrics::Finding* const own =
             checks::finding_with(condition.field, outcome.programs->findings, run))
-      return ": " + own->text;
-  if (condition.spec == nullptr || !outcome.programs) return "";  // early stores did not keep them
+      return {own->text, 1};
+  if (condition.spec == nullptr || !outcome.programs) return {};  // early stores did not keep them
   const std::size_t max = condition.spec->may_mend ? 1 : 4;
   std::set<std::string> signatures;
-  std::string text;
-  for (const metrics::Finding& finding : outcome.programs->findings)
-    if (finding.run == run && finding.metric == condition.spec->name && signatures.size() < max &&
-        signatures.insert(checks::signature_of(finding)).second)
-      text += (text.empty() ? ": " : ". Besides, ") + finding.text;
-  if (const std::string worst = outcome.programs->worst_case_of(condition.spec->name, run);
-      text.empty() && !worst.empty())
-    return ": " + worst;
-  return text;
+  Story story;
+  for (const metrics::Finding& finding : outcome.programs->findings) {
+    if (finding.run != run || finding.metric != condition.spec->name) continue;
+    if (!story.text.empty() && finding.part_of && finding.part_of->first == finding.metric) {
+      ++story.findings;  // Its cause came before it.
+    } else if (signatures.size() < max && signatures.insert(checks::signature_of(finding)).second) {
+      story.text += (story.text.empty() ? "" : ". Besides, ") + finding.text;
+      story.names_write |= finding.version > 0;
+      ++story.findings;
+    }
+  }
+  return story.text.empty() ? Story{outcome.programs->worst_case_of(condition.spec->name, run)} : story;
+}
+
+/// Joins the value that fails a condition with its story. A count says what it counts. It is left out if it
+/// only counts the findings that follow.
+std::string with_story(const Condition& condition, double value, const std::string& seen,
+                       const Story& story) {
+  if (story.text.empty()) return seen;
+  const checks::MetricSpec* const metric = condition.spec;
+  if (metric == nullptr || metric->unit != checks::MetricSpec::Unit::count ||
+      condition.metric == MetricId::converged)
+    return seen + ": " + story.text;
+  if (metric->breach.empty() && !metric->counts_findings())
+    return fmt::format("{} is {:.15g}: {}", metric->name, value, story.text);
+  const auto count = static_cast<std::uint64_t>(value);
+  const bool tells_all = count <= story.findings;
+  // The metrics of lost writes count nodes for a counter, whose findings name no write.
+  const bool has_words = !metric->breach.empty() && (story.names_write || !metric->is_loss);
+  if (!has_words && tells_all && condition.bound == 0) return story.text;
+  return (has_words ? fmt::format("{} {}", metric->breach, format_count(count, metric->item))
+                    : "Hearsay found " + format_count(count, "violation")) +
+         (tells_all ? ". " + capitalized(story.text) : ". For example, " + story.text);
 }
 
 /// Returns "" if a count of 0 shows that a check has held.
@@ -269,7 +302,7 @@ std::string why_zero_says_nothing(const checks::MetricSpec& metric, const metric
   if (const auto why = found.inapplicable.find(metric.name); why != found.inapplicable.end())
     return "does not apply: " + why->second;
   return checks::has_waivers(metric.name, found)
-             ? "not checked: an invariant is violated, which is tolerated under these faults"
+             ? "an invariant is violated, but that is tolerated under these faults"
              : "";
 }
 
@@ -316,7 +349,8 @@ std::string why_no_version(const Outcome& outcome) {
     return "the program made no message under these faults";
   if (outcome.programs && checks::gaps_of(checks::kCommits, *outcome.programs).has_any())
     return "no write counts, since some node need not have it";
-  if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
+  if (!outcome.programs) return "no version was published";
+  if (outcome.programs->unanswered == 0) return "no write was made";
   return outcome.versions.empty() ? "no node acknowledged a write"
                                   : "in some runs, no node acknowledged a write";
 }
@@ -353,7 +387,8 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
   judged.is_infinite = !judged.observed;
   judged.why = condition.metric == MetricId::converged ? apart(outcome, worst.run, value)
                                                        : seen(condition, worst, outcome);
-  if (worst.verdict == Verdict::fail) judged.why += first_finding(condition, outcome, worst.run);
+  if (worst.verdict == Verdict::fail)
+    judged.why = with_story(condition, value, judged.why, story_of(condition, outcome, worst.run));
   std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
     which.push_back(fmt::format("seed {}", outcome.seed + worst.run));

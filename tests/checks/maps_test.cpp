@@ -47,8 +47,9 @@ TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
   run_.read(5 * kSecond, 1, {});
   run_.read_all(9 * kSecond, {first});
   EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
-            "a deleted key comes back: at the end, key 1 is 1 on all nodes. Node 0 wrote 1 at 1s. Node 1 "
-            "served that at 2s, and deleted the key at 4s. Node 2 kept 1, and node 1 served it again at 9s");
+            "a deleted key comes back: at the end, key 1 has the value 1 on all nodes. Node 0 wrote the "
+            "value 1 at 1s. Node 1 served it at 2s, and deleted the key at 4s. Node 2 kept the value 1, and "
+            "node 1 served it again at 9s");
 }
 
 TEST_F(WrittenMap, AWriteThatIsCloseOrUnansweredMayLose) {
@@ -66,7 +67,8 @@ TEST_F(WrittenMap, ADeletedValueMustNotReturnBesideANewOne) {
   const VersionIndex third = run_.write(7 * kSecond, 2, 1);
   run_.read_all(9 * kSecond, {first, third});
   const metrics::ProgramResult found = run_.end();
-  EXPECT_THAT(found.findings_of(kUndone).at(0).text, ::testing::HasSubstr("key 1 is 1 and 3 on all nodes"));
+  EXPECT_THAT(found.findings_of(kUndone).at(0).text,
+              ::testing::HasSubstr("key 1 has the values 1 and 3 on all nodes"));
 }
 
 TEST_F(WrittenMap, TheValuesOfConcurrentWritesMayBothStay) {
@@ -114,8 +116,8 @@ TEST_F(WrittenMap, NodesMustChooseTheSameOfTwoWrites) {
   run_.read_all(9 * kSecond, {one});
   run_.read(9 * kSecond, 1, {other});
   EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
-            "nodes differ in key 1 at the end: nodes 0 and 2 serve 1; node 1 serves 2. Of its writes, node 0 "
-            "wrote 1 at 1s; node 1 wrote 2 at 1s");
+            "for key 1 at the end, nodes 0 and 2 serve the value 1; node 1 serves the value 2. Before that, "
+            "node 0 wrote the value 1 at 1s; node 1 wrote the value 2 at 1s");
 }
 
 TEST_F(WrittenMap, AWrongClockOnlyWarns) {

@@ -172,7 +172,7 @@ TEST_F(Repairs, TheStoryOfNodesReachedIsAWriteThatANodeNeverShowed) {
   const VersionIndex later = run.write(5 * kSecond, 0);
   for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{6 * kSecond, node, {later}, false});
   EXPECT_THAT(run.end().worst_case_of(kUnseenWrite, 0),
-              ::testing::StartsWith("node 0 took version 1 at 1s, and node 2 never showed it"));
+              ::testing::StartsWith("node 0 took write 1 at 1s, and node 2 never showed it"));
 }
 
 TEST_F(Repairs, AKillTakesTheLastCopyOnlyIfNoNodeShowsItLater) {

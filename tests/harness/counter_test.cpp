@@ -34,7 +34,7 @@ TEST(Counters, SayByHowMuchASumIsWrong) {
   const metrics::ProgramResult less = found_with(-1);
   ASSERT_EQ(less.findings_of("missing").size(), 1U);
   EXPECT_THAT(less.findings_of("missing")[0].text,
-              AllOf(HasSubstr("node 2 has the sum"), HasSubstr(": 1 too little")));
+              AllOf(HasSubstr("node 2 has the sum"), HasSubstr(": 1 too low")));
   const metrics::ProgramResult more = found_with(3);
   EXPECT_EQ(more.lacking, 3U);
   EXPECT_THAT(kinds_of(more.findings_of("missing")), ElementsAre("counts-twice"));
@@ -51,8 +51,8 @@ TEST(Counters, NameTheAddsIfDeltasAreDistinct) {
   ASSERT_EQ(found.findings_of("missing").size(), 2U);
   EXPECT_EQ(found.findings_of("missing")[1].version, 5);
   EXPECT_THAT(found.findings_of("missing")[1].text,
-              AllOf(HasSubstr("45 at the end, instead of 63: 18 too little"), HasSubstr("adds of 2 at node"),
-                    HasSubstr(", 16 at node")));
+              AllOf(HasSubstr("45 at the end, instead of 63: 18 too low"), HasSubstr("2 adds: +2 at node"),
+                    HasSubstr(", +16 at node")));
 }
 
 // One add of 3 gets no answer. So the sum may lack 3, but not 1.

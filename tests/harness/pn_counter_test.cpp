@@ -30,8 +30,8 @@ TEST(PnCounter, FailsANodeThatOnlyGrows) {
     const metrics::ProgramResult found = cluster.finish();
     ASSERT_FALSE(found.findings_of("missing").empty());
     EXPECT_THAT(found.findings_of("missing")[0].text,
-                ::testing::HasSubstr(
-                    deltas == "small" ? "too much" : "10 too much, as if it lacked the adds of -2 at node"));
+                ::testing::HasSubstr(deltas == "small" ? "too high"
+                                                       : "10 too high, as if it lacked 2 adds: -2 at node"));
   }
 }
 

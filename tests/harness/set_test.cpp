@@ -77,7 +77,7 @@ TEST(Sets, SayWhenANodeStillServedWhatItLost) {
   EXPECT_EQ(found.findings_of("gone").size(), 20U);
   EXPECT_EQ(found.lacking, 60U);
   EXPECT_THAT(found.findings_of("gone")[0].text,
-              AllOf(HasSubstr("still served the version at"), HasSubstr("no longer at 1m")));
+              AllOf(HasSubstr("still served the write at"), HasSubstr("no longer at 1m")));
 }
 
 TEST(Sets, TellANodeThatForgetsAllFromOneThatAnswersEarly) {
@@ -123,7 +123,7 @@ TEST(Sets, NameNoCauseInMessagesThatTheyCannotRead) {
   run.cluster.send(0, 1, {{"bitmap", "1"}}, 1);
   const metrics::Finding finding = run.finding();
   EXPECT_EQ(finding.kind.name, "not-reached");
-  EXPECT_THAT(finding.text, HasSubstr("\"loss\" dropped 1 message of node 0 at 20ms"));
+  EXPECT_THAT(finding.text, HasSubstr("\"loss\" dropped 1 message from node 0 at 20ms"));
 }
 
 TEST(Sets, TakeNoSequenceNumberForAValue) {

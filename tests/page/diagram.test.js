@@ -42,7 +42,7 @@ async function walk(page) {
 
 test('the page of a real run opens at the dropped message', async () => {
   const page = await openRun('flawed');
-  await says(page, 'h1', 'Node 2 lacks version 1');
+  await says(page, 'h1', 'Node 2 lacks write 1');
   await says(page, '#name', 'virtual time');
   await says(page, '#detail', /Look here first#\d+ tell, n\d → n2.*dropped by bad wifi.*--stop-at \d+/);
   assert.ok(await placeOfDrop(page));

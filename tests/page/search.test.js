@@ -28,7 +28,7 @@ test('the page of a search links to the folder of a failure, whatever its name',
   await says(page, 'h1', 'examples/flawed.py selfish: 1 failure in 1 run');
   await says(page, '#outlook', /The search stopped there/);
   await page.getByRole('link', { name: 'page.html' }).click();
-  await says(page, 'h1', /lacks version/);
+  await says(page, 'h1', /lacks write/);
 });
 
 test('the page of nights keeps the text of users as text, and has no barriers', async () => {

@@ -29,13 +29,15 @@ Blame::Blame(const Context& context)
                      scenario::has_one_process(context.scenario)),
       can_have_owners_(context.scenario.programs.server && !context.scenario.programs.owned) {}
 
-/// Clients of some workloads write another number than that of the version.
-std::string Blame::name_of(VersionIndex index) const {
+/// Clients of some workloads write another number than that of the version. `noun_of_number` is for those
+/// that write the number itself, which a description calls {version}.
+std::string Blame::name_of(VersionIndex index, std::string_view noun_of_number) const {
   if (const std::string& name = observed_.write(index).name;
       !name.empty() && name != std::to_string(index + 1))
-    return fmt::format("version {} ({})", index + 1, quoted_output(name));
+    return fmt::format("write {} ({})", index + 1, quoted_output(name));
   const std::int64_t value = observed_.write(index).value;
-  return fmt::format("version {}{}", index + 1, value == index + 1 ? "" : fmt::format(" (value {})", value));
+  return value == index + 1 ? fmt::format("{} {}", noun_of_number, value)
+                            : fmt::format("write {} (value {})", index + 1, value);
 }
 
 /// Returns "node 2 acknowledged". One log for all nodes does not show which of them made a message.
@@ -65,7 +67,8 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
 metrics::Finding Blame::why_missing(VersionIndex index, const std::vector<NodeId>& lacking) const {
   const NodeId node = first_to_lack(index, lacking);
   const Seen seen = what_was_seen(index, node);
-  std::string text = fmt::format("node {} lacks {} at the end: {}", node, name_of(index), seen.text);
+  std::string text =
+      fmt::format("node {} lacks {} at the end: {}", node, name_of(index, "version"), seen.text);
   if (lacking.size() == 2) text += ". Another node lacks it, too";
   if (lacking.size() > 2) text += fmt::format(". {} other nodes lack it, too", lacking.size() - 1);
   if (const std::vector<NodeId> sources = history_.required_writes().sources_of(index);
@@ -117,7 +120,7 @@ bool Blame::forgets_all() const {
 Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   if (own.lacked != kNever)
-    return {fmt::format("it still served the version at {}, and no longer at {}", format_time(own.kept),
+    return {fmt::format("it still served the write at {}, and no longer at {}", format_time(own.kept),
                         format_time(own.lacked)),
             kNotKept, node, own.kept, own.lacked};
   if (own.killed != kNever) return forgotten(index, node);
@@ -128,8 +131,8 @@ Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
   if (node == write.node && !history_.is_up(node))
     return {"that node is down", kCrash, node, write.asked, write.acknowledged};
   if (node == write.node)
-    return {"it took the write and was not killed, but no read showed the version there", kNotKept, node,
-            write.asked, write.acknowledged};
+    return {"it took the write and was not killed, but no read showed it there", kNotKept, node, write.asked,
+            write.acknowledged};
   if (hints_fit_ && own.told != kNever) return told_in_vain(index, node);
   if (hints_fit_ && own.missed != kNever) return never_told(index, node);
   return unexplained(index, node);
@@ -141,22 +144,23 @@ Blame::Seen Blame::forgotten(VersionIndex index, NodeId node) const {
   const bool took_write = node == observed_.write(index).node;
   const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
   Seen seen = {"", kNotRecovered, node, own.had, own.killed};
-  seen.text = fmt::format("{} {} {} after it {} the version", outages_.name_of(down.by, seen.blamed),
-                          down.deed("it"), format_time(own.killed - own.had),
+  seen.text = fmt::format("{} {} at {}, {} after that node {} the write",
+                          outages_.name_of(down.by, seen.blamed), down.deed(fmt::format("node {}", node)),
+                          format_time(own.killed), format_time(own.killed - own.had),
                           !took_write                           ? "served"
                           : observed_.write(index).name.empty() ? "acknowledged"
                                                                 : "made");
 
   if (!history_.is_up(node)) {
-    seen.text += ", and is still down";
+    seen.text += ". The node is still down";
     seen.kind = kNotReached;
   } else if (observed_.holder(node).wiped) {
-    seen.text += ", and its data was wiped";
+    seen.text += ". Its data was wiped";
   } else if (forgets_all_) {
-    seen.text += ": it forgets everything when it restarts";
+    seen.text += ". It came back without any of its writes";
     seen.kind = kForgetsAll;
   } else {
-    seen.text += ", and came back without it";
+    seen.text += ". It came back without that write";
     if (took_write) seen.kind = kAnswersEarly;
   }
   if (seen.kind.name == kNotRecovered.name && !observed_.lack_of(index, history_.witnesses()).is_held)
@@ -176,7 +180,7 @@ Blame::Seen Blame::told_in_vain(VersionIndex index, NodeId node) const {
     seen.kind = kNotRecovered;
     return seen;
   }
-  seen.text += ", but no read showed the version there";
+  seen.text += ", but no read showed the write there";
   if (own.dropped > 0)
     seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by, seen.blamed),
                              format_count(own.dropped, "other message"));
@@ -270,7 +274,7 @@ bool may_touch(const scenario::Fault& fault, NodeId node) {
 std::string arrival_in_words(const Context& context, VersionIndex index, NodeId node, Tick at) {
   const history::History& history = context.history;
   const ObservedVersions::Write& write = history.observed_versions().write(index);
-  const std::string text = fmt::format("node {} took version {} at {}, and node {} {}", write.node, index + 1,
+  const std::string text = fmt::format("node {} took write {} at {}, and node {} {}", write.node, index + 1,
                                        format_time(write.asked), node,
                                        at == kNever ? "never showed it"
                                        : at > history.observed_versions().trail(index, node).seen

@@ -5,6 +5,7 @@
 
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checks/check.hpp"
@@ -45,7 +46,7 @@ class Blame {
   bool may_be_owned(VersionIndex index) const;
   std::string losses_of(VersionIndex index, NodeId node, std::set<FaultId>& blamed) const;
   std::string who_took(const history::ObservedVersions::Write& write) const;
-  std::string name_of(VersionIndex index) const;
+  std::string name_of(VersionIndex index, std::string_view noun_of_number = "write") const;
   metrics::Finding finding(const std::string& text, const Seen& seen, VersionIndex index, NodeId node) const;
 
   const history::History& history_;

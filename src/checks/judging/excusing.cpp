@@ -106,7 +106,12 @@ void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scen
       if (fault != kNoFault) faults.insert(scenario.faults.at(fault - 1U).name);
   finding.excused = {finding.metric, finding.kind.name, {faults.begin(), faults.end()}};
   const bool is_behind = finding.scope.predates == metrics::FindingScope::Predates::rejoin;
-  const std::string& lead = is_behind ? finding.scope.why_behind : used.front()->text;
+  // One fault may hit many nodes. The text then begins with the node of the finding.
+  const auto own = std::ranges::find_if(used, [&](const Excuse* each) {
+    return each->cause == used.front()->cause && each->node == finding.node;
+  });
+  const std::string& lead =
+      is_behind ? finding.scope.why_behind : (own == used.end() ? used.front() : *own)->text;
   finding.text = lead + (lead.ends_with(". ") ? capitalized(finding.text) : finding.text);
   const auto [metric, finding_kind] = is_behind ? std::pair(kBehind, &kNoCatchUp) : warning_of(*used.front());
   finding.metric = metric;

@@ -72,13 +72,13 @@ std::optional<metrics::Finding> FloodMeter::flood_beside(const history::FaultFre
   if (!second) return {};
   const Tick end = std::min(now, (*second + 1) * kSecond);
   metrics::Finding flood = {
-      .text = fmt::format(
-          "the nodes flood each other: {} arrived in the {} before {}, {} spent its budget of "
-          "steps{}. Without faults, they send {} in such a time",
-          format_count(arrivals_up_to(*second), "packet"), format_time(history::FaultFreeReference::kWindow),
-          format_time(end), end == now ? "when the run had" : "and the run had",
-          end == now ? "" : " at " + format_time(now),
-          fault_free.packets == 0 ? "none" : fmt::format("at most {}", fault_free.packets)),
+      .text = fmt::format("the nodes flood each other: {} arrived in the {} before {}, {} reached its limit "
+                          "on work{}. Without faults, they send {} in such a time",
+                          format_count(arrivals_up_to(*second), "packet"),
+                          format_time(history::FaultFreeReference::kWindow), format_time(end),
+                          end == now ? "when the run had" : "and the run had",
+                          end == now ? "" : " at " + format_time(now),
+                          fault_free.packets == 0 ? "none" : fmt::format("at most {}", fault_free.packets)),
       .kind = {kFlood.name, kEndlessExchange.should},
       .at = now,
       .scope = {{metrics::Symptom::crash}}};

@@ -35,7 +35,7 @@ void advise_on_memory(const Context& context, std::span<metrics::Finding> findin
         is_about_write && finding.version > 0 ? node_without_files(context.history, finding) : std::nullopt;
     if (node)
       finding.text += fmt::format(
-          ". Node {} had no file in its data directory. If the program keeps its data in memory, set "
+          ". Node {} had written nothing to its data directory. If the program keeps its data in memory, set "
           "durable = false in [nodes]; {}",
           *node, scenario::kOtherKindsOfProgram);
   }

@@ -72,8 +72,8 @@ std::string MaelstromClient::why_not_formed() const {
 }
 
 std::string MaelstromClient::why_not_back(NodeId node) const {
-  return fmt::format("node {} did not answer \"{}\" after a restart{}", node, rpc_.owed(node),
-                     nodes_.last_words(node));
+  return fmt::format("node {0} did not answer \"{1}\" with \"{1}_ok\" after a restart{2}", node,
+                     rpc_.owed(node), nodes_.last_words(node));
 }
 
 // ---- Clients ask.

@@ -140,8 +140,9 @@ std::optional<metrics::Finding> Services::suspicion(NodeId node) const {
   for (const auto& [place, use] : uses_[node])
     if (use.was_old)
       return metrics::Finding{
-          .text = fmt::format("when it last asked for {}, {} gave it an old value, as in Maelstrom",
-                              place.second, place.first),
+          .text = fmt::format(
+              "when it last asked for {}, {} gave it an old value. It may do that in Maelstrom, too",
+              place.second, place.first),
           .kind = checks::kTrustsOldValue};
   for (NodeId each = 0; each < uses_.size(); ++each)
     for (const auto& [place, use] : uses_[each])

@@ -219,7 +219,7 @@ std::string ServerClient::why_not_formed() const {
   if (members_ && !members_->has_formed())
     return fmt::format("the cluster did not form within {}: {}{}", within, members_->why_apart(),
                        command_of(cluster_.nodes() - 1));
-  return versions_.value().watcher().why_nothing("a version");
+  return versions_.value().watcher().why_nothing("a write");
 }
 
 std::string ServerClient::why_not_back(NodeId node) const {

@@ -76,9 +76,9 @@ void OwnMessages::note_namesake(NodeId node, const std::string& name, const Mess
   const bool may_hide_loss =
       first.index && !history_.required_writes().has_reached(*first.index, history_.witnesses());
   const std::string text = fmt::format(
-      "node {} made a message {}, and node {} made another one of that name{}. The pattern of \"write\" in "
+      "node {} made a message {}, and {}used that name again{}. The pattern of \"write\" in "
       "[nodes] must find a name that is unique in the cluster, also after a restart",
-      first.maker, quoted_output(name), node,
+      first.maker, quoted_output(name), node == first.maker ? "" : fmt::format("node {} ", node),
       history_.has_begun() ? " at " + format_time(cluster_.run_time()) : "");
   if (may_hide_loss || (first.maker != node && wants_more()))
     history_.add(history::Ambiguity{text});

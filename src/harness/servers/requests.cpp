@@ -370,14 +370,14 @@ void Requests::give_up(Request& request) {
   if (request.command) return end(request, "it did not end within " + within);
   if (request.is_input() && !cluster_.program(request.node).standard().has_read_all())
     return end(request, "the server did not read its standard input within " + within);
-  if (request.last_line != nullptr) return end(request, "no line for \"until\" came within " + within);
+  if (request.last_line != nullptr) return end(request, "no line that fits \"until\" came within " + within);
   if (request.is_input() && request.must_fit == nullptr) return end(request, "");
-  if (request.http) return end(request, "no whole answer came within " + within);
+  if (request.http) return end(request, "no complete answer came within " + within);
   const bool awaits_a_line =
       request.must_fit != nullptr && (request.request->jq.empty() || request.is_input());
   request.says_no = awaits_a_line && !request.is_input() && !(request.said + request.partial).empty();
-  if (awaits_a_line) return end(request, "no line for \"match\" came within " + within);
-  if (have_worked_.contains(request.request)) return end(request, "no whole answer came within " + within);
+  if (awaits_a_line) return end(request, "no line that fits \"match\" came within " + within);
+  if (have_worked_.contains(request.request)) return end(request, "no complete answer came within " + within);
   end(request,
       fmt::format(
           "the answer never ends: the server did not close the connection within {}. Send a command that "

@@ -206,7 +206,7 @@ class Packets final : public Transport {
            ++index)
         if (observed_.write(index).node != node && observed_.trail(index, node).seen != kNever)
           throw CannotRun(
-              fmt::format("node {} shows version {}, which was written at node {}, though no packet was ever "
+              fmt::format("node {} shows write {}, which a client made at node {}, though no packet was ever "
                           "sent to it. So nodes share a file or a Unix socket, where no fault can hit. Give "
                           "each its own, in its data directory {{dir}}",
                           node, index + 1, observed_.write(index).node));

@@ -114,9 +114,9 @@ void Versions::write(const Operation& operation) {
                 cluster_.run_time(), node, {static_cast<VersionIndex>(operation.version - 1)}, false});
           return;
         }
-        cluster_.log(node).remark(
-            cluster_.now(), fmt::format("(the {} of version {} failed: {})",
-                                        operation.deletes ? "delete" : "write", operation.version, failure));
+        cluster_.log(node).remark(cluster_.now(),
+                                  fmt::format("({} {} failed: {})", operation.deletes ? "delete" : "write",
+                                              operation.version, failure));
         if (refusal_.empty() && !operation.deletes)
           refusal_ = fmt::format("on node {}: {}{}", node, failure, cluster_.log(node).tail());
       });
@@ -243,13 +243,13 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
         node, number));
   if (!read.takes_any_number && history_.observed_versions().versions() == 0 &&
       !history_.excuses().has(history::Excuse::Cause::damage))
-    throw CannotRun(
-        fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
-                    "run: keep that in its data directory {{dir}}. Or the pattern of \"read\" in [nodes], "
-                    "'{}', also matches other numbers",
-                    node, number, shortened(read.match)));
+    throw CannotRun(fmt::format(
+        "node {} shows the value {} before it was written. Either its data is left from an earlier "
+        "run: keep that in its data directory {{dir}}. Or the pattern of \"read\" in [nodes], "
+        "'{}', also matches other numbers",
+        node, number, shortened(read.match)));
   metrics::Finding finding = {
-      .text = fmt::format("node {} shows version {} at {}, which nobody wrote", node, number,
+      .text = fmt::format("node {} shows the value {} at {}, which nobody wrote", node, number,
                           format_time(cluster_.run_time())),
       .kind = checks::kWrongValue,
       .node = node,
@@ -257,9 +257,9 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
       .metric = std::string(checks::kCrashes),
       .scope = {.since = answered_[node] < 0 ? kNever : answered_[node] - cluster_.began()}};
   if (read.takes_any_number)
-    finding = {.text = fmt::format("\"read\" takes any number for a write, and node {} showed {}, which "
-                                   "nobody had written. Hearsay ignores that, but a smaller one would pass "
-                                   "for a write: give \"read\" a \"match\" that finds only writes",
+    finding = {.text = fmt::format("\"read\" counts each number in an answer as a write. Node {} showed {}, "
+                                   "which nobody had written. Hearsay ignores it, but a smaller number could "
+                                   "hide a lost write. Give \"read\" a \"match\" that finds only writes",
                                    node, number),
                .kind = checks::kStrayNumber,
                .node = node};
@@ -287,7 +287,7 @@ std::string Versions::why_nothing() const {
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return "";
   return "nothing was delivered, or no read showed any write: " +
-         watcher_.why_nothing(own_ ? "a name that \"write\" has found" : "a version that was written");
+         watcher_.why_nothing(own_ ? "a name that \"write\" has found" : "a value that was written");
 }
 
 }  // namespace hearsay::harness

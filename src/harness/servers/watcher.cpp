@@ -262,9 +262,10 @@ std::string Watcher::doubt_of_gone() const {
   const auto& [own, match, gone, list] = all_ways_.front();
   if (!gone || saw_gone_) return "";
   const std::string best = lines_.best_for(own.gone);
-  return fmt::format("the pattern \"gone\" in [nodes], '{}', has matched no line, so it may be wrong{}",
-                     shortened(own.gone),
-                     best.empty() ? "" : "; this line came closest: " + quoted_output(best));
+  return fmt::format(
+      "the pattern \"gone\" in [nodes], '{}', has matched no line. Either no node noticed the death, or the "
+      "pattern is wrong{}",
+      shortened(own.gone), best.empty() ? "" : "; this line came closest: " + quoted_output(best));
 }
 
 std::string Watcher::why_nothing(std::string_view wanted) const {
