@@ -80,7 +80,7 @@ void tell_changes(const BaselineEntry& before, const std::string& program, Check
         before.keys.contains(key) ? format_without_secrets(key, before.keys, work.scenario) : "not set";
     const std::string now = shortened(value_in(work.keys));
     work.notes.push_back(was == now ? fmt::format("{} has changed, and still begins with {}", key, now)
-                                    : fmt::format("{} was {}, now is {}", key, was, now));
+                                    : fmt::format("{} was {}, and is now {}", key, was, now));
   }
 }
 

@@ -51,9 +51,11 @@ report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baselin
   return check;
 }
 
-std::string too_few_runs(std::uint64_t runs, std::uint64_t min) {
-  return fmt::format("no check can pass against only {}, since it needs {}; measure with --repeat {}",
-                     format_count(runs, "run"), min, std::max<std::uint64_t>(min, regression::kFirstRuns));
+std::string too_few_runs(std::uint64_t runs, std::uint64_t min, std::size_t scenarios) {
+  return fmt::format(
+      "a check{} needs a baseline of {} runs to pass, and this one has {}; measure with --repeat {}",
+      scenarios == 1 ? "" : fmt::format(" of all {} scenarios", scenarios), min, runs,
+      std::max<std::uint64_t>(min, regression::kFirstRuns));
 }
 
 /// The runs of programs take long, so this comes before them.
@@ -63,7 +65,7 @@ void warn_of_few_runs(const std::vector<CheckJob>& all, std::size_t scenarios, r
   const auto few = std::ranges::find_if(all, [min](const CheckJob& work) {
     return !work.scenario.programs.command.empty() && !work.adds_runs && work.runs < min;
   });
-  if (few != all.end()) listener.notice("warning: " + too_few_runs(few->runs, min));
+  if (few != all.end()) listener.notice("warning: " + too_few_runs(few->runs, min, scenarios));
 }
 
 /// The baseline will have so many `scenarios`.
@@ -79,10 +81,11 @@ NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, 
   check.verdict = check.reasons.empty() ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
   check.visible_share = 0;
   if (const std::uint64_t min = regression::min_runs(error); samples.runs() < min)
-    check.warnings.push_back(too_few_runs(samples.runs(), min));
+    check.warnings.push_back(too_few_runs(samples.runs(), min, scenarios));
   if (samples.pace.empty() && samples.versions > 0)
-    check.warnings.emplace_back(
-        "at least half of the versions are lost or late, so hearsay check will not compare the latency");
+    check.warnings.push_back(
+        fmt::format("at least half of the {} are lost or late, so hearsay check will not compare the latency",
+                    runs.outcome().programs ? "writes" : "versions"));
   return made;
 }
 

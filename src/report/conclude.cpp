@@ -53,7 +53,7 @@ void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
   if (conclusion.verdict == Verdict::pass && visible_share > 0)
     conclusion.notes.push_back(
         {Level::not_checked,
-         fmt::format("these runs can miss a regression that shows in fewer than {}% of them",
+         fmt::format("with this number of runs, a regression that shows in fewer than {}% of runs can pass",
                      std::ceil(100 * visible_share))});
 }
 
@@ -75,7 +75,7 @@ Notes notes_of_row(const VariantResult& row, bool has_gate) {
   if (!has_gate)
     std::erase_if(changes,
                   [](const regression::Change& each) { return each.reason != regression::Reason::new_bug; });
-  add_changes(changes, "the reference", has_gate ? row.show : "", notes);
+  add_changes(changes, "the reference row", has_gate ? row.show : "", notes);
   std::ranges::copy_if(notes_of_compared(row.result), std::back_inserter(notes),
                        [](const Note& note) { return note.topic != kTopicOfModel; });
   if (has_gate && lacks_traffic_after_load(row.result))

@@ -59,7 +59,7 @@ TEST_F(SequentialCheck, AnUnchangedBuildPassesAtItsFirstLook_AndSaysWhatItCouldS
   EXPECT_EQ(check.verdict, Verdict::pass);
   EXPECT_EQ(check.result.outcome.runs, 2U);
   EXPECT_THAT(conclude(report::CheckResults{{check}}).notes.back().text,
-              ::testing::HasSubstr("in fewer than 78% of them"));  // 0.22 * 0.22 < 5%
+              ::testing::HasSubstr("in fewer than 78% of runs"));  // 0.22 * 0.22 < 5%
 }
 
 TEST_F(SequentialCheck, ANaturallySlowRunIsNoAlarm) {
@@ -81,7 +81,7 @@ TEST_F(SequentialCheck, AnOutlierOfTheBaselineHidesNoChangeInSomeRuns) {
       50);
   ASSERT_EQ(check.verdict, Verdict::fail);
   EXPECT_THAT(report::change_text(*regression::most_informative(check.changes)),
-              ::testing::ContainsRegex("p90 of the runs: 1.4.s before, 2s now"));
+              ::testing::ContainsRegex("p90 of the runs, grew from 1.4.s to 2s"));
 }
 
 TEST_F(SequentialCheck, OneNewFailureIsNoPass_ButOneNewWarningIs) {

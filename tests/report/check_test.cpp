@@ -65,7 +65,7 @@ TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
   EXPECT_EQ(on_terminal(checks, {}), "\n  ✓  thirty percent loss: no regression in 1 run\n\n");
   EXPECT_THAT(on_terminal(checks, {.has_details = true}),
               AllOf(HasSubstr("commit rate"), HasSubstr("significant")));
-  EXPECT_EQ(counts_in_words(checks), "0 of 1 scenario regressed");
+  EXPECT_EQ(counts_in_words(checks), "The scenario did not regress");
 }
 
 TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
@@ -149,7 +149,7 @@ TEST(CheckJunit, HasACaseAChange) {
   const std::string text = as_junit(some_checks());
   EXPECT_THAT(hearsay::testing::junit_violations(text), IsEmpty());
   EXPECT_THAT(text, AllOf(HasSubstr("name=\"commit rate no worse\""),
-                          HasSubstr("message=\"commit rate: 99.8% before, 97.1% now\""),
+                          HasSubstr("message=\"commit rate fell from 99.8% to 97.1%\""),
                           HasSubstr("port 8000 is taken")));
 }
 
@@ -161,7 +161,7 @@ TEST(CheckJson, HasTheStatusOfEachMetricAndTheNotes) {
   EXPECT_EQ(metrics[0]["reason"], "significant");
   EXPECT_EQ(metrics[1]["status"], "same");
   EXPECT_EQ(result["notes"][0]["level"], "failure");
-  EXPECT_THAT(result["notes"][0]["text"].get<std::string>(), HasSubstr("99.8% before, 97.1% now"));
+  EXPECT_THAT(result["notes"][0]["text"].get<std::string>(), HasSubstr("fell from 99.8% to 97.1%"));
 }
 
 TEST(CheckText, ARowStandsOnce_AndARedSuiteFitsOnAScreen) {

@@ -110,7 +110,7 @@ TEST(ComparisonJunit, ARowIsASuiteThatFailsWhereItIsWorse) {
   EXPECT_THAT(text,
               AllOf(HasSubstr("name=\"thirty percent loss fault.bad wifi.probability=30% gossip.fanout=3\""),
                     HasSubstr("name=\"gossip.fanout\" value=\"3\""),
-                    HasSubstr("<failure type=\"fail\" message=\"commit rate: 95% before, 70% now\">"),
+                    HasSubstr("<failure type=\"fail\" message=\"commit rate fell from 95% to 70%\">"),
                     HasSubstr("to reproduce: hearsay compare a.toml --loss 0..30%\n"),
                     HasSubstr("port 8000 is taken")));
 }

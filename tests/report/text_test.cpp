@@ -1,5 +1,7 @@
 #include <gmock/gmock.h>
 
+#include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 #include "report/layout.hpp"
 #include "report/table.hpp"
 #include "tests/report/results.hpp"
@@ -49,8 +51,8 @@ TEST(Text, HasRareMetricsOnlyWithDetails) {
 TEST(Text, ShowsThatNothingHasSettled) {
   EXPECT_EQ(to_text(unsettled(), {.width = 200}), R"(
 Versions        1 published: 0 committed, 0 lost, 1 open
-Commit rate     no version was committed or lost yet
-Commit latency  no version was committed or lost yet
+Commit rate     nothing was committed or lost yet
+Commit latency  nothing was committed or lost yet
 Messages        0 sent, 0 per version
 )");
 }
@@ -154,7 +156,9 @@ TEST(Text, ShowsWhenAFaultOnNodesActed) {
 
 TEST(Text, CountsAcknowledgedWritesThatWereNotChecked) {
   Result result = lossy();
-  result.outcome.programs.emplace().measure("refused") = {.count = 25, .sum = 1};
+  checks::GapCount unchecked(checks::kCommits, checks::GapCount::Kind::unchecked);
+  unchecked.add([] { return ""; }, 4);
+  unchecked.report(result.outcome.programs.emplace());
   EXPECT_THAT(to_text(result, {.width = 200}),
               HasSubstr("24 acknowledged: 19 reached all nodes in time, 1 did not, 4 not checked"));
 }

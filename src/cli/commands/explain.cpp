@@ -75,7 +75,8 @@ void say_missed(const Scenario& scenario, const std::vector<triage::MissedMessag
   }
   if (missed.size() > kMaxShown)
     table.add({"", fmt::format("and {} earlier messages", missed.size() - kMaxShown)});
-  outputs.say("these messages would have brought the version to more nodes:\n" +
+  outputs.say(fmt::format("these messages would have brought the {} to more nodes:\n",
+                          report::noun_for_versions(scenario)) +
               table.text("  ", outputs.style().width));
 }
 
@@ -83,12 +84,12 @@ void say_followed(const Scenario& scenario, const triage::VersionSpread& followe
                   const ExplainOptions& options) {
   const auto& [version, record, last, wrong, missed] = followed;
   options.outputs.say("\n");
-  if (!record) return options.outputs.say_line(fmt::format("no node acknowledged version {}", version));
+  if (!record) return options.outputs.say_line(fmt::format("no node acknowledged write {}", version));
   if (workload::kind_named(scenario.programs.workload).is_sum())
-    return options.outputs.say_line("Hearsay sees only the sums of a counter, and cannot follow a version" +
+    return options.outputs.say_line("Hearsay sees only the sums of a counter, and cannot follow a write" +
                                     (wrong.empty() ? "" : "; " + wrong));
   std::string text =
-      fmt::format("version {}{} reached {} of {} nodes", version,
+      fmt::format("{} {}{} reached {} of {} nodes", report::noun_for_versions(scenario), version,
                   record->write ? ", or a newer value of its key," : "", record->holding, record->required);
   if (last && record->holding < record->required && last->at > record->published + scenario.publish.deadline)
     text += " before it counted as lost";
@@ -128,17 +129,17 @@ void say_remedies(const triage::Explanation& found, const ExplainOptions& option
         "push-pull also sends messages when nothing is new, so it costs more if you publish less often");
 }
 
-std::string where_any_fails(const triage::OtherSeeds& looked, bool has_versions,
+std::string where_any_fails(const triage::OtherSeeds& looked, bool has_versions, std::string_view noun,
                             const ExplainOptions& options) {
   if (!looked.loses)
     return has_versions
-               ? fmt::format("no version is lost; the next {} seeds lose none either\n", looked.seeds)
+               ? fmt::format("no {} is lost; the next {} seeds lose none either\n", noun, looked.seeds)
                : fmt::format("nothing goes wrong; in the next {} seeds, too, membership converges\n",
                              looked.seeds);
   Overrides with_seed = options.overrides;
   with_seed.seed = looked.loses;
   return fmt::format("{}: {} explain {}{}\n",
-                     has_versions ? fmt::format("no version is lost; seed {} loses some", *looked.loses)
+                     has_versions ? fmt::format("no {} is lost; seed {} loses some", noun, *looked.loses)
                                   : fmt::format("nothing goes wrong, but with seed {}", *looked.loses),
                      program_name(), shell_file(options.path), with_seed.options());
 }
@@ -163,18 +164,21 @@ void say_cause(const triage::FailureCause& cause, const Outputs& outputs) {
   if (!cause.timeline.empty()) outputs.say(fmt::format("\n{}\n", fmt::join(cause.timeline, "\n")));
 }
 
-void say_failures(const triage::Explanation& found, const ExplainOptions& options) {
+void say_failures(const triage::Explanation& found, std::string_view noun, const ExplainOptions& options) {
   const Outputs& outputs = options.outputs;
   const bool all_arrive = found.lost.empty() && found.versions > 0;
-  if (!found.lost.empty())
-    outputs.say_line(fmt::format("{} of {} versions {} lost: {}", found.lost.size(), found.versions,
-                                 found.lost.size() == 1 ? "is" : "are", some_versions(found.lost)));
+  if (!found.lost.empty() && found.versions == 1)
+    outputs.say_line(fmt::format("the only {} is lost", noun));
+  else if (!found.lost.empty())
+    outputs.say_line(fmt::format("{} of {} {} lost: {}", found.lost.size(),
+                                 format_count(found.versions, noun), found.lost.size() == 1 ? "is" : "are",
+                                 some_versions(found.lost)));
   else if (found.other_seeds)
-    outputs.say(where_any_fails(*found.other_seeds, all_arrive, options));
+    outputs.say(where_any_fails(*found.other_seeds, all_arrive, noun, options));
   else if (found.failures.empty())
-    outputs.say_line(all_arrive ? "no version is lost" : "nothing goes wrong");
+    outputs.say_line(all_arrive ? fmt::format("no {} is lost", noun) : "nothing goes wrong");
   for (const verdict::Failure& failure : found.failures)
-    outputs.say_line((all_arrive ? "no version is lost, but " : "") + failure.text());
+    outputs.say_line((all_arrive ? fmt::format("no {} is lost, but ", noun) : "") + failure.text());
   if (found.cause) say_cause(*found.cause, outputs);
   if (found.has_real_time)
     outputs.say_line("in real time no run reproduces exactly: some differences are random");
@@ -196,7 +200,7 @@ int explain(const ExplainOptions& options) {
   const auto found = triage::explain(local, scenario, options.version, progress_line());
   if (!found) return kInterrupted;
   if (found->lost_live) say_live(scenario, *found->lost_live, found->lost, options.outputs);
-  say_failures(*found, options);
+  say_failures(*found, report::noun_for_versions(scenario), options);
   if (found->followed) say_followed(scenario, *found->followed, options);
   say_remedies(*found, options);
   return runner::interrupted() ? kInterrupted : kPass;

@@ -114,10 +114,12 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
   bool needs_baseline = false;
   bool looks_worse = false;
   bool has_improved = false;
+  bool can_update = options.against.empty();
   for (const CheckJob& work : all)
     if (work.before && options.repeat)
       to_accept = std::max<std::uint64_t>({to_accept, *options.repeat, work.before->samples.runs()});
   for (const report::CheckResult& check : checks.all) {
+    can_update &= check.result.judgement.reasons.empty();  // An update refuses such a result.
     advised = std::max(advised, check.advised_runs);
     needs_baseline |= check.advised_runs > 0 && check.needs_larger_baseline;
     has_improved |=
@@ -143,9 +145,9 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
                                "Run it with the code and the settings from before the change. Then check "
                                "again without --repeat."}
             : report::NextStep{"Decide", command_of(undecided, advised)});
-  if (looks_worse && options.against.empty())
+  if (looks_worse && can_update)
     steps.push_back({"Accept", command_of(options, to_accept) + " --update", remark_on_accepting(checks)});
-  else if (has_improved && options.against.empty())
+  else if (has_improved && can_update)
     steps.push_back({"Lock in", command_of(options, to_accept) + " --update",
                      "Commit the new baseline. Until then, losing this improvement would pass."});
   for (const CheckJob& work : all)

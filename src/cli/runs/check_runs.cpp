@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/kinds.hpp"
 #include "cli/exit_code.hpp"
@@ -106,7 +107,8 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
     const std::size_t count = baseline::update(options.baseline, blocks);
     say_checks(checks, conclusion, options.outputs);
     options.outputs.say_line(
-        fmt::format("{} was written: measured {} of its {} scenarios", options.baseline, all.size(), count));
+        fmt::format("Wrote {} to {}{}.", format_count(all.size(), "scenario"), options.baseline,
+                    count > all.size() ? "; it keeps " + format_count(count - all.size(), "other") : ""));
     print_given_secrets();
   } else {
     complain(fmt::format("{} was not {}\n", options.baseline, exists ? "changed" : "written"));

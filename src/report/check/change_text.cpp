@@ -66,7 +66,7 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
     case Reason::other_method:
       return {"other_method", "the earlier release measured otherwise or not at all"};
     case Reason::lost_before:
-      return {"lost_before", "the baseline lost too many versions"};
+      return {"lost_before", "the baseline lost too much"};
     case Reason::crashes:
       return {"crashes", "all runs of one side crash, which changes times and traffic"};
     case Reason::other_load:
@@ -192,15 +192,29 @@ std::string size_of(const Change& change) {
 
 std::string change_text(const Change& change) {
   if (change.reason == Reason::new_expectation) return change.name + " is new and does not hold";
-  if (change.reason == Reason::no_longer_measured) return change.name + " is no longer checked";
+  if (change.reason == Reason::no_longer_measured)
+    return (change.spec != nullptr && change.name == change.spec->name
+                ? fmt::format("{} ({})", quote(change.spec->plain), change.name)
+                : change.name) +
+           " is no longer checked";
   if (change.reason == Reason::new_bug)
     return fmt::format("a new failure in {}: {}",
                        format_count(static_cast<std::uint64_t>(
                                         std::llround(change.now * static_cast<double>(change.runs_now))),
                                     "run"),
                        change.name);
-  return fmt::format("{}: {} before, {} now", plain_name(change), format_value(change, change.before),
-                     format_new_value(change));
+  const std::string before = format_value(change, change.before);
+  const std::string now = format_new_value(change);
+  if (!change.has_values() || before == now)
+    return fmt::format("{}: {} before, {} now", plain_name(change), before, now);
+  if (change.kind == MetricKind::signature)
+    return fmt::format("{} showed in {} of the runs before, and now shows in {}", '"' + change.name + '"',
+                       before, now);
+  if (change.kind == MetricKind::bound)
+    return fmt::format("{} held for {} before, and now holds for {}", change.name, before, now);
+  return fmt::format("{}{} {} from {} to {}", plain_name(change),
+                     change.statistic == Change::Statistic::usual ? "" : ",",
+                     change.now < change.before ? "fell" : "grew", before, now);
 }
 
 std::string_view to_string(Status status) {

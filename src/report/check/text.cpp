@@ -42,7 +42,8 @@ Notes remarks_on(const CheckResults& checks) {
         all.push_back({.text = note});
     if (const metrics::Summary summary = metrics::summarize(check.result.outcome); summary.never_entered > 0)
       all.push_back(
-          {.text = fmt::format("{} of {} versions reached no node", summary.never_entered, summary.published),
+          {.text = fmt::format("{} of {} reached no node", summary.never_entered,
+                               format_count(summary.published, noun_for_versions(check.result.scenario))),
            .topic = "never entered"});
     const auto is_of_more_runs = [](const Change& each) {
       return each.status != regression::Status::same && each.kind == regression::Kind::latency &&
@@ -207,6 +208,9 @@ std::string counts_in_words(const CheckResults& checks) {
                ? "The new baseline accepts the results of " + format_count(checks.all.size(), "scenario")
                : "The baseline was not written";
   }
+  if (checks.all.size() == 1 && checks.missing.empty() && checks.all.front().verdict != Verdict::inconclusive)
+    return checks.all.front().verdict == Verdict::fail ? "The scenario regressed"
+                                                       : "The scenario did not regress";
   std::string text =
       fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &CheckResult::verdict),
                   format_count(checks.all.size() + checks.missing.size(), "scenario"));

@@ -56,6 +56,12 @@ std::string growth_in_words(const Change& change) {
   if (change.kind == regression::Kind::bound)
     return fmt::format("{} held for {} in the baseline, and now for {}", quote(change.name),
                        format_value(change, change.before), format_value(change, change.now));
+  if (const scenario::MetricSpec* const metric = change.spec; metric != nullptr && !metric->breach.empty() &&
+                                                              !metric->counts_findings() &&
+                                                              change.statistic == Change::Statistic::usual)
+    return fmt::format("{} {} {}{} a run, against {} in the baseline", metric->breach,
+                       format_value(change, change.now), metric->item, change.now == 1 ? "" : "s",
+                       format_value(change, change.before));
   return fmt::format("{} {} from {} in the baseline to {}{}", plain_name(change, false),
                      change.now < change.before ? "fell" : "grew", format_value(change, change.before),
                      change.is_lower_bound ? "more than " : "", format_value(change, change.now));
@@ -121,13 +127,15 @@ std::string lead_to_worst_run(const Change& change) {
   const std::string value = format_value(change, change.in_worst_run);
   return value == format_value(change, change.now) || change.is_lower_bound
              ? ": "
-             : fmt::format(". In one run, it was {}: ", value);
+             : fmt::format(
+                   ". {} {}: ", change.kind == regression::Kind::count ? "One run had" : "In one run, it was",
+                   value);
 }
 
 }  // namespace
 
 std::string moved_traffic_in_words(const Change& change, const scenario::Scenario& scenario) {
-  constexpr std::array kTimes = {" before the faults", " during the faults", " after the faults"};
+  constexpr std::array kTimes = {"before the faults, ", "during the faults, ", "after the faults, "};
   if (!change.part) return "";
   const regression::TrafficPart& part = *change.part;
   const std::string_view unit = !scenario.programs.server ? "messages"
@@ -135,9 +143,10 @@ std::string moved_traffic_in_words(const Change& change, const scenario::Scenari
                                                           : "packets";
   const char* const when = scenario.faults.empty() ? "" : kTimes.at(static_cast<std::size_t>(part.time));
   if (std::isnan(part.before))
-    return fmt::format("most of it is {}{}, with {} {} a second", part.kind, when, rounded_number(part.now),
+    return fmt::format("{}most of it is {}, with {} {} a second", when, part.kind, rounded_number(part.now),
                        unit);
-  return fmt::format("{}{} {} from {} to {} {} a second", part.kind, when,
+  return fmt::format("{}traffic {} {} {} from {} to {} {} a second", when,
+                     scenario.programs.server ? "on" : "of type", part.kind,
                      part.now > part.before ? "grew" : "fell", rounded_number(part.before),
                      rounded_number(part.now), unit);
 }

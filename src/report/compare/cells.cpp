@@ -60,8 +60,10 @@ bool is_blank(const checks::MetricSpec& metric, const ComparisonResult& comparis
 
 std::optional<double> share_acknowledged(const VariantResult& row) {
   const std::uint64_t writes = row.result.scenario.publish.versions * row.result.outcome.runs;
-  if (!row.result.outcome.programs || writes == 0) return {};
-  return static_cast<double>(row.result.outcome.versions.size()) / static_cast<double>(writes);
+  const metrics::Outcome& outcome = row.result.outcome;
+  if (!outcome.programs || outcome.programs->cut_short || writes == 0) return {};
+  return static_cast<double>(outcome.versions.size() + unchecked_writes(outcome)) /
+         static_cast<double>(writes);
 }
 
 bool differ_in_writes(const ComparisonResult& comparison) {
@@ -185,7 +187,7 @@ LossLegend loss_legend(const ComparisonResult& comparison) {
     if (const std::uint64_t lost = count_lost_to_down_nodes(row.result.outcome); lost > 0) {
       legend.notes.push_back(
           fmt::format("Nodes that are down count in the rate. With {}, {} missed only such nodes.",
-                      place(row), format_count(lost, "version")));
+                      place(row), format_count(lost, row.result.outcome.programs ? "write" : "version")));
       break;
     }
   for (const VariantResult& row : comparison.rows)

@@ -236,6 +236,11 @@ class Chooser {
     if (met.empty()) return "was not seen to meet the bounds";
     if (!std::ranges::is_partitioned(rows, meets))
       return fmt::format("meets the bounds at {}", fmt::join(met, ", "));
+    if (const std::size_t first = rows.front();
+        met.size() == 1 && harshness_of(first) == 0 &&
+        is_loss_key(main_condition(first).value().key, rows_[first].result.scenario))
+      return fit(first) == BoundsFit::met ? "meets the bounds only without loss"
+                                          : "likely meets the bounds only without loss";
     return "meets the bounds up to " + met.back();
   }
 

@@ -133,11 +133,19 @@ std::string counts_in_words(const ComparisonResult& comparison) {
   if (const auto reference = std::ranges::find_if(comparison.rows, &VariantResult::reference);
       reference != comparison.rows.end())
     text +=
-        fmt::format(". Compared with {}: {} worse, {} better, {} undecided",
+        fmt::format(". Compared with {}: {} worse, {} better, {} without a clear difference",
                     has_builds(comparison) ? "the old build"
                                            : fmt::format("row {}", reference - comparison.rows.begin() + 1),
                     count(RelativeResult::Status::worse), count(RelativeResult::Status::better),
                     count(RelativeResult::Status::alike));
+  const auto only_fails = [](const VariantResult& row) {
+    return verdict_on(row) == verdict::Verdict::fail &&
+           !(row.relative && row.relative->is == RelativeResult::Status::worse);
+  };
+  if (const auto failing = static_cast<std::uint64_t>(std::ranges::count_if(comparison.rows, only_fails));
+      comparison.has_gate && failing > 0)
+    text +=
+        fmt::format(". {} {} an expectation", format_count(failing, "row"), failing == 1 ? "fails" : "fail");
   return text;
 }
 

@@ -10,7 +10,6 @@
 #include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "report/layout.hpp"
 #include "report/loss_words.hpp"
@@ -25,16 +24,9 @@ namespace {
 using metrics::Outcome;
 using metrics::Summary;
 
-/// How many acknowledged writes no check has judged, for example since a fault excuses their loss.
-std::uint64_t unchecked_writes(const Outcome& outcome, const Summary& summary) {
-  const auto refused = outcome.programs ? outcome.programs->stats_of(checks::kRefused) : std::nullopt;
-  const std::uint64_t acknowledged = refused ? refused->count - static_cast<std::uint64_t>(refused->sum) : 0;
-  return acknowledged - std::min(acknowledged, summary.published);
-}
-
 std::string versions(const Outcome& outcome, const Summary& summary) {
   if (summary.published == 0 && outcome.programs && outcome.programs->cut_short) return "not checked";
-  const std::uint64_t unchecked = unchecked_writes(outcome, summary);
+  const std::uint64_t unchecked = unchecked_writes(outcome);
   std::string text = outcome.programs
                          ? fmt::format("{} acknowledged: {} reached all nodes in time, {} did not",
                                        summary.published + unchecked, summary.committed, summary.lost)
@@ -66,7 +58,7 @@ std::string versions(const Outcome& outcome, const Summary& summary) {
   return text;
 }
 
-constexpr std::string_view kNothingSettled = "no version was committed or lost yet";
+constexpr std::string_view kNothingSettled = "nothing was committed or lost yet";
 
 std::string commit_rate(const Result& result) {
   const Outcome& outcome = result.outcome;
@@ -121,7 +113,7 @@ std::string further_messages(const Result& result, const Summary& summary, bool 
   if (result.scenario.publish.versions == 0 && outcome.duration > 0) {
     const double seconds = static_cast<double>(outcome.duration) / kSecond;
     return rounded_number(static_cast<double>(messages.sent) / seconds / outcome.nodes) +
-           " per second and node";
+           " per node per second";
   }
   std::vector<std::string> parts;
   if (summary.published > 0)
@@ -145,7 +137,7 @@ std::string further_messages(const Result& result, const Summary& summary, bool 
 /// Only staleness can last to the end.
 std::string lag(const metrics::DurationQuantiles& lag) {
   const auto shown = [](Duration span) {
-    return span == kNever ? std::string("to the end") : rounded_duration(span);
+    return span == kNever ? std::string("unbounded") : rounded_duration(span);
   };
   return fmt::format("p50 {}, p99 {}, max {}", shown(lag.p50), shown(lag.p99), shown(lag.max));
 }
@@ -160,10 +152,10 @@ std::string staleness(const metrics::ServedValues& served) {
 
 std::string as_maelstrom(const metrics::ProgramResult& programs, std::uint32_t runs) {
   const metrics::MaelstromMetrics& metrics = programs.maelstrom;
-  std::string text =
-      fmt::format("msgs-per-op {:.4g} in {}",
-                  static_cast<double>(metrics.messages) / static_cast<double>(metrics.operations),
-                  format_count(metrics.operations, "operation"));
+  const double each = static_cast<double>(metrics.messages) / static_cast<double>(metrics.operations);
+  std::string text = fmt::format("msgs-per-op {} in {}",
+                                 each < 1000 ? fmt::format("{:.4g}", each) : fmt::format("{:.0f}", each),
+                                 format_count(metrics.operations, "operation"));
   if (metrics.stable + metrics.lost > 0) text += fmt::format("; lost-count {}", metrics.lost);
   if (metrics.stable > 0)
     text +=
@@ -182,7 +174,7 @@ std::string precision(const Outcome& outcome) {
   return "; " + error_of_polling(rounded_up);
 }
 
-/// "5.1s..7.5s after 20 kills".
+/// "5.1s..7.5s (measured after 20 deaths)".
 std::string times(const checks::MetricSpec& metric, const metrics::MetricStats& all,
                   const scenario::Scenario& scenario) {
   const auto shown = [](Duration time) {
@@ -197,7 +189,7 @@ std::string times(const checks::MetricSpec& metric, const metrics::MetricStats& 
       all.count > 0 && all.min != kNever && late > 0)
     parts.push_back(error_of_polling(late));
   if (all.censored > 0)
-    parts.push_back(fmt::format("not measured after {}, since {} (Hearsay could watch for {}{})",
+    parts.push_back(fmt::format("not measured for {}, since {} (after {}{})",
                                 format_count(all.censored, metric.each), metric.censored,
                                 all.censored > 1 ? "up to " : "", shown(all.max_censored)));
   return fmt::format("{}", fmt::join(parts, "; "));
@@ -215,7 +207,7 @@ void add_checks(const metrics::ProgramResult& programs, const scenario::Scenario
                 Table& table) {
   if (scenario::form_of_read(scenario) == "wire")
     table.add({"Reads",
-               "by \"wire\": a node counts as having each version that the network delivered to it; nobody "
+               "by \"wire\": a node counts as having each write that the network delivered to it; nobody "
                "asked the node"});
   for (const checks::MetricSpec* metric : checks::metric_specs()) {
     const std::optional<metrics::MetricStats> stats = programs.stats_of(metric->name);

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <map>
+
 #include "base/check.hpp"
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
@@ -35,6 +37,7 @@ std::vector<std::string> signatures_of(const scenario::MetricSpec* metric, const
 Notes notes_of_expectations(const Result& result) {
   Notes all;
   std::vector<std::string> skipped;
+  std::map<std::pair<Level, std::string>, std::vector<std::string>> by_obstacle;
   for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
     const verdict::ExpectationResult& judged = result.judgement.expectations[i];
     const scenario::MetricSpec* const metric = metric_of(result, i);
@@ -46,12 +49,17 @@ Notes notes_of_expectations(const Result& result) {
                      .has_case = true});
     if (judged.verdict == verdict::Verdict::pass) continue;
     const bool fails = judged.verdict == verdict::Verdict::fail;
+    const Level level = judged.severity == scenario::Severity::warn ? Level::warning
+                        : fails                                     ? Level::failure
+                                                                    : Level::inconclusive;
+    if (!fails && !judged.obstacle.empty() && metric != nullptr && metric->counts_findings()) {
+      by_obstacle[{level, judged.obstacle}].push_back(in_full(judged));
+      continue;
+    }
     std::vector<std::string> metrics =
         fails ? signatures_of(metric, result.outcome) : std::vector<std::string>();
     if (fails) metrics.push_back(regression::text_of(judged.that, judged.during));
-    all.push_back({.level = judged.severity == scenario::Severity::warn ? Level::warning
-                            : fails                                     ? Level::failure
-                                                                        : Level::inconclusive,
+    all.push_back({.level = level,
                    .text = fmt::format("{} {}: {}", in_full(judged), fails ? "does not hold" : "is undecided",
                                        judged.why),
                    .topic = in_full(judged) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
@@ -61,14 +69,18 @@ Notes notes_of_expectations(const Result& result) {
                    .is_stated_bound = i < result.scenario.expectations.size() &&
                                       is_stated_bound(result.scenario.expectations[i])});
   }
-  if (!skipped.empty())
-    all.push_back({.level = Level::not_checked,
-                   .text = fmt::format("{} apply to these runs: {}",
-                                       format_count(skipped.size(), "check") +
-                                           (skipped.size() == 1 ? " does not" : " do not"),
-                                       fmt::join(skipped, ", ")),
-                   .gravity = -1,
+  for (const auto& [why, unchecked] : by_obstacle)
+    all.push_back({.level = why.first,
+                   .text = fmt::format("{} {} not checked: {}", fmt::join(unchecked, " and "),
+                                       unchecked.size() == 1 ? "was" : "were", why.second),
                    .has_case = true});
+  if (!skipped.empty())
+    all.push_back(
+        {.level = Level::not_checked,
+         .text = fmt::format("{} {} skipped in these runs: {}", format_count(skipped.size(), "check"),
+                             skipped.size() == 1 ? "was" : "were", fmt::join(skipped, ", ")),
+         .gravity = -1,
+         .has_case = true});
   return all;
 }
 
@@ -86,7 +98,7 @@ void add_notes_of_programs(const metrics::Outcome& outcome, Notes& all) {
                    .metrics = {checks::signature_of(warning)}});
   }
   for (const auto& [bound, why] : outcome.programs->bounds)
-    if (!why.empty()) all.push_back({Level::not_checked, fmt::format("not checked: {}: {}", bound, why)});
+    if (!why.empty()) all.push_back({Level::not_checked, fmt::format("no verdict on {}: {}", bound, why)});
 }
 
 /// False positives are expected under faults, but not before any, and not long after the last one.

@@ -10,6 +10,8 @@
 #include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -59,13 +61,17 @@ std::string absence_in_words(const Outcome& outcome, const VersionRecord& versio
                      kills.empty() ? "" : fmt::format(" (fault {})", fmt::join(kills, " or ")));
 }
 
+std::string noun_of(const Outcome& outcome) { return outcome.programs ? "write" : "version"; }
+
 /// "version 8", "23 versions (8 to 30)", or "46 versions" if they do not follow each other in one run.
 std::string versions_in_words(const Outcome& outcome, const std::vector<const VersionRecord*>& all) {
   const Version first = all.front()->version;
   const Version last = all.back()->version;
-  if (outcome.runs > 1 || last - first + 1 != std::ssize(all)) return format_count(all.size(), "version");
-  return first == last ? fmt::format("version {}", first)
-                       : fmt::format("{} versions ({} to {})", all.size(), first, last);
+  if (outcome.runs > 1 || last - first + 1 != std::ssize(all))
+    return format_count(all.size(), noun_of(outcome));
+  return first == last
+             ? fmt::format("{} {}", noun_of(outcome), first)
+             : fmt::format("{} ({} to {})", format_count(all.size(), noun_of(outcome)), first, last);
 }
 
 std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
@@ -150,14 +156,19 @@ std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
           absence_in_words(outcome, *std::ranges::max(all, {}, &VersionRecord::returned))));
   }
   if (untold > 0)
-    sentences.push_back(format_count(untold, "more version") + " missed only nodes that were down");
+    sentences.push_back(format_count(untold, "more " + noun_of(outcome)) +
+                        " missed only nodes that were down");
   if (!groups.empty() && outcome.messages.dropped > 0)
-    sentences.emplace_back(
-        "faults also dropped messages, so these nodes might lack versions even if they were up");
+    sentences.emplace_back("faults also dropped messages, so these nodes might lack " + noun_of(outcome) +
+                           "s even if they were up");
   if (!groups.empty() &&
       std::ranges::none_of(outcome.versions, [](const VersionRecord& each) { return each.returned > 0; }))
     sentences.emplace_back("to ignore nodes that are down, set cluster.commit = \"alive\"");
   return sentences;
+}
+
+std::uint64_t unchecked_writes(const Outcome& outcome) {
+  return outcome.programs ? checks::gaps_of(checks::kCommits, *outcome.programs).unchecked : 0;
 }
 
 std::uint64_t count_lost_to_down_nodes(const Outcome& outcome) {

@@ -42,6 +42,9 @@ std::string mark_of(const verdict::ExpectationResult& judged, const TextStyle& s
 /// An expectation with its phase, and with a mark if it is only a warning.
 std::string in_full(const verdict::ExpectationResult& judged);
 
+/// How many acknowledged writes the rates leave out, for example since a fault excuses their loss.
+std::uint64_t unchecked_writes(const metrics::Outcome& outcome);
+
 /// Sentences on the versions that missed only nodes that were down. They name these nodes.
 std::vector<std::string> lost_to_down_nodes(const metrics::Outcome& outcome);
 std::uint64_t count_lost_to_down_nodes(const metrics::Outcome& outcome);

@@ -118,11 +118,10 @@ std::string expectations(const Result& result, const TextStyle& style) {
     text += '\n';
   }
   if (skipped == 0) return text;
-  return text +
-         marked_line(Verdict::pass, "–",
-                     fmt::format("{} {} not apply; --details lists {}", format_count(skipped, "more check"),
-                                 skipped == 1 ? "does" : "do", skipped == 1 ? "it" : "them"),
-                     style);
+  return text + marked_line(Verdict::pass, "–",
+                            fmt::format("{} {} skipped; --details says why",
+                                        format_count(skipped, "more check"), skipped == 1 ? "was" : "were"),
+                            style);
 }
 
 std::string checks_in(const Result& result, const TextStyle& style, bool has_notes) {
