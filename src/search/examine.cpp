@@ -71,8 +71,7 @@ std::vector<std::string> thresholds_in_words(const triage::ShrinkResult& found,
 
 /// `beyond` is what the failing steps do that Maelstrom would not.
 std::string against_maelstrom(const std::string& beyond) {
-  return beyond.empty() ? "that is no more than Maelstrom can do"
-                        : "that is more than Maelstrom would do: " + beyond;
+  return beyond.empty() ? "Maelstrom's own faults can cause this" : "Maelstrom may not find this: " + beyond;
 }
 
 /// If the smallest run of one signature shows another, that begins from there. Another fixed test keeps its

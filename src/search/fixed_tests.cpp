@@ -287,13 +287,16 @@ void FixedTests::judge_refused(const Test& test, const std::exception_ptr& throw
     if (test.name != kOldAndNew) throw;
     const std::string alone = how_each_does_alone(tester_.runner, program_, test);
     if (alone != kEachPasses) throw;
-    const std::string_view why = error.what();
+    std::string_view why = error.what();
+    why = why.substr(0, why.find('\n'));
+    if (why.ends_with(':')) why = why.substr(0, why.rfind(';'));  // That clause led to the other lines.
     tester_.note_failure(
         {.test = test,
-         .bug = {record::CoverageItem::Category::failure, "no-cluster"},
+         .bug = {record::CoverageItem::Category::failure, std::string(record::kNoCluster)},
          .can_shrink = false,
          .has_run = false},
-        {.kind = "no-cluster", .text = fmt::format("{}; {}", why.substr(0, why.find('\n')), alone)}, true);
+        {.kind = std::string(record::kNoCluster), .text = fmt::format("{}. {}", why, capitalized(alone))},
+        true);
     recorder_.end_test(test.name, {TestEnd::flawed});
   }
 }

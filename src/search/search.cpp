@@ -139,8 +139,9 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
     if (test.has_late_nodes()) return {};
-    const record::CoverageItem warning = {record::CoverageItem::Category::warning, "cannot-run"};
-    const std::string text = fmt::format("a run with {} is left out: {}", in_short(test), error.what());
+    const record::CoverageItem warning = {record::CoverageItem::Category::warning,
+                                          std::string(record::kCannotRun)};
+    const std::string text = fmt::format("a run could not start ({}): {}", in_short(test), error.what());
     if (tester_.recorder.reproducer_of(warning) == nullptr)
       tester_.recorder.explain(warning, test, {.text = text});
     tester_.recorder.see(warning, text, false);

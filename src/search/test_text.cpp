@@ -47,7 +47,7 @@ std::string of_late_median(const Test& test, const TestResult& result) {
   const metrics::Summary summary = metrics::summarize(result.outcome);
   return test.test.is_timed && test.test.is_durable && !summary.latencies.empty() &&
                  !metrics::latency(summary, 0.5)
-             ? "p50 over " + format_duration(result.scenario.publish.deadline)
+             ? "p50 latency over " + format_duration(result.scenario.publish.deadline)
              : "";
 }
 
@@ -203,7 +203,7 @@ std::string waste_in(const Test& fault_free, const metrics::Outcome& outcome) {
       200, 10ULL * fault_free.test.nodes * (fault_free.test.nodes - 1));  // ten on each link
   const std::uint64_t each = outcome.messages.sent / std::max<std::size_t>(outcome.versions.size(), 1);
   if (each < many) return "";
-  return fmt::format("but that took {} messages per write: do nodes forward writes that they already know?",
+  return fmt::format("the nodes sent {} messages per write. Do they forward writes that they already know?",
                      each);
 }
 

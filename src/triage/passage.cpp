@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "faults/played.hpp"
+#include "report/layout.hpp"
 #include "report/table.hpp"
 #include "scenario/groups.hpp"
 #include "triage/failure_timeline.hpp"
@@ -95,10 +96,11 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
     return fmt::format("a client adds {} at {}", workload::value_of(kind, scenario_, event.version),
                        named(scenario_, {event.to}));
   if (scenario::makes_messages(scenario_))
-    return fmt::format("{} makes version {}",
+    return fmt::format("{} makes write {}",
                        scenario::has_one_process(scenario_) ? "the program" : named(scenario_, {event.to}),
                        event.version);
-  return fmt::format("{} gets version {} from a client", named(scenario_, {event.to}), event.version);
+  return fmt::format("{} gets {} {} from a client", named(scenario_, {event.to}),
+                     report::noun_for_versions(scenario_), event.version);
 }
 
 /// "gossip" with versions 1, 2
@@ -106,15 +108,16 @@ std::string TimelineWording::what_is_sent(const TimelinePassage& passage) const 
   constexpr std::size_t kMaxNamed = 4;
   const Event& event = *passage.first;
   if (event.is_packet) return "a packet";
+  const std::string_view noun = report::noun_for_versions(scenario_);
   std::string versions;
   if (passage.has_same_versions && event.version != 0 && event.more.size() < kMaxNamed)
     versions = event.more.empty()
-                   ? fmt::format("version {}", event.version)
-                   : fmt::format("versions {}, {}", event.version, fmt::join(event.more, ", "));
+                   ? fmt::format("{} {}", noun, event.version)
+                   : fmt::format("{}s {}, {}", noun, event.version, fmt::join(event.more, ", "));
   else if (tells(event))
-    versions = fmt::format("version {}", version_);
+    versions = fmt::format("{} {}", noun, version_);
   else if (event.version != 0)
-    versions = version_ == 0 ? "versions" : "other versions";
+    versions = fmt::format("{}{}s", version_ == 0 ? "" : "other ", noun);
   if (!passage.has_one_type || event.type.empty()) return versions.empty() ? "a message" : versions;
   return quote(event.type) + (versions.empty() ? "" : " with " + versions);
 }

@@ -134,7 +134,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     const auto take = [&](std::size_t i, const runner::Runs& run) {
       progress_.say(fmt::format("shrinking, run {}: {}, {} and {}", ++count_,
                                 format_count(scenarios[i].cluster.nodes, "node"),
-                                format_count(scenarios[i].publish.versions, "version"),
+                                format_count(scenarios[i].publish.versions,
+                                             scenarios[i].programs.command.empty() ? "version" : "write"),
                                 format_count(scenarios[i].faults.size(), "step")));
       const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
       std::uint64_t work = kWorkOfStart * scenarios[i].cluster.nodes;

@@ -180,7 +180,7 @@ TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
     return outcome;
   });
   EXPECT_THAT(lines_, ::testing::Contains(::testing::AllOf(::testing::StartsWith("x search"),
-                                                           ::testing::EndsWith("node 0 lacks version 1"))));
+                                                           ::testing::EndsWith("node 0 lacks write 1"))));
   EXPECT_EQ(searched.example().text, "a fault took it");
 }
 

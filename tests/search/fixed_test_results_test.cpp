@@ -210,7 +210,7 @@ TEST_F(FixedTestResults, AMedianThatMissedTheDeadlineIsShown) {
       version.committed = kNever;
     }
   });
-  EXPECT_THAT(lines_of(searched, "calm").at(0).text, ::testing::HasSubstr("p50 over "));
+  EXPECT_THAT(lines_of(searched, "calm").at(0).text, ::testing::HasSubstr("p50 latency over "));
 }
 
 TEST_F(FixedTestResults, WrongKeysAreNoPassThoughAClockExcusesThem) {

@@ -416,7 +416,7 @@ TEST_F(TryServers, ReleasesThatFormNoClusterTogetherFailButOneThatCannotStartIsA
     };
   };
   EXPECT_FALSE(tried(refusing([](const auto& releases) { return releases.size() == 2; })).failures.empty());
-  EXPECT_EQ(lines_.back(), "x old and new: the cluster did not form; each release passes alone");
+  EXPECT_EQ(lines_.back(), "x old and new: the cluster did not form. Each release passes alone");
   EXPECT_THROW(tried(refusing([](const auto& releases) { return releases.contains("old"); })), CannotRun);
 }
 

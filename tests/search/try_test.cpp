@@ -101,7 +101,7 @@ TEST_F(Try, SaysHowLongAPartitionMustBe) {
                 ::testing::AllOf(::testing::Le(most), ::testing::Ge(most * 8 / 10)));
     EXPECT_THAT(parse_duration(fails).value(),
                 ::testing::AllOf(::testing::Gt(most), ::testing::Le(most * 5 / 4)));
-    EXPECT_EQ(trial.example().thresholds.back() == "that is no more than Maelstrom can do",
+    EXPECT_EQ(trial.example().thresholds.back() == "Maelstrom's own faults can cause this",
               most < 20 * kSecond);
     EXPECT_GE(failure.waited, 300 * kSecond);
     const search::Test again = test_named(failure.test.name, plan_.program, failure.test.test.seed);
@@ -196,7 +196,7 @@ TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
   });
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.summary.undecided, IsEmpty());
-  EXPECT_THAT(lines_, Contains(HasSubstr("is left out: it needs real time")).Times(1));
+  EXPECT_THAT(lines_, Contains(HasSubstr("): it needs real time")).Times(1));
   EXPECT_THAT(lines_.back(), HasSubstr("23 more ended without a verdict"));
   for (const Scenario& scenario : started_) EXPECT_TRUE(scenario.name != "search" || scenario.clients.budget);
 }

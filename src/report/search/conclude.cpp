@@ -24,7 +24,8 @@ std::string sentence_of_verdict(const record::Summary& summary) {
                                        : format_count(count, noun) + (count == 1 ? " was" : " were");
   std::vector<std::string> open = summary.has_stopped ? std::vector<std::string>() : summary.undecided;
   if (!summary.unfinished.empty()) open.push_back(summary.unfinished);
-  return fmt::format("{} found in {}{}{}", found, format_count(summary.runs, "run"),
+  return fmt::format("{} found{}{}{}", found,
+                     summary.runs == 0 ? "" : " in " + format_count(summary.runs, "run"),
                      open.empty() ? "" : ", but not everything was tested: ", fmt::join(open, ", "));
 }
 

@@ -83,7 +83,8 @@ std::string steps_for_failure(const record::Bug& bug, const record::Summary& sum
   text += next_step("Reproduce", failure.repeat, style);
   if (ending.has_images && !failure.folder.empty())
     text += next_step("Test a fix", failure.repeat + " --set nodes.pinned=false", style);
-  if (ending.keep) text += next_step("Save test", ending.keep(failure), style);
+  if (ending.keep && failure.signature != record::kNoCluster)
+    text += next_step("Save test", ending.keep(failure), style);
   for (const record::Reproducer& each : more)
     text += next_step("Other steps", each.repeat, style) +
             remark_on_step(fmt::format("The test \"{}\" shows {} with other faults.", each.test,
@@ -101,8 +102,12 @@ std::string list_of_signatures(std::string_view heading, std::vector<record::Bug
   std::string text = bugs.empty() ? "" : fmt::format("\n{}:\n", heading);
   for (const record::Bug& bug : bugs) {
     const bool is_expected = bug.warns() && bug.reproducer.urgency == record::Reproducer::Urgency::expected;
-    text += fmt::format("  {}  ({}{})\n", printable(bug.reproducer.signature), format_count(bug.runs, "run"),
-                        is_expected ? "; its fault or the description allows it" : "");
+    const std::string& signature = bug.reproducer.signature;
+    text += "  " + printable(signature);
+    if (signature != record::kUnusedEntry && signature != record::kNeverHeld)  // No run has shown those.
+      text += fmt::format("  ({}{})", format_count(bug.runs, "run"),
+                          is_expected ? "; its fault or the description allows it" : "");
+    text += '\n';
     if (!bug.reproducer.repeat.empty())
       text += line_of_command("    ", printable(bug.reproducer.repeat), style);
   }

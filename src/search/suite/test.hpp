@@ -32,8 +32,7 @@ inline constexpr Duration kUsualDetection = 8 * kSecond;
 
 inline constexpr std::string_view kFaultFree = "calm";
 inline constexpr std::string_view kSearch = record::kGenerated;
-inline constexpr std::string_view kShrinking =
-    "shrinking";  ///< It names the candidates of the minimizer that fail in another way.
+inline constexpr std::string_view kShrinking = record::kShrinking;
 
 /// Which failures of a test only warn, since a correct program may show them.
 enum class Warns : std::uint8_t {

@@ -26,6 +26,13 @@ namespace hearsay::record {
 /// The generated runs have this name among the tests.
 inline constexpr std::string_view kGenerated = "search";
 
+/// It names the candidates of the minimizer that fail in another way. They are no test of their own.
+inline constexpr std::string_view kShrinking = "shrinking";
+
+/// The signatures of a failure and of a warning whose cluster did not start.
+inline constexpr std::string_view kNoCluster = "no-cluster";
+inline constexpr std::string_view kCannotRun = "cannot-run";
+
 /// Something that runs can show or test.
 struct CoverageItem {
   enum class Category : std::uint8_t {

@@ -122,9 +122,13 @@ class Conclusions {
                 runs + (reach ? " with up to " + format_count(reach->max_nodes, "node") : " passed") +
                     (unjudged == 0 ? "" : fmt::format("; {} more had no verdict", unjudged))});
     } else if (unjudged > 0) {
+      const bool could_not_start = std::ranges::any_of(
+          generated_.bugs, [](const auto& each) { return each.first.name == kCannotRun; });
       add_line({TestSummary::End::untested, test,
                 generated_.fallen > 0 ? "no run came to a verdict: crashes left no cluster to check"
-                                      : "no run came to a verdict; give it more time with --for"});
+                : could_not_start
+                    ? "no run came to a verdict, since a cluster could not start"
+                    : "no run came to a verdict; give it more --runs, or more time with --for"});
     }
   }
 
@@ -190,7 +194,8 @@ class Conclusions {
     if (count == 0) return add_line({TestSummary::End::passed, "sometimes", all_held, "", all_held});
     if (count > kMaxNamed) unmet.resize(kMaxNamed), unmet.emplace_back("and more");
     warn(kNeverHeld, "sometimes",
-         fmt::format("{} of {} never held, so no run tested that: {}", count, all, fmt::join(unmet, ", ")));
+         fmt::format("{} of {} never held, so no run tested {}: {}", count, all,
+                     count == 1 ? "this case" : "these cases", fmt::join(unmet, ", ")));
   }
 
   void warn(std::string_view signature, const std::string& test, const std::string& text) {
@@ -204,7 +209,8 @@ class Conclusions {
   void count_tests() {
     std::map<std::string, std::set<TestSummary::End>> ends;
     for (const TestSummary& line : summary_.lines)
-      if (line.test == kGenerated || record_.tests.contains(line.test)) ends[line.test].insert(line.end);
+      if (line.test == kGenerated || (line.test != kShrinking && record_.tests.contains(line.test)))
+        ends[line.test].insert(line.end);
     TestCounts& counts = summary_.tests;
     for (const auto& [test, own] : ends)
       ++(own.contains(TestSummary::End::failed)    ? counts.failed
