@@ -96,7 +96,7 @@ TEST_F(Check, OneThatCommitsLessIsFoundAndShown) {
   update();
   const Ended ended = check({"--set", "fault.wifi.probability=70%"});
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("fault.wifi.probability was 40%, now is 70%"),
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("fault.wifi.probability was 40%, and is now 70%"),
                                HasSubstr("commit rate"), HasSubstr("worse"),
                                ContainsRegex("Worst run .* --repeat 1 .*--seed "), HasSubstr("Reproduce ")));
   const Json result = checked({"--set", "fault.wifi.probability=70%"});

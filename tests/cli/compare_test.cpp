@@ -155,7 +155,7 @@ TEST_F(Compare, AGateHoldsRowsToNewExpectationsToo) {
       folder_.write("one.toml", std::string(kFifty) + "expect = [{ that = \"messages.sent <= 9\" }]\n");
   const Ended ended = hearsay({"compare", plain, one, "--repeat", "50", "--gate"});
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, HasSubstr("worse than the reference: messages.sent <= 9"));
+  EXPECT_THAT(ended.out, HasSubstr("worse than the reference row: messages.sent <= 9"));
 }
 
 TEST_F(Compare, AGateFailsIfRowsFailAnExpectationThoughNoneIsWorse) {

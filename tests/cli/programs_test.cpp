@@ -80,7 +80,7 @@ TEST_P(Flaws, AreNamed) {
 
 INSTANTIATE_TEST_SUITE_P(All, Flaws,
                          ::testing::Values(Flaw{"forgets", kAllCrash,
-                                                "it forgets everything when it restarts"},
+                                                "It came back without any of its writes"},
                                            Flaw{"never-again", kMuchLost, "and nobody sent it again"},
                                            Flaw{"floods", "", "the nodes flood each other"},
                                            Flaw{"duplicates", "", "; its log ends"}),
@@ -118,10 +118,10 @@ fault = [{{ name = "it", kind = "{}", probability = 1.0 }}]
   EXPECT_THAT(
       story_with("duplicate"),
       AllOf(HasSubstr("a client adds 1 at node"), HasSubstr("sends \"plus\" to node"),
-            HasSubstr("a copy arrives"), HasSubstr("has the sum 2 at the end, instead of 1: 1 too much")));
+            HasSubstr("a copy arrives"), HasSubstr("has the sum 2 at the end, instead of 1: 1 too high")));
   EXPECT_THAT(
       story_with("corrupt"),
-      AllOf(HasSubstr("it is corrupted"), HasSubstr("has the sum 0 at the end, instead of 1: 1 too little")));
+      AllOf(HasSubstr("it is corrupted"), HasSubstr("has the sum 0 at the end, instead of 1: 1 too low")));
 }
 
 /// A counter of one node. `does` is Python code that handles unknown requests.
@@ -235,7 +235,7 @@ TEST(Programs, ThatHangWhenTheyRestartFail) {
   const std::string locks = R"(while [ -e "$NODE_DIR/lock" ]; do sleep 1; done; touch "$NODE_DIR/lock"; )";
   const Ended ended = run_program(locks + "exec python3 " + kExamples + "durable.py", kAllCrash);
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
-  EXPECT_THAT(unwrapped(ended.out), HasSubstr("did not answer \"init\" after a restart"));
+  EXPECT_THAT(unwrapped(ended.out), HasSubstr("did not answer \"init\" with \"init_ok\" after a restart"));
 }
 
 TEST(Programs, AreJudgedEvenIfTheyMayStopByThemselves) {
@@ -316,7 +316,7 @@ TEST(Programs, FailInTheSmallestScenario) {
   const Ended small = Process({"shrink", file}).wait();
   EXPECT_EQ(small.exit_code, 0) << small.err;
   for (const char* part :
-       {"nodes = 2\n", "versions = 1\n", "limit = 1\n", "with version 1 to node", "A node should send"})
+       {"nodes = 2\n", "versions = 1\n", "limit = 1\n", "with write 1 to node", "A node should send"})
     EXPECT_THAT(small.out, HasSubstr(part));
   EXPECT_THAT(small.out, Not(HasSubstr("\"kill\"")));
   EXPECT_EQ(Process({"run", folder.write("small.toml", small.out)}).wait().exit_code, 1);
@@ -329,8 +329,8 @@ TEST(Programs, ThatFailWhenTwoMessagesCrossAreShrunkToThose) {
   const Ended small = Process({"shrink", folder.write("it.toml", with_program(program, kMuchLost))}).wait();
   EXPECT_THAT(small.out, HasSubstr("nodes = 2\n"));
   EXPECT_THAT(small.out, HasSubstr("versions = 2\n"));
-  EXPECT_THAT(small.out, HasSubstr("with version 1 to node"));
-  EXPECT_THAT(small.out, HasSubstr("with version 2 to node"));
+  EXPECT_THAT(small.out, HasSubstr("with write 1 to node"));
+  EXPECT_THAT(small.out, HasSubstr("with write 2 to node"));
 }
 
 // If a node is killed soon after it learned a version, it may only have answered too early: another mistake.
@@ -340,7 +340,7 @@ TEST(Programs, ThatForgetAllAreShrunkToFewVersionsThatWereKnownForLong) {
   const std::string program = "python3 " + kExamples + "flawed.py forgets";
   ASSERT_EQ(Process({"init", "--node", program, "--with", "crash", file}).wait().exit_code, 0);
   const Ended small = Process({"shrink", file}).wait();
-  EXPECT_THAT(unwrapped(small.out), HasSubstr("it forgets everything"));
+  EXPECT_THAT(unwrapped(small.out), HasSubstr("It came back without any of its writes"));
   EXPECT_TRUE(std::regex_search(small.out, std::regex("\nversions = [123]\n"))) << small.out;
 }
 

@@ -121,7 +121,7 @@ TEST_F(RedCheck, TheStoryHasAllFaults_AndItsRunPassesWithTheOldBuild) {
   measure_baseline({"--set=nodes.values.resend=100"});
   const Ended red = check({"--set=nodes.values.resend=3000"});
   EXPECT_THAT(on_one_line(red.out),
-              ContainsRegex("In one run, node . took version . .* Meanwhile, \"freeze\" paused "
+              ContainsRegex("In one run, node . took write . .* Meanwhile, \"freeze\" paused "
                             "node .*; \"loss\" dropped .*; \"lag\" was active"));
   EXPECT_EQ(worst_run_of(red).exit_code, 1);
   Ended taken_back = red;
@@ -171,7 +171,7 @@ TEST_F(RedCheck, EightWorkersShareTheFirstRuns_AndGiveTheResultOfOne) {
 TEST_F(RedCheck, AnUpdateWarnsOfTooFewRunsBeforeItMakesThem) {
   add("calm", "");
   EXPECT_THAT(check({"--update", "--repeat=2"}).err,
-              HasSubstr("no check can pass against only 2 runs, since it needs 17"));
+              HasSubstr("a check needs a baseline of 17 runs to pass, and this one has 2"));
 }
 
 TEST_F(RedCheck, OnlyTheFirstRunsWaitInFullForANewFailure) {
@@ -198,7 +198,8 @@ TEST_F(RedCheck, NamesThePortAndTheTimeOfMoreTraffic) {
   const Ended red = check({"--set=nodes.values.resend=100", "--set=nodes.values.tries=20"});
   EXPECT_THAT(
       on_one_line(red.out),
-      ContainsRegex("✗ In \"cut\", [a-z]+ under load grew .*: UDP port 7000 before the faults grew from"));
+      ContainsRegex(
+          "✗ In \"cut\", [a-z]+ under load grew .*: before the faults, traffic on UDP port 7000 grew from"));
   EXPECT_EQ(worst_run_of(red).exit_code, 1);
 }
 

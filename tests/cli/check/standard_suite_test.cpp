@@ -86,7 +86,7 @@ TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
   const Ended accepted = check({"--update", "--repeat=6", "--junit=job.xml"});
   EXPECT_EQ(accepted.exit_code, 0);
   EXPECT_THAT(accepted.out, AllOf(ContainsRegex("detection time +3[.0-9]*s +7"),
-                                  HasSubstr("no check can pass against only 6 runs")));
+                                  HasSubstr("runs to pass, and this one has 6;")));
   EXPECT_THAT(file("job.xml"), AllOf(HasSubstr("detection"), Not(HasSubstr("<failure"))));
   EXPECT_EQ(check({"suite/loss.toml"}).exit_code, 64);
 }

@@ -166,7 +166,7 @@ TEST_F(Liveness, AnExceptionDoesNotHideTheBreachOfAnotherAction) {
         .out;
   };
   const std::string calm = "within = '5s', calm = '3s'";
-  const std::string doubt = "not checked: the invariant \"serving\": node 0 broke it at";
+  const std::string doubt = "no verdict on the invariant \"serving\": node 0 violated it at";
   EXPECT_THAT(with("5", calm), ::testing::ContainsRegex("✗ [a-z ]+ breaches == 0"));
   EXPECT_THAT(with("5", "within = '5s'"), HasSubstr(doubt));
   EXPECT_THAT(with("0", calm), HasSubstr(doubt)) << "the partition may still break it";
@@ -177,7 +177,7 @@ TEST_F(Liveness, AnExceptionDoesNotHideTheBreachOfAnotherAction) {
 TEST_F(Liveness, EachBoundThatWasNotJudgedIsNamed) {
   const std::string scenario =
       server("", kMembers + repair("within = '1s', severity = 'warn'") + cut() + told("7s"));
-  EXPECT_THAT(run(scenario).out, HasSubstr("not checked: the time of the action \"repair\""));
+  EXPECT_THAT(run(scenario).out, HasSubstr("no verdict on the time of the action \"repair\""));
   EXPECT_TRUE(result_of(scenario, {"--repeat", "2"})["programs"]["bounds_not_judged"].contains(
       "the time of the action \"repair\""));
 }
@@ -201,7 +201,7 @@ TEST_F(Liveness, AStepThatRepeatsAnActionKeepsToItsCalm) {
   };
   EXPECT_EQ(with("1s", "1s", "2.5s").exit_code, 2);
   EXPECT_EQ(with("1s", "1s", "4s").exit_code, 1);
-  EXPECT_THAT(with("2.9s", "5s", "1s").out, HasSubstr("during another action"));
+  EXPECT_THAT(with("2.9s", "5s", "1s").out, HasSubstr("(another action overlapped it)"));
 }
 
 TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {

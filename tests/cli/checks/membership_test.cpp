@@ -66,7 +66,8 @@ TEST_F(Membership, APatternForDeathsThatNeverFitsGetsAWarning) {
               server("", "members = { log = '(\\S+) is alive', gone = '(\\S+) is dead now' }\n" + kill()),
               {"--set", "run.length=1s"})
           .out,
-      HasSubstr("has matched no line, so it may be wrong; this line came closest: \"127.0.1.3 is dead\""));
+      HasSubstr("has matched no line. Either no node noticed the death, or the pattern is wrong; this line "
+                "came closest: \"127.0.1.3 is dead\""));
 }
 
 TEST_F(Membership, AFigureThatNoRunShowsIsInconclusive) {
@@ -114,7 +115,7 @@ TEST_F(Membership, CheckFindsThatDetectionGotSlower) {
   EXPECT_THAT(text_of(folder_.path("it.json")), HasSubstr("hearsay/baseline/10"));
   const Ended slower = check({"--set", "nodes.values.timeout=5"});
   EXPECT_EQ(slower.exit_code, 1) << slower.err;
-  EXPECT_THAT(slower.out, AllOf(HasSubstr("nodes.values.timeout was 3, now is 5"),
+  EXPECT_THAT(slower.out, AllOf(HasSubstr("nodes.values.timeout was 3, and is now 5"),
                                 ContainsRegex("detection time [23]\\.[0-9]+s [45]\\.[0-9]+s \\+[0-9]+%")));
 }
 

@@ -55,8 +55,8 @@ class TrueTicks : public WithServers {
 TEST_F(TrueTicks, AKillDoesNotHideWhatACutHasLost) {
   const Ended ended = command("run", truthful("set", {kCut, kRestart}, "durable = false\n"));
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out,
-              HasSubstr("✗ every node has every write missing == 0 it is 4: node 0 lacks version 2"));
+  EXPECT_THAT(ended.out, HasSubstr("✗ every node has every write missing == 0 nodes lack 4 writes. For "
+                                   "example, node 0 lacks version 2"));
   EXPECT_EQ(command("run", truthful("map", {kCut, kRestart}, "durable = false\n"), {"--set=publish.keys=12"})
                 .exit_code,
             1);
@@ -97,12 +97,13 @@ TEST_F(TrueTicks, ALineSaysWhatItHasToleratedOrNotChecked) {
   const Ended polled = command("run", truthful("set", {kRestart}, "durable = false\n" + expect("lost == 0")));
   EXPECT_EQ(polled.exit_code, 0);
   EXPECT_THAT(polled.out,
-              AllOf(HasSubstr("(✓) every node has every write missing == 0 a node lacks 12 writes, which is "
-                              "tolerated (node 3 lacks version 1)"),
+              AllOf(HasSubstr("(✓) every node has every write missing == 0 nodes lack 12 writes, which is "
+                              "tolerated (node 3 lacks write 1)"),
                     HasSubstr("(✓) lost == 0 it is 0; that leaves out 4 writes"),
                     HasSubstr(" ✓ no acknowledged write is lost")));
   const Ended followed = command("run", truthful("set", {kRestart}, "durable = false\n", true));
-  EXPECT_THAT(followed.out, HasSubstr("missing == 0 12 writes were not checked (node 3 started at 6.2s"));
+  EXPECT_THAT(followed.out,
+              HasSubstr("missing == 0 this check leaves out 12 writes (node 3 started at 6.2s"));
   EXPECT_THAT(command("run", truthful("set", {kRestart}, "durable = false\nenv.REPAIR = 1\n", true)).out,
               Not(HasSubstr("(✓)")));
 }
@@ -111,7 +112,7 @@ TEST_F(TrueTicks, ALineSaysWhatItHasToleratedOrNotChecked) {
 TEST_F(TrueTicks, ALostDiskNeedsRepair) {
   const Ended ended = command("run", truthful("set", {kWipe}, "env.SAVE = 1\n"));
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, HasSubstr("it is 12: node 2 lacks version 1"));
+  EXPECT_THAT(ended.out, HasSubstr("nodes lack 12 writes. For example, node 2 lacks version 1"));
   EXPECT_EQ(command("run", truthful("map", {kWipe}, "env.SAVE = 1\n")).exit_code, 1);
   EXPECT_EQ(command("run", truthful("owners", {kWipe}, "env.SAVE = 1\n")).exit_code, 1);
   EXPECT_EQ(

@@ -50,7 +50,7 @@ TEST_F(Images, AHealthcheckThatStaysBadFailsAndReproducesFromTheCache) {
       run_with(fault("down", "kill", "nodes = 'n2'\nstate = 'keep'\nat = '1s'\nrestart_after = '1s'"),
                {"--keep", "kept"});
   EXPECT_EQ(failed.exit_code, 1) << failed.err;
-  EXPECT_THAT(failed.out, HasSubstr("node 1 breaks the invariant \"healthcheck\""));
+  EXPECT_THAT(failed.out, HasSubstr("node 1 violates the invariant \"healthcheck\""));
   std::filesystem::remove(folder_.path("box.tar"));
   EXPECT_EQ(run("kept/scenario.toml").exit_code, 1);
 }

@@ -92,7 +92,7 @@ TEST_F(FoundFailures, AnInvariantThatBreaksAgainWarns) {
         .out;
   };
   EXPECT_THAT(with_period("60"),
-              AllOf(HasSubstr("breaks the invariant \"a\" again"), HasSubstr("verdict: pass")));
+              AllOf(HasSubstr("violates the invariant \"a\" again"), HasSubstr("verdict: pass")));
   EXPECT_THAT(with_period("1e9"), AllOf(Not(HasSubstr("breaks")), HasSubstr("verdict: pass")));
 }
 

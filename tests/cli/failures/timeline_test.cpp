@@ -58,10 +58,9 @@ TEST_F(StoryOfAFailure, KeepsTheDroppedMessagesToTheNodeAmongThousandsOfOthers) 
       if (to != 9) send(second, 0, to, 1, to % 2 == 0);
     if (second >= 50 && second < 56) send(second, 3, 9, 1, true);
   }
-  EXPECT_THAT(story(), HasSubstr("node 0 gets version 1 from a client"));
-  EXPECT_THAT(story(),
-              HasSubstr("50s  node 3 sends \"tell\" with version 1 to node 9: the network drops it, 6 "
-                        "times until 55s"));
+  EXPECT_THAT(story(), HasSubstr("node 0 gets write 1 from a client"));
+  EXPECT_THAT(story(), HasSubstr("50s  node 3 sends \"tell\" with write 1 to node 9: the network drops it, 6 "
+                                 "times until 55s"));
 }
 
 TEST_F(StoryOfAFailure, TellsWhatANewNodeLearnsAtOnceAndNotThatItKnowsNobody) {
@@ -83,7 +82,7 @@ TEST_F(StoryOfAFailure, CountsTheDroppedMessagesOfManySendersTogether) {
   for (NodeId from = 0; from < 25; ++from)
     if (from != 9) send(1, from, 9, 1, true);
   EXPECT_THAT(story(),
-              HasSubstr("24 nodes send \"tell\" with version 1 to node 9: the network drops it, 24 times"));
+              HasSubstr("24 nodes send \"tell\" with write 1 to node 9: the network drops it, 24 times"));
 }
 
 TEST_F(StoryOfAFailure, LeavesRoomForMessagesAmongManyWrites) {

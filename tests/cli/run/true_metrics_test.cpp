@@ -58,10 +58,10 @@ TEST_F(Answers, ANumberThatNobodyWroteWarnsFailsOrIsAnError) {
   EXPECT_EQ(any.exit_code, 0);
   EXPECT_THAT(any.out, HasSubstr("showed 7, which nobody had written"));
   EXPECT_THAT(error_of(server("stale", kFromLog)),
-              AllOf(HasSubstr("version 7 before it was written"), HasSubstr("{dir}")));
+              AllOf(HasSubstr("the value 7 before it was written"), HasSubstr("{dir}")));
   const Ended own = command("run", server("invents", kFromLog));
   EXPECT_EQ(own.exit_code, 1);
-  EXPECT_THAT(own.out, HasSubstr("shows version 777"));
+  EXPECT_THAT(own.out, HasSubstr("shows the value 777"));
   EXPECT_THAT(error_of(server("", "read = { http = 'GET /zipped', every = '1s' }\n")),
               HasSubstr("the encoding \"gzip\""));
 }
@@ -96,8 +96,9 @@ TEST_F(Answers, RefusedWritesAreAFigureAndAWarning) {
 TEST_F(Answers, AsManyNodesMustTakeWritesAsWithoutFaults) {
   const Ended sulks = command("run", server("sulks", kFromLog) + split());
   EXPECT_EQ(sulks.exit_code, 1);
-  EXPECT_THAT(sulks.out, AllOf(HasSubstr("still takes no write"),
-                               HasSubstr("Without faults 3 nodes take writes, and now 0")));
+  EXPECT_THAT(sulks.out,
+              AllOf(HasSubstr("still accepts no write"),
+                    HasSubstr("Writes now succeed at 0 nodes; without faults, they succeed at 3")));
   const nlohmann::json leads = result_of(server("leads", kFromLog) + split());
   EXPECT_EQ(leads["verdict"], "pass") << leads["expectations"];
   EXPECT_LT(leads["versions"]["published"], 10) << "the last writes count in no figure";

@@ -103,7 +103,7 @@ TEST_F(UnevenRuns, TheReportOfAPhaseNamesAVersionOfThatPhase) {
               fault("late", "partition", "between = [0, '*']\nat = '8s'\nfor = '4s'") + expect("lost == 0") +
               "during = 'late'\n" + expect("missing == 0") + "severity = 'warn'\n",
           {"--repeat=1", "--keep=k"});
-  EXPECT_THAT(text_of(folder_.path("k/report.md")), HasSubstr("Version 8 reaches"));
+  EXPECT_THAT(text_of(folder_.path("k/report.md")), HasSubstr("Write 8 reaches"));
 }
 
 }  // namespace

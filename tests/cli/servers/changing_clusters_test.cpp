@@ -131,8 +131,7 @@ TEST_F(ChangingCluster, SqliteKeepsEveryCommitOnlyIfItSyncs) {
   EXPECT_EQ(run(one_node("database.py {address} FULL", more) + expect("unsynced == 0")).exit_code, 0);
   const Ended normal = run(one_node("database.py {address} NORMAL", more));
   EXPECT_EQ(normal.exit_code, 0);
-  EXPECT_THAT(normal.out,
-              ContainsRegex("node 0 lost power at .* of \"db-wal\". Node 0 acknowledged version"));
+  EXPECT_THAT(normal.out, ContainsRegex("node 0 lost power at .* of \"db-wal\". Node 0 acknowledged write"));
 }
 
 TEST_F(ChangingCluster, OnlyABusyKillFallsBetweenTwoChangesOfAFile) {

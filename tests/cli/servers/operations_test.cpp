@@ -83,7 +83,7 @@ TEST_F(Operations, AnInvariantMayMendUnlessItMustAlwaysHold) {
   const Ended always =
       play(leaders(faults, R"(invariants.ever = { send = "health\n", match = '^sound', always = true })"));
   EXPECT_EQ(always.exit_code, 1);
-  EXPECT_THAT(always.out, HasSubstr("node 1 breaks the invariant \"ever\" at "));
+  EXPECT_THAT(always.out, HasSubstr("node 1 violates the invariant \"ever\" at "));
 }
 
 TEST_F(Operations, OnlyExitCodeOneBreaksAnInvariant) {

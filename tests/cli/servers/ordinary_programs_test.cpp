@@ -86,7 +86,7 @@ TEST_F(OrdinaryProgram, ItsOwnMessagesAreTheWrites) {
   const Ended lossy =
       command("run", with_script(kForEver, "fault = [{ kind = 'drop', probability = '50%' }]"));
   EXPECT_EQ(lossy.exit_code, 1);
-  EXPECT_THAT(lossy.out, ::testing::ContainsRegex(R"(lacks version [0-9]+ \(.n[0-9]/[0-9].\) at the end)"));
+  EXPECT_THAT(lossy.out, ::testing::ContainsRegex(R"(lacks write [0-9]+ \(.n[0-9]/[0-9].\) at the end)"));
 }
 
 TEST_F(OrdinaryProgram, WithoutAMessageItCannotRun) {
@@ -164,7 +164,7 @@ TEST_F(OrdinaryProgram, OneLogForAllNodesNamesTheirPorts) {
                               "command = 'python3 -S all.py'\nport = 7000\none_process = true\n"
                               "write.log = '^made (\\S+)'\nread.log = ':(?P<port>\\d+)\\] got (\\S+)'\n");
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("it is 2: node 1 lacks version 1"));
+  EXPECT_THAT(ended.out, HasSubstr("nodes lack 2 writes. For example, node 1 lacks write 1"));
 }
 
 TEST_F(OrdinaryProgram, AStarIsToldOfPartialViews) {

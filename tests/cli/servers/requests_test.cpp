@@ -69,13 +69,13 @@ TEST_F(Servers, ASeedGivesTheSamePackets) {
 TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
   const Ended polled = command("run", server("once", crash()));
   EXPECT_EQ(polled.exit_code, 1);
-  EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 at the end: \"crash\" killed it 1.495s after it "
-                                    "served the version, and its data was wiped"));
+  EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 at the end: \"crash\" killed node 2 at 2.5s, "
+                                    "1.495s after that node served the write. Its data was wiped"));
   const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
   EXPECT_EQ(followed.exit_code, 0);
   EXPECT_THAT(followed.out,
               AllOf(HasSubstr("10 acknowledged: 8 reached all nodes in time, 0 did not, 2 not checked"),
-                    HasSubstr("not checked: 2 writes that node 2 did not show")));
+                    HasSubstr("node 2 restarted or lost its subscription, and has not shown 2 writes")));
 }
 
 TEST_F(Servers, AWriteThatIsNotAcknowledgedIsNotJudged) {
@@ -154,7 +154,7 @@ TEST_F(Servers, ADescriptionThatSeesNothingIsWrongEvenUnderFaults) {
               HasSubstr("no read showed any write: the pattern of \"read\" in [nodes], 'got versions "
                         "(\\d+)', matches no line; these lines came closest: | got version"));
   EXPECT_THAT(refusal_of(server("", "read = { log = 'version \\d+' }")),
-              HasSubstr("finds \"version 2\", which is not a version that was written; put parentheses"));
+              HasSubstr("finds \"version 2\", which is not a value that was written; put parentheses"));
   EXPECT_THAT(refusal_of(server("", "read = { http = 'GET /all', every = '1s' }")),
               HasSubstr("the answer has status 404"));
   EXPECT_THAT(refusal_of(server("", "read = { http = 'GET /versions' }")), HasSubstr("add every = "));
@@ -172,7 +172,7 @@ TEST_F(Servers, ShrinkAndExplainTellWhatMatters) {
   EXPECT_THAT(small.out, AllOf(HasSubstr("nodes = 2"), HasSubstr("versions = 1"),
                                HasSubstr("the partition drops it"), Not(HasSubstr("slow"))));
   EXPECT_THAT(command("explain", scenario).out,
-              AllOf(HasSubstr("3 of 10 versions are lost: 3, 4, 5"), HasSubstr("without \"split\" all"),
+              AllOf(HasSubstr("3 of 10 writes are lost: 3, 4, 5"), HasSubstr("without \"split\" all"),
                     Not(HasSubstr("topology"))));
 }
 

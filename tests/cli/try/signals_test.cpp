@@ -97,7 +97,7 @@ TEST_P(SignalledTry, LosesNothingAndLeavesNothing) {
     }
     EXPECT_THAT(whole_failure(), ::testing::IsSupersetOf({"result.json", "page.html", "report.md"}));
     EXPECT_THAT(ended.exit_code, ::testing::AnyOf(130, 1)) << ended.err;
-    EXPECT_THAT(ended.out, HasSubstr(" found in "));
+    EXPECT_THAT(ended.out, ::testing::ContainsRegex("failures? (was|were) found"));
     const bool has_failed = ended.out.find("✗") != std::string::npos;
     const nlohmann::json result = nlohmann::json::parse(text_of(folder_.path("out.json")));
     EXPECT_NE(result["verdict"], "pass");
