@@ -30,9 +30,7 @@ scenario::Table table_of_expectation(const scenario::Expectation& expectation) {
 }
 
 scenario::Table& section_of(scenario::Table& file, const std::string& name) {
-  if (name.empty()) return file;
-  if (file.find(name) == nullptr) put_key(file, name, scenario::Table());
-  return std::get<scenario::Table>(file.find(name)->node.value);
+  return name.empty() ? file : file.table_at(name);
 }
 
 }  // namespace

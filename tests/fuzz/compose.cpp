@@ -14,6 +14,10 @@
 
 using namespace hearsay;
 
+/// libfyaml loses a small buffer after some errors of syntax. Such an error ends the command.
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming)
+extern "C" const char* __lsan_default_suppressions() { return "leak:libfyaml"; }
+
 // NOLINTNEXTLINE(readability-identifier-naming)
 extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t size, std::size_t max,
                                                unsigned seed) {

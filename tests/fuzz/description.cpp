@@ -50,27 +50,27 @@ void collect(scenario::Table& table, std::vector<scenario::Table*>& tables,
 /// Removes a key, copies one into another table, or gives an old or a declared key an unusual value.
 std::string with_changed_key(const std::string& text, std::minstd_rand random) {
   static const std::vector<scenario::ListedTable> declared = scenario::listed_tables(runner::known());
-  static const scenario::Array unusual =
-      scenario::parse_toml(R"(all = [false, false, false, true, 0, 1, 2, 40, "", "0s", "*", "0", "{id}", "1h",
-                                     [], [[]], [false], ["0"], {}, { count = 1 }, { run = "x" }, { log = "(x)"
-}])",
-                           "values")["all"].array();
-const auto any_of = [&random](auto& all) -> auto& { return all[random() % all.size()]; };
-scenario::Table tree = scenario::parse_toml(text, "fuzz.toml");
-std::vector<scenario::Table*> tables;
-std::vector<scenario::Member> members;
-collect(tree, tables, members);
-scenario::Table& table = *any_of(tables);
-const auto choice = table.members.empty() ? 0 : random() % 5;
-if (choice == 0)
-  table.set(std::string(any_of(any_of(declared).keys).key.name), any_of(unusual).value);
-else if (choice == 1)
-  table.put(any_of(members));
-else if (choice == 2)
-  table.erase(std::string(any_of(table.members).key));
-else
-  any_of(table.members).node = any_of(unusual);
-return scenario::to_toml(tree);
+  static const scenario::Table values = scenario::parse_toml(R"(
+    all = [false, false, false, true, 0, 1, 2, 40, "", "0s", "*", "0", "{id}", "1h",
+           [], [[]], [false], ["0"], {}, { count = 1 }, { run = "x" }, { log = '(x)' }])",
+                                                             "values");
+  const scenario::Array& unusual = values["all"].array();
+  const auto any_of = [&random](auto& all) -> auto& { return all[random() % all.size()]; };
+  scenario::Table tree = scenario::parse_toml(text, "fuzz.toml");
+  std::vector<scenario::Table*> tables;
+  std::vector<scenario::Member> members;
+  collect(tree, tables, members);
+  scenario::Table& table = *any_of(tables);
+  const auto choice = table.members.empty() ? 0 : random() % 5;
+  if (choice == 0)
+    table.set(std::string(any_of(any_of(declared).keys).key.name), any_of(unusual).value);
+  else if (choice == 1)
+    table.put(any_of(members));
+  else if (choice == 2)
+    table.erase(std::string(any_of(table.members).key));
+  else
+    any_of(table.members).node = any_of(unusual);
+  return scenario::to_toml(tree);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include <set>
 #include <string>
 
 #include "runner/load.hpp"
@@ -33,6 +34,17 @@ TEST(OddDescription, AGroupMayReplaceAKnobByAValue) {
                     .values.at("timeout"),
                 "5");
   }
+}
+
+TEST(OddDescription, AGroupWithoutValuesMayHaveAKnob) {
+  const ProgramUnderTest program = with_group("knobs.timeout = [7, 8]\nvalues = false\n[nodes.values]");
+  const testgen::FaultCatalog catalog = catalog_of(program);
+  std::set<std::string> drawn;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed)
+    drawn.insert(scenario_of(generated_test(program, catalog, seed), program)
+                     .programs.groups.at(0)
+                     .values.at("timeout"));
+  EXPECT_EQ(drawn, (std::set<std::string>{"7", "8"}));
 }
 
 }  // namespace
