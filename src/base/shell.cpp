@@ -26,10 +26,15 @@ ShellWord word_at(std::string_view command, std::size_t at) {
     if (open != '\'' && is_one_of(letter, open == 0 ? "$`\\*?[~{}#!" : "$`\\")) word.is_plain = false;
     const bool escapes = letter == '\\' && at + 1 < command.size() &&
                          (open == 0 || (open == '"' && is_one_of(command[at + 1], "\"\\$`")));
-    if (open == 0 ? is_one_of(letter, "'\"") : letter == open)
-      open = open == 0 ? letter : '\0';
-    else
+    if (open == 0 && is_one_of(letter, "'\"")) {
+      open = letter;
+      word.quoted.emplace_back(at + 1, command.size());
+    } else if (open != 0 && letter == open) {
+      open = 0;
+      word.quoted.back().second = at;
+    } else {
       word.text += escapes ? command[++at] : letter;
+    }
   }
   word.end = at;
   word.is_plain = word.is_plain && open == 0;
@@ -40,11 +45,17 @@ ShellWord word_at(std::string_view command, std::size_t at) {
 
 std::vector<SimpleCommand> simple_commands_in(std::string_view command) {
   std::vector<SimpleCommand> all;
-  for (std::size_t done = 0, at = 0;
-       (at = command.find_first_not_of(kBetweenWords, done)) < command.size();) {
+  std::size_t done = 0;
+  for (std::size_t at = 0; (at = command.find_first_not_of(kBetweenWords, at)) < command.size();) {
+    // The number before a redirection belongs to that operator.
+    if (const std::size_t end = command.find_first_not_of("0123456789", at);
+        end < command.size() && is_one_of(command[end], "<>")) {
+      at = end;
+      continue;
+    }
     const std::string_view before = command.substr(done, at - done);
     if (all.empty() || !has_only_blanks(before)) all.push_back({std::string(before), {}});
-    done = all.back().words.emplace_back(word_at(command, at)).end;
+    at = done = all.back().words.emplace_back(word_at(command, at)).end;
   }
   return all;
 }

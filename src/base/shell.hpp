@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace hearsay {
@@ -16,6 +17,8 @@ struct ShellWord {
   std::size_t end;
   bool sets_variable = false;  ///< The word has the form NAME=VALUE.
   bool is_plain = true;        ///< A shell would pass the text on as it is.
+  std::vector<std::pair<std::size_t, std::size_t>> quoted =
+      {};  ///< Each part in quotes begins and ends here.
 };
 
 struct SimpleCommand {

@@ -25,7 +25,7 @@ void DeliveryGaps::add(VersionIndex index, bool has_finding) {
   }
   if (!is_shown && !unseen) {
     if (!has_finding) lost_.add([&] { return fmt::format("no running node has write {}", index + 1); });
-    return maybe_lacking_.add([&] { return fmt::format("write {} is lost", index + 1); });
+    return maybe_lacking_.add([&] { return fmt::format("write {} counts as gone", index + 1); });
   }
   if (!is_shown) maybe_lost_.add([&] { return why_unseen(*unseen); });
   if (has_finding) return;

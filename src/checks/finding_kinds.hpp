@@ -57,6 +57,9 @@ inline constexpr std::string_view kUnseenWrite = "coverage";
 /// The signatures of all lost versions begin with this, whatever their kind of finding.
 inline constexpr std::string_view kLostVersion = "lost-version";
 
+/// The mark of each finding on the sum of a counter.
+inline constexpr std::string_view kMarkOfSums = "a wrong sum";
+
 inline constexpr const char* kLateOverlap = "late-overlap";
 
 inline const metrics::FindingKind kNotKept = {"not-kept",

@@ -57,7 +57,7 @@ class Sums final : public Check {
       constexpr double kMaxCounted = 0x1p40;
       const double distance = std::abs(sums_.at(node).value - static_cast<double>(all.acknowledged));
       wrong[node] = wrong_sum(node, all);
-      wrong[node].mark = "a wrong sum";
+      wrong[node].mark = kMarkOfSums;
       wrong[node].lacking = static_cast<std::uint64_t>(std::min(distance, kMaxCounted));
       wrong[node].scope = {{metrics::Symptom::lack}, {{kInitiator}}};  // the adds of any node may be lacking
     }

@@ -1,6 +1,25 @@
 #pragma once
 
 // Whether scenarios got worse: since a baseline was measured, or against an older program.
+//
+// In a suite, each scenario begins with an eighth of its first runs, but at least two. It begins with one run
+// if the program has sent three times as much as before. Once a scenario has regressed, only two more
+// suspicious ones get their first runs. A frequent failure that is new, or that seems to be fixed, is still
+// decided.
+//
+// Traffic fails only from 16 runs on, so that a gain can show. It also waits until each scenario has had its
+// first runs, unless it has grown twice as much as any gain could pay for. For that gain, the time of a check
+// counts as at least 100 ms. Other scenarios get a margin of at least 5% on top of it.
+//
+// A new failure or warning must outlast the full recovery period in one run. Later runs that have only such
+// findings stop waiting after twice the baseline's longest time, but at least 40 s. Their times are lower
+// bounds. A baseline always waits in full, and so do the runs that have one of its findings.
+//
+// The wait before time 0 has its own limit for a storm, which also allows 30 times what the baseline sent in
+// that wait. The start of the cluster does not count. The older program of `--against` has no limit.
+//
+// For simulated nodes, all metrics share the chance of a false alarm equally. A bound that holds adds no
+// stricter test.
 
 #include <cstdint>
 #include <exception>
@@ -77,5 +96,8 @@ struct NewBaseline {
 std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<CheckJob>& all,
                                           const baseline::Baseline& old, const CheckTerms& terms,
                                           runner::Listener& listener = runner::nobody());
+
+/// Returns why a result must not become a baseline, if it must not.
+std::vector<std::string> why_no_baseline(const report::Result& result);
 
 }  // namespace hearsay::compare

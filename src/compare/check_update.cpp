@@ -13,10 +13,8 @@
 #include "verdict/doubt.hpp"
 
 namespace hearsay::compare {
-namespace {
 
-/// Why an outcome must not become a baseline.
-std::vector<std::string> unsound(const report::Result& result) {
+std::vector<std::string> why_no_baseline(const report::Result& result) {
   const verdict::ScenarioResult& judgement = result.judgement;
   const metrics::Outcome& outcome = result.outcome;
   std::vector<std::string> why = judgement.reasons;
@@ -28,6 +26,8 @@ std::vector<std::string> unsound(const report::Result& result) {
     why.emplace_back("no node learned anything");
   return why;
 }
+
+namespace {
 
 /// The check has no changes if the old baseline lacks the scenario, or cannot be compared.
 report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baseline& old,
@@ -77,7 +77,7 @@ NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, 
                        static_cast<double>(scenarios * regression::parts_of_error(samples, runs.outcome()));
   report::CheckResult& check = made.check.emplace(against_old(runs, old, terms, error));
   check.result.spent = runs.spent();
-  check.reasons = unsound(check.result);
+  check.reasons = why_no_baseline(check.result);
   check.verdict = check.reasons.empty() ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
   check.visible_share = 0;
   if (const std::uint64_t min = regression::min_runs(error); samples.runs() < min)

@@ -34,7 +34,7 @@ KeyRole role_of(std::string_view key);
 /// Whether a key belongs to the program, and not to the conditions under which it runs.
 bool is_of_program(std::string_view key);
 
-/// Returns those keys that have one of the roles.
+/// Returns those keys that have one of the roles, and do not only spell out their default.
 std::map<std::string, std::string> keys_with(std::initializer_list<KeyRole> roles,
                                              std::map<std::string, std::string> keys);
 

@@ -269,7 +269,7 @@ Story story_of(const Condition& condition, const Outcome& outcome, std::size_t r
       ++story.findings;  // Its cause came before it.
     } else if (signatures.size() < max && signatures.insert(checks::signature_of(finding)).second) {
       story.text += (story.text.empty() ? "" : ". Besides, ") + finding.text;
-      story.names_write |= finding.version > 0;
+      story.names_write |= finding.version > 0 && finding.mark != checks::kMarkOfSums;
       ++story.findings;
     }
   }
@@ -289,7 +289,7 @@ std::string with_story(const Condition& condition, double value, const std::stri
     return fmt::format("{} is {:.15g}: {}", metric->name, value, story.text);
   const auto count = static_cast<std::uint64_t>(value);
   const bool tells_all = count <= story.findings;
-  // The metrics of lost writes count nodes for a counter, whose findings name no write.
+  // For a counter, the metrics of lost writes may count nodes, or adds that count twice.
   const bool has_words = !metric->breach.empty() && (story.names_write || !metric->is_loss);
   if (!has_words && tells_all && condition.bound == 0) return story.text;
   return (has_words ? fmt::format("{} {}", metric->breach, format_count(count, metric->item))

@@ -21,6 +21,11 @@ TEST(ShellWords, OperatorsCutACommandOnlyOutsideOfQuotes) {
   EXPECT_EQ(parts[2].words.at(0).begin, 27);
 }
 
+TEST(ShellWords, TheNumberOfARedirectionIsNoWord) {
+  EXPECT_THAT(leading_words("./node 1 2>&1"), ElementsAre(word_with("./node"), word_with("1")));
+  EXPECT_THAT(leading_words("2>/dev/null ./node"), ElementsAre());
+}
+
 TEST(ShellWords, TheProgramFollowsTheVariables) {
   EXPECT_THAT(leading_words("A='x y' ./node B=2; other"), ElementsAre(word_with("./node"), word_with("B=2")));
   EXPECT_THAT(leading_words("'A=1' x"), ElementsAre(word_with("A=1"), word_with("x")));

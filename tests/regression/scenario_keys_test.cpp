@@ -31,7 +31,8 @@ TEST(KeyRoles, ABaselineHasAFieldForEachKeyOfTheScale) {
 
 TEST(KeyRoles, OnlyTheProgramMayDifferAmongRivals) {
   const scenario::Scenario usual = eight_nodes_with("seed=1");
-  for (const char* setting : {"gossip.fanout=2", "publish.retry=false", "cluster.commit=all", "seed=2"})
+  for (const char* setting :
+       {"gossip.fanout=2", "publish.retry=false", "cluster.commit=all", "seed=2", "run.warmup=0s"})
     EXPECT_TRUE(have_same_conditions(usual, eight_nodes_with(setting))) << setting;
   for (const char* setting :
        {"cluster.commit=alive", "publish.deadline=1h", "run.warmup=1s", "network.latency=9ms"})

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <atomic>
 #include <cstdlib>
 #include <string>
 
@@ -16,7 +15,7 @@ namespace {
 WorkerProcess::Message misbehave(const WorkerProcess::Message& request) {
   if (request[0] == "abort") std::abort();
   if (request[0] == "allocate") return {std::string(std::size_t{1} << 30, 'x').substr(0, 1)};
-  for (const std::atomic<bool> loops = request[0] == "loop"; loops;) continue;
+  for (const volatile bool loops = request[0] == "loop"; loops;) continue;
   return request;
 }
 

@@ -7,7 +7,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <span>
 #include <string_view>
 #include <system_error>
 
@@ -113,17 +112,21 @@ ProgramInCommand program_in(const std::string& command) {
   return {command.substr(0, words[0].begin), words[0].text, command.substr(words[0].end)};
 }
 
-/// A word that is no file may be a command itself, as after `sh -c`.
+/// A word that is no file may be a command itself, as after `sh -c`. Stored checksums rely on this very
+/// order.
 std::vector<fs::path> files_in(const std::string& command, const std::string& folder) {
   std::vector<fs::path> files;
-  for (const SimpleCommand& part : simple_commands_in(command))
-    for (const ShellWord& word :
-         std::span(std::ranges::find_if_not(part.words, &ShellWord::sets_variable), part.words.end())) {
+  for (std::size_t at = 0; at < command.size();) {
+    const std::vector<ShellWord> words = leading_words(std::string_view(command).substr(at));
+    for (const ShellWord& word : words) {
       if (is_file(fs::path(folder) / word.text))
         files.push_back(fs::path(folder) / word.text);
       else if (word.text.size() < word.end - word.begin)
         std::ranges::move(files_in(word.text, folder), std::back_inserter(files));
     }
+    at = words.empty() ? command.find_first_of(";&|<>()\n", at) : at + words.back().end;
+    if (at != std::string::npos) ++at;
+  }
   return files;
 }
 

@@ -179,11 +179,10 @@ void add_nested_words(std::string_view part, std::size_t offset, std::vector<She
   for (const SimpleCommand& simple : simple_commands_in(part))
     for (const ShellWord& word : simple.words) {
       all.push_back({word.text, offset + word.begin, offset + word.end});
-      const std::string_view written = part.substr(word.begin, word.end - word.begin);
-      const bool is_quoted = written.size() > 2 && written.front() == written.back() &&
-                             (written.front() == '"' || written.front() == '\'');
-      if (is_quoted && word.text.find_first_of(" \t\n;&|()") != std::string::npos)
-        add_nested_words(written.substr(1, written.size() - 2), offset + word.begin + 1, all);
+      for (const auto& [begin, end] : word.quoted)
+        if (const std::string_view inner = part.substr(begin, end - begin);
+            inner.find_first_of(" \t\n;&|()") != std::string_view::npos)
+          add_nested_words(inner, offset + begin, all);
     }
 }
 

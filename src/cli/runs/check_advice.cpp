@@ -119,7 +119,7 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
     if (work.before && options.repeat)
       to_accept = std::max<std::uint64_t>({to_accept, *options.repeat, work.before->samples.runs()});
   for (const report::CheckResult& check : checks.all) {
-    can_update &= check.result.judgement.reasons.empty();  // An update refuses such a result.
+    can_update &= check.is_unfinished || compare::why_no_baseline(check.result).empty();
     advised = std::max(advised, check.advised_runs);
     needs_baseline |= check.advised_runs > 0 && check.needs_larger_baseline;
     has_improved |=

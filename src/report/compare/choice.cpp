@@ -237,7 +237,7 @@ class Chooser {
     if (!std::ranges::is_partitioned(rows, meets))
       return fmt::format("meets the bounds at {}", fmt::join(met, ", "));
     if (const std::size_t first = rows.front();
-        met.size() == 1 && harshness_of(first) == 0 &&
+        met.size() == 1 && harshness_of(first) == 0 && rows_[first].result.outcome.messages.dropped == 0 &&
         is_loss_key(main_condition(first).value().key, rows_[first].result.scenario))
       return fit(first) == BoundsFit::met ? "meets the bounds only without loss"
                                           : "likely meets the bounds only without loss";

@@ -91,6 +91,15 @@ TEST_F(RedCheck, BeginsWithASentence_AndItsWorstRunFailsByThatMetric) {
   EXPECT_THAT(worst.out, ContainsRegex("✗  failure detection time +detection <= [34]"));
 }
 
+TEST_F(RedCheck, OffersToAcceptBesideAnUnfinishedScenarioWhoseFaultHasNotHit) {
+  add("death", kDeath);
+  add("rare", "fault = [{ kind = 'drop', probability = '1%', for = '1s' }]");
+  measure_baseline({"--set=nodes.values.timeout=4000"});
+  const Ended red = check({"--set=nodes.values.timeout=9000", "--json=result.json"});
+  EXPECT_THAT(text_of(folder_.path("result.json")), HasSubstr("never hit"));
+  EXPECT_THAT(red.out, AllOf(HasSubstr("1 not finished"), HasSubstr("\nAccept ")));
+}
+
 TEST_F(RedCheck, ADeathThatNobodyNoticedIsCalledSo_AndHidesNoMeasuredTime) {
   add("death", kDeath);
   add("restart",

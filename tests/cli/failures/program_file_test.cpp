@@ -48,5 +48,19 @@ TEST(ProgramOfACommand, LosesItsInterpreterToAnExecutableInAnotherLanguage) {
   }
 }
 
+TEST(ProgramOfACommand, IsReplacedInsideAnyQuotes_ButNeverAtARedirection) {
+  const Folder folder;
+  for (const char* file : {"server", "old"})
+    std::filesystem::permissions(folder.write(file, ""), std::filesystem::perms::owner_all);
+  const auto with_old = [&](const std::string& command) {
+    return with_other_program(command, program_started_by(command, folder.path(""), {}), "./old",
+                              folder.path(""));
+  };
+  const std::string old = folder.path("./old");
+  EXPECT_EQ(with_old(R"(sh -c './server {port} '"{peer}")"), "sh -c '" + old + R"( {port} '"{peer}")");
+  EXPECT_EQ(with_old("./server>log 2>&1"), old + ">log 2>&1");
+  EXPECT_EQ(with_old("2>/dev/null ./server"), "");
+}
+
 }  // namespace
 }  // namespace hearsay::cli
