@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Puts one mistake at a time into the source of a room, and tells which ones its tests do not notice.
+"""Puts one mistake at a time into the source of a module, and tells which ones its tests do not notice.
 
     tools/study/mutants.py faults build/debug [HOW_MANY]
 
-Every mistake is built and tried by the tests of the room; the source is put back after each.
+Every mistake is built and tried by the tests of the module; the source is put back after each.
 """
 import pathlib
 import random
@@ -39,10 +39,10 @@ def ends_well(words):
 
 
 def main():
-    room, build = sys.argv[1], sys.argv[2]
-    folder = next((ROOT / "src").glob(f"**/{room}"), ROOT / room)
-    make = ["cmake", "--build", build, "--target", f"{room}_tests"]
-    test = [f"{build}/bin/{room}_tests", "--gtest_brief=1", "--gtest_fail_fast"]
+    module, build = sys.argv[1], sys.argv[2]
+    folder = next((ROOT / "src").glob(f"**/{module}"), ROOT / module)
+    make = ["cmake", "--build", build, "--target", f"{module}_tests"]
+    test = [f"{build}/bin/{module}_tests", "--gtest_brief=1", "--gtest_fail_fast"]
     if not ends_well(make) or not ends_well(test):
         sys.exit("the tests fail without any mistake")
     chosen = list(places(folder))
@@ -62,7 +62,7 @@ def main():
             print(f"{path.relative_to(ROOT)}:{line}: \"{right}\" as \"{wrong}\": {whole.splitlines()[line - 1].strip()}", flush=True)
         finally:
             path.write_text(whole)
-    print(f"{room}: {noticed} of {noticed + missed} mistakes noticed")
+    print(f"{module}: {noticed} of {noticed + missed} mistakes noticed")
 
 
 if __name__ == "__main__":
