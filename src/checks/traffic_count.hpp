@@ -3,6 +3,17 @@
 // Counts the traffic of one window of a run, and the bursts of a slow timer in it. Another phase of that
 // timer moves at most one burst of each node into the window, and a comparison excuses that, unless
 // the runs of its baseline sample all phases.
+//
+// Idle traffic is counted over the last 10 s. It is worse only if each node's quietest of the last three such
+// windows is, too.
+//
+// A longer window may hold one more burst per node, if the idle nodes of both sides show that timer. With
+// different ages, only nodes that start during the run get this allowance, and never for their first second.
+// There is none if the baseline's runs already sample the phases: the timer fires at eight or more different
+// seconds, which spread over a third of its period.
+//
+// A restart sets the phases of a node anew. So the cut of `isolated-restart` has a random length within the
+// range of the ages.
 
 #include <array>
 #include <cstdint>

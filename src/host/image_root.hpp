@@ -1,6 +1,10 @@
 #pragma once
 
 // The root of a node that runs in an image: an overlay of that image, with a few mounts on it.
+//
+// Nodes have no PID namespace, since `wait4` for one child would leave virtual time there. So the host only
+// shows the first process as process 1. The kernel knows one user in a container, and
+// `host/syscalls/users.cpp` keeps the ids of each process.
 
 #include <filesystem>
 #include <map>

@@ -1,6 +1,6 @@
 #pragma once
 
-// The tables of a store; docs/rules/formats.md explains them.
+// The tables of a store. columns.hpp maps their columns to the fields that metrics/outcome.hpp explains.
 
 #include "store/columns.hpp"
 #include "store/sqlite.hpp"

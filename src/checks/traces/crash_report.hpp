@@ -1,6 +1,13 @@
 #pragma once
 
 // Names a crash by the evidence of the process that crashed: what it printed last, and its stack.
+//
+// For a server, the host records which thread writes each line, before any wrapper sees it. Hearsay names a
+// crash from what the process, or a script's children, wrote in the last second, not counting stalls. It
+// stalls no thread while a panic or a report is being printed.
+//
+// A Maelstrom program has one log for all its processes. Hearsay removes a prefix from its lines, and takes
+// only the trace of an uncaught exception for a crash.
 
 #include <optional>
 #include <string>
