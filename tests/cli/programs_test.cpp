@@ -119,9 +119,8 @@ fault = [{{ name = "it", kind = "{}", probability = 1.0 }}]
       story_with("duplicate"),
       AllOf(HasSubstr("a client adds 1 at node"), HasSubstr("sends \"plus\" to node"),
             HasSubstr("a copy arrives"), HasSubstr("has the sum 2 at the end, instead of 1: 1 too high")));
-  EXPECT_THAT(
-      story_with("corrupt"),
-      AllOf(HasSubstr("it is corrupted"), HasSubstr("has the sum 0 at the end, instead of 1: 1 too low")));
+  EXPECT_THAT(story_with("corrupt"), AllOf(HasSubstr("it is corrupted"),
+                                           HasSubstr("has the sum 0 at the end, instead of 1: 1 too low")));
 }
 
 /// A counter of one node. `does` is Python code that handles unknown requests.

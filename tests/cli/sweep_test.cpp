@@ -68,7 +68,8 @@ nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
 )";
   const std::string vary = "--vary=nodes.values.life=9999,1";
   const Ended swept = sweep({vary, "--repeat=2", "--markdown=-"}, text);
-  EXPECT_THAT(swept.out, HasSubstr("life=1: it is worse than the reference row: a new failure in 2 runs: crash"))
+  EXPECT_THAT(swept.out,
+              HasSubstr("life=1: it is worse than the reference row: a new failure in 2 runs: crash"))
       << swept.err;
   EXPECT_EQ(hearsay({"compare", folder_.path("it.toml"), vary, "--repeat=2", "--markdown=-"}).out, swept.out);
   EXPECT_EQ(text_of(store()).find("made-up"), std::string::npos);
