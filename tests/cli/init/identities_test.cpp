@@ -56,7 +56,7 @@ TEST_F(Identities, AnEarlierLifeThatStaysAliveFailsAndTheReportHasNoToken) {
 TEST_F(Identities, APeerThatNeverLearnsOfANewLifeHasDeclaredNobodyDead) {
   const Ended ended = restarted(described("shuns={first}"));
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("A restarted node stays unknown"), Not(HasSubstr("declared"))));
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("a restarted node stays unknown"), Not(HasSubstr("declared"))));
 }
 
 TEST_F(Identities, ALifeThatOnePeerLogsIsOwedByAll) {
