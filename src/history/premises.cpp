@@ -13,8 +13,9 @@ namespace {
 constexpr Duration kTooShortToUnseat = 100 * kMillisecond;
 
 bool is_short_delay(const scenario::Fault& fault) {
-  if (fault.traits().delay == nullptr || fault.ramp) return false;
-  const DurationModel& delay = *fault.traits().delay;
+  const scenario::FaultTraits traits = fault.traits();
+  if (traits.delay == nullptr || fault.ramp) return false;
+  const DurationModel& delay = *traits.delay;
   const Duration spread = delay.jitter > 0 ? delay.jitter : delay.mean;
   return delay.high <= kTooShortToUnseat ||
          (delay.shape != DurationModel::Shape::uniform &&

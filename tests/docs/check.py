@@ -111,7 +111,8 @@ def prepare(folder, page):
         shutil.copy(ROOT / "examples/broadcast.py", folder / name)
         (folder / name).chmod(0o755)
     (folder / "production.json").write_text('{"fanout": 3}')
-    for name, text in re.findall(r"^```(?:toml|python|c|yaml)\n(?:#|//) (\S+\.(?:toml|py|c|yaml))\n(.*?)^```$", page, re.M | re.S):
+    block_of_a_file = r"^```(?:toml|python|c|yaml)\n(?:#|//) (\S+\.(?:toml|py|c|yaml))\n(.*?)^```$"
+    for name, text in re.findall(block_of_a_file, page, re.M | re.S):
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(text)
 

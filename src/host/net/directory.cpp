@@ -31,8 +31,9 @@ Address Directory::address(std::size_t machine, std::uint16_t port) const {
   }
   const std::uint32_t begin = subnet_->first + subnet_->skipped;
   const std::uint32_t number =
-      is_tight() ? after_fixed(begin, begin + own - fixed_before)
-                 : after_fixed(0, begin + own + all * (moves_[machine] % (subnet_->capacity() / all)));
+      is_tight(*subnet_)
+          ? after_fixed(begin, begin + own - fixed_before)
+          : after_fixed(0, begin + own + all * (moves_[machine] % (subnet_->capacity() / all)));
   return Address::of_number(number, port);
 }
 
@@ -45,11 +46,10 @@ std::uint32_t Directory::after_fixed(std::uint32_t begin, std::uint32_t number) 
 
 /// A machine with a fixed address leaves its usual one unused. Returns whether the subnet lacks the space for
 /// that.
-bool Directory::is_tight() const {
+bool Directory::is_tight(const Subnet& subnet) const {
   std::size_t last = size();
   while (last > 0 && std::ranges::count(fixed_, last - 1, [](const auto& each) { return each.second; }) > 0)
     --last;
-  const Subnet& subnet = subnet_.value();
   return after_fixed(0, subnet.first + subnet.skipped + static_cast<std::uint32_t>(last)) >=
          subnet.broadcast();
 }

@@ -73,7 +73,7 @@ class Directory {
 
  private:
   std::uint32_t after_fixed(std::uint32_t begin, std::uint32_t number) const;
-  bool is_tight() const;
+  bool is_tight(const Subnet& subnet) const;
 
   std::vector<std::string> names_;
   std::optional<Subnet> subnet_;
