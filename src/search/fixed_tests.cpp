@@ -60,6 +60,12 @@ std::string signature_of_loss(const TestResult& result) {
       }));
 }
 
+/// A panic is a usual way to give up a join. No program does that by a fatal signal or a hang.
+bool may_have_given_up(const TestResult& failed) {
+  const std::optional<ProcessExit>& exit = failed.bugs.front().finding.exit;
+  return !failed.is_grave() || (exit && exit->is_panic);
+}
+
 }  // namespace
 
 std::optional<std::vector<Test>> FixedTests::begin() {
@@ -321,7 +327,7 @@ record::TestRecord FixedTests::judge(Confirmation run) {
     test = {entry.only_warns() ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",
                         format_duration(run.waited.value().quiet))};
-  } else if (entry.warns == Warns::always) {
+  } else if (entry.warns == Warns::always && may_have_given_up(last)) {
     const std::string why = ". This test only warns, since many programs leave a failed join to a supervisor";
     const verdict::Failure& bug = last.bugs.front();
     tester_.warn(bug.signature(), run, what_failed(bug, last) + why, true, failure_in_brief(bug, last) + why);

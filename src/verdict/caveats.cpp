@@ -23,6 +23,14 @@ bool writes_by_publishing(const scenario::ProgramConfig& programs) {
   return programs.server && programs.server->write && programs.server->write->text.starts_with("PUBLISH ");
 }
 
+/// A program that makes its own messages has its own pace.
+Duration time_between_writes(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
+  if (!scenario::makes_messages(scenario) || outcome.versions.empty()) return scenario.publish.interval;
+  const metrics::VersionRecord& last = outcome.versions.back();
+  return std::max<Duration>(last.published / static_cast<Duration>(last.version) / kMillisecond, 1) *
+         kMillisecond;
+}
+
 }  // namespace
 
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
@@ -41,7 +49,8 @@ std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const me
   std::vector<std::string> all = caveats_of_nodes(scenario);
   const scenario::PublishConfig& publish = scenario.publish;
   if (!publish.has_default_versions || publish.versions == 0 || publish.interval == 0) return all;
-  const Tick last_write = static_cast<Tick>(publish.versions) * publish.interval;
+  const Duration interval = time_between_writes(scenario, outcome);
+  const Tick last_write = static_cast<Tick>(publish.versions) * interval;
   std::vector<std::string> late;
   Tick end = 0;
   for (const scenario::Fault& fault : scenario.faults) {
@@ -60,7 +69,7 @@ std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const me
         fmt::format("The {} default writes end at {}, before the start of {}. To write during the faults, "
                     "set versions = {} in [publish]",
                     publish.versions, format_duration(last_write), fmt::join(late, " and "),
-                    (end + publish.interval - 1) / publish.interval));
+                    (end + interval - 1) / interval));
   return all;
 }
 

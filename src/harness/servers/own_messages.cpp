@@ -89,11 +89,11 @@ void OwnMessages::note_namesake(NodeId node, const std::string& name, const Mess
         .node = node});
 }
 
-/// A program may make its messages far faster than the scenario plans its writes.
+/// A program may make its messages faster than the scenario plans its writes.
 void OwnMessages::note_missed_fault(Tick last) {
   const Duration planned = static_cast<Duration>(scenario_.publish.versions) * scenario_.publish.interval;
   for (const scenario::Fault& fault : scenario_.faults)
-    if (2 * last < planned && last < fault.window.at && fault.window.at < planned)
+    if (last < fault.window.at && fault.window.at < planned)
       return history_.add(history::Ambiguity{fmt::format(
           "the program made its {} by {}, before {} began. To count messages for {}, set \"versions\" in "
           "[publish] to about {}, and \"interval\" to \"{}\"",

@@ -186,6 +186,40 @@ TEST_F(OrdinaryProgram, MessagesThatAllComeBeforeAFaultAreNoPass) {
   EXPECT_THAT(ended.out, HasSubstr("before \"cut\" began. To count messages for 10s"));
 }
 
+TEST_F(OrdinaryProgram, MessagesThatEndOnlyALittleEarlyAreNoPassEither) {
+  const Ended ended = command(
+      "run",
+      with_script("for i in range(999):\n  listen(2)\n  make(f'{name}/{i}')\n",
+                  "publish = { versions = 9, interval = '1s' }\nfault = [{ name = 'cut', kind = 'drop', "
+                  "probability = 1, at = '8s', for = '1s' }]"));
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out, HasSubstr("before \"cut\" began"));
+}
+
+TEST_F(OrdinaryProgram, TheAdviceOnLateFaultsFollowsItsOwnPace) {
+  const Ended ended =
+      command("run", with_script("for i in range(999):\n  listen(0.6)\n  make(f'{name}/{i}')\n",
+                                 "fault = [{ kind = 'delay', delay = '1ms', at = '12s', for = '1s' }]"));
+  EXPECT_THAT(ended.out, ::testing::ContainsRegex(
+                             "The 10 default writes end at [12]\\.[0-9]+s, .* set versions = [5-7][0-9] "));
+}
+
+TEST_F(OrdinaryProgram, ANewNodeMayGiveUpByAPanicButNotByAFatalSignal) {
+  const auto tried = [this](const std::string& end) {
+    const std::string script =
+        "import os\nfor i in range(999):\n  listen(3)\n"
+        "  try: make(f'{name}/{i}')\n  except OSError:\n    if name == 'n2': " +
+        end + "\n";
+    return command("try", with_script(script) + "durable = false\n", {"--only", "isolated join"});
+  };
+  const Ended panic = tried("raise");
+  EXPECT_EQ(panic.exit_code, 0);
+  EXPECT_THAT(panic.out, HasSubstr("This test only warns"));
+  const Ended signal = tried("os.kill(os.getpid(), 11)");
+  EXPECT_EQ(signal.exit_code, 1);
+  EXPECT_THAT(signal.out, HasSubstr("Segmentation fault"));
+}
+
 TEST_F(OrdinaryProgram, ASidecarIsNoPeerOnLocalhost) {
   const Ended ended = command(
       "run", with_script("door.sendto(b'hello', ('127.0.0.1', 7010))\npeers = []\n" + std::string(kForEver)));
