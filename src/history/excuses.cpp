@@ -123,7 +123,7 @@ void Excuses::take(const NodeChange& change) {
     all_.push_back({Excuse::Cause::lost_memory,
                     {change.by},
                     {},
-                    fmt::format("node {} went down at {}, and may have lost a write before it passed it on. ",
+                    fmt::format("node {} went down at {}, and earlier writes need not survive that. ",
                                 change.node, format_time(change.at)),
                     change.at,
                     change.at});

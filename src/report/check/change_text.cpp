@@ -32,13 +32,15 @@ struct MetricName {
 };
 
 const MetricName* metric_name_of(const std::string& subject) {
-  static constexpr std::array kNames = {MetricName{"commit_rate", "commit rate"},
-                                        MetricName{"coverage", "nodes reached"},
-                                        MetricName{"messages.sent", "messages a run", "messages per run"},
-                                        MetricName{"commit_latency.p50", "p50 latency"},
-                                        MetricName{"commit_latency.p90", "p90 latency"},
-                                        MetricName{"commit_latency.p99", "p99 latency"},
-                                        MetricName{"commit_latency.max", "max latency", "slowest commit"}};
+  static constexpr std::array kNames = {
+      MetricName{"commit_rate", "commit rate"},
+      MetricName{"coverage", "nodes reached"},
+      MetricName{"acknowledged", "acknowledged", "acknowledged and checked writes"},
+      MetricName{"messages.sent", "messages a run", "messages per run"},
+      MetricName{"commit_latency.p50", "p50 latency"},
+      MetricName{"commit_latency.p90", "p90 latency"},
+      MetricName{"commit_latency.p99", "p99 latency"},
+      MetricName{"commit_latency.max", "max latency", "slowest commit"}};
   const auto* const found = std::ranges::find(kNames, subject, &MetricName::key);
   return found == kNames.end() ? nullptr : found;
 }

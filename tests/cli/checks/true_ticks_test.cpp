@@ -165,7 +165,9 @@ TEST_F(TrueTicks, WhatRelease011DidNotCheckIsNotNewToItsBaseline) {
 /// The server of this baseline has REPAIR.
 TEST_F(TrueTicks, ANewBaselineGuardsTheEarlierWrites) {
   EXPECT_EQ(check_against("earlier-10.json", "nodes.env.REPAIR=1").exit_code, 0);
-  EXPECT_EQ(check_against("earlier-10.json", "nodes.env.OTHER=1").exit_code, 1);
+  const Ended worse = check_against("earlier-10.json", "nodes.env.OTHER=1");
+  EXPECT_EQ(worse.exit_code, 1);
+  EXPECT_THAT(worse.out, HasSubstr("acknowledged and checked writes 100%"));  // No node refuses a write.
 }
 
 /// What one node served when clients began their last writes, and the writes that it took before.
