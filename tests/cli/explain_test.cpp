@@ -180,8 +180,8 @@ probability = "100%"
 )",
                                           HEARSAY_SOURCE_DIR);
   const std::string text = explain({"--version", "1"}, program);
-  EXPECT_THAT(text, AllOf(HasSubstr("1 of 10 versions is lost: 1\n"), HasSubstr("learned it last, from "),
-                          ContainsRegex("version 1 reached [12] of 3 nodes"),
+  EXPECT_THAT(text, AllOf(HasSubstr("1 of 10 writes is lost: 1\n"), HasSubstr("learned it last, from "),
+                          ContainsRegex("write 1 reached [12] of 3 nodes"),
                           ContainsRegex("node . to node .: dropped by \"wifi\""),
                           ContainsRegex("without \"wifi\" +all +- +\\+"),
                           ContainsRegex("without \"copies\" +- +- +-"),

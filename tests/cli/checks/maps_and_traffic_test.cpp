@@ -46,7 +46,7 @@ TEST_F(MoreChecks, AMapConvergesAndKeepsItsDeletes) {
                                HasSubstr("✓ all nodes serve the same values converged")));
   const Ended wrong = command("run", map(" --forget 3", split_), {"--repeat", "3"});
   EXPECT_EQ(wrong.exit_code, 1);
-  EXPECT_THAT(wrong.out, HasSubstr("a deleted key comes back"));
+  EXPECT_THAT(wrong.out, HasSubstr("A deleted key comes back"));
 }
 
 TEST_F(MoreChecks, AMapNeedsAReadThatShowsAll) {

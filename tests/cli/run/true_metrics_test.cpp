@@ -120,7 +120,7 @@ TEST_F(Answers, CausesAreThoseThatTheRunShows) {
 TEST_F(Answers, AFloodEndsAtOnceAndNamesItsNode) {
   const Ended ended = command("run", server("floods", kFromLog), {"--set", "publish.versions=1"});
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, ::testing::ContainsRegex("node . flooded the network"));
+  EXPECT_THAT(ended.out, ::testing::ContainsRegex("node . hung at [0-9]+ms: it flooded the network"));
 }
 
 TEST_F(Answers, AFailedStartShowsItsReasonWhole) {

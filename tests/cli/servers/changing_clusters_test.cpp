@@ -51,7 +51,7 @@ TEST_F(ChangingCluster, ALateNodeMustGetIn) {
   EXPECT_EQ(result["verdict"], "pass");
   const Ended closed = run(members("closed") + late_);
   EXPECT_EQ(closed.exit_code, 1);
-  EXPECT_THAT(closed.out, HasSubstr("node 2 never joins: it started at 5s"));
+  EXPECT_THAT(closed.out, HasSubstr("Node 2 never joins: it started at 5s"));
   EXPECT_EQ(run(server("closed", kFromLog) + late_).exit_code, 1);
 }
 

@@ -91,7 +91,7 @@ TEST_F(AsItIs, PartialViewsMustOnlyConnectTheLiving) {
   EXPECT_THAT(command("run", course("ring", partial + fault("end", "kill", "nodes = [1, 3]\nat = '2s'")),
                       {"--repeat", "1"})
                   .out,
-              HasSubstr("the views are split"));
+              HasSubstr("The views are split"));
 }
 
 TEST_F(AsItIs, ARequestHasHeadersAndAPartOfJson) {
