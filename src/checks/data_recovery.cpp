@@ -321,7 +321,7 @@ Kind data_recovery() {
   constexpr std::string_view kNone = "this needs a server with writes, and faults";
   MetricSpec slow =
       wished(kSlowData,
-             "1 for a write that was missing far longer than membership took to converge, 1 for a "
+             "1 for a write that a node lost for far longer than membership took to converge, 1 for a "
              "deleted one that came back for a while, and 1 for new writes that arrive slowly",
              "data recovers promptly", "The data of node {node} recovers slowly", kNone);
   slow.is_optional = true;

@@ -40,7 +40,8 @@ std::vector<CLI::Option*> ProgramOptions::add_to(CLI::App& command) {
               ->transform(CLI::IsMember(names, CLI::ignore_case).description("")),
           command
               .add_option("--nodes", nodes,
-                          "Always this many nodes; default: 5, and 2 to 25 in the search, or 3 to 9 servers")
+                          "Always this many nodes; default: cluster.nodes, or else 5, and 2 to 25 in the "
+                          "search, or 3 to 9 servers")
               ->type_name("N")
               ->check(CLI::Range(NodeId{1}, kMaxNodes).description("")),
           command
