@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdint>
 #include <exception>
 #include <iterator>
@@ -60,10 +61,11 @@ std::string signature_of_loss(const TestResult& result) {
       }));
 }
 
-/// A panic is a usual way to give up a join. No program does that by a fatal signal or a hang.
+/// A panic is a usual way to give up a join, and in C++ it aborts. No program gives up by another fatal
+/// signal, or by a hang.
 bool may_have_given_up(const TestResult& failed) {
   const std::optional<ProcessExit>& exit = failed.bugs.front().finding.exit;
-  return !failed.is_grave() || (exit && exit->is_panic);
+  return !failed.is_grave() || (exit && (exit->is_panic || exit->has_signal(SIGABRT)));
 }
 
 }  // namespace

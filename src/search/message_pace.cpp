@@ -11,11 +11,11 @@ MessagePace::MessagePace(const scenario::Scenario& scenario, const metrics::Outc
   if (made < scenario.publish.versions) max_ = made;  // It makes no more.
 }
 
+/// All nodes may make a message at once, so each gets one more.
 void MessagePace::fit(testgen::TestCase& test) const {
-  constexpr Duration kMin = 3;
   if (period_ == 0 || test.versions == 0) return;
   const Duration span = test.writes_end();
-  test.versions = std::min(static_cast<std::uint64_t>(std::max(span / period_, kMin)), max_);
+  test.versions = std::min(static_cast<std::uint64_t>(span / period_) + test.nodes, max_);
   test.interval =
       std::max(span / static_cast<Duration>(test.versions) / kMillisecond, Duration{1}) * kMillisecond;
 }

@@ -204,6 +204,14 @@ TEST_F(OrdinaryProgram, TheAdviceOnLateFaultsFollowsItsOwnPace) {
                              "The 10 default writes end at [12]\\.[0-9]+s, .* set versions = [5-7][0-9] "));
 }
 
+/// Three messages would last as long as the test, but they come in one burst, and often before the fault.
+TEST_F(OrdinaryProgram, AWrittenTestCountsMoreThanOneBurst) {
+  folder_.write("bursts.toml", with_script("for i in range(999):\n  listen(20)\n  make(f'{name}/{i}')\n"));
+  const Ended written =
+      hearsay({"init", "--node=bursts.toml", "--with=missing-route", "-"}, {.folder = folder_.path("")});
+  EXPECT_THAT(written.out, HasSubstr("versions = 6\n")) << written.err;
+}
+
 TEST_F(OrdinaryProgram, ANewNodeMayGiveUpByAPanicButNotByAFatalSignal) {
   const auto tried = [this](const std::string& end) {
     const std::string script =
@@ -215,6 +223,7 @@ TEST_F(OrdinaryProgram, ANewNodeMayGiveUpByAPanicButNotByAFatalSignal) {
   const Ended panic = tried("raise");
   EXPECT_EQ(panic.exit_code, 0);
   EXPECT_THAT(panic.out, HasSubstr("This test only warns"));
+  EXPECT_EQ(tried("os.abort()").exit_code, 0);
   const Ended signal = tried("os.kill(os.getpid(), 11)");
   EXPECT_EQ(signal.exit_code, 1);
   EXPECT_THAT(signal.out, HasSubstr("Segmentation fault"));
