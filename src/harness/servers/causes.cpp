@@ -149,7 +149,7 @@ std::string FailureCauses::other_localhost(bool has_any_packet) const {
       for (const std::uint16_t port : stack->remarks.*ports)
         if (is_of_a_peer(stack, port) && (!has_any_packet || stack->remarks.unheard.contains(port)))
           return fmt::format(
-              "node {} looks for a peer at port {} of localhost, but each node has its own localhost. To "
+              "node {} calls port {} of localhost, perhaps for a peer. Each node has its own localhost. To "
               "share it, set one_host = true in [nodes]. Node i then listens on \"port\" + i; {}",
               stack->machine(), port, scenario::kOtherKindsOfProgram);
   return "";
