@@ -107,7 +107,8 @@ TEST_F(OldFiles, OfAProgramOnlyWhatItLosesIsCompared) {
   EXPECT_THAT(subjects(same),
               ::testing::Each(::testing::AnyOf("commit_rate", "gone == 0", "missing == 0", "crashes == 0")));
   EXPECT_EQ(same["check"]["subjects"][0]["pairs"], nullptr);
-  EXPECT_THAT(same["check"]["told"].dump(), HasSubstr("at all: nodes reached, acknowledged, p50 latency"));
+  EXPECT_THAT(same["check"]["told"].dump(),
+              HasSubstr("at all: nodes reached, acknowledged and checked writes, p50 latency"));
   EXPECT_EQ(check("python3 " HEARSAY_SOURCE_DIR "/examples/flawed.py selfish")["check"]["verdict"], "fail");
 }
 
