@@ -8,6 +8,7 @@
 #include <string>
 
 #include "runner/load.hpp"
+#include "scenario/fault_times.hpp"
 #include "search/list.hpp"
 #include "testgen/deaths.hpp"
 #include "testgen/generate.hpp"
