@@ -3,6 +3,7 @@
 // What a scenario file says, validated and with its defaults filled in. Plain data; "written" keeps the tree
 // that it was read from.
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <map>
@@ -315,6 +316,11 @@ bool repeats_faults_on_servers(const Scenario& scenario);
 /// Whether the program makes its writes itself.
 inline bool makes_messages(const Scenario& scenario) {
   return scenario.programs.server && makes_messages(*scenario.programs.server);
+}
+
+/// Returns the mean time between the messages of such a program, which has made `count` of them by `last`.
+inline Duration time_between_messages(std::uint64_t count, Tick last) {
+  return std::max(last / static_cast<Duration>(count), kMillisecond);
 }
 
 /// Whether clients write after the last read.

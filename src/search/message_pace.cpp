@@ -7,7 +7,7 @@ namespace hearsay::search {
 MessagePace::MessagePace(const scenario::Scenario& scenario, const metrics::Outcome& fault_free) {
   if (!scenario::makes_messages(scenario) || fault_free.versions.empty()) return;
   const auto made = static_cast<std::uint64_t>(fault_free.versions.back().version);
-  period_ = std::max(fault_free.versions.back().published / static_cast<Duration>(made), kMillisecond);
+  period_ = scenario::time_between_messages(made, fault_free.versions.back().published);
   if (made < scenario.publish.versions) max_ = made;  // It makes no more.
 }
 

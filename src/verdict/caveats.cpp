@@ -27,8 +27,8 @@ bool writes_by_publishing(const scenario::ProgramConfig& programs) {
 Duration time_between_writes(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   if (!scenario::makes_messages(scenario) || outcome.versions.empty()) return scenario.publish.interval;
   const metrics::VersionRecord& last = outcome.versions.back();
-  return std::max<Duration>(last.published / static_cast<Duration>(last.version) / kMillisecond, 1) *
-         kMillisecond;
+  const auto made = static_cast<std::uint64_t>(last.version);
+  return scenario::time_between_messages(made, last.published) / kMillisecond * kMillisecond;
 }
 
 }  // namespace

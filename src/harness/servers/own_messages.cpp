@@ -92,18 +92,15 @@ void OwnMessages::note_namesake(NodeId node, const std::string& name, const Mess
 /// A program may make its messages faster than the scenario plans its writes.
 void OwnMessages::note_missed_fault(Tick last) {
   const Duration planned = static_cast<Duration>(scenario_.publish.versions) * scenario_.publish.interval;
+  const Duration pace =
+      scenario::time_between_messages(scenario_.publish.versions, last) / kMillisecond * kMillisecond;
   for (const scenario::Fault& fault : scenario_.faults)
     if (last < fault.window.at && fault.window.at < planned)
       return history_.add(history::Ambiguity{fmt::format(
           "the program made its {} by {}, before {} began. To count messages for {}, set \"versions\" in "
           "[publish] to about {}, and \"interval\" to \"{}\"",
           format_count(scenario_.publish.versions, "message"), format_time(last), quote(fault.name),
-          format_duration(planned), planned / pace(last), format_duration(pace(last)))});
-}
-
-Duration OwnMessages::pace(Tick last) const {
-  return std::max<Duration>(last / static_cast<Duration>(scenario_.publish.versions) / kMillisecond, 1) *
-         kMillisecond;
+          format_duration(planned), planned / pace, format_duration(pace))});
 }
 
 void OwnMessages::note_early(NodeId node, const std::string& name) {

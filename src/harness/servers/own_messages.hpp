@@ -50,7 +50,6 @@ class OwnMessages {
   void adopt(NodeId node, const std::string& name, Message& message);
   void note_namesake(NodeId node, const std::string& name, const Message& first);
   void note_missed_fault(Tick last);
-  Duration pace(Tick last) const;
   bool wants_more() const;
 
   const scenario::Scenario& scenario_;

@@ -177,23 +177,17 @@ TEST_F(OrdinaryProgram, AStarIsToldOfPartialViews) {
 }
 
 TEST_F(OrdinaryProgram, MessagesThatAllComeBeforeAFaultAreNoPass) {
-  const Ended ended = command(
-      "run",
-      with_script("for i in range(999):\n  listen(0.3)\n  make(f'{name}/{i}')\n",
-                  "publish = { versions = 10, interval = '1s' }\nfault = [{ name = 'cut', kind = 'drop', "
-                  "probability = 1, at = '3s', for = '1s' }]"));
-  EXPECT_EQ(ended.exit_code, 2);
-  EXPECT_THAT(ended.out, HasSubstr("before \"cut\" began. To count messages for 10s"));
-}
-
-TEST_F(OrdinaryProgram, MessagesThatEndOnlyALittleEarlyAreNoPassEither) {
-  const Ended ended = command(
-      "run",
-      with_script("for i in range(999):\n  listen(2)\n  make(f'{name}/{i}')\n",
-                  "publish = { versions = 9, interval = '1s' }\nfault = [{ name = 'cut', kind = 'drop', "
-                  "probability = 1, at = '8s', for = '1s' }]"));
-  EXPECT_EQ(ended.exit_code, 2);
-  EXPECT_THAT(ended.out, HasSubstr("before \"cut\" began"));
+  const auto is_no_pass = [this](const std::string& pause, const std::string& count, const std::string& at) {
+    const Ended ended =
+        command("run", with_script("for i in range(999):\n  listen(" + pause + ")\n  make(f'{name}/{i}')\n",
+                                   "publish = { versions = " + count + ", interval = '1s' }\n" +
+                                       "fault = [{ name = 'cut', kind = 'drop', probability = 1, at = '" +
+                                       at + "', for = '1s' }]"));
+    EXPECT_EQ(ended.exit_code, 2) << at;
+    EXPECT_THAT(ended.out, HasSubstr("before \"cut\" began. To count messages for " + count + "s"));
+  };
+  is_no_pass("0.3", "10", "3s");
+  is_no_pass("2", "9", "8s");  // They end only a little early.
 }
 
 TEST_F(OrdinaryProgram, TheAdviceOnLateFaultsFollowsItsOwnPace) {
