@@ -62,10 +62,14 @@ std::string signature_of_loss(const TestResult& result) {
 }
 
 /// A panic is a usual way to give up a join, and in C++ it aborts. No program gives up by another fatal
-/// signal, or by a hang.
+/// signal, or by a hang. A node that does not join has nothing to give up.
 bool may_have_given_up(const TestResult& failed) {
-  const std::optional<ProcessExit>& exit = failed.bugs.front().finding.exit;
-  return !failed.is_grave() || (exit && (exit->is_panic || exit->has_signal(SIGABRT)));
+  const std::vector<faults::LateNode> late = faults::late_nodes(failed.scenario);
+  return std::ranges::all_of(failed.bugs, [&late](const verdict::Failure& bug) {
+    const std::optional<ProcessExit>& exit = bug.finding.exit;
+    return !is_grave(bug) || (std::ranges::count(late, bug.finding.node, &faults::LateNode::node) > 0 &&
+                              exit && (exit->is_panic || exit->has_signal(SIGABRT)));
+  });
 }
 
 }  // namespace

@@ -125,13 +125,13 @@ TestResult::TestResult(const Test& test, const ProgramUnderTest& program, metric
   bugs = verdict::bugs_among(failures, scenario, outcome);
 }
 
-bool TestResult::is_grave() const {
-  return std::ranges::any_of(bugs, [](const verdict::Failure& each) {
-    const metrics::Symptom symptom = each.finding.scope.symptoms.front();
-    return each.is_new() && each.spec != nullptr && each.is_mistake() && !each.may_mend() &&
-           (symptom == metrics::Symptom::crash || symptom == metrics::Symptom::other);
-  });
+bool is_grave(const verdict::Failure& bug) {
+  const metrics::Symptom symptom = bug.finding.scope.symptoms.front();
+  return bug.is_new() && bug.spec != nullptr && bug.is_mistake() && !bug.may_mend() &&
+         (symptom == metrics::Symptom::crash || symptom == metrics::Symptom::other);
 }
+
+bool TestResult::is_grave() const { return std::ranges::any_of(bugs, search::is_grave); }
 
 bool TestResult::lacks_verdict() const {
   return found().cut_short || found().unjudged_steps > 0 || !found().description_error.empty() ||

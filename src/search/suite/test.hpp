@@ -106,6 +106,9 @@ std::string toml_of(const Test& entry, const ProgramUnderTest& program);
 /// Returns that scenario with the demands of `try`. Each counts only if the run can judge it.
 scenario::Scenario scenario_of(const Test& entry, const ProgramUnderTest& program);
 
+/// Whether the bug is new, and no correct program shows it in any cluster, such as a fatal signal.
+bool is_grave(const verdict::Failure& bug);
+
 /// A run of a row, and what the judge says of it.
 struct TestResult {
   TestResult(const Test& entry, const ProgramUnderTest& program, metrics::Outcome of_run);
@@ -114,7 +117,7 @@ struct TestResult {
   /// Whether it shows a bug that [[known]] does not accept.
   bool fails() const { return std::ranges::any_of(bugs, &verdict::Failure::is_new); }
 
-  /// Whether it fails by what no correct program does in any cluster, such as a fatal signal.
+  /// Whether one of its bugs is grave.
   bool is_grave() const;
 
   /// Whether the run has judged the state of the cluster, and all that the description asks for.
