@@ -35,7 +35,7 @@ class Duplicates final : public Check {
     if (const auto* finding = std::get_if<metrics::Finding>(&record))
       has_strays_ |= finding->kind.name == kStrayNumber.name;
     const auto* sample = std::get_if<history::Sample>(&record);
-    if (sample == nullptr) return;
+    if (sample == nullptr || sample->is_implied) return;
     if (sample->is_whole) takes_any_number_ ? shown_[sample->node].clear() : forget(sample->node);
     for (const VersionIndex index : sample->versions) {
       Shown& own =

@@ -70,7 +70,8 @@ struct Sample {
   Tick unchanged_until = at;       ///< the node did not serve the new ones before this
   std::optional<double> sum = {};  ///< what a counter answered
   bool follows = false;            ///< it was asked for after the node's previous answer had come
-  bool is_late = false;  ///< a later read of the node was answered first, so this one is out of date
+  bool is_late = false;     ///< a later read of the node was answered first, so this one is out of date
+  bool is_implied = false;  ///< No read has shown it: the node has made the version itself.
 };
 
 /// From `since` on, clients see all news of a node; kNever: they see none now.

@@ -156,6 +156,8 @@ std::string TryPrinter::command_to_repeat(const search::Test& test) const {
   set("publish.deadline", test.test.deadline, written.test.deadline);
   set("clients.quiet", test.quiet(), written.quiet());
   set("publish.interval", test.test.interval, written.test.interval);
+  if (test.test.versions != written.test.versions)
+    settings += fmt::format(" --set publish.versions={}", test.test.versions);
   if (program_.is_polled() && !test.test.is_timed) settings += " --set clients.timed=false";
   for (std::size_t i = 0; i < test.test.steps.size(); ++i) {
     const testgen::TestStep& step = test.test.steps[i];

@@ -89,18 +89,23 @@ void OwnMessages::note_namesake(NodeId node, const std::string& name, const Mess
         .node = node});
 }
 
-/// A program may make its messages faster than the scenario plans its writes.
+/// A program may make its messages faster than the scenario plans its writes, or stop making them.
 void OwnMessages::note_missed_fault(Tick last) {
   const Duration planned = static_cast<Duration>(scenario_.publish.versions) * scenario_.publish.interval;
-  const Duration pace =
-      scenario::time_between_messages(scenario_.publish.versions, last) / kMillisecond * kMillisecond;
-  for (const scenario::Fault& fault : scenario_.faults)
-    if (last < fault.window.at && fault.window.at < planned)
-      return history_.add(history::Ambiguity{fmt::format(
-          "the program made its {} by {}, before {} began. To count messages for {}, set \"versions\" in "
-          "[publish] to about {}, and \"interval\" to \"{}\"",
-          format_count(scenario_.publish.versions, "message"), format_time(last), quote(fault.name),
-          format_duration(planned), planned / pace, format_duration(pace))});
+  const auto missed = std::ranges::find_if(scenario_.faults, [&](const scenario::Fault& fault) {
+    return last < fault.window.at && fault.window.at < planned;
+  });
+  if (missed == scenario_.faults.end()) return;
+  const VersionIndex made = history_.observed_versions().versions();
+  const Duration pace = scenario::time_between_messages(made, last) / kMillisecond * kMillisecond;
+  history_.add(history::Ambiguity{fmt::format(
+      "the program made its {} by {}, before {} began. {}", format_count(made, "message"), format_time(last),
+      quote(missed->name),
+      made < scenario_.publish.versions
+          ? "It made no more. Let it make messages during the faults"
+          : fmt::format(
+                R"(To count messages for {}, set "versions" in [publish] to about {}, and "interval" to "{}")",
+                format_duration(planned), planned / pace, format_duration(pace)))});
 }
 
 void OwnMessages::note_early(NodeId node, const std::string& name) {
@@ -117,7 +122,11 @@ void OwnMessages::show_at_makers(const Watcher& read) {
   for (; shown_ < observed.versions() && !scenario::has_one_process(scenario_); ++shown_)
     if (const NodeId maker = observed.write(shown_).node;
         read.follows(maker) && observed.trail(shown_, maker).seen == kNever)
-      history_.add(history::Sample{cluster_.run_time(), maker, {shown_}, false});
+      history_.add(history::Sample{.at = cluster_.run_time(),
+                                   .node = maker,
+                                   .versions = {shown_},
+                                   .is_whole = false,
+                                   .is_implied = true});
 }
 
 void OwnMessages::note_done() {
@@ -127,6 +136,7 @@ void OwnMessages::note_done() {
   if (made >= scenario_.publish.versions ||
       cluster_.run_time() < last + workload::wait_for_message(scenario_))
     return;
+  if (made > 0) note_missed_fault(last);
   history_.add(metrics::Finding{
       .text =
           fmt::format("after time 0, the program made {} of the {} that the run waits for. It was silent "

@@ -190,6 +190,37 @@ TEST_F(OrdinaryProgram, MessagesThatAllComeBeforeAFaultAreNoPass) {
   is_no_pass("2", "9", "8s");  // They end only a little early.
 }
 
+TEST_F(OrdinaryProgram, MessagesThatStopBeforeAFaultAreNoPass) {
+  const std::string script = "for i in range(2):\n  listen(1)\n  make(f'{name}/{i}')\nlisten(9999)\n";
+  const auto cut_at = [&](const std::string& at) {
+    return command(
+        "run",
+        with_script(script, "fault = [{ name = 'lag', kind = 'delay', delay = '1ms', at = '" + at + "' }]"));
+  };
+  const Ended late = cut_at("5s");
+  EXPECT_EQ(late.exit_code, 2);
+  EXPECT_THAT(late.out, HasSubstr("before \"lag\" began. It made no more"));
+  EXPECT_EQ(cut_at("0s").exit_code, 0);
+}
+
+TEST_F(OrdinaryProgram, AMakerThatLogsItsOwnMessageLateDeliversItOnce) {
+  const Ended ended =
+      command("run", with_script("for i in range(999):\n  listen(2)\n  make(f'{name}/{i}')\n"
+                                 "  if i == 1: listen(0.1)\n  print('heard', f'{name}/{i}')\n",
+                                 "expect = [{ that = 'duplicates == 0' }]"));
+  EXPECT_EQ(ended.exit_code, 0) << ended.out;
+}
+
+TEST_F(OrdinaryProgram, AFailureIsToldAndRepeatedWithItsOwnMessages) {
+  const std::string program = with_script("for i in range(999):\n  listen(0.2)\n  make(f'{name}/{i}')\n");
+  EXPECT_THAT(command("try", program, {"--only", "partition"}).out,
+              AllOf(HasSubstr("the program makes a write"), Not(HasSubstr("a client makes"))));
+  const std::string known =
+      "[[known]]\nsignature = 'lost-version: it never arrives, after a fault'\nwhy = 'x'\n";
+  EXPECT_THAT(command("try", program + known, {"--only", "partition", "--json", "-"}).out,
+              ::testing::ContainsRegex("run hearsay-repeat.toml [^\"]*--set publish.versions=7[0-9][0-9]"));
+}
+
 TEST_F(OrdinaryProgram, TheAdviceOnLateFaultsFollowsItsOwnPace) {
   const Ended ended =
       command("run", with_script("for i in range(999):\n  listen(0.6)\n  make(f'{name}/{i}')\n",
@@ -221,6 +252,15 @@ TEST_F(OrdinaryProgram, ANewNodeMayGiveUpByAPanicButNotByAFatalSignal) {
   const Ended signal = tried("os.kill(os.getpid(), 11)");
   EXPECT_EQ(signal.exit_code, 1);
   EXPECT_THAT(signal.out, HasSubstr("Segmentation fault"));
+}
+
+TEST_F(OrdinaryProgram, AnOldNodeHasNoJoinToGiveUp) {
+  const std::string script =
+      "for i in range(999):\n  listen(3)\n"
+      "  try: make(f'{name}/{i}')\n  except OSError:\n    if name == 'n0': raise\n";
+  const Ended ended = command("try", with_script(script) + "durable = false\n", {"--only", "isolated join"});
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("node 0"), Not(HasSubstr("This test only warns"))));
 }
 
 TEST_F(OrdinaryProgram, ASidecarIsNoPeerOnLocalhost) {
