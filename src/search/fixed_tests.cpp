@@ -62,13 +62,11 @@ std::string signature_of_loss(const TestResult& result) {
 }
 
 /// A panic is a usual way to give up a join, and in C++ it aborts. No program gives up by another fatal
-/// signal, or by a hang. A node that does not join has nothing to give up.
+/// signal, or by a hang.
 bool may_have_given_up(const TestResult& failed) {
-  const std::vector<faults::LateNode> late = faults::late_nodes(failed.scenario);
-  return std::ranges::all_of(failed.bugs, [&late](const verdict::Failure& bug) {
+  return std::ranges::all_of(failed.bugs, [](const verdict::Failure& bug) {
     const std::optional<ProcessExit>& exit = bug.finding.exit;
-    return !is_grave(bug) || (std::ranges::count(late, bug.finding.node, &faults::LateNode::node) > 0 &&
-                              exit && (exit->is_panic || exit->has_signal(SIGABRT)));
+    return !is_grave(bug) || (exit && (exit->is_panic || exit->has_signal(SIGABRT)));
   });
 }
 

@@ -254,13 +254,19 @@ TEST_F(OrdinaryProgram, ANewNodeMayGiveUpByAPanicButNotByAFatalSignal) {
   EXPECT_THAT(signal.out, HasSubstr("Segmentation fault"));
 }
 
-TEST_F(OrdinaryProgram, AnOldNodeHasNoJoinToGiveUp) {
-  const std::string script =
-      "for i in range(999):\n  listen(3)\n"
-      "  try: make(f'{name}/{i}')\n  except OSError:\n    if name == 'n0': raise\n";
-  const Ended ended = command("try", with_script(script) + "durable = false\n", {"--only", "isolated join"});
-  EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("node 0"), Not(HasSubstr("This test only warns"))));
+/// An old node that does not catch the error of a send panics, too.
+TEST_F(OrdinaryProgram, APanicInAJoinHidesNoFatalSignal) {
+  const auto tried = [this](const std::string& later) {
+    const std::string script =
+        "import os\nfor i in range(999):\n  listen(3)\n  try: make(f'{name}/{i}')\n"
+        "  except OSError:\n    if name == 'n0': raise\n    if name == 'n1': listen(1); " +
+        later + "\n";
+    return command("try", with_script(script) + "durable = false\n", {"--only", "isolated join"});
+  };
+  EXPECT_THAT(tried("raise").out, HasSubstr("This test only warns"));
+  const Ended signal = tried("os.kill(os.getpid(), 11)");
+  EXPECT_EQ(signal.exit_code, 1);
+  EXPECT_THAT(signal.out, HasSubstr("node 1 crashes"));
 }
 
 TEST_F(OrdinaryProgram, ASidecarIsNoPeerOnLocalhost) {
