@@ -50,6 +50,14 @@ class OrdinaryProgram : public WithServers {
            "write = { log = '^made (\\S+)' }\nread = { log = '^heard (\\S+)' }\n";
   }
 
+  /// Tries that test on nodes that run `on_error` when a send fails.
+  Ended isolated_join(const std::string& on_error) const {
+    const std::string script =
+        "import os\nfor i in range(999):\n  listen(3)\n  try: make(f'{name}/{i}')\n  except OSError:\n    " +
+        on_error + "\n";
+    return command("try", with_script(script) + "durable = false\n", {"--only", "isolated join"});
+  }
+
   static constexpr const char* kForEver = "for i in range(999):\n  listen(9)\n  make(f'{name}/{i}')\n";
 };
 
@@ -238,33 +246,20 @@ TEST_F(OrdinaryProgram, AWrittenTestCountsMoreThanOneBurst) {
 }
 
 TEST_F(OrdinaryProgram, ANewNodeMayGiveUpByAPanicButNotByAFatalSignal) {
-  const auto tried = [this](const std::string& end) {
-    const std::string script =
-        "import os\nfor i in range(999):\n  listen(3)\n"
-        "  try: make(f'{name}/{i}')\n  except OSError:\n    if name == 'n2': " +
-        end + "\n";
-    return command("try", with_script(script) + "durable = false\n", {"--only", "isolated join"});
-  };
-  const Ended panic = tried("raise");
+  const Ended panic = isolated_join("if name == 'n2': raise");
   EXPECT_EQ(panic.exit_code, 0);
   EXPECT_THAT(panic.out, HasSubstr("This test only warns"));
-  EXPECT_EQ(tried("os.abort()").exit_code, 0);
-  const Ended signal = tried("os.kill(os.getpid(), 11)");
+  EXPECT_EQ(isolated_join("if name == 'n2': os.abort()").exit_code, 0);
+  const Ended signal = isolated_join("if name == 'n2': os.kill(os.getpid(), 11)");
   EXPECT_EQ(signal.exit_code, 1);
   EXPECT_THAT(signal.out, HasSubstr("Segmentation fault"));
 }
 
 /// An old node that does not catch the error of a send panics, too.
 TEST_F(OrdinaryProgram, APanicInAJoinHidesNoFatalSignal) {
-  const auto tried = [this](const std::string& later) {
-    const std::string script =
-        "import os\nfor i in range(999):\n  listen(3)\n  try: make(f'{name}/{i}')\n"
-        "  except OSError:\n    if name == 'n0': raise\n    if name == 'n1': listen(1); " +
-        later + "\n";
-    return command("try", with_script(script) + "durable = false\n", {"--only", "isolated join"});
-  };
-  EXPECT_THAT(tried("raise").out, HasSubstr("This test only warns"));
-  const Ended signal = tried("os.kill(os.getpid(), 11)");
+  const std::string panic_and_then = "if name == 'n0': raise\n    if name == 'n1': listen(1); ";
+  EXPECT_THAT(isolated_join(panic_and_then + "raise").out, HasSubstr("This test only warns"));
+  const Ended signal = isolated_join(panic_and_then + "os.kill(os.getpid(), 11)");
   EXPECT_EQ(signal.exit_code, 1);
   EXPECT_THAT(signal.out, HasSubstr("node 1 crashes"));
 }
