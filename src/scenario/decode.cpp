@@ -1,53 +1,16 @@
 #include "scenario/decode.hpp"
 
-#include <iconv.h>
-
 #include <algorithm>
-#include <cstddef>
-#include <cstdint>
 #include <string_view>
-#include <utility>
 
 #include "base/unicode.hpp"
 
 namespace hearsay::scenario {
-namespace {
 
-/// The name that iconv has for the encoding. Null for encodings with one byte for an ASCII character.
-const char* wide_encoding_of(std::string_view bytes) {
-  using namespace std::string_view_literals;
-  if (bytes.size() < 2) return nullptr;
-  const bool is_little = bytes.starts_with("\xFF\xFE") || (bytes[0] != '\0' && bytes[1] == '\0');
-  if (is_little) return bytes.substr(2, 2) == "\0\0"sv ? "UTF-32LE" : "UTF-16LE";
-  if (bytes.starts_with("\0\0"sv)) return "UTF-32BE";
-  const bool is_big = bytes.starts_with("\xFE\xFF") || (bytes[0] == '\0' && bytes[1] >= '\t');
-  return is_big ? "UTF-16BE" : nullptr;
-}
-
-std::optional<std::string> to_utf8(std::string bytes, const char* encoding) {
-  iconv_t converter = iconv_open("UTF-8", encoding);
-  if (reinterpret_cast<std::intptr_t>(converter) == -1) return {};
-  std::string text(2 * bytes.size(), '\0');
-  char* from = bytes.data();
-  char* to = text.data();
-  std::size_t unread = bytes.size();
-  std::size_t space = text.size();
-  iconv(converter, &from, &unread, &to, &space);
-  iconv_close(converter);
-  if (unread > 0) return {};
-  text.resize(text.size() - space);
-  return text;
-}
-
-}  // namespace
-
-std::optional<std::string> decoded(std::string bytes) {
-  const char* const encoding = wide_encoding_of(bytes);
-  std::optional<std::string> text =
-      encoding != nullptr ? to_utf8(std::move(bytes), encoding) : std::optional(std::move(bytes));
-  if (!text || text->find('\0') != std::string::npos) return {};
-  if (text->find('\n') == std::string::npos) std::ranges::replace(*text, '\r', '\n');
-  return text;
+std::optional<std::string> as_text(std::string bytes) {
+  if (bytes.find('\0') != std::string::npos) return {};
+  if (bytes.find('\n') == std::string::npos) std::ranges::replace(bytes, '\r', '\n');
+  return bytes;
 }
 
 bool is_utf8(std::string_view bytes) {

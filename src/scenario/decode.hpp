@@ -1,6 +1,6 @@
 #pragma once
 
-// From the bytes of a file, as an editor or a shell saved them, to UTF-8.
+// Tells text from other bytes, and converts between UTF-8 and Latin-1.
 
 #include <optional>
 #include <string>
@@ -8,9 +8,8 @@
 
 namespace hearsay::scenario {
 
-/// Converts UTF-16 and UTF-32 that begin with a byte order mark or an ASCII character, and line ends that are
-/// only a carriage return. Leaves other text as it is. Nothing if the bytes are not text.
-std::optional<std::string> decoded(std::string bytes);
+/// Returns nothing if there is a zero byte. Line ends that are only a carriage return become line feeds.
+std::optional<std::string> as_text(std::string bytes);
 
 bool is_utf8(std::string_view bytes);
 

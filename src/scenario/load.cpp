@@ -71,8 +71,11 @@ std::string read_text_file(const fs::path& path, const std::optional<Extension>&
       refuse(path, from, fmt::format("larger than {} MiB", max_mebibytes));
   }
   if (in.bad()) refuse(path, from, "cannot be read");
-  std::optional<std::string> utf8 = decoded(std::move(text));
-  if (!utf8) refuse(path, from, "is not a text file");
+  std::optional<std::string> utf8 = as_text(std::move(text));
+  if (!utf8)
+    refuse(path, from,
+           "is not UTF-8 text: it has a zero byte; save it as UTF-8, or convert it, such as with "
+           "`iconv -f UTF-16 -t UTF-8`");
   return *std::move(utf8);
 }
 

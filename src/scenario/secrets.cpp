@@ -196,7 +196,7 @@ std::string text_of_secret_file(const std::string& path) {
   if (std::error_code error; std::filesystem::file_size(path, error) > kMaxBytesOfSecret) return "";
   std::ostringstream text;
   text << std::ifstream(path, std::ios::binary).rdbuf();
-  return decoded(text.str()).value_or("");
+  return as_text(text.str()).value_or("");
 }
 
 bool is_masked_form(std::string_view masked, std::string_view text) {

@@ -117,6 +117,7 @@ TEST(BadScenario, IsRefused) {
                         "ELF\x00\x01\xff\xfe",
                         8),
             "it.toml"},
+           {std::string("\xFF\xFE#\0", 4), "it.toml: is not UTF-8 text"},
            {std::string(2'000'000, 'a'), "not valid TOML"},
            {std::string(1'000'000, '['), "it.toml"},
            {quick("[[fault]]\nname = \"a\"\nkind = \"drop\"\nprobability = nan\n"), "it.toml:7:"},

@@ -145,7 +145,7 @@ TEST_F(Files, WithNothingOrJunkInThemSayWhere) {
             "empty.toml: missing key \"nodes\" in [cluster]: a whole number from 1 to 268435456, such as 50");
   EXPECT_EQ(errors_of("binary.toml"),
             "binary.toml: is a program, not a scenario; `hearsay try` tests programs");
-  EXPECT_EQ(errors_of("zeros.toml"), "zeros.toml: is not a text file");
+  EXPECT_THAT(errors_of("zeros.toml"), ::testing::StartsWith("zeros.toml: is not UTF-8 text"));
   EXPECT_EQ(errors_of("latin1.toml"),
             "latin1.toml:1:11: this character is not UTF-8; save the file as UTF-8");
 }
@@ -231,7 +231,17 @@ TEST_F(Files, ExtendAtMostEightDeep) {
             "2.toml:1:11: cannot extend \"1.toml\": files extend each other in a chain of more than 8");
 }
 
-TEST_F(Files, MayBeInAnyEncodingOfUnicode) {
+TEST_F(Files, MayHaveAByteOrderMarkAndAnyLineEnds) {
+  write("a.toml", "\uFEFFname = 'ö🔥'\r\ncluster.nodes = 3\r\n");
+  EXPECT_EQ(read_file("a.toml").name, "ö🔥");
+  write("a.toml", "\uFEFF# old Mac\rname = 'ö'\rcluster.nodes = 3\r");
+  EXPECT_EQ(read_file("a.toml").name, "ö");
+}
+
+TEST_F(Files, InUtf16OrUtf32AreRefusedWithAWayToConvertThem) {
+  const std::string why =
+      "is not UTF-8 text: it has a zero byte; save it as UTF-8, or convert it, such as with "
+      "`iconv -f UTF-16 -t UTF-8`";
   const auto bytes_of = [](const auto& text, bool is_big) {
     std::string bytes;
     for (const auto unit : text)
@@ -246,12 +256,10 @@ TEST_F(Files, MayBeInAnyEncodingOfUnicode) {
       for (const std::string& bytes :
            {bytes_of(narrow.substr(begin), is_big), bytes_of(wide.substr(begin), is_big)}) {
         write("a.toml", bytes);
-        EXPECT_EQ(read_file("a.toml").name, "ö🔥");
+        EXPECT_EQ(errors_of("a.toml"), "a.toml: " + why);
       }
-  write("a.toml", "\uFEFF# old Mac\rname = 'ö'\rcluster.nodes = 3\r");
-  EXPECT_EQ(read_file("a.toml").name, "ö");
-  write("a.toml", bytes_of(narrow, false) + "x");
-  EXPECT_EQ(errors_of("a.toml"), "a.toml: is not a text file");
+  write("b.toml", "extends = 'a.toml'");
+  EXPECT_EQ(errors_of("b.toml"), "b.toml:1:11: cannot extend \"a.toml\": " + why);
 }
 
 TEST_F(Files, ExtendTheSameFileThroughLinks) {
