@@ -33,6 +33,7 @@ pkg_check_modules(EVENT REQUIRED IMPORTED_TARGET libevent>=2.1.12)
 pkg_check_modules(DW REQUIRED IMPORTED_TARGET libdw>=0.188)
 find_library(LDNS ldns REQUIRED)
 find_library(RE2 re2 REQUIRED)
+find_library(UTF8PROC utf8proc REQUIRED)
 find_library(JQ jq REQUIRED)
 find_library(FYAML fyaml REQUIRED)
 find_library(ZSTD zstd REQUIRED) # for the static libarchive

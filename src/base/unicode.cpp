@@ -1,8 +1,9 @@
 #include "base/unicode.hpp"
 
 #include <fmt/format.h>
+#include <utf8proc.h>
 
-#include <iterator>
+#include <array>
 
 namespace hearsay {
 namespace {
@@ -14,33 +15,24 @@ std::string escape_of(std::uint32_t code) {
   return fmt::format("\\u{:04x}", code);
 }
 
-struct Lead {
-  unsigned mask;
-  unsigned bits;
-  std::uint32_t min;  ///< the first code that needs this many bytes
-};
-
-constexpr Lead kLeads[] = {{0x80, 0x00, 0}, {0xE0, 0xC0, 0x80}, {0xF0, 0xE0, 0x800}, {0xF8, 0xF0, 0x10000}};
-
-unsigned code_of(char letter) { return static_cast<unsigned char>(letter); }
-
 }  // namespace
 
 std::optional<Character> first_character(std::string_view text) {
-  for (std::size_t size = 1; size <= std::size(kLeads); ++size) {
-    const Lead& lead = kLeads[size - 1];
-    if ((code_of(text[0]) & lead.mask) != lead.bits) continue;
-    if (text.size() < size) return {};
-    std::uint32_t code = code_of(text[0]) & ~lead.mask;
-    for (const char letter : text.substr(1, size - 1)) {
-      if ((code_of(letter) & 0xC0U) != 0x80U) return {};
-      code = code << 6U | (code_of(letter) & 0x3FU);
-    }
-    const bool is_surrogate = code >= 0xD800 && code < 0xE000;
-    if (code < lead.min || is_surrogate || code > 0x10FFFF) return {};
-    return Character{code, size};
-  }
-  return {};
+  utf8proc_int32_t code = 0;
+  const utf8proc_ssize_t bytes =
+      utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &code);
+  if (bytes <= 0) return {};
+  return Character{static_cast<std::uint32_t>(code), static_cast<std::size_t>(bytes)};
+}
+
+void append_character(std::string& text, std::uint32_t code) {
+  std::array<utf8proc_uint8_t, 4> bytes = {};
+  const utf8proc_ssize_t size = utf8proc_encode_char(static_cast<utf8proc_int32_t>(code), bytes.data());
+  text.append(reinterpret_cast<const char*>(bytes.data()), static_cast<std::size_t>(size));
+}
+
+std::size_t width_of_character(std::uint32_t code) {
+  return static_cast<std::size_t>(utf8proc_charwidth(static_cast<utf8proc_int32_t>(code)));
 }
 
 bool is_control(std::uint32_t code) {

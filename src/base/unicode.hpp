@@ -1,6 +1,6 @@
 #pragma once
 
-// Reads UTF-8, and makes any text safe to show.
+// Reads and writes UTF-8, and makes any text safe to show.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +17,12 @@ struct Character {
 
 /// The first character of `text`. Nothing if that is not valid UTF-8. `text` must not be empty.
 std::optional<Character> first_character(std::string_view text);
+
+/// Appends the character as UTF-8.
+void append_character(std::string& text, std::uint32_t code);
+
+/// How many columns of a terminal the character takes: 0, 1 or 2.
+std::size_t width_of_character(std::uint32_t code);
 
 /// Whether a terminal obeys the character instead of showing it: control characters, separators of lines, and
 /// the signs that reverse the text after them.

@@ -24,11 +24,7 @@ bool is_utf8(std::string_view bytes) {
 
 std::string from_latin1(std::string_view bytes) {
   std::string text;
-  for (const char letter : bytes) {
-    const unsigned code = static_cast<unsigned char>(letter);
-    if (code >= 0x80U) text += static_cast<char>(0xC0U | code >> 6U);
-    text += code >= 0x80U ? static_cast<char>(0x80U | (code & 0x3FU)) : letter;
-  }
+  for (const char letter : bytes) append_character(text, static_cast<unsigned char>(letter));
   return text;
 }
 

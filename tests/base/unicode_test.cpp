@@ -23,6 +23,12 @@ TEST(Printable, ReplacesWhatIsNotUtf8) {
     EXPECT_EQ(first_character(bytes).has_value(), false) << bytes;
 }
 
+TEST(Character, IsAppendedAsUtf8) {
+  std::string text;
+  for (const std::uint32_t code : {0x61U, 0xF6U, 0x6545U, 0x1F525U, 0U}) append_character(text, code);
+  EXPECT_EQ(text, std::string("aö故🔥") + '\0');
+}
+
 RC_GTEST_PROP(PrintableProperty, GivesOnlyValidCharactersThatAreShown, (const std::string& bytes)) {
   const std::string shown = printable(bytes);
   for (std::string_view rest = shown; !rest.empty();) {

@@ -19,6 +19,7 @@ const std::vector<Library> kLibraries = {
     {"event", {"http_nodes", "bench"}},
     {"evhttp", {"http_nodes", "bench"}},
     {"curl/", {"http_nodes", "bench"}},
+    {"utf8proc", {"base"}},
     {"re2/", {"scenario"}},
     {"http_parser", {"harness"}},
     {"toml++/", {"scenario"}},

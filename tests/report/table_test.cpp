@@ -87,6 +87,8 @@ TEST(Table, KnowsHowWideCharactersAre) {
   EXPECT_EQ(width("naïve"), 5U);
   EXPECT_EQ(width("nai\u0308ve"), 5U);
   EXPECT_EQ(width("漏洞 한국 🚀"), 12U);
+  EXPECT_EQ(width("✅⚡🟢"), 6U);
+  EXPECT_EQ(width("\u0E19\u0E49"), 1U);  // a Thai letter with its tone mark
   EXPECT_EQ(width("\x1b[31m✗\x1b[0m"), 1U);
   EXPECT_EQ(width("\xff\xe6\xbc"), 3U);
   Table table({{"", Align::left}, {"", Align::left}});

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/unicode.hpp"
 #include "checks/kinds.hpp"
 #include "faults/fault.hpp"
 #include "faults/kinds.hpp"
@@ -157,10 +158,8 @@ Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) 
 std::string as_characters(std::string_view bytes) {
   std::string text;
   for (const char letter : bytes) {
-    unsigned point = static_cast<unsigned char>(letter);
-    if (point < ' ' && point != '\n') point += 0x100;
-    if (point >= 0x80) text += static_cast<char>(0xC0 | point >> 6);
-    text += static_cast<char>(point >= 0x80 ? 0x80 | (point & 0x3F) : point);
+    const unsigned code = static_cast<unsigned char>(letter);
+    append_character(text, code < ' ' && code != '\n' ? code + 0x100 : code);
   }
   return text;
 }

@@ -101,7 +101,8 @@ std::string expectations(const Result& result, const TextStyle& style) {
   }
   const auto head_of = [&](std::size_t i) {
     const std::string_view name = plain_name_of(result, i);
-    return (name.empty() ? "" : fmt::format("{:<{}}  ", name, width_of_names)) + in_full(all[i]);
+    return (name.empty() ? "" : std::string(name).append(width_of_names - width(name) + 2, ' ')) +
+           in_full(all[i]);
   };
   std::size_t width_of_heads = 0;
   for (const std::size_t i : listed) width_of_heads = std::max(width_of_heads, width(head_of(i)));
