@@ -16,6 +16,7 @@
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
+#include "base/read_file.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
@@ -37,12 +38,6 @@ constexpr std::uintmax_t kMaxOfChecker = std::uintmax_t{16} << 20;  // bytes of 
 [[noreturn]] void refuse_checker(const std::string& why) {
   throw CannotRun(fmt::format(
       "\"check\" in [nodes] {}. It must exit with 0 for a right history, and with 1 for a wrong one", why));
-}
-
-std::string all_of_file(const std::string& path) {
-  std::ostringstream text;
-  text << std::ifstream(path, std::ios::binary).rdbuf();
-  return std::string(trimmed(text.view()));
 }
 
 /// Python, Node, Java and Ruby also exit with 1 after an error of their own.
@@ -112,7 +107,7 @@ std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& progr
                                    {files[0].number(), files[1].number(), files[2].number()}, nullptr),
                        outputs, is_abandoned);
   if (status == 0) return {};
-  const std::string errors = all_of_file(outputs[1]);
+  const std::string errors(trimmed(read_file(outputs[1])));
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 1 || has_stack_trace(errors)) {
     std::istringstream lines(errors);
     const std::string words = host::last_words_in(lines);
@@ -121,7 +116,7 @@ std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& progr
                                WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status),
                                words.empty() ? "" : ", and said " + quoted_output(words)));
   }
-  std::string reason = all_of_file(outputs[0]);
+  std::string reason(trimmed(read_file(outputs[0])));
   if (reason.empty()) reason = errors;
   std::ranges::replace(reason, '\n', ' ');
   return metrics::Finding{

@@ -1,11 +1,9 @@
 #include "host/proc.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -15,15 +13,13 @@
 #include <sstream>
 #include <system_error>
 
+#include "base/read_file.hpp"
+
 namespace hearsay::host {
 
 std::string read_small_file(const std::string& path) {
-  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return "";
-  std::array<char, 8192> bytes;
-  const ssize_t count = read(file, bytes.data(), bytes.size());
-  close(file);
-  return {bytes.data(), static_cast<std::size_t>(std::max<ssize_t>(count, 0))};
+  std::error_code gone;
+  return read_file(path, gone, 8192);
 }
 
 std::string value_in(std::string_view text, std::string_view key) {

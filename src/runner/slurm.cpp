@@ -11,13 +11,13 @@
 #include <functional>
 #include <map>
 #include <set>
-#include <sstream>
 #include <string_view>
 #include <system_error>
 #include <thread>
 
 #include "base/errors.hpp"
 #include "base/own_path.hpp"
+#include "base/read_file.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 #include "runner/interrupt.hpp"
@@ -78,10 +78,10 @@ std::string pattern_of_logs(const std::string& folder) {
   return pattern.find('\\') == std::string::npos ? pattern + "/%a.log" : "/dev/null";
 }
 
+/// A file that is gone counts as empty, and so as changed.
 std::size_t hash_of_file(const std::string& path) {
-  std::ostringstream bytes;
-  bytes << std::ifstream(path, std::ios::binary).rdbuf();
-  return std::hash<std::string_view>()(bytes.view());
+  std::error_code gone;
+  return std::hash<std::string>()(read_file(path, gone));
 }
 
 class JobArray {

@@ -4,14 +4,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
-#include <fstream>
 #include <optional>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "base/read_file.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/compose/compose.hpp"
@@ -58,19 +56,12 @@ std::string read_text_file(const fs::path& path, const std::optional<Extension>&
                            std::size_t max_mebibytes) {
   const std::string why = unfit(path);
   if (!why.empty()) refuse(path, from, why);
-  std::ifstream in(path, std::ios::binary);
-  if (!in) refuse(path, from, "cannot be read: " + std::generic_category().message(errno));
-  std::string text;
-  std::array<char, 65'536> piece;
-  while (in) {
-    in.read(piece.data(), piece.size());
-    text.append(piece.data(), static_cast<std::size_t>(in.gcount()));
-    if (text.starts_with("\177ELF"))
-      refuse(path, from, "is a program, not a scenario; `hearsay try` tests programs");
-    if (text.size() > max_mebibytes << 20)
-      refuse(path, from, fmt::format("larger than {} MiB", max_mebibytes));
-  }
-  if (in.bad()) refuse(path, from, "cannot be read");
+  std::error_code error;
+  std::string text = read_file(path, error, (max_mebibytes << 20) + 1);
+  if (error) refuse(path, from, "cannot be read: " + error.message());
+  if (text.starts_with("\177ELF"))
+    refuse(path, from, "is a program, not a scenario; `hearsay try` tests programs");
+  if (text.size() > max_mebibytes << 20) refuse(path, from, fmt::format("larger than {} MiB", max_mebibytes));
   std::optional<std::string> utf8 = as_text(std::move(text));
   if (!utf8)
     refuse(path, from,

@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <set>
 #include <sstream>
 
+#include "base/read_file.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/decode.hpp"
@@ -193,10 +193,9 @@ std::vector<std::string> secrets_in_variable(std::string_view name, std::string_
 
 std::string text_of_secret_file(const std::string& path) {
   constexpr std::uintmax_t kMaxBytesOfSecret = 1 << 20;
-  if (std::error_code error; std::filesystem::file_size(path, error) > kMaxBytesOfSecret) return "";
-  std::ostringstream text;
-  text << std::ifstream(path, std::ios::binary).rdbuf();
-  return as_text(text.str()).value_or("");
+  std::error_code error;
+  if (std::filesystem::file_size(path, error) > kMaxBytesOfSecret) return "";
+  return as_text(read_file(path, error)).value_or("");
 }
 
 bool is_masked_form(std::string_view masked, std::string_view text) {

@@ -6,9 +6,7 @@
 #include <algorithm>
 #include <exception>
 #include <filesystem>
-#include <fstream>
 #include <functional>
-#include <iterator>
 #include <memory>
 #include <optional>
 #include <set>
@@ -17,6 +15,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "checks/judging/judge.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
@@ -80,10 +79,7 @@ std::string checksum_of_programs(const std::vector<Variant>& variants) {
   }
   if (files.empty()) return "";
   store::Checksum checksum;
-  for (const std::string& file : files) {
-    std::ifstream stream(file, std::ios::binary);
-    checksum(std::string(std::istreambuf_iterator<char>(stream), {}));
-  }
+  for (const std::string& file : files) checksum(read_file(file));
   return fmt::format("# checksum of the program: {}\n", checksum.text());
 }
 

@@ -5,12 +5,12 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <string_view>
 #include <system_error>
 
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "base/shell.hpp"
 #include "base/text.hpp"
 #include "cli/input/examples.hpp"
@@ -33,10 +33,8 @@ std::string program_word(const std::string& path) {
 
 /// The first line of a file, with its carriage return, or as much of it as the kernel reads.
 std::string first_line_of(const fs::path& file) {
-  std::string line(256, '\0');
-  std::ifstream in(file, std::ios::binary);
-  in.read(line.data(), static_cast<std::streamsize>(line.size()));
-  line.resize(static_cast<std::size_t>(in.gcount()));
+  std::error_code unreadable;
+  const std::string line = read_file(file, unreadable, 256);
   return line.substr(0, line.find('\n'));
 }
 

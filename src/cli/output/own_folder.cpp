@@ -10,11 +10,11 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <system_error>
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "base/replace_file.hpp"
 #include "cli/print.hpp"
 #include "host/descriptor.hpp"
@@ -33,9 +33,7 @@ std::string hash_of_text(std::string_view text) {
 bool has_hash(const std::filesystem::path& file, const std::string& hash) {
   std::error_code error;
   if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(file, error))) return false;
-  std::ostringstream text;
-  text << std::ifstream(file, std::ios::binary).rdbuf();
-  return hash_of_text(text.view()) == hash;
+  return hash_of_text(read_file(file, error)) == hash && !error;
 }
 
 bool is_there(const std::string& path) {

@@ -6,14 +6,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
-#include <fstream>
 #include <map>
-#include <sstream>
 #include <system_error>
 #include <tuple>
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 #include "cli/output/kept_run.hpp"
@@ -72,9 +71,7 @@ std::string text_of_json(const std::string& path, std::string_view what) {
         "{}: is not {}, or is damaged: it does not begin with {{, as JSON in UTF-8 does", path, what));
   if (size > kMaxBytesOfSearch)
     throw InputError(fmt::format("{}: {} has at most {} MiB", path, what, kMaxBytesOfSearch >> 20));
-  std::ostringstream text;  // Another process may have replaced the file since its size was read.
-  text << std::ifstream(path).rdbuf();
-  return std::move(text).str();
+  return read_file(path);
 }
 
 void write_json(const std::string& path, const std::string& json) {

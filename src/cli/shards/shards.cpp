@@ -4,12 +4,11 @@
 #include <fmt/ranges.h>
 
 #include <cstdlib>
-#include <fstream>
 #include <set>
-#include <sstream>
 #include <string_view>
 
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/started_program.hpp"
 #include "runner/slurm.hpp"
@@ -97,11 +96,8 @@ std::string short_checksum(const std::string& text) {
 std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
                      const std::string& folder, const std::string& description) {
   std::set<std::string> sums;  // paths may differ from machine to machine
-  for (const std::filesystem::path& file : checksummed_files(commands, folder)) {
-    std::ostringstream bytes;
-    bytes << std::ifstream(file, std::ios::binary).rdbuf();
-    sums.insert(short_checksum(bytes.str()));
-  }
+  for (const std::filesystem::path& file : checksummed_files(commands, folder))
+    sums.insert(short_checksum(read_file(file)));
   std::string maker =
       sums.empty() ? hearsay : fmt::format("{} with the program {}", hearsay, fmt::join(sums, "+"));
   if (!description.empty()) maker += " and the description " + short_checksum(description);

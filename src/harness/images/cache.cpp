@@ -14,6 +14,7 @@
 #include <set>
 
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "harness/images/layers.hpp"
 #include "host/descriptor.hpp"
 #include "host/guard.hpp"
@@ -61,11 +62,6 @@ host::Descriptor locked(const fs::path& folder, int how) {
   return opened && flock(opened.number(), how) == 0 ? std::move(opened) : host::Descriptor();
 }
 
-std::string whole_text_of(const fs::path& file) {
-  std::ifstream in(file);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
-
 struct ImageExtent {
   std::uint64_t entries = 0;
   std::uint64_t bytes = 0;
@@ -92,9 +88,11 @@ bool is_pinned(const fs::path& folder) {
 
 bool is_whole(const std::string& id) {
   const fs::path folder = folder_of_image(id);
-  if (digest_of(whole_text_of(folder / "config.json")) != id) return false;
+  std::error_code damaged;
+  if (digest_of(read_file(folder / "config.json", damaged)) != id) return false;
   const ImageExtent extent = extent_of(folder / "root");
-  return fs::exists(folder / kExtent) ? whole_text_of(folder / kExtent) == extent.text() : extent.bytes > 0;
+  return fs::exists(folder / kExtent) ? read_file(folder / kExtent, damaged) == extent.text()
+                                      : extent.bytes > 0;
 }
 
 /// A folder in the cache that is removed in the end, also if Hearsay is killed.

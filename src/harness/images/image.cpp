@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <fstream>
 #include <map>
 #include <mutex>
 #include <nlohmann/json.hpp>
 
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "base/unicode.hpp"
 #include "harness/images/cache.hpp"
 #include "harness/images/layers.hpp"
@@ -19,7 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 Image read_image(const std::string& name, const std::string& id) {
-  const auto whole = nlohmann::json::parse(std::ifstream(folder_of_image(id) / "config.json"));
+  const auto whole = nlohmann::json::parse(read_file(folder_of_image(id) / "config.json"));
   const auto at = [&](const std::string& path) {
     const nlohmann::json::json_pointer pointer("/config/" + path);
     return whole.contains(pointer) ? whole.at(pointer) : nlohmann::json();

@@ -1,13 +1,12 @@
 #include <fmt/format.h>
 
-#include <cerrno>
 #include <filesystem>
-#include <fstream>
 #include <system_error>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "base/ids.hpp"
+#include "base/read_file.hpp"
 #include "base/text.hpp"
 #include "store/baseline/baseline.hpp"
 #include "store/baseline/first_schema.hpp"
@@ -197,15 +196,11 @@ Baseline read_text(std::string_view text, const std::string& file) {
 Baseline read(const std::string& path) {
   const std::string why = unfit(path);
   if (!why.empty()) fail({path}, why);
-  std::ifstream in(path, std::ios::binary);
-  if (!in) fail({path}, "cannot be read: " + std::generic_category().message(errno));
   std::error_code error;
-  const std::uintmax_t size = fs::file_size(path, error);
-  if (error || size > kMaxBytes)
-    fail({path}, error ? "cannot be read: " + error.message()
-                       : fmt::format("is larger than {} MiB", kMaxBytes >> 20));
-  std::string text(size, '\0');
-  if (!in.read(text.data(), static_cast<std::streamsize>(size))) fail({path}, "cannot be read");
+  if (fs::file_size(path, error) > kMaxBytes && !error)
+    fail({path}, fmt::format("is larger than {} MiB", kMaxBytes >> 20));
+  const std::string text = read_file(path, error, kMaxBytes);
+  if (error) fail({path}, "cannot be read: " + error.message());
   return read_text(text, path);
 }
 
