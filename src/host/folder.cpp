@@ -36,6 +36,13 @@ bool try_to_lock(const std::string& path, Descriptor& lock) {
 
 }  // namespace
 
+Folder::Folder(const std::string& prefix)
+    : path_(make_folder(prefix)),
+      trust_(entrust_folder(path_)),
+      lock_(open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
+  flock(lock_.number(), LOCK_SH);
+}
+
 Folder::Folder(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden)
     : path_(temporary_folder() / fmt::format("{}hearsay-{:016x}", is_hidden ? "." : "",
                                              XXH3_64bits(identity.data(), identity.size()))) {

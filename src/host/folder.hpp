@@ -9,11 +9,15 @@
 
 namespace hearsay::host {
 
-/// A temporary folder for the files of nodes. Its path is canonical. The destructor removes it.
+/// A temporary folder. Its path is canonical. The destructor removes it.
 class Folder {
  public:
   /// With a random name.
   Folder() : path_(make_folder()) {}
+
+  /// With a path that begins with `prefix`, which must be canonical. The folder has a shared lock, and the
+  /// guard removes it if Hearsay is killed.
+  explicit Folder(const std::string& prefix);
 
   /// With a name that depends only on `identity`, since a program may send the path of its folder to others.
   /// Waits while another run has that folder. If another user has it, or once `is_abandoned` returns true,

@@ -195,7 +195,11 @@ std::filesystem::path temporary_folder() {
 std::string make_folder() {
   if (!space().empty()) make_folders(space(), space());
   const std::string location = space().empty() ? temporary_folder().string() : space();
-  std::string path = location + "/hearsay-XXXXXX";
+  return make_folder(location + "/hearsay-");
+}
+
+std::string make_folder(const std::string& prefix) {
+  std::string path = prefix + "XXXXXX";
   if (mkdtemp(path.data()) == nullptr) throw CannotRun(path + ": cannot make a folder there");
   return path;
 }

@@ -23,6 +23,9 @@ std::filesystem::path temporary_folder();
 /// guard the caller must remove it. Throws CannotRun.
 std::string make_folder();
 
+/// Makes a folder whose path is `prefix` and six random characters. Throws CannotRun.
+std::string make_folder(const std::string& prefix);
+
 /// The guard also removes this folder, unless somebody else has locked it by then. Returns a file whose
 /// removal takes that back; empty: there is no guard.
 std::string entrust_folder(const std::string& path);

@@ -6,10 +6,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
@@ -21,6 +19,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/heartbeat.hpp"
 #include "cli/input/variants.hpp"
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "runner/interrupt.hpp"
 
@@ -30,18 +29,7 @@ namespace {
 /// One start of the other program. It has a temporary folder, which ends with this object.
 class OtherHearsay {
  public:
-  OtherHearsay() : folder_(host::temporary_folder() / "hearsay-XXXXXX") {
-    if (mkdtemp(folder_.data()) == nullptr)
-      throw std::system_error(errno, std::generic_category(), "cannot make " + folder_);
-  }
-  ~OtherHearsay() {
-    std::error_code error;
-    std::filesystem::remove_all(folder_, error);
-  }
-  OtherHearsay(const OtherHearsay&) = delete;
-  OtherHearsay& operator=(const OtherHearsay&) = delete;
-
-  std::string baseline_file() const { return folder_ + "/baseline.json"; }
+  std::string baseline_file() const { return folder_.path() + "/baseline.json"; }
 
   /// Runs the program `words[0]` to its end. Returns its exit code, or -1 if a signal ended it.
   int run(std::vector<std::string> words) const {
@@ -65,7 +53,7 @@ class OtherHearsay {
   }
 
  private:
-  std::string output() const { return folder_ + "/output"; }
+  std::string output() const { return folder_.path() + "/output"; }
 
   pid_t start(std::vector<std::string> words) const {
     std::vector<char*> pointers;
@@ -89,7 +77,7 @@ class OtherHearsay {
     return child;
   }
 
-  std::string folder_;
+  host::Folder folder_;
 };
 
 }  // namespace

@@ -17,6 +17,7 @@
 #include "base/read_file.hpp"
 #include "harness/images/layers.hpp"
 #include "host/descriptor.hpp"
+#include "host/folder.hpp"
 #include "host/guard.hpp"
 #include "host/own_files.hpp"
 
@@ -95,25 +96,6 @@ bool is_whole(const std::string& id) {
                                       : extent.bytes > 0;
 }
 
-/// A folder in the cache that is removed in the end, also if Hearsay is killed.
-class Scratch {
- public:
-  Scratch() : path_(cache_of_images() / "part-XXXXXX") {
-    if (mkdtemp(path_.data()) == nullptr) throw CannotRun(path_ + ": cannot make a folder there");
-    host::entrust_folder(path_);
-    lock_ = locked(path_, LOCK_SH);
-  }
-  ~Scratch() { host::remove_tree(path_); }
-  Scratch(const Scratch&) = delete;
-  Scratch& operator=(const Scratch&) = delete;
-
-  fs::path path() const { return path_; }
-
- private:
-  std::string path_;
-  host::Descriptor lock_;
-};
-
 void check_platform(const nlohmann::json& config) {
   const std::string platform =
       fmt::format("{}/{}", config.value("os", "linux"), config.value("architecture", ""));
@@ -137,7 +119,7 @@ bool is_cached(const std::string& id) {
 }
 
 std::string add_to_cache(const ImageSource& source) {
-  const Scratch scratch;
+  const host::Folder scratch(cache_of_images() / "part-");
   const PackedImage packed = source.fetch(scratch.path());
   const std::string id = digest_of(packed.config);
   if (is_cached(id)) return id;
@@ -146,7 +128,7 @@ std::string add_to_cache(const ImageSource& source) {
   const std::vector<std::string> digests = config.at("rootfs").at("diff_ids");
   if (digests.size() != packed.layers.size())
     throw CannotRun("it is damaged: its manifest lacks some layers");
-  const fs::path folder = scratch.path() / "image";
+  const fs::path folder = scratch.path() + "/image";
   fs::create_directories(folder / "root");
   unpack(packed.layers, digests, folder / "root");
   if (!(std::ofstream(folder / "config.json") << packed.config << std::flush))
