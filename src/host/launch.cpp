@@ -1,9 +1,12 @@
 #include "host/launch.hpp"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/capability.h>
 #include <signal.h>
+#include <spawn.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -172,6 +175,31 @@ pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files
   const int error = errno;
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (process < 0) throw CannotRun(fmt::format("cannot start another process: {}", std::strerror(error)));
+  return process;
+}
+
+ToolOutput::ToolOutput() : file_(memfd_create("output", MFD_CLOEXEC)) {
+  if (!file_) throw std::system_error(errno, std::generic_category(), "cannot make a temporary file");
+}
+
+pid_t start_tool(const std::vector<std::string>& words, const ToolSetup& setup, std::error_code& error) {
+  const std::vector<char*> arguments = pointers_to(words);
+  posix_spawn_file_actions_t files;
+  posix_spawn_file_actions_init(&files);
+  posix_spawn_file_actions_adddup2(&files, setup.output, STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&files, setup.errors, STDERR_FILENO);
+  posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  posix_spawnattr_t how;
+  posix_spawnattr_init(&how);
+  if (setup.has_own_group) posix_spawnattr_setflags(&how, POSIX_SPAWN_SETPGROUP);
+  const auto start_process = setup.searches_path ? posix_spawnp : posix_spawn;
+  char** const environment = setup.environment != nullptr ? setup.environment : environ;
+  const std::scoped_lock lock(new_process());
+  pid_t process = 0;
+  error.assign(start_process(&process, arguments[0], &files, &how, arguments.data(), environment),
+               std::generic_category());
+  posix_spawnattr_destroy(&how);
+  posix_spawn_file_actions_destroy(&files);
   return process;
 }
 

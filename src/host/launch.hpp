@@ -5,8 +5,11 @@
 #include <array>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <vector>
 
+#include "base/read_file.hpp"
+#include "host/descriptor.hpp"
 #include "host/filter.hpp"
 #include "host/private_paths.hpp"
 
@@ -30,6 +33,30 @@ void raise_file_limit();
 /// `filter` is not null, the calls of the program are trapped. Throws CannotRun if no process can be started.
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
             const PrivatePaths* paths = nullptr);
+
+/// A file in memory for what a tool prints.
+class ToolOutput {
+ public:
+  /// Throws std::system_error.
+  ToolOutput();
+
+  int number() const { return file_.number(); }
+  std::string text(std::size_t max = std::string::npos) const { return read_file(file_.path(), max); }
+
+ private:
+  Descriptor file_;
+};
+
+struct ToolSetup {
+  int output;
+  int errors;
+  bool searches_path = true;
+  bool has_own_group = false;    ///< The tool then gets no ^C from the terminal.
+  char** environment = nullptr;  ///< Null means our own.
+};
+
+/// Starts a program that is not under test, without a shell and without input. Sets `error` if that fails.
+pid_t start_tool(const std::vector<std::string>& words, const ToolSetup& setup, std::error_code& error);
 
 /// The Launch that would start the program which `process` runs now. Its NODE_DIR is `folder`. Returns
 /// nothing if the path of `folder` is also elsewhere in its arguments or environment, if it has other limits

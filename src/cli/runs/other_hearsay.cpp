@@ -1,15 +1,11 @@
 #include "cli/runs/other_hearsay.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <spawn.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include <chrono>
 #include <csignal>
 #include <filesystem>
-#include <fstream>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -21,6 +17,7 @@
 #include "cli/input/variants.hpp"
 #include "host/folder.hpp"
 #include "host/guard.hpp"
+#include "host/launch.hpp"
 #include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
@@ -32,8 +29,15 @@ class OtherHearsay {
   std::string baseline_file() const { return folder_.path() + "/baseline.json"; }
 
   /// Runs the program `words[0]` to its end. Returns its exit code, or -1 if a signal ended it.
-  int run(std::vector<std::string> words) const {
-    const pid_t child = start(std::move(words));
+  int run(const std::vector<std::string>& words) const {
+    std::error_code error;
+    const pid_t child = host::start_tool(
+        words, {.output = output_.number(), .errors = output_.number(), .searches_path = false}, error);
+    if (error)
+      throw InputError(
+          fmt::format("--against {}: cannot be started: {}; for a scenario without [nodes], give the path of "
+                      "another hearsay",
+                      words[0], error.message()));
     int status = 0;
     pid_t ended = 0;
     while ((ended = waitpid(child, &status, WNOHANG)) == 0) {
@@ -45,38 +49,13 @@ class OtherHearsay {
 
   /// The beginning of what it printed.
   std::string said() const {
-    constexpr std::streamsize kMaxSaid = 1'000;
-    std::string text(kMaxSaid, '\0');
-    std::ifstream file(output());
-    text.resize(static_cast<std::size_t>(file.read(text.data(), kMaxSaid).gcount()));
+    constexpr std::size_t kMaxSaid = 1'000;
+    const std::string text = output_.text(kMaxSaid);
     return text.substr(0, text.find_last_not_of('\n') + 1);
   }
 
  private:
-  std::string output() const { return folder_.path() + "/output"; }
-
-  pid_t start(std::vector<std::string> words) const {
-    std::vector<char*> pointers;
-    pointers.reserve(words.size() + 1);
-    for (std::string& word : words) pointers.push_back(word.data());
-    pointers.push_back(nullptr);
-    const std::string log = output();
-    posix_spawn_file_actions_t files;
-    posix_spawn_file_actions_init(&files);
-    posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, log.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
-    posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO);
-    pid_t child = 0;
-    const int error = posix_spawn(&child, pointers[0], &files, nullptr, pointers.data(), environ);
-    posix_spawn_file_actions_destroy(&files);
-    if (error != 0)
-      throw InputError(
-          fmt::format("--against {}: cannot be started: {}; for a scenario without [nodes], give the path of "
-                      "another hearsay",
-                      words[0], std::generic_category().message(error)));
-    return child;
-  }
-
+  host::ToolOutput output_;
   host::Folder folder_;
 };
 
@@ -109,7 +88,7 @@ std::optional<baseline::BaselineEntry> measure_with(const std::string& path,
   add("--jobs", jobs);
   for (const std::string& setting : overrides.set) add("--set", setting);
   if (overrides.loss) add("--set", fmt::format("{}={}", kLossKey, *overrides.loss));
-  const int exit_code = other.run(std::move(words));
+  const int exit_code = other.run(words);
   if (runner::interrupted()) return {};
   if (exit_code == kBadUsage)
     throw InputError(fmt::format("{} refuses this scenario:\n{}", path, other.said()));

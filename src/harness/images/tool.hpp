@@ -21,6 +21,6 @@ struct ToolResult {
   std::string complaint = {};  ///< It is the last line of standard error.
 };
 
-ToolResult run_tool(std::vector<std::string> words, ToolUse use = ToolUse::question);
+ToolResult run_tool(const std::vector<std::string>& words, ToolUse use = ToolUse::question);
 
 }  // namespace hearsay::images
