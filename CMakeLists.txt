@@ -28,7 +28,7 @@ module(baseline   IN results   FOLDER src/store/baseline     USES base scenario 
 module(record     IN results   FOLDER src/store/record       USES base verdict OWNS ${json})
 module(store      IN results   FOLDER src/store WITHOUT baseline record USES base metrics record OWNS PkgConfig::SQLITE ${json})
 module(report     IN formats   FOLDER src/report WITHOUT page USES base scenario metrics faults checks verdict regression record OWNS ${json} pugixml::pugixml)
-module(page       IN formats   FOLDER src/report/page        USES base scenario metrics faults engine report OWNS ${json} ZLIB::ZLIB)
+module(page       IN formats   FOLDER src/report/page        USES base scenario metrics faults engine report OWNS ${json} ${CRYPTO} ZLIB::ZLIB)
 module(http_nodes IN io        FOLDER src/http_nodes WITHOUT control USES engine control page OWNS PkgConfig::EVENT CURL::libcurl)
 module(host       IN io        FOLDER src/host               USES base OWNS Threads::Threads PkgConfig::DW ${LDNS})
 module(images     IN formats   FOLDER src/harness/images     USES host scenario OWNS ${json} ${ARCHIVE} ${ZSTD} ${CRYPTO} ZLIB::ZLIB)

@@ -29,7 +29,7 @@ const std::vector<Library> kLibraries = {
     {"jq.h", {"scenario"}},
     {"libfyaml", {"scenario"}},
     {"archive", {"images"}},
-    {"openssl/", {"images"}},
+    {"openssl/", {"images", "page"}},
 };
 
 struct Include {

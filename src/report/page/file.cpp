@@ -1,8 +1,8 @@
 #include "report/page/file.hpp"
 
+#include <openssl/evp.h>
 #include <zlib.h>
 
-#include <cstdint>
 #include <string_view>
 
 #include "base/check.hpp"
@@ -25,17 +25,12 @@ std::string deflated(const std::string& text) {
 }
 
 std::string base64(std::string_view bytes) {
-  constexpr std::string_view kLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    std::uint32_t three = 0;
-    for (std::size_t k = i; k < i + 3; ++k)
-      three = three << 8 | (k < bytes.size() ? static_cast<unsigned char>(bytes[k]) : 0U);
-    for (int shift = 18; shift >= 0; shift -= 6) text += kLetters[three >> shift & 63];
-  }
-  const std::size_t missing = (3 - bytes.size() % 3) % 3;
-  return text.replace(text.size() - missing, missing, missing, '=');
+  std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');
+  const int size =
+      EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
+                      reinterpret_cast<const unsigned char*>(bytes.data()), static_cast<int>(bytes.size()));
+  text.resize(static_cast<std::size_t>(size));
+  return text;
 }
 
 /// `text` with the first `what` replaced, which must be there.
