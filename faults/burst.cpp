@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"
@@ -143,9 +144,10 @@ Misfits check_burst(const scenario::Fault& rule) {
       rule.ramps("probability") ? std::max(rule.ramp->from, rule.ramp->to) : rule.get<double>("probability");
   constexpr double kRounding = 1e-5;  // The error names the bound with six digits.
   if (rule.get<double>("burst_length") >= min_length(loss) * (1 - kRounding)) return {};
-  return {{"burst_length",
-           fmt::format("must be at least {:.6g} to drop {:g}% of messages", min_length(loss), loss * 100),
-           fmt::format("at least {:.6g}", min_length(loss))}};
+  return {
+      {"burst_length",
+       fmt::format("must be at least {:.6g} to drop {} of messages", min_length(loss), format_share(loss)),
+       fmt::format("at least {:.6g}", min_length(loss))}};
 }
 
 std::vector<FaultGenerator> generators_of_burst() {

@@ -82,6 +82,12 @@ std::string decimal_text(double value, int places) {
   return text;
 }
 
+std::string percent_text(double share, int significant_digits) {
+  const double percent = share * 100;
+  const int magnitude = percent > 0 ? static_cast<int>(std::floor(std::log10(percent))) : 0;
+  return decimal_text(percent, std::max(0, significant_digits - 1 - magnitude)) + "%";
+}
+
 /// "1.5" for 1500 of 1000.
 std::string quotient_text(Duration span, Duration unit) {
   std::string text = fmt::to_string(span / unit);
@@ -154,12 +160,9 @@ std::string format_duration(Duration span) {
   return "0s";
 }
 
-std::string format_share(double share) {
-  constexpr int kSignificant = 6;
-  const double percent = share * 100;
-  const int magnitude = percent > 0 ? static_cast<int>(std::floor(std::log10(percent))) : 0;
-  return decimal_text(percent, std::max(0, kSignificant - 1 - magnitude)) + "%";
-}
+std::string format_share(double share) { return percent_text(share, 6); }
+
+std::string short_share(double share) { return percent_text(share < 1 ? std::min(share, 0.9999) : share, 4); }
 
 std::string rounded_share(double share) {
   constexpr double kSteps = 10'000;

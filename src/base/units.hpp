@@ -38,6 +38,9 @@ std::string format_duration(Duration span);
 /// "30%", "0.1%": at most six significant digits.
 std::string format_share(double share);
 
+/// "29.94%", "0.00005%": at most four significant digits. Only 1 gives 100%.
+std::string short_share(double share);
+
 /// "99.93%": to a hundredth of a point, for people. Only 1 gives 100%, and only 0 gives 0%.
 std::string rounded_share(double share);
 

@@ -112,5 +112,13 @@ TEST(Share, IsWrittenAsPercent) {
   EXPECT_EQ(format_share(0.0000000125), "0.00000125%");
 }
 
+TEST(Share, InShortHasNoExponentAndIsAllOnlyIfItIs) {
+  EXPECT_EQ(short_share(0), "0%");
+  EXPECT_EQ(short_share(5e-7), "0.00005%");
+  EXPECT_EQ(short_share(1.0 / 30), "3.333%");
+  EXPECT_EQ(short_share(0.99999), "99.99%");
+  EXPECT_EQ(short_share(1), "100%");
+}
+
 }  // namespace
 }  // namespace hearsay

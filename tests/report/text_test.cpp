@@ -48,6 +48,16 @@ TEST(Text, HasRareMetricsOnlyWithDetails) {
                           HasSubstr("bad wifi  drop     15030  4500    29.94%  29.21%..30.68%       30%\n")));
 }
 
+TEST(Text, ShowsHitsOfAlmostNoneAndAlmostAllMessages) {
+  Result result = lossy();
+  metrics::FaultHits& fault = result.outcome.faults[0];
+  fault.eligible = 2'000'000;
+  fault.hit = 1;
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("It hit 1 of 2000000 messages (0.00005%)."));
+  fault.hit = 1'999'980;
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("It hit 1999980 of 2000000 messages (99.99%)."));
+}
+
 TEST(Text, ShowsThatNothingHasSettled) {
   EXPECT_EQ(to_text(unsettled(), {.width = 200}), R"(
 Versions        1 published: 0 committed, 0 lost, 1 open

@@ -112,8 +112,7 @@ void say_remedies(const triage::Explanation& found, const ExplainOptions& option
   if (all.empty()) return;
   const auto share = [](const std::optional<double>& rate) -> std::string {
     if (!rate) return "-";
-    return *rate == 1 || *rate == 0 ? fmt::format("{:.0f}% commit", 100 * *rate)
-                                    : fmt::format("~{:.3g}% commit", std::min(100 * *rate, 99.9));
+    return (*rate == 1 || *rate == 0 ? "" : "~") + rounded_share(*rate) + " commit";
   };
   const auto count = [](const std::vector<Version>& some) {
     return some.empty() ? "-" : fmt::to_string(some.size());

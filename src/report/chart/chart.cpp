@@ -186,7 +186,7 @@ std::string alert_of(const Conclusion& conclusion) {
 std::string in_words(const LimitResult& limit) {
   const bool is_plain_rate =
       limit.goal && limit.goal->at_least && !limit.goal->excludes_bound && limit.goal->within == kNever - 1;
-  return is_plain_rate ? fmt::format("{:.10g}% of {} commit", 100 * limit.goal->bound,
+  return is_plain_rate ? fmt::format("{} of {} commit", format_share(limit.goal->bound),
                                      limit.of_programs ? "writes" : "versions")
                        : limit.until + " holds";
 }

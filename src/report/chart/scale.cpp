@@ -53,7 +53,7 @@ double ValueScale::height_of(double value) const {
 }
 
 std::string ValueScale::format(double value) const {
-  if (unit_ == Chart::Panel::Unit::share) return fmt::format("{:.10g}%", 100 * value);
+  if (unit_ == Chart::Panel::Unit::share) return format_share(value);
   if (unit_ == Chart::Panel::Unit::time) return format_duration(std::llround(value));
   if (value >= 1e6) return fmt::format("{:.6g}M", value / 1e6);
   return value >= 1e4 ? fmt::format("{:.6g}k", value / 1e3) : fmt::format("{:.6g}", value);

@@ -20,8 +20,8 @@ namespace {
 
 /// Shows one digit more than a rate of a thousand versions needs.
 std::string interval_cell(const verdict::Interval& interval) {
-  constexpr double kBelowAll = 0.9999;  // Four digits would round a greater lower limit to 100%.
-  return fmt::format("{:.4g}..{:.4g}%", 100 * std::min(interval.low, kBelowAll), 100 * interval.high);
+  const std::string low = short_share(interval.low);
+  return low.substr(0, low.find('%')) + ".." + short_share(interval.high);
 }
 
 /// Never "-0.0".

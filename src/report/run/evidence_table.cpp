@@ -25,14 +25,11 @@ namespace {
 
 using metrics::FaultHits;
 
-/// Four digits: a column of evidence is to be compared, not copied.
-std::string percent(double share) { return fmt::format("{:.4g}%", 100 * share); }
-
-std::string percent_or_dash(std::optional<double> share) { return share ? percent(*share) : "-"; }
+std::string percent_or_dash(std::optional<double> share) { return share ? short_share(*share) : "-"; }
 
 std::string interval_of(const FaultHits& fault) {
   const std::optional<verdict::Interval> interval = hit_interval(fault);
-  return interval ? percent(interval->low) + ".." + percent(interval->high) : "";
+  return interval ? short_share(interval->low) + ".." + short_share(interval->high) : "";
 }
 
 /// When a fault on nodes acted. For several runs, only how often.
