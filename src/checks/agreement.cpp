@@ -16,7 +16,6 @@
 #include "base/text.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/old_signature.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/key_history.hpp"
 #include "scenario/pattern.hpp"
@@ -58,18 +57,15 @@ class Circle {
     for (const auto& [node, matches] : matches_)
       for (const std::string& match : matches) givers[match].push_back(node);
     std::erase_if(givers, [this](const auto& each) { return each.second.size() == matches_.size(); });
-    std::set<std::string> old_marks;
     std::map<std::string, Givers>
         topics;  // by the first word of their matches; a lone word is a value, and no topic
     for (const auto& [match, nodes] : givers) {
-      old_marks.insert(old_mark_of_line(match));
       const std::vector<std::string> words = words_of(match);
       topics[words.size() > 1 ? words.front() : ""][match] = nodes;
     }
     for (const auto& [word, topic] : topics) {
       metrics::Finding finding = difference(topic);
       finding.counts_as = std::to_string(first_);
-      finding.old_mark = *old_marks.begin();
       if (const std::optional<NodeId> node = newcomer_that_lacks(topic)) {
         finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
                                    history_.lifecycles().of(*node).novelty, finding.text);

@@ -16,7 +16,6 @@
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/old_signature.hpp"
 #include "checks/judging/signature.hpp"
 #include "scenario/pattern.hpp"
 
@@ -100,7 +99,6 @@ class Assertions final : public Check {
     } else if (is_hit && holds == is_place && messages_.size() < kMax &&
                messages_.insert(unmasked(whole)).second) {
       metrics::Finding finding = finding_of(assertion, details, message, is_place, line);
-      finding.old_signatures = {signature_of({.kind = finding.kind, .mark = masked(message)})};
       finding.mark = unmasked(whole);
       found_.add(kViolations, std::move(finding));
     }
@@ -125,8 +123,7 @@ class Assertions final : public Check {
     return {.text = text,
             .kind = {"assertion", "a program should keep its own assertions"},
             .node = line.node,
-            .at = history_.has_begun() ? line.at : 0,
-            .old_mark = old_mark_of_line(message)};
+            .at = history_.has_begun() ? line.at : 0};
   }
 
   void doubt(const history::Assertion& line, const std::string& why) {

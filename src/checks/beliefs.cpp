@@ -158,7 +158,6 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
         !are_partial_ && !nodes_[about].runs && between.declared != kNever && !(is_early && is_late_news)) {
       between.returns.push_back(now);
       between.was_early |= is_early;
-      has_early_return_ |= is_early;
       ++returns_;
     }
     if (nodes_[about].is_new) nodes_[about].last_to_see = node;

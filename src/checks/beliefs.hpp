@@ -213,8 +213,7 @@ class Beliefs {
   metrics::MetricStats unnoticed_long_pauses_;
   std::string longest_pause_;  // It is empty if some node has noticed that pause in the end.
   std::int64_t returns_ = 0;
-  bool has_early_return_ = false;  // Release 0.10 did not count those.
-  bool could_return_ = false;      // Some node has seen another one dead while that was down.
+  bool could_return_ = false;  // Some node has seen another one dead while that was down.
   std::int64_t false_deaths_ = 0;
   std::optional<Case> first_false_death_;
   std::optional<Case> death_after_step_;  // from the step until the death

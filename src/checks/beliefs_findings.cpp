@@ -182,7 +182,7 @@ std::optional<metrics::Finding> Beliefs::returns_of(NodeId about, Tick since, st
                                                format_time(times.front()), format_time(times.back()));
     std::set<FaultId> blamed;
     const bool was_early = pair(node, about).was_early;
-    metrics::Finding finding = {
+    return metrics::Finding{
         .text = fmt::format("a dead node comes back: {}. Node {} {}, but marked it alive again {}",
                             kill_of(about, outages, blamed), node,
                             was_early ? "had marked it dead even before" : "saw that", when),
@@ -190,8 +190,6 @@ std::optional<metrics::Finding> Beliefs::returns_of(NodeId about, Tick since, st
         .node = node,
         .at = times.front(),
         .blamed = blamed};
-    if (was_early && times.size() <= min) finding.set_former_signature(min == 1 ? "" : kComesBack.name);
-    return finding;
   }
   return {};
 }
@@ -302,8 +300,6 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
     if (mistake) {
       mistake->scope = {{metrics::Symptom::belief}, {{about}, nodes}};
       mistake->mark = how_it_went(about, nodes.front(), outages);
-      if (const Pair& between = pair(nodes.front(), about); between.was_early && between.returns.size() == 1)
-        mistake->set_former_signature(fmt::format("{}: {}", kNeverSeenDead.name, mistake->mark));
       found.add(kMistaken, *mistake);
     } else if (!warning) {
       warning = returns_of(about, 0, 1, outages);
@@ -324,7 +320,6 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
     if (!longest_pause_.empty()) found.worst_cases.push_back({std::string(kUnnoticedPause), longest_pause_});
   }
   found.measure(kReturns).add(returns_);
-  if (has_early_return_) found.redefined.emplace(kReturns, metrics::MeasurementMethod::fifth);
   if (!could_return_ && returns_ == 0)
     found.inapplicable.emplace(
         kReturns, are_partial_ ? "the views are partial" : "no node was marked dead while it was down");

@@ -88,9 +88,6 @@ void Checks::conclude(metrics::ProgramResult& found) const {
     if (const MetricSpec* const metric = metric_named(finding.metric);
         metric != nullptr && metric->is_symptom)
       finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
-    if (finding.scope.predates != metrics::FindingScope::Predates::nothing &&
-        finding.scope.why_behind.empty())
-      finding.set_former_signature("", metrics::MeasurementMethod::sixth);
   }
   limit_repairs(scenario_, history_.excuses().all(), found.findings);
 }

@@ -16,7 +16,6 @@
 #include "checks/check.hpp"
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/old_signature.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/traces/crash_report.hpp"
 #include "checks/traces/frames.hpp"
@@ -58,10 +57,8 @@ class Crashes final : public Check {
   /// Names a crash by what its process has printed, or else by how it ended. A forbidden line of that report
   /// is a part of the crash. An end that quotes a broken assertion is a part of that.
   void name(metrics::Finding& crash, const ProcessExit& exit) {
-    const history::LastLines& last = history_.last_lines(crash.node);
-    const std::vector<std::string_view> log = last.before(crash.at);
+    const std::vector<std::string_view> log = history_.last_lines(crash.node).before(crash.at);
     crash.mark = exit.words;
-    add_old_signatures(crash, log, last.last_burst(crash.at));
     std::set<std::string> reported;
     if (const std::optional<CrashReport> report = crash_report_of(exit, log)) {
       crash.mark = report->reason;
@@ -164,7 +161,6 @@ metrics::Finding finding_of_end(const history::History& history, std::string_vie
 
 void name_by_stack(metrics::Finding& crash) {
   const ProcessExit& exit = crash.exit.value();
-  add_old_frame(crash, own_frame_in(exit.stack));
   if (crash.frame) return;
   if (std::string location = place_of(exit); !location.empty()) crash.frame = std::move(location);
 }

@@ -59,10 +59,6 @@ class DataRecovery final : public Check {
              !each.scope.may_need_an_end();
     });
     const bool stays_wrong = wrong != found.findings.end();
-    // Release 0.11 measured a finite time beside an empty disk, or beside a key with several values.
-    if (stays_wrong && (wrong->is_new_to(metrics::MeasurementMethod::sixth) ||
-                        wrong->scope.predates == metrics::FindingScope::Predates::wipe))
-      found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::sixth);
     if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
       found.cannot_judge(kSlowData, "some data is still wrong at the end");
     found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
@@ -116,24 +112,15 @@ class DataRecovery final : public Check {
   void measure_refills(metrics::ProgramResult& found) const {
     const history::RequiredWrites required_writes = history_.required_writes();
     for (const NodeId node : history_.witnesses()) {
-      const history::ObservedVersions::Holder& holder = observed_.holder(node);
-      if (holder.killed == kNever) continue;
+      if (observed_.holder(node).killed == kNever || may_hide_its_data(node)) continue;
       const Tick started = history_.lifecycles().of(node).started;
       std::vector<VersionIndex> lacking;
       for (VersionIndex version_index = 0;
            version_index < observed_.versions() && observed_.write(version_index).asked < started;
-           ++version_index) {
+           ++version_index)
         if (!observed_.is_shown_since_kill(version_index, node) &&
             !required_writes.sources_of(version_index).empty())
           lacking.push_back(version_index);
-        if (const auto& trail = observed_.trail(version_index, node);
-            !holder.shows_all && trail.changed > trail.seen)
-          found.redefined.emplace(kDataRecovery, metrics::MeasurementMethod::fifth);
-      }
-      if (may_hide_its_data(node)) {
-        if (!lacking.empty()) found.redefined.emplace(kNotRefilled, metrics::MeasurementMethod::sixth);
-        continue;
-      }
       found.measure(kNotRefilled).add(lacking.empty() ? 0 : 1);
       if (!lacking.empty())
         found.worst_cases.push_back(

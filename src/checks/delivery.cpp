@@ -47,7 +47,6 @@ class Delivery final : public Check {
     std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
     DeliveryGaps gaps(context_);
     bool has_judged = false;
-    bool has_judged_earlier = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::LackingNodes lack = required_writes.of(index, witnesses);
@@ -56,7 +55,7 @@ class Delivery final : public Check {
       if (lack.sure.empty() && lack.unsure) blind.push_back(*lack.unsure);
       has_judged |=
           (!lacking.empty() && lack.is_counted) || (!lack.unsure && shows_delivery(index, lack, witnesses));
-      has_judged_earlier |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
+      has_judged |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
       if (!lack.behind.empty() && !is_sum) older[lack.newcomer].push_back(index);
       if (lacking.empty() || is_sum) continue;
       const bool is_held = lack.is_held || lack.unsure;
@@ -64,11 +63,6 @@ class Delivery final : public Check {
       finding.scope = required_writes.scope_of(index, lacking);
       finding.lacking = lacking.size();
       finding.ends_of_copies = ends_of_copies(index);
-      const auto by_belief = [&](NodeId node) { return required_writes.is_owed_by_belief(index, node); };
-      if (std::ranges::all_of(lacking, by_belief))
-        finding.set_former_signature(has_only_restarted(lacking.front()) ? "" : kNoCatchUp.name);
-      if (std::ranges::any_of(lacking, by_belief))
-        found.redefined.emplace(kMissing, metrics::MeasurementMethod::fifth);
       found.add(is_held ? kMissing : kGone, std::move(finding));
     }
     gaps.report(found);
@@ -82,11 +76,7 @@ class Delivery final : public Check {
                                                            : "no node acknowledged a write")
         : !blind.empty() ? "\"read\" cannot show the writes of a node that restarted or lost its subscription"
                          : "no node is required to keep any write";
-    for (const std::string_view metric : {kGone, kMissing})
-      if (has_judged_earlier)
-        found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
-      else
-        found.cannot_judge(metric, why);
+    for (const std::string_view metric : {kGone, kMissing}) found.cannot_judge(metric, why);
   }
 
  private:
@@ -113,11 +103,8 @@ class Delivery final : public Check {
 
   void note_ambiguity(metrics::ProgramResult& found) const {
     found.description_error = context_.history.ambiguity();
-    found.is_ambiguous = true;
-    for (const std::string_view metric : {kGone, kMissing}) {
+    for (const std::string_view metric : {kGone, kMissing})
       found.cannot_judge(metric, "the description may hide a lost write");
-      found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
-    }
   }
 
   bool has_only_restarted(NodeId node) const {
@@ -144,7 +131,6 @@ class Delivery final : public Check {
         .version = Version{indices.front()} + 1,
         .node = node,
         .at = lifecycle.started};
-    if (has_only_restarted(node)) finding.set_former_signature("");
     found.add(kBehind, std::move(finding));
   }
 

@@ -10,7 +10,6 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/old_signature.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/traces/detector_report.hpp"
 #include "checks/traces/prefix.hpp"
@@ -57,7 +56,6 @@ class Detectors final : public Check {
     std::string prefix;
     bool is_copy;
     std::vector<std::string> lines = {};
-    std::vector<std::string> with_prefix = {};  // Release 0.6 read these.
   };
 
   /// The report that a node has made last, as long as it may still end the node.
@@ -87,7 +85,6 @@ class Detectors final : public Check {
       return;
     }
     open->second.last_at = line.at;
-    if (!open->second.prefix.empty()) open->second.with_prefix.emplace_back(text);
     open->second.lines.emplace_back(after_prefix(text, open->second.prefix).value_or(text));
     if (open->second.lines.size() == kMaxLines || is_whole_report(open->second.lines)) close(writer);
   }
@@ -123,15 +120,8 @@ class Detectors final : public Check {
   std::optional<metrics::Finding> add(NodeId node, const Pending& open) const {
     constexpr std::size_t kMaxReports = 1'000;
     const std::optional<DetectorReport> report = read_report(open.lines);
-    if (!report) return {};
+    if (!report || open.is_copy) return {};
     metrics::Finding finding = finding_of(*report, node, open);
-    if (const auto old = open.with_prefix.empty() ? std::nullopt : read_report(open.with_prefix))
-      finding.old_signatures = {signature_of(finding_of(*old, node, open))};
-    if (open.is_copy) {
-      if (metrics::Finding* const original = report_with(signature_of(finding), node))
-        original->old_signatures.merge(finding.old_signatures);
-      return {};
-    }
     std::set<std::string> marks;
     for (metrics::Finding& other : found_.findings) {
       if (other.metric != kForbidden || other.node != node) continue;
@@ -139,7 +129,7 @@ class Detectors final : public Check {
         for (const std::string& line : finding.log) marks.insert(masked(line));
       if (std::ranges::any_of(
               marks, [&](const std::string& mark) { return !mark.empty() && other.mark.ends_with(mark); }))
-        adopt(finding, other);
+        other.part_of.emplace(kReports, node);
     }
     finding.counts_as = signature_of(finding);
     if (metrics::Finding* const earlier = report_with(finding.counts_as, node))
@@ -183,27 +173,19 @@ class Detectors final : public Check {
     return found == found_.findings.end() ? nullptr : &*found;
   }
 
-  /// An older release may have seen only the part, so an entry for that accepts the report.
-  static void adopt(metrics::Finding& report, metrics::Finding& part) {
-    part.part_of.emplace(kReports, part.node);
-    report.old_signatures.insert(old_signature_of(part));
-    report.old_signatures.insert(part.old_signatures.begin(), part.old_signatures.end());
-  }
-
   /// A detector ends its program by a status or by SIGABRT, right after its report. That end is a part of the
   /// report.
   void note_end(NodeId node, Tick at) {
     for (auto each = open_.lower_bound({node, 0}); each != open_.end() && each->first.first == node;)
       close(each++->first);
     const auto last = last_.extract(node);
-    metrics::Finding* const report = last && std::abs(at - last.mapped().at) < kSecond
-                                         ? report_with(last.mapped().signature, node)
-                                         : nullptr;
-    if (report == nullptr) return;
+    if (!last || std::abs(at - last.mapped().at) >= kSecond ||
+        report_with(last.mapped().signature, node) == nullptr)
+      return;
     for (metrics::Finding& end : found_.findings)
       if (end.exit && end.node == node && (end.at == at || !history_.has_begun()) && !end.exit->is_panic &&
           (end.exit->by == ProcessExit::Cause::status || end.exit->has_signal(SIGABRT))) {
-        adopt(*report, end);
+        end.part_of.emplace(kReports, node);
         end.frame = "";  // the report has the stack
       }
   }

@@ -10,7 +10,6 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/old_signature.hpp"
 #include "checks/judging/signature.hpp"
 #include "history/json_log.hpp"
 #include "scenario/pattern.hpp"
@@ -43,8 +42,7 @@ class Forbid final : public Check {
                             .node = line->node,
                             .at = history_.has_begun() ? line->at : 0,
                             .counts_as = std::to_string(line->node),
-                            .mark = mark,
-                            .old_mark = old_mark_of_line(line->text)});
+                            .mark = mark});
   }
 
  private:

@@ -15,7 +15,6 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
-#include "checks/judging/old_signature.hpp"
 #include "checks/judging/signature.hpp"
 
 namespace hearsay::checks {
@@ -39,10 +38,6 @@ metrics::Finding finding_of(const history::InvariantReply& reply, const scenario
   const std::string_view first = reply.answer.substr(0, reply.answer.find('\n'));
   const bool is_command = request.form == scenario::RequestSpec::Form::run && request.match.empty();
   const bool has_reason = !first.empty() && (is_command || 2 * phrase_of(first).size() > first.size());
-  const auto mark_by = [&](auto mask) {
-    return std::string(reply.invariant) +
-           (has_reason ? ": " + mask(is_command ? first : phrase_of(first)) : "");
-  };
   std::string answer(reply.answer);
   std::ranges::replace(answer, '\n', ' ');
   return {
@@ -56,8 +51,8 @@ metrics::Finding finding_of(const history::InvariantReply& reply, const scenario
       .scope = {{metrics::Symptom::lack}},
       .counts_as = fmt::format("{} {}", reply.node, reply.invariant),
       .request = std::string(reply.invariant),
-      .mark = mark_by(masked),
-      .old_mark = mark_by(old_mark_of_line)};
+      .mark = std::string(reply.invariant) +
+              (has_reason ? ": " + masked(is_command ? first : phrase_of(first)) : "")};
 }
 
 namespace {
@@ -171,7 +166,6 @@ class Settled final : public Check {
                                history_.disturbances().has_any() ? "the cluster had recovered"
                                                                  : "it had held, and without any fault"));
     finding.kind = {"relapses", "an invariant should keep holding while no fault acts"};
-    finding.old_mark.reset();
     relapses_.try_emplace(name, Relapse{std::move(finding)});
   }
 

@@ -46,7 +46,6 @@ class Maps final : public Check {
   void conclude(metrics::ProgramResult& found) const override {
     const std::vector<NodeId> nodes = history_.witnesses();
     bool has_judged = false;
-    bool has_judged_earlier = false;
     GapCount differing(kDiverged, GapCount::Kind::tolerated);
     GapCount undoing(kUndone, GapCount::Kind::tolerated);
     GapCount maybe_undoing(kUndone, GapCount::Kind::unchecked);
@@ -55,8 +54,7 @@ class Maps final : public Check {
       std::string_view broken;
       if (const std::optional<VersionIndex> last = last_write(key, nodes)) {
         const std::vector<NodeId> bound = bound_to(*last, nodes);
-        has_judged |= !required_.predates_end(*last) && !bound.empty();
-        has_judged_earlier |= bound.size() > 1;
+        has_judged |= bound.size() > (required_.predates_end(*last) ? 1U : 0U);
         if (!bound.empty()) broken = judge(name, *last, bound, found);
       }
       const ByValues served = by_values(key, nodes);
@@ -69,11 +67,8 @@ class Maps final : public Check {
     for (const GapCount* each : {&differing, &undoing, &maybe_undoing}) each->report(found);
     if (has_judged) return;
     for (const std::string_view metric : {kDiverged, kUndone, kMisordered})
-      if (has_judged_earlier)
-        found.redefined.emplace(metric, metrics::MeasurementMethod::sixth);
-      else
-        found.cannot_judge(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
-                                                                 : "no node is required to keep any key");
+      found.cannot_judge(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
+                                                               : "no node is required to keep any key");
   }
 
  private:
@@ -111,7 +106,6 @@ class Maps final : public Check {
     finding.scope = required_.scope_of(undoing->write, nodes);
     finding.scope.symptoms = {metrics::Symptom::order};
     finding.scope.is_repairable = false;
-    if (values.size() > 1) finding.set_former_signature("", metrics::MeasurementMethod::sixth);
     found.add(kUndone, std::move(finding));
     return kUndone;
   }
@@ -248,9 +242,6 @@ class Maps final : public Check {
     finding.scope = {.symptoms = {metrics::Symptom::lack}, .predates = required_.predates(last, {})};
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
     if (differ_among(must_have)) {
-      if (!differ_among(
-              [&](NodeId node) { return must_have(node) && !required_.is_owed_by_belief(last, node); }))
-        finding.set_former_signature(kNoCatchUp.name);
       finding.scope.is_repairable = true;
       found.add(kDiverged, std::move(finding));
       return true;
@@ -269,7 +260,6 @@ class Maps final : public Check {
         !required_.predates_end(last)) {
       finding.scope.predates = metrics::FindingScope::Predates::rejoin;
       finding.scope.why_behind = why_behind;
-      finding.set_former_signature(kNoCatchUp.name, metrics::MeasurementMethod::sixth);
       found.add(kDiverged, std::move(finding));
       return true;
     }

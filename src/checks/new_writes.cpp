@@ -122,9 +122,7 @@ class NewWrites final : public Check {
     return fault_free_ ? finding : without_faults(finding);
   }
 
-  /// Releases before 0.7 named this by a lost version.
   static metrics::Finding without_faults(metrics::Finding finding) {
-    finding.old_signatures = {"lost-version", "lost-version, without faults"};
     finding.needs_a_fault = false;
     return finding;
   }

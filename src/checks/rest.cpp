@@ -171,7 +171,6 @@ class Rest final : public Check {
         .kind = {"storm", "a node should stop sending what all others have"},
         .node = link.first,
         .at = end_.at};
-    if (changed_ > 0) finding.set_former_signature("", metrics::MeasurementMethod::sixth);
     return finding;
   }
 

@@ -99,7 +99,6 @@ class TimedInvariants final : public Check {
                     history_.disturbances().has_any() ? "the faults, which ended at " + format_time(start())
                                                       : "the start"));
     finding.kind = {"late-invariant", "the invariant should hold again in the time that \"within\" allows"};
-    finding.old_mark.reset();
     if (reply.holds)
       context_.found.add(kMetric, std::move(finding));
     else

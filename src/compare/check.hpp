@@ -49,9 +49,8 @@ struct CheckTerms {
 struct CheckJob {
   scenario::Scenario scenario;
   Keys keys;
-  std::uint32_t runs;  ///< The first ones.
-  std::optional<baseline::BaselineEntry> before =
-      {};  ///< only what can be compared; nothing: there is none yet
+  std::uint32_t runs;                                  ///< The first ones.
+  std::optional<baseline::BaselineEntry> before = {};  ///< nothing: there is none yet
   std::vector<std::string> notes = {};
   std::vector<std::string> gaps = {};
   std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
@@ -69,8 +68,7 @@ struct CheckJob {
 };
 
 /// Gives each scenario its baseline, if there is one. Throws InputError if the two cannot be compared. Notes
-/// all other differences in `notes`. If an earlier release measured the baseline, leaves out what had another
-/// meaning, and gives the scenario the defaults of that release.
+/// all other differences in `notes`.
 void attach_baseline(const baseline::Baseline& baseline, const CheckTerms& terms, std::vector<CheckJob>& all);
 
 /// What came of one comparison. If it has neither member, it did not run.

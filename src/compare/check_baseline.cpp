@@ -10,9 +10,6 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "compare/check_sides.hpp"
-#include "compare/compared_runs.hpp"
-#include "compare/earlier_presets.hpp"
-#include "regression/old_samples.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/secrets.hpp"
@@ -87,42 +84,14 @@ void tell_changes(const BaselineEntry& before, const std::string& program, Check
 }  // namespace
 
 void compare_keys(BaselineEntry& before, const CheckTerms& terms, CheckJob& work) {
-  if (before.method == metrics::MeasurementMethod::first && work.keys.contains("publish.retry"))
-    before.keys["publish.retry"] = "false";
-  if (before.keys.contains("gossip.like")) before.keys.erase("gossip.protocol");  // see entry_of_baseline
   for (auto& [key, value] : before.keys)
     if (work.keys.contains(key) && scenario::differ_only_in_secrets(value, work.keys.at(key)))
       value = work.keys.at(key);
   tell_changes(before, terms.program, work);
-  const bool loses = std::ranges::min(before.samples.committed) < before.samples.versions;
-  const regression::MeasurementContext measuring = {
-      before.method, !work.scenario.programs.command.empty(),
-      regression::has_effect(before.keys, scenario::Effect::stops), loses,
-      before.world == "live" && regression::has_effect(before.keys, scenario::Effect::pauses)};
-  regression::keep_comparable(before.samples, measuring);
 }
 
 void attach(BaselineEntry before, const CheckTerms& terms, CheckJob& work) {
-  const bool is_first = before.method == metrics::MeasurementMethod::first;
-  const bool has_earlier_preset =
-      before.keys.contains("gossip.like") && !before.keys.contains("gossip.protocol");
   compare_keys(before, terms, work);
-  if (has_earlier_preset && uses_preset(work.scenario)) {
-    std::ranges::move(use_earlier_preset(work.scenario), std::back_inserter(work.set));
-    work.notes.push_back(fmt::format(
-        "that release had a simpler built-in protocol for {}, so this check runs with that protocol, swim{}",
-        work.keys.at("gossip.like"),
-        work.against ? "" : "; --update moves the baseline to today's protocol"));
-  }
-  if (is_first && set_retry_as_at_first(work.scenario)) {
-    work.set.emplace_back("publish.retry=false");
-    work.notes.emplace_back(
-        "that release never sent a version again, so this check runs with publish.retry = false");
-  }
-  if (before.world == "live" && work.scenario.programs.command.empty() && !before.clock_waits)
-    work.gaps.push_back(fmt::format(
-        "the live runs of that earlier release may hold the machine's lag, which can hide a regression{}",
-        work.against ? "" : "; --update renews the baseline"));
   work.runs = std::min(work.runs, static_cast<std::uint32_t>(before.samples.runs()));
   work.before = std::move(before);
 }
@@ -132,18 +101,14 @@ std::string time_of(const metrics::Outcome& outcome) {
   return outcome.lag ? "real" : "virtual";
 }
 
-/// The keys of a preset also name its protocol, which tells them from those of the earlier presets.
 baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::Outcome& outcome,
                                           const CheckTerms& terms) {
-  Keys keys = work.keys;
-  if (keys.contains("gossip.like")) keys["gossip.protocol"] = work.scenario.gossip.protocol;
   return {.program = terms.program,
           .world = work.scenario.world,
           .commit = regression::scale_of(work.scenario).at("cluster.commit"),
-          .keys = std::move(keys),
+          .keys = work.keys,
           .samples = regression::samples_of(work.scenario, outcome),
-          .time = time_of(outcome),
-          .clock_waits = outcome.clock.has_value()};
+          .time = time_of(outcome)};
 }
 
 std::vector<std::string> mismatches(const BaselineEntry& before, const Scenario& scenario) {
@@ -160,7 +125,6 @@ void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vec
   for (CheckJob& work : all) {
     const auto found = baseline.find(work.scenario.name);
     if (found == baseline.end()) continue;
-    leave_out_gained_invariants(found->second, work);
     attach(found->second, terms, work);
     for (const std::string& why : mismatches(found->second, work.scenario))
       problems.push_back(

@@ -9,12 +9,8 @@ namespace hearsay::compare {
 /// Gives a scenario the results that it is compared with.
 void attach(baseline::BaselineEntry before, const CheckTerms& terms, CheckJob& work);
 
-/// Notes in `work` how the keys differ, and removes from `before` what cannot be compared. It changes no
-/// scenario.
+/// Notes in `work` how the keys differ.
 void compare_keys(baseline::BaselineEntry& before, const CheckTerms& terms, CheckJob& work);
-
-/// Removes the invariants that a known server has gained since an earlier release measured the baseline.
-void leave_out_gained_invariants(const baseline::BaselineEntry& before, CheckJob& work);
 
 /// Says why the scenario cannot be compared with its entry in the baseline: "cluster.nodes is 5 and was 3".
 std::vector<std::string> mismatches(const baseline::BaselineEntry& before,

@@ -76,10 +76,6 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
                             .against = work.against ? terms.against : terms.baseline,
                             .notes = work.notes,
                             .gaps = work.gaps};
-  // The release that measured the baseline has accepted such a description.
-  if (std::optional<metrics::ProgramResult>& found = check.result.outcome.programs;
-      found && found->is_ambiguous && work.before->samples.rules != metrics::MeasurementMethod::present)
-    check.gaps.push_back(std::exchange(found->description_error, {}));
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
   const regression::Samples& before = work.before->samples;
@@ -91,13 +87,11 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
   // A few runs may lack a metric by chance.
   const bool needs_all_metrics =
       now.runs >= work.runs && regression::asks_the_same(work.before->keys, work.keys);
-  check.changes = regression::compare(
-      before, {work.scenario, now, check.result.judgement},
-      {error, work.before->keys, needs_all_metrics, is_cut_short, work.unchanged_nodes, paid});
+  check.changes = regression::compare(before, {work.scenario, now, check.result.judgement},
+                                      {error, work.before->keys, needs_all_metrics, is_cut_short,
+                                       work.unchanged_nodes, paid, work.before->has_other_method});
   if (!work.against && std::ranges::any_of(check.changes, [&](const regression::Change& each) {
-        return each.reason == regression::Reason::other_method ||
-               (each.reason == regression::Reason::no_baseline_value &&
-                work.before->program != terms.program);
+        return each.reason == regression::Reason::no_baseline_value && work.before->program != terms.program;
       }))
     check.gaps.emplace_back(
         "to compare all metrics, go back to a build that you trust; there, --update renews the baseline");
@@ -108,6 +102,15 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
                     "--world sim is exact",
                     format_duration(now.clock->slack)));
   const Verdict of_changes = regression::verdict_of(check.changes);
+  if (work.before->has_other_method && of_changes != Verdict::pass) {
+    check.reasons.push_back(
+        work.against
+            ? "the other hearsay measures by other rules, which may cause these changes"
+            : "another release of Hearsay measured the baseline by other rules, which may cause these "
+              "changes or hide a regression; go back to a build that you trust, and measure with --update");
+    check.verdict = Verdict::inconclusive;
+    return check;
+  }
   if (!work.against && work.before->program != terms.program && of_changes != Verdict::pass)
     check.notes.emplace(check.notes.begin(),
                         "another release measured the baseline, so Hearsay itself may be the cause: if your "

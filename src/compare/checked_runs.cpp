@@ -141,7 +141,7 @@ void CheckedRuns::note_lasting_findings() {
   const metrics::ProgramResult& found = now_->programs.value();
   for (const metrics::Finding& finding : found.findings)
     if (const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
-        metric != nullptr && metric->may_mend && !finding.is_new_to(work_.before->method) &&
+        metric != nullptr && metric->may_mend &&
         !found.stats.at(finding.run).contains(checks::kShortenedWait) &&
         !may_have_stem(work_.before->samples, checks::stem_of(finding)))
       lasting_.insert(checks::stem_of(finding));

@@ -13,8 +13,4 @@ namespace hearsay::compare {
 /// long to watch. Returns the settings that do the same.
 std::vector<std::string> watch_traffic(scenario::Scenario& scenario);
 
-/// Turns `publish.retry` off, as the first release had it, so that results can be compared with its results.
-/// Returns false, and does nothing, if the scenario sets that key itself or has no initiator.
-bool set_retry_as_at_first(scenario::Scenario& scenario);
-
 }  // namespace hearsay::compare

@@ -174,9 +174,8 @@ class LimitSearch {
     while (!spent()) {
       const std::vector<std::size_t> unknown = stretches().unknown;
       const std::vector<std::size_t> rows = tried_rows();
-      bool any = false;
-      for (const std::size_t i : unknown) any |= measure(least_tried_around(rows, i));
-      if (!any) return;
+      if (unknown.empty()) return;
+      for (const std::size_t i : unknown) measure(least_tried_around(rows, i));
     }
   }
 
@@ -186,7 +185,8 @@ class LimitSearch {
       std::optional<std::size_t> least_tried;
       for (const auto& [row, tried] : tried_)
         if (!is_sure(row) && (!least_tried || tried.runs < tried_.at(*least_tried).runs)) least_tried = row;
-      if (!least_tried || !measure(*least_tried)) return;
+      if (!least_tried) return;
+      measure(*least_tried);
     }
   }
 
@@ -223,7 +223,8 @@ class LimitSearch {
       const std::size_t row = row_at(end);
       if (end <= from || end >= to || (goes_by_likelihood() && tried_.contains(row) && is_left_open(row)))
         continue;
-      any |= measure(row);
+      measure(row);
+      any = true;
     }
     return any;
   }
@@ -257,7 +258,9 @@ class LimitSearch {
     const auto gap = this->gap();
     const auto [low, high] = gap.value_or(std::pair(tried_.begin()->first, tried_.rbegin()->first));
     for (const std::size_t end : {low, high}) {
-      if (!is_sure(end) && !is_left_open(end) && measure(end)) return true;
+      if (is_sure(end) || is_left_open(end)) continue;
+      measure(end);
+      return true;
     }
     return false;
   }
@@ -270,7 +273,8 @@ class LimitSearch {
     for (std::size_t i = 1; i < all.size(); ++i) {
       for (const std::size_t end : {rows[all[i - 1].last], rows[all[i].first]}) {
         if (tried_.at(end).demand.rate.versions() >= kSureVersions) continue;
-        few |= measure(end);
+        measure(end);
+        few = true;
       }
     }
     return few;
@@ -316,7 +320,7 @@ class LimitSearch {
   Verdict verdict_at(std::size_t row) const {
     constexpr double kSeemingly = 0.25;
     if (goes_by_likelihood() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).likelier_verdict();
-    const bool may_seem = !goes_by_likelihood() && (spent() || is_full(row)) && !is_sure(row);
+    const bool may_seem = !goes_by_likelihood() && spent() && !is_sure(row);
     return may_seem ? tried_.at(row).verdict(kSeemingly) : sure_verdict(row);
   }
 
@@ -344,7 +348,6 @@ class LimitSearch {
 
   std::size_t row_at(std::size_t stride) const { return stride * last_ / strides_; }
   std::size_t stride_of(std::size_t row) const { return (row * strides_ + last_ - 1) / last_; }
-  bool is_full(std::size_t row) const { return tried_.at(row).runs >= options_.max_runs; }
   bool spent() const { return work_ >= kMaxWork; }
 
   std::uint64_t first_runs(std::size_t row) const {
@@ -353,16 +356,13 @@ class LimitSearch {
   }
 
   /// Adds runs to a row: first the usual number, later a quarter more each time. If runs are expensive, it
-  /// begins with two. Returns false if the row already has the most runs that it may have.
-  bool measure(std::size_t row) {
+  /// begins with two.
+  void measure(std::size_t row) {
     constexpr std::uint64_t kLook = 2;
     const std::uint64_t first = first_runs(row);
     const std::uint64_t runs = tried_.contains(row) ? tried_.at(row).runs : 0;
     const std::uint64_t usual = runs < first ? first - runs : std::max(first, runs / 4);
-    const std::uint64_t wanted = runs == 0 && options_.few_runs ? std::min(first, kLook) : usual;
-    const std::uint64_t more = std::min(wanted, options_.max_runs - runs);
-    if (more > 0) add_runs(row, more);
-    return more > 0;
+    add_runs(row, runs == 0 && options_.few_runs ? std::min(first, kLook) : usual);
   }
 
   /// Every row has its own seeds, so that chance does not affect all rows in the same way.

@@ -3,7 +3,6 @@
 // The search of `hearsay limit`.
 
 #include <cstdint>
-#include <limits>
 #include <string>
 #include <vector>
 
@@ -17,7 +16,6 @@ struct SearchOptions {
   std::string until = "commit_rate >= 99%";  ///< a condition on a rate; for servers, any
   bool next_fanout = true;                   ///< whether to search again with a greater fanout
   bool few_runs = false;  ///< runs are expensive: use at most kRunsOfASearch, for a less exact answer
-  std::uint32_t max_runs = std::numeric_limits<std::uint32_t>::max();  ///< of each row
 };
 
 /// The most runs of a user's program in one search. Runs that have begun may exceed it.

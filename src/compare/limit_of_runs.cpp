@@ -48,7 +48,7 @@ class SearchOfRuns {
  private:
   bool needs_runs(std::size_t row) const {
     const report::LimitRow& tried = tried_.at(row);
-    return tried.verdict == verdict::Verdict::pass && tried.runs < std::min(kRunsToHold, options_.max_runs);
+    return tried.verdict == verdict::Verdict::pass && tried.runs < kRunsToHold;
   }
 
   /// The row to try next; nothing: the search has its answer.
@@ -81,23 +81,22 @@ class SearchOfRuns {
     report::LimitRow tried = tried_.contains(row) ? tried_.at(row) : report::LimitRow{setting.value};
     scenario::Scenario scenario = expecting_only(options_.until, variants_[row].scenario);
     scenario.seed += row * kSeeds + tried.runs;
-    const auto runs = static_cast<std::uint32_t>(std::min(kAtOnce, options_.max_runs - tried.runs));
-    runner::Progress progress(plan_, 0, runs, report::named(setting.key, setting.value));
-    const auto outcome = runner::run_merged(runner_, scenario, runs, progress);
+    runner::Progress progress(plan_, 0, kAtOnce, report::named(setting.key, setting.value));
+    const auto outcome = runner::run_merged(runner_, scenario, kAtOnce, progress);
     if (!outcome) return false;
     const auto count = [&](verdict::Verdict min) {
       const auto held =
           verdict::runs_that_hold(scenario, 0, *outcome, min).value_or(std::vector<std::uint64_t>());
       return std::accumulate(held.begin(), held.end(), std::uint64_t{0});
     };
-    runs_ += runs;
+    runs_ += kAtOnce;
     add_batch(variants_[row].scenario, *outcome, tried);
     tried.held += count(verdict::Verdict::pass);
     const checks::MetricSpec* metric = scenario.expectations.front().condition.spec;
     const auto per =
         metric != nullptr && outcome->programs ? outcome->programs->stats_of(metric->per) : std::nullopt;
     tried.watched += per ? per->sum : outcome->duration;
-    if (count(verdict::Verdict::inconclusive) < runs)
+    if (count(verdict::Verdict::inconclusive) < kAtOnce)
       tried.verdict = verdict::Verdict::fail;
     else if (tried.held > 0)
       tried.verdict = verdict::Verdict::pass;

@@ -6,39 +6,24 @@
 #include <string>
 
 #include "regression/decide.hpp"
-#include "regression/old_samples.hpp"
 #include "verdict/doubt.hpp"
 
 namespace hearsay::compare {
 namespace {
 
-/// Returns those metrics of one row that can be compared with the other row.
-regression::Samples comparable_samples(const report::VariantResult& one, const report::VariantResult& other) {
-  regression::Samples before = regression::samples_of(one.result.scenario, one.result.outcome);
-  if (one.has_signatures != other.has_signatures) {
-    before.signatures.reset();
-    before.findings.reset();
-  }
-  if (one.method != other.method) {
-    const report::VariantResult& older = one.method < other.method ? one : other;
-    const scenario::Scenario& scenario = older.result.scenario;
-    const bool loses = metrics::summarize(older.result.outcome).lost > 0;
-    const regression::Keys rules = regression::rules_of(scenario);
-    regression::keep_comparable(
-        before, {older.method, !scenario.programs.command.empty(),
-                 regression::has_effect(rules, scenario::Effect::stops), loses,
-                 older.result.outcome.lag && regression::has_effect(rules, scenario::Effect::pauses)});
-  }
-  return before;
+regression::Samples samples_of_row(const report::VariantResult& row) {
+  return regression::samples_of(row.result.scenario, row.result.outcome);
 }
 
 std::vector<regression::Change> changes_between(const report::VariantResult& one,
                                                 const report::VariantResult& other, double error) {
-  const regression::Samples before = comparable_samples(one, other);
+  const regression::Samples before = samples_of_row(one);
   const report::Result& now = other.result;
-  return regression::compare(before, {now.scenario, now.outcome, now.judgement},
-                             {error / static_cast<double>(regression::parts_of_error(before, now.outcome)),
-                              regression::rules_of(one.result.scenario)});
+  return regression::compare(
+      before, {now.scenario, now.outcome, now.judgement},
+      {.error = error / static_cast<double>(regression::parts_of_error(before, now.outcome)),
+       .old_keys = regression::rules_of(one.result.scenario),
+       .has_other_method = one.method != other.method || one.has_signatures != other.has_signatures});
 }
 
 /// The chance of a false alarm for one row at one look.
@@ -120,8 +105,8 @@ OpenComparisons find_undecided(const report::ComparisonResult& comparison) {
     const metrics::Outcome& outcome = row.result.outcome;
     const report::VariantResult* const reference = report::reference_for(comparison, row);
     const std::uint32_t before = reference->result.outcome.runs;
-    const double error = error_of_row(comparison) / static_cast<double>(regression::parts_of_error(
-                                                        comparable_samples(*reference, row), outcome));
+    const double error = error_of_row(comparison) /
+                         static_cast<double>(regression::parts_of_error(samples_of_row(*reference), outcome));
     if (outcome.runs < regression::min_runs(error))
       open.runs = std::max(open.runs, regression::min_runs(error));
     for (const regression::Change& change : row.relative->changes) {

@@ -20,6 +20,7 @@
 #include "scenario/groups.hpp"
 #include "scenario/load.hpp"
 #include "scenario/mount_date.hpp"
+#include "scenario/old_formats.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::discovery {
@@ -32,15 +33,6 @@ bool has_requests(const scenario::Server& server) {
          server.invariants.size() > server.invariants.count(std::string(scenario::kHealthcheck));
 }
 
-/// Only later releases say in a kept test which signature must be absent.
-bool is_kept_by_release_07(const scenario::Table& tree, const scenario::Scenario& read) {
-  const scenario::Member* const run = tree.find("run");
-  return run != nullptr && run->node.is<scenario::Table>() &&
-         run->node.table().find("exact_seed") != nullptr && !scenario::is_regression_test(read);
-}
-
-/// A test that release 0.7 has kept repeats an exact run, so it keeps the date and the addresses of that
-/// release.
 void set_date_and_addresses(CompletedDescription& done, const scenario::Scenario& read) {
   scenario::Table& nodes = done.tree.table_at("nodes");
   const auto is_composed = [&](const char* key) {
@@ -48,7 +40,7 @@ void set_date_and_addresses(CompletedDescription& done, const scenario::Scenario
   };
   if (!read.programs.server.value().one_host)
     nodes.set_missing("subnet", scenario::node_of(scenario::compose::kUsualSubnet).value);
-  if (is_kept_by_release_07(done.tree, read)) {
+  if (scenario::is_kept_by_release_07(done.tree, read)) {
     if (is_composed("subnet"))
       nodes.set_text("subnet", scenario::has_fixed_addresses(read.programs)
                                    ? nodes.table_at("subnet")["network"].text()

@@ -369,7 +369,6 @@ class Phases : private AfterTheRead {
     const bool was_right = world_.settles() != kNever;
     world_.history().add(history::EarlierWritesAwaited{});
     if (!was_right || world_.settles() != kNever) return;
-    world_.found().redefined.emplace(checks::kDataRecovery, metrics::MeasurementMethod::sixth);
     watch_until_right(pace_.quiet);
     if (goes_on()) read();
   }

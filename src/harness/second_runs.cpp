@@ -9,7 +9,6 @@
 
 #include "base/errors.hpp"
 #include "checks/crashes.hpp"
-#include "checks/judging/old_signature.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/judging/verify.hpp"
 #include "faults/heal.hpp"
@@ -200,9 +199,7 @@ void SecondRuns::verify_causes(metrics::HintSource& memory, metrics::ProgramResu
 /// Crashes inside a wrapper may turn out to be the same. Only the first of those stays.
 void SecondRuns::add_stacks(std::vector<Finding>& findings) {
   const auto needs_stack = [this](const Finding& each) {
-    return each.lacks_frame() || (each.exit && scenario_.programs.keeps_run_log) ||
-           std::ranges::any_of(scenario_.search.known,
-                               [&](const auto& entry) { return checks::may_have_had(each, entry.first); });
+    return each.lacks_frame() || (each.exit && scenario_.programs.keeps_run_log);
   };
   Scenario traced = scenario_;
   RunRequest request = {Purpose::stacks};

@@ -143,7 +143,7 @@ class History {
   NodeLifecycles lifecycles_;
   Excuses excuses_;
   QuotedLines quotes_;
-  std::vector<LastLines> last_lines_{states_.size(), LastLines(crash_within())};
+  std::vector<LastLines> last_lines_{states_.size()};
   std::vector<Hint> hints_;
   Disturbances disturbances_;
   FilterErrors filter_errors_;

@@ -62,11 +62,6 @@ bool RequiredWrites::is_orphan(VersionIndex index) const {
          !(lifecycles_.runs(write.node) && observed_.trail(index, write.node).held);
 }
 
-bool RequiredWrites::is_owed_by_belief(VersionIndex index, NodeId node) const {
-  return !lifecycles_.are_owners() && duty_of(index, node) == Duty::have &&
-         Newcomers(observed_, lifecycles_).were_strangers(index, node);
-}
-
 bool RequiredWrites::lacks_any(NodeId node, Tick since) const {
   if (!observed_.lacks_any(node, since)) return false;
   if (!lifecycles_.has_changes()) return true;

@@ -57,10 +57,6 @@ class RequiredWrites {
   /// Whether the version is owned, and its owner went down after the write and has not served it since.
   bool is_orphan(VersionIndex index) const;
 
-  /// Whether the node owes the version only because the writer has known it, or has missed its restart.
-  /// Release 0.10 tolerated that lack.
-  bool is_owed_by_belief(VersionIndex index, NodeId node) const;
-
   /// Whether the node lacks an acknowledged version that it should get, and that was written at `since` or
   /// later.
   bool lacks_any(NodeId node, Tick since) const;

@@ -14,7 +14,6 @@
 #include "base/message_batch.hpp"
 #include "base/process_exit.hpp"
 #include "base/time.hpp"
-#include "metrics/method.hpp"
 
 namespace hearsay::metrics {
 
@@ -101,19 +100,14 @@ struct Finding {
   std::optional<ProcessExit> exit = {};  ///< of the process that crashed or hung
 
   // The parts of its signature: see checks/judging/signature.hpp.
-  std::string mark = {};                     ///< what tells it from other bugs of its kind
-  std::optional<std::string> old_mark = {};  ///< that of release 0.5, if it may be another one
+  std::string mark = {};  ///< what tells it from other bugs of its kind
 
   /// The function that crashed or is blocked. Empty if the mark already names the place.
   std::optional<std::string> frame = {};
 
-  /// Other signatures whose entries accept it, since an earlier release named it or its parts so.
-  std::set<std::string> old_signatures = {};
-
-  /// The releases up to `former_method` tolerated this finding, or named it otherwise. This is the signature
-  /// that they gave instead. It is empty if they reported nothing.
-  std::optional<std::string> former_signature = {};
-  MeasurementMethod former_method = MeasurementMethod::fifth;
+  /// The entries of [[known]] that name it although their text differs: a secret in the signature is masked,
+  /// or other threads wait behind the same deadlock.
+  std::set<std::string> accepted_by = {};
 
   std::optional<bool> needs_a_fault = {};  ///< of a symptom
 
@@ -137,16 +131,6 @@ struct Finding {
       {};  ///< Each pair of lines between which a race with this signature happened.
 
   bool lacks_frame() const { return exit && !frame; }
-
-  /// Whether a release with this method would have reported the finding otherwise, or not at all.
-  bool is_new_to(MeasurementMethod method) const { return former_signature && method <= former_method; }
-
-  void set_former_signature(const std::string& signature,
-                            MeasurementMethod method = MeasurementMethod::fifth) {
-    former_signature = signature;
-    former_method = method;
-    if (!signature.empty()) old_signatures.insert(signature);
-  }
 };
 
 /// Counts findings as their metric does.

@@ -24,10 +24,7 @@ void merge(ProgramResult& into, ProgramResult&& next, std::uint32_t run) {
   into.lacking += next.lacking;
   into.cut_short |= next.cut_short;
   into.has_fallen |= next.has_fallen;
-  if (into.description_error.empty()) {
-    into.description_error = next.description_error;
-    into.is_ambiguous = next.is_ambiguous;
-  }
+  if (into.description_error.empty()) into.description_error = next.description_error;
   into.unjudged_steps = std::max(into.unjudged_steps, next.unjudged_steps);
   into.work += next.work;
   into.effort += next.effort;
@@ -36,7 +33,6 @@ void merge(ProgramResult& into, ProgramResult&& next, std::uint32_t run) {
   add_run(into.maelstrom, next.maelstrom);
   for (const auto& [message, has_held] : next.sometimes) into.sometimes[message] |= has_held;
   into.unjudged.merge(next.unjudged);
-  into.redefined.merge(next.redefined);
   std::erase_if(into.inapplicable,
                 [&others = next.inapplicable](const auto& each) { return !others.contains(each.first); });
   for (const auto& [bound, why] : next.bounds)

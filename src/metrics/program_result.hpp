@@ -92,10 +92,6 @@ struct ProgramResult {
   };
   std::vector<WorstCase> worst_cases = {};
 
-  /// The releases up to a method would have given a metric another value in some run. Stores do not keep
-  /// this.
-  std::set<std::pair<std::string, MeasurementMethod>> redefined = {};
-
   /// What a container did until the end of a run.
   struct Service {
     bool has_finished = false;  ///< It has exited with 0.
@@ -130,7 +126,6 @@ struct ProgramResult {
   /// A mistake of the description that has kept a check from judging the end of a run, such as the error of a
   /// jq filter. It is empty if there is none.
   std::string description_error = {};
-  bool is_ambiguous = false;  ///< That mistake may hide a lost write.
 
   /// When Hearsay ended all faults for good, in the first run.
   Tick healed = kNever;

@@ -25,11 +25,9 @@ Counts counts_for(const Expectation& rate, const Samples& samples) {
   return {time == kNever - 1 ? &samples.committed : nullptr, samples.versions};
 }
 
-bool had_none_of(const checks::MetricSpec& metric, const Samples& before) {
-  if (const auto counts = before.named.find(std::string(metric.name)); counts != before.named.end())
-    return std::ranges::max(counts->second) == 0;
-  const auto held = before.held_bounds.find(metric.expectation());
-  return held != before.held_bounds.end() && std::ranges::min(held->second) == 1;
+bool had_crashes(const Samples& before) {
+  const auto counts = before.named.find(std::string(checks::kCrashes));
+  return counts != before.named.end() && std::ranges::max(counts->second) > 0;
 }
 
 class Alarms {
@@ -70,7 +68,6 @@ class Alarms {
     }
   }
 
-  /// Without signatures, the baseline tells only whether it had any failure of a check.
   void add_failures() {
     scenario::SearchConfig earlier;  // It accepts a signature as an entry of [[known]] does.
     if (before_.signatures)
@@ -83,8 +80,7 @@ class Alarms {
       if (metric == nullptr) continue;
       metric->of_check = judged_finding.spec;
       if (judged_finding.status > checks::FindingStatus::known) continue;
-      const bool is_new = before_.signatures ? checks::entry_for(finding, earlier).empty()
-                                             : had_none_of(*judged_finding.spec, before_);
+      const bool is_new = checks::entry_for(finding, earlier).empty();
       if (is_new && needs_no_statistics(finding))
         metric->alarm = Reason::new_bug;
       else if (is_new && !metric->gap && !metric->alarm)
@@ -133,8 +129,6 @@ class Alarms {
   /// A crash may have caused the detection that the baseline measured, so its fix may end that metric. One
   /// new file of a node ends `not_refilled`.
   void add_vanished_metrics() {
-    const auto crashes = before_.named.find(std::string(checks::kCrashes));
-    const bool had_crashes = crashes != before_.named.end() && std::ranges::max(crashes->second) > 0;
     if (const ComparedMetric* const now = find(Kind::count, std::string(checks::kCrashes));
         now != nullptr && now->before == 0 && now->now > 0 && std::ranges::count(now->new_runs, 0.0) == 0)
       return;  // The new crash explains them, and is no pass.
@@ -143,7 +137,7 @@ class Alarms {
           metric.name != checks::kNotRefilled && !only_warns(*metric.of_check) &&
           checks::why_not(*metric.of_check, now_.scenario).empty() &&
           std::ranges::count(before_.named.at(metric.name), kNotJudged) == 0 &&
-          (metric.of_check->counts_findings() || !had_crashes))
+          (metric.of_check->counts_findings() || !had_crashes(before_)))
         metric.alarm = Reason::no_longer_measured;
   }
 
@@ -159,9 +153,9 @@ class Alarms {
   ComparedMetric& metric_of(const Expectation& expectation, const std::string& text) {
     if (ComparedMetric* const listed = find(Kind::bound, text)) return *listed;
     const bool has_counts = expectation.condition.is_rate();
-    return all_.emplace_back(fraction_metric(
-        text, Kind::bound, has_counts && before_.has_commits ? counts_for(expectation, before_) : Counts(),
-        has_counts ? counts_for(expectation, samples_) : Counts()));
+    return all_.emplace_back(fraction_metric(text, Kind::bound,
+                                             has_counts ? counts_for(expectation, before_) : Counts(),
+                                             has_counts ? counts_for(expectation, samples_) : Counts()));
   }
 
   bool only_warns(const checks::MetricSpec& spec) const {
@@ -199,9 +193,7 @@ std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
                                                     const scenario::Scenario& scenario) {
   constexpr double kTimesOfStorm = 30;
   const auto busiest = std::ranges::max_element(before.sent);
-  if (busiest == before.sent.end() || *busiest == 0 ||
-      !had_none_of(*checks::metric_named(checks::kCrashes), before))
-    return {};
+  if (busiest == before.sent.end() || *busiest == 0 || had_crashes(before)) return {};
   // Without a measured length, that of the load gives a limit that is at least as wide.
   Duration length =
       std::max({scenario.run.length,

@@ -37,7 +37,6 @@ enum class Reason : std::uint8_t {
   // Not compared.
   no_baseline_value,
   no_value_now,
-  other_method,        ///< An earlier release measured it otherwise, or not at all.
   lost_before,         ///< The baseline's percentile falls on a lost version.
   crashes,             ///< A crash changes all times and all traffic.
   other_load,          ///< The nodes, the writes, the length of the load or the faults on nodes differ.
@@ -51,6 +50,7 @@ enum class Reason : std::uint8_t {
   cut_short,
   new_failure,
   no_longer_holds,
+  other_method,  ///< It has changed, but other rules measured the old runs.
   same_program,  ///< A node has failed that runs the same program on both sides.
 
   // Worse without statistics.
@@ -141,7 +141,8 @@ struct Change {
            before * static_cast<double>(runs_before) > kMinFailingRuns;
   }
   bool is_open() const {
-    return statistics.loss > Strength::none || (is_undecided() && statistics.runs_to_decide > 0);
+    return reason != Reason::other_method &&
+           (statistics.loss > Strength::none || (is_undecided() && statistics.runs_to_decide > 0));
   }
   bool wants_more_runs() const { return !statistics.lacks_old_runs && is_open(); }
 };

@@ -9,7 +9,6 @@
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"
 #include "regression/differences.hpp"
-#include "regression/old_samples.hpp"
 #include "regression/paired_test.hpp"
 #include "regression/unpaired_test.hpp"
 #include "verdict/doubt.hpp"
@@ -90,8 +89,7 @@ class Scales {
       : nodes_(nodes),
         error_(terms.error),
         paid_(terms.paid),
-        repeats_seeds_(before.paired),
-        repeats_latencies_(before.paired && !now.slowest.empty() &&
+        repeats_latencies_(!now.slowest.empty() &&
                            std::ranges::mismatch(now.slowest, before.slowest).in1 == now.slowest.end()),
         unpaired_(terms.error, std::min(before.runs(), now.runs())) {}
 
@@ -110,9 +108,8 @@ class Scales {
  private:
   TestStatistics test(const ComparedMetric& metric, double excused = 0) const {
     if (metric.gap || metric.old_runs.empty()) return {};
-    TestStatistics statistics = nodes_ == NodeKind::built_in
-                                    ? paired_test(metric, error_, excused)
-                                    : unpaired_.weigh(metric, excused, repeats_seeds_);
+    TestStatistics statistics = nodes_ == NodeKind::built_in ? paired_test(metric, error_, excused)
+                                                             : unpaired_.weigh(metric, excused);
     if (metric.holds) statistics.loss = Strength::none;
     if (metric.is_lower_bound || (metric.percentile && repeats_latencies_)) statistics.gain = Strength::none;
     return statistics;
@@ -156,7 +153,6 @@ class Scales {
   NodeKind nodes_;
   double error_;
   const PaidTraffic& paid_;
-  bool repeats_seeds_;
   bool repeats_latencies_;  // The new runs are the first old ones, which may be faster than all by chance.
   UnpairedTest unpaired_;
 };
@@ -249,6 +245,12 @@ Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& ter
   }
   if (metric.is_amount() && (metric.kind == Kind::time || metric.kind == Kind::latency))
     show_slow_runs(metric, change);
+  if (terms.has_other_method && status != Status::same && status != Status::not_compared) {
+    change.status = Status::undecided;
+    change.reason = Reason::other_method;
+    change.statistics.runs_to_decide = 0;
+    if (change.seeds.empty()) change.seeds = {first_seed};
+  }
   return change;
 }
 
@@ -263,8 +265,6 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Com
     std::vector<ComparedMetric> metrics =
         metrics_of(before, samples, nodes, same_node_faults(terms.old_keys, now.scenario));
     add_alarms(before, samples, now, terms, metrics);
-    if (before.rules != metrics::MeasurementMethod::present && outcome.programs)
-      leave_out_redefined(before, *outcome.programs, metrics);
     return Scales(before, samples, nodes, terms).weigh(std::move(metrics));
   };
   const bool is_exact = !verdict::in_doubt(now.outcome) || has_only_slack(now.outcome);

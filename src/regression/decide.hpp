@@ -43,6 +43,8 @@ struct ComparisonTerms {
   std::set<NodeId> unchanged_nodes =
       {};                 ///< These run the new program on both sides, so their failures may be new.
   PaidTraffic paid = {};  ///< The other scenarios of the suite pay for this.
+  bool has_other_method =
+      false;  ///< Other rules measured the old runs, so any change may be Hearsay's doing.
 };
 
 /// Returns one change for each metric of either side.

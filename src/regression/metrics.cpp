@@ -92,8 +92,6 @@ class MetricList {
   void add(ComparedMetric metric, std::optional<Reason> gap = {}) {
     if (std::isnan(metric.before) && std::isnan(metric.now)) return;
     if (!metric.gap) metric.gap = gap;
-    if (metric.gap == Reason::no_baseline_value && before_.has_earlier_method)
-      metric.gap = Reason::other_method;
     all_.push_back(std::move(metric));
   }
 
@@ -110,8 +108,7 @@ class MetricList {
   }
 
   void add_rates() {
-    add_fraction("commit_rate", Kind::rate,
-                 {before_.has_commits ? &before_.committed : nullptr, before_.versions},
+    add_fraction("commit_rate", Kind::rate, {&before_.committed, before_.versions},
                  {&now_.committed, now_.versions});
     add_fraction("coverage", Kind::rate, {&before_.reached, before_.versions * before_.nodes},
                  {&now_.reached, now_.versions * now_.nodes});
@@ -132,8 +129,7 @@ class MetricList {
 
   ComparedMetric percentile_metric(const std::string& name, double share) const {
     const auto latency_in = [&](const Samples& side) {
-      if (side.versions == 0 || (side.has_earlier_method && side.pace.empty()))
-        return static_cast<double>(NAN);
+      if (side.versions == 0) return static_cast<double>(NAN);
       return static_cast<double>(side.pace.contains(name) ? side.pace.at(name).latency : kNever);
     };
     ComparedMetric metric = {"commit_latency." + name, Kind::latency, latency_in(before_), latency_in(now_)};
@@ -186,9 +182,6 @@ class MetricList {
                              .new_runs = values_in(row_in(now_.named, spec.name)),
                              .margin = kLatencyThatMatters,
                              .of_check = &spec};
-    // Before schema 7, a baseline had 0 for a time that a run did not show.
-    if (!before_.findings && metric.kind == Kind::time)
-      for (RunValues* runs : {&metric.old_runs, &metric.new_runs}) std::ranges::replace(*runs, 0.0, NAN);
     const bool has_same_load = !spec.is_traffic || (scale_to_usual_time(metric) && has_same_load_);
     summarize_runs(metric);
     if (!metric.gap && !spec.counts_findings()) leave_out_crashes(metric);

@@ -60,19 +60,12 @@ struct Samples {
   std::map<std::string, PerRun> named = {};
 
   /// In how many runs each crash, hang, detector's report, forbidden line and assertion came, by signature.
-  /// Models have none, and earlier releases did not keep them.
+  /// Models have none.
   std::optional<std::map<std::string, std::uint64_t>> signatures = {};
 
-  /// For the signature of each failure and warning: 1 for each run that has it. Models and baselines before
-  /// schema 7 lack this.
+  /// For the signature of each failure and warning: 1 for each run that has it. Models lack this.
   std::optional<std::map<std::string, PerRun>> findings = {};
-  PerRun slowest = {};      ///< The longest latency of a commit. It comes with `findings`.
-  bool paired = true;       ///< a seed gives the same faults and choices today as it did for these runs
-  bool has_commits = true;  ///< `committed` means the same today
-  bool has_earlier_method = false;  ///< Rows that had another meaning are left out.
-
-  /// The method by which these runs of programs were judged.
-  metrics::MeasurementMethod rules = metrics::MeasurementMethod::present;
+  PerRun slowest = {};  ///< The longest latency of a commit. It comes with `findings`.
 
   /// For each time of the newer side: how many of its values are only lower bounds.
   std::map<std::string, std::size_t> lower_bounds = {};

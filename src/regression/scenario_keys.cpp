@@ -68,12 +68,6 @@ bool same_node_faults(const Keys& before, const scenario::Scenario& now) {
   return node_faults(before) == node_faults(rules_of(now));
 }
 
-bool has_effect(const Keys& keys, scenario::Effect effect) {
-  return std::ranges::any_of(node_faults(keys), [effect](const Keys& fault) {
-    return kind_of_fault(fault.at("kind"))->known.effect == effect;
-  });
-}
-
 Keys scale_of(const std::string& world, NodeId nodes, const std::string& commit, std::uint64_t versions) {
   return {{"world", world},
           {"cluster.nodes", fmt::to_string(nodes)},

@@ -19,9 +19,6 @@ Keys rules_of(const scenario::Scenario& scenario);
 /// Whether the faults on nodes are the same as before, apart from their names.
 bool same_node_faults(const Keys& before, const scenario::Scenario& now);
 
-/// Whether one of the faults on nodes in `keys` has this effect.
-bool has_effect(const Keys& keys, scenario::Effect effect);
-
 /// Returns the value of each key with the role `scale`, also if the scenario does not write it.
 Keys scale_of(const scenario::Scenario& scenario);
 Keys scale_of(const std::string& world, NodeId nodes, const std::string& commit, std::uint64_t versions);

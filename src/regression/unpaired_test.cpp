@@ -145,13 +145,13 @@ bool UnpairedTest::lacks_old_runs(const RunValues& before, const RunValues& now,
 }
 
 /// Runs that are no worse than the old runs of the same seeds show no loss. So an unchanged build passes.
-TestStatistics UnpairedTest::weigh(const ComparedMetric& metric, double excused, bool repeats_seeds) const {
+TestStatistics UnpairedTest::weigh(const ComparedMetric& metric, double excused) const {
   constexpr double kScoreOfGain = 0.005;
   constexpr std::size_t kMaxPerOldRun = 4;  // Beyond so many new runs, a score hardly moves.
   constexpr std::size_t kRunsToSeeGain = 16;
   const double margin = std::max(metric.margin, excused);
   const std::size_t runs = std::min(metric.old_runs.size(), metric.new_runs.size());
-  TestStatistics statistics = {.runs_to_decide = more_runs_than(runs), .pairs = repeats_seeds ? runs : 0};
+  TestStatistics statistics = {.runs_to_decide = more_runs_than(runs), .pairs = runs};
   bool is_no_worse = statistics.pairs == metric.new_runs.size();
   for (std::size_t run = 0; run < statistics.pairs; ++run) {
     const double was = metric.old_runs[run];

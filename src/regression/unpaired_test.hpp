@@ -29,9 +29,9 @@ class UnpairedTest {
   /// `error` is one part of the command's error. Both sides have at least `runs`.
   UnpairedTest(double error, std::size_t runs);
 
-  /// Traffic may grow by the factor `excused`, unless that is 0. With `repeats_seeds`, an unchanged program
+  /// Traffic may grow by the factor `excused`, unless that is 0. An unchanged program
   /// repeats the old runs.
-  TestStatistics weigh(const ComparedMetric& metric, double excused, bool repeats_seeds) const;
+  TestStatistics weigh(const ComparedMetric& metric, double excused) const;
 
   /// A change that makes this share of the runs worse than all earlier ones is no pass in 19 of 20 commands.
   /// The pairs have the runs of both sides at the first look, and at the last one.

@@ -32,8 +32,6 @@ class ExpectationReader {
 
   Expectation read(const std::vector<std::string>& phases) {
     read_that();
-    for (const DeclaredKey& key : keys_.all)
-      if (key.about.is_retired) fields_.ignore(key.name);
     if (fields_.read_as(keys_.during, phase(phases), expectation_.during))
       expectation_.during_at = fields_.find("during")->where;
     read_after_heal();

@@ -16,6 +16,7 @@
 #include "scenario/decode.hpp"
 #include "scenario/gossip_reader.hpp"
 #include "scenario/included.hpp"
+#include "scenario/old_formats.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/types.hpp"
 
@@ -122,6 +123,7 @@ class ChainLoader {
     chain_.push_back(self);
     if (is_yaml(path)) return load_compose(path, from);
     Table tree = parse_toml(read_text_file(path, from, kMaxMebibytesOfScenario), path.string());
+    upgrade_kept_test(tree);
     take_services(tree);
     include_files(tree, [&](const std::string& file, const Location& where) {
       included_.push_back(identity(extended_by(path, file)));
@@ -179,8 +181,7 @@ class ChainLoader {
   /// A file wins over a known server, unless it is a program. A path may name the program of a known server.
   Table base_at(const fs::path& path, const Extension& extension) {
     std::error_code error;
-    // A test that release 0.10 wrote into a pipe names its compose file as seen from the working folder.
-    if (!fs::exists(path, error) && fs::is_regular_file(extension.text, error) && is_yaml(extension.text)) {
+    if (extends_from_working_folder(path, extension.text)) {
       if (known_.notify != nullptr)
         known_.notify(printable(fmt::format(
             R"(warning: {} extends {}, which does not exist. Hearsay takes {} from the working folder instead. Correct the path in "extends".)",

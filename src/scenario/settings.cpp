@@ -13,7 +13,6 @@
 #include "base/unicode.hpp"
 #include "scenario/fault_reader.hpp"
 #include "scenario/given_secrets.hpp"
-#include "scenario/old_settings.hpp"
 #include "scenario/toml.hpp"
 
 namespace hearsay::scenario {
@@ -135,7 +134,6 @@ void apply_one(const std::string& setting, Table& tree, std::vector<InputProblem
 
 void apply(const std::vector<std::string>& settings, Table& tree, std::vector<InputProblem>& problems) {
   for (const std::string& setting : settings) apply_one(setting, tree, problems);
-  upgrade_old_settings(tree);
   if (!settings.empty()) take_given_secrets(tree);
 }
 

@@ -23,7 +23,7 @@ enum class Schema { first = 1, second = 4, third = 5, fourth = 6, fifth = 7, six
 /// What measured a row.
 struct Origin {
   std::string program = {};  ///< with its version
-  metrics::MeasurementMethod method = metrics::MeasurementMethod::present;
+  int method = metrics::kMethod;
 
   friend bool operator==(const Origin&, const Origin&) = default;
 };

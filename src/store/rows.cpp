@@ -55,7 +55,7 @@ Totals totals_of(const StoredRow& measured) {
                 .served = outcome.served.value_or(metrics::ServedValues{}),
                 .learned_digest = to_string(outcome.learned_digest),
                 .program = measured.origin.program,
-                .method = static_cast<int>(measured.origin.method)};
+                .method = measured.origin.method};
   if (const auto& programs = outcome.programs) {
     totals.has_programs = true;
     totals.programs = *programs;
@@ -274,14 +274,12 @@ void write_row(Database& database, std::int64_t row, const StoredRow& measured) 
 }
 
 Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {
-  if (schema < Schema::third)
-    return {started_by,
-            schema == Schema::first ? metrics::MeasurementMethod::first : metrics::MeasurementMethod::second};
+  if (schema < Schema::third) return {started_by, schema == Schema::first ? 1 : 2};
   Statement found = database.prepare("SELECT program, method FROM results WHERE cell = ?");
   found.bind(row);
   HEARSAY_CHECK(found.next(), "only a finished row has an origin");
   std::string program = found.take_text();
-  return {std::move(program), static_cast<metrics::MeasurementMethod>(found.take_number())};
+  return {std::move(program), static_cast<int>(found.take_number())};
 }
 
 StoredRow read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by) {

@@ -294,10 +294,6 @@ void create_schema(Database& database) {
   for (const std::string_view table : kTables) database.run(std::string(table));
 }
 
-void drop_schema(Database& database, Schema schema) {
-  for (const std::string& table : earlier_tables(schema)) database.run("DROP TABLE " + table);
-}
-
 Schema check_schema(Database& database) {
   if (database.number("PRAGMA application_id") != kApplicationId)
     database.refuse("is not a store of Hearsay, but an SQLite file of another program");

@@ -13,9 +13,6 @@ bool is_empty(Database& database);
 /// Creates the tables in an empty file. Call this within a transaction.
 void create_schema(Database& database);
 
-/// Deletes the tables of an earlier schema. Call this within a transaction.
-void drop_schema(Database& database, Schema schema);
-
 /// Returns the schema of the file. Throws InputError unless the file has the tables of a released schema, is
 /// not damaged, and each record fits its table.
 Schema check_schema(Database& database);

@@ -116,6 +116,7 @@ void Store::create(const SweepPlan& plan) {
 }
 
 void Store::resume(SweepPlan plan) {
+  refuse_other_method(plan);
   Transaction transaction(database_);
   const StoredPlan stored = read_plan(database_, schema_);
   if (const auto why = difference(stored.plan, plan))
@@ -123,7 +124,6 @@ void Store::resume(SweepPlan plan) {
         fmt::format("{} is the store of another sweep: {}; use another --store, or the options that the "
                     "sweep started with",
                     database_.path(), *why));
-  if (schema_ != Schema::present) migrate(stored);
   // The file keeps these two, and its checksum covers them. The new scenario may spell a secret otherwise.
   plan.program = stored.plan.program;
   plan.scenario = stored.plan.scenario;
@@ -132,19 +132,17 @@ void Store::resume(SweepPlan plan) {
   transaction.commit();
 }
 
-// Call this within a transaction. Each row must pass its old checksum before it gets a new one.
-void Store::migrate(const StoredPlan& stored) {
-  std::map<std::int64_t, StoredRow> finished;
-  for (Statement results = database_.prepare("SELECT cell FROM results"); results.next();) {
-    const std::int64_t row = results.take_number();
-    finished.emplace(row, read_row(database_, row, schema_, stored.plan.program));
-  }
-  drop_schema(database_, schema_);
-  create_schema(database_);
-  write_plan(database_, stored.plan);
-  write_rows(database_, stored.plan, stored);
-  for (const auto& [row, measured] : finished) write_row(database_, row, measured);
-  schema_ = Schema::present;
+/// The parts of a sweep may be of an earlier release. Their program has then measured all rows alike.
+void Store::refuse_other_method(const SweepPlan& plan) {
+  read();
+  const auto is_other = [&](const Origin& origin) {
+    return origin.method != metrics::kMethod && origin.program != plan.program;
+  };
+  if (schema_ != Schema::present || std::ranges::any_of(origins(), is_other))
+    throw InputError(
+        fmt::format("{}: another release of Hearsay measured it by other rules, so it takes no more rows; "
+                    "use another --store. `hearsay report` still shows it",
+                    database_.path()));
 }
 
 void Store::read() {
@@ -153,7 +151,7 @@ void Store::read() {
   numbers_ = std::move(stored.numbers);
   std::map<std::int64_t, std::size_t> indices;
   for (std::size_t row = 0; row < numbers_.size(); ++row) indices[numbers_[row]] = row;
-  finished_.resize(numbers_.size());
+  finished_.assign(numbers_.size(), false);
   Statement results = database_.prepare("SELECT cell FROM results");
   while (results.next()) finished_[indices.at(results.take_number())] = true;
 }

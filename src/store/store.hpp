@@ -24,11 +24,10 @@ class Store {
   /// Opens a store to fill it. Creates the store if there is no file at `path`, or an empty one. A store that
   /// exists must have the same plan, but `plan` may have more rows. Then the store gets the new rows and
   /// their order. It also gets the new names of the scenario and the command. Nobody else can fill the store
-  /// meanwhile. Another program may have started the sweep. A store of an earlier schema gets the present
-  /// one, with all of its rows.
+  /// meanwhile. Another program may have started the sweep.
   ///
-  /// Throws InputError if the file is not a store, is damaged, cannot be written, or has another plan, and
-  /// says what differs. Throws CannotRun if another process fills or locks the file.
+  /// Throws InputError if the file is not a store, is damaged, cannot be written, has another plan, or
+  /// was measured by another method. Throws CannotRun if another process fills or locks the file.
   Store(const std::string& path, const SweepPlan& plan);
 
   /// Opens a store to read it, as it is at this instant. Another process may fill it meanwhile, and the file
@@ -66,7 +65,7 @@ class Store {
  private:
   void create(const SweepPlan& plan);
   void resume(SweepPlan plan);
-  void migrate(const StoredPlan& stored);
+  void refuse_other_method(const SweepPlan& plan);
   void begin_to_read();
   void read();
 

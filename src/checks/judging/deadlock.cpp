@@ -107,14 +107,6 @@ Functions printed_threads_of(const SilentNode& silent) {
   return locking.empty() && silent.ignores_input ? printed_threads_in(all, channel, any) : locking;
 }
 
-/// Releases before 0.7 named a deadlock by its symptoms. Whether those needed a fault is not tested any more.
-std::string entry_for_symptom(metrics::Finding symptom, const scenario::SearchConfig& search) {
-  std::string entry = entry_for(symptom, search);
-  if (!entry.empty() || !symptom.needs_a_fault) return entry;
-  symptom.needs_a_fault = !*symptom.needs_a_fault;
-  return entry_for(symptom, search);
-}
-
 /// More or fewer threads may queue up behind the same deadlock. So an entry accepts it if the functions of
 /// one are among those of the other, and are at least two.
 std::set<std::string> entries_like(const metrics::Finding& deadlock, const scenario::SearchConfig& search) {
@@ -174,18 +166,16 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
   std::set<std::string_view> failing;
   for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all)
     if (judged_finding.status <= FindingStatus::follows) failing.insert(judged_finding.spec->name);
-  std::map<std::size_t, std::set<std::string>> entries;  // For each deadlock, those that accept its symptoms.
+  std::set<std::size_t> with_symptoms;
   for (metrics::Finding& symptom : found.findings) {
     if (!failing.contains(symptom.metric) || symptom.exit) continue;
     for (const history::Excuse* cause : excuses_for(symptom, blocked)) {
       symptom.part_of.emplace(kCrashes, cause->node.value());
-      entries[static_cast<std::size_t>(cause - blocked.data())].insert(
-          entry_for_symptom(symptom, scenario.search));
+      with_symptoms.insert(static_cast<std::size_t>(cause - blocked.data()));
     }
   }
-  for (auto& [place, own] : entries) {
-    if (!own.contains("")) deadlocks[place].old_signatures = std::move(own);
-    deadlocks[place].old_signatures.merge(entries_like(deadlocks[place], scenario.search));
+  for (const std::size_t place : with_symptoms) {
+    deadlocks[place].accepted_by = entries_like(deadlocks[place], scenario.search);
     found.add(kCrashes, std::move(deadlocks[place]));
     const auto part = std::ranges::find_if(
         found.findings, [](const metrics::Finding& each) { return each.part_of.has_value(); });

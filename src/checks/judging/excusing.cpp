@@ -117,10 +117,7 @@ void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scen
   finding.metric = metric;
   finding.counts_as.clear();
   finding.needs_a_fault.reset();
-  finding.old_mark.reset();
-  finding.old_signatures.clear();
-  if (finding.former_signature) finding.former_signature = "";
-  if (is_behind) finding.former_signature.reset();
+  finding.accepted_by.clear();
   finding.exit.reset();
   finding.frame.reset();
   finding.kind = *finding_kind;
@@ -159,12 +156,8 @@ void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> e
     if (!finding.scope.is_repairable) continue;
     const bool is_excused = !excuses_for(finding, excuses).empty();
     finding.scope.is_repairable = false;
-    if (is_excused || excuses_for(finding, excuses).empty() || !demands_delivery(scenario)) continue;
-    finding.scope.is_repairable = true;
-    // Release 0.10 did not wait for new writes at such a node.
-    // For other findings, "not-synced" in [[known]] or in `absent` still matches.
-    if (!finding.former_signature)
-      finding.set_former_signature(finding.metric == kUndelivered ? "" : kNotSynced.name);
+    finding.scope.is_repairable =
+        !is_excused && !excuses_for(finding, excuses).empty() && demands_delivery(scenario);
   }
 }
 

@@ -71,7 +71,7 @@ std::optional<metrics::Finding> FloodMeter::flood_beside(const history::FaultFre
   const std::optional<std::int64_t> second = last_flood(fault_free.packets, now);
   if (!second) return {};
   const Tick end = std::min(now, (*second + 1) * kSecond);
-  metrics::Finding flood = {
+  return metrics::Finding{
       .text = fmt::format("the nodes flood each other: {} arrived in the {} before {}, {} reached its limit "
                           "on work{}. Without faults, they send {} in such a time",
                           format_count(arrivals_up_to(*second), "packet"),
@@ -82,8 +82,6 @@ std::optional<metrics::Finding> FloodMeter::flood_beside(const history::FaultFre
       .kind = {kFlood.name, kEndlessExchange.should},
       .at = now,
       .scope = {{metrics::Symptom::crash}}};
-  flood.set_former_signature(kEndlessExchange.name);
-  return flood;
 }
 
 }  // namespace hearsay::checks

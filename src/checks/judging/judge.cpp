@@ -7,11 +7,9 @@
 
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/excusing.hpp"
-#include "checks/judging/old_signature.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -139,13 +137,9 @@ std::vector<Finding> mistakes_in(const metrics::ProgramResult& found) {
 
 std::string entry_for(const Finding& finding, const scenario::SearchConfig& search) {
   if (search.known.empty()) return "";
-  for (std::string own : {signature_of(finding), old_signature_of(finding)})
-    if (search.known.contains(own)) return own;
+  if (std::string own = signature_of(finding); search.known.contains(own)) return own;
   for (const auto& [signature, why] : search.known)
-    if ((finding.lacks_frame() && has_signature(finding, signature)) ||
-        finding.old_signatures.contains(signature) || may_have_had(finding, signature) ||
-        scenario::is_masked_form(signature, signature_of(finding)))
-      return signature;
+    if (has_signature(finding, signature) || finding.accepted_by.contains(signature)) return signature;
   return "";
 }
 

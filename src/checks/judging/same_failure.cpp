@@ -37,8 +37,7 @@ bool has_signature(const metrics::Finding& finding, std::string_view signature) 
 const metrics::Finding* finding_with(std::string_view signature, std::span<const metrics::Finding> findings,
                                      std::optional<std::size_t> run) {
   for (const metrics::Finding& each : findings)
-    if (run.value_or(each.run) == each.run &&
-        (each.former_signature == signature || scenario::is_masked_form(signature, signature_of(each))))
+    if (run.value_or(each.run) == each.run && scenario::is_masked_form(signature, signature_of(each)))
       return &each;
   return nullptr;
 }

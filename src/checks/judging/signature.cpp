@@ -160,13 +160,9 @@ void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<
           kMinLetters)
         spellings.push_back(each);
   for (metrics::Finding& finding : findings) {
-    const std::string before = signature_of(finding);
-    if (scenario.search.known.contains(before)) continue;
+    if (scenario.search.known.contains(signature_of(finding))) continue;
     finding.mark = scenario::without_secrets(finding.mark, spellings);
-    const std::string in_08 = signature_of(finding);  // That release left the frame as it was.
     if (finding.frame) finding.frame = scenario::without_secrets(*finding.frame, spellings);
-    for (const std::string& old : {before, in_08})
-      if (old != signature_of(finding)) finding.old_signatures.insert(old);
   }
 }
 

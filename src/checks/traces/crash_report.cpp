@@ -95,14 +95,8 @@ bool aborts_by_itself(std::span<const Frame> stack) {
                                           [](const Frame& frame) { return aborting.is_in(frame.function); });
 }
 
-}  // namespace
-
-bool may_have_trace(const ProcessExit& exit) {
-  return exit.by != ProcessExit::Cause::hang &&
-         (exit.by != ProcessExit::Cause::signal || exit.has_signal(SIGABRT));
-}
-
-std::optional<CrashReport> report_without_trace(const ProcessExit& exit, Lines lines) {
+/// Names a failed assertion, an uncaught exception of C++, or a program that says that it gives up.
+Report report_without_trace(const ProcessExit& exit, Lines lines) {
   static const Pattern on_purpose(R"(' is not true|Guru Meditation)");  // These assertions write to null.
   if (exit.by == ProcessExit::Cause::hang) return {};
   if (!may_have_trace(exit))
@@ -110,6 +104,13 @@ std::optional<CrashReport> report_without_trace(const ProcessExit& exit, Lines l
   if (Report report = of_terminate(lines)) return report;
   if (Report report = of_assertion(lines)) return report;
   return of_giving_up(lines, exit);
+}
+
+}  // namespace
+
+bool may_have_trace(const ProcessExit& exit) {
+  return exit.by != ProcessExit::Cause::hang &&
+         (exit.by != ProcessExit::Cause::signal || exit.has_signal(SIGABRT));
 }
 
 std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log) {

@@ -34,9 +34,6 @@ struct CrashReport {
 /// node, only if the ending has no output of its own. The report points into both.
 std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log);
 
-/// The same for a failed assertion, an uncaught exception of C++, or a program that says that it gives up.
-std::optional<CrashReport> report_without_trace(const ProcessExit& exit, Lines lines);
-
 /// Whether a trace can be the cause of such an ending. A runtime ends a program by a status, or by SIGABRT.
 bool may_have_trace(const ProcessExit& exit);
 

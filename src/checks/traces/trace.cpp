@@ -85,8 +85,7 @@ MaybeTrace trace_of_rust(Lines lines) {
   return {{.first_line = first,
            .reason = "panic: " + without_data(groups[0].empty() && !rest.empty() ? rest.front() : groups[0]),
            .frame = frame_of_rust(rest, groups[1], groups[2]),
-           .status = 101,
-           .old_frame = std::string(groups[1])}};
+           .status = 101}};
 }
 
 /// The innermost cause counts.
@@ -117,7 +116,6 @@ bool begins_at_top_of_python(Lines lines) {
 /// Lines of other threads may be anywhere in a traceback, so the exception is the first line after its frames
 /// that looks like one.
 MaybeTrace single_trace_of_python(Lines lines) {
-  constexpr std::size_t kMaxAfterIn06 = 3;
   static const Pattern traceback(R"(^Traceback \(most recent call last\):)");
   static const Pattern frame(R"re(^  File "(?:.*/)?(.*)", line \d+, in (.*))re");
   static const Pattern runtime(R"re(File "(?:<frozen |.*/lib/python[\d.]+/))re");
@@ -140,8 +138,7 @@ MaybeTrace single_trace_of_python(Lines lines) {
   if (last == lines.size() || on_purpose.is_in(lines[last])) return {};
   const bool is_of_thread = first + 1 < lines.size() && lines[first + 1].ends_with(", in _bootstrap_inner");
   return {{first, without_data(lines[last]), own, 1,
-           !is_of_thread && !begins_at_top_of_python(lines.subspan(first)),
-           last + 1 + kMaxAfterIn06 < lines.size() ? std::nullopt : std::optional(own), is_of_thread}};
+           !is_of_thread && !begins_at_top_of_python(lines.subspan(first)), is_of_thread}};
 }
 
 /// A group of exceptions, such as that of a TaskGroup, is named by its first member.
@@ -251,13 +248,6 @@ std::vector<Trace> behind_any_prefix(Lines lines, std::vector<Trace> (*read)(Lin
 }
 
 }  // namespace
-
-std::vector<Trace> plain_traces_in(Lines lines) {
-  std::vector<Trace> traces;
-  for (const auto read : kTraceReaders)
-    if (MaybeTrace trace = read(lines)) traces.push_back(*std::move(trace));
-  return traces;
-}
 
 /// Another thread may log an exception while the program ends, so a caught trace does not end the search.
 std::vector<Trace> uncaught_traces_in(Lines lines) {

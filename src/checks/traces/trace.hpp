@@ -25,15 +25,9 @@ struct Trace {
   /// The program has printed the trace itself, or the runtime always goes on after such a trace.
   bool is_caught = false;
 
-  /// The frame that release 0.6 took from this trace. Nothing if it did not see the trace.
-  std::optional<std::string> old_frame = frame;
-
   /// The trace ends only its thread, unless that thread then ends the program.
   bool is_of_a_thread = false;
 };
-
-/// The trace of each runtime that is most likely to have ended the program. The lines have no prefix.
-std::vector<Trace> plain_traces_in(Lines lines);
 
 /// The traces that may have ended the program. The lines may have a prefix, and other lines may be between.
 std::vector<Trace> uncaught_traces_in(Lines lines);

@@ -20,7 +20,6 @@
 #include "cli/input/folders.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/notices.hpp"
-#include "cli/input/old_options.hpp"
 #include "cli/input/older_program.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/variants.hpp"
@@ -273,7 +272,6 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   for (const report::CheckFormat& format : report::check_formats())
     options->outputs.add_to(command, format.name, format.summary);
   options->outputs.add_details_to(command, "Also print unchanged metrics, and the rules of the statistics");
-  add_old_options(command, options->old);
   update->excludes("--against");
   command.callback([options, &exit_code] {
     if (options->baseline.empty() && options->against.empty()) options->baseline = "baseline.json";

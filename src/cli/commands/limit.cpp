@@ -13,7 +13,6 @@
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/notices.hpp"
-#include "cli/input/old_options.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
 #include "cli/print.hpp"
@@ -36,7 +35,6 @@ struct LimitOptions {
   std::uint32_t jobs = runner::processors();
   bool quiet = false;
   Outputs outputs;
-  OldOptions old;
 };
 
 /// Whether the scenario takes this value. Other errors show later, when all rows are read.
@@ -96,7 +94,6 @@ int search(const LimitOptions& options) {
                                        report::short_key(axis.key), rows.front().settings.front().value,
                                        rows.back().settings.front().value));
   compare::SearchOptions search = options.search;
-  search.max_runs = options.old.max_runs.value_or(search.max_runs);
   search.few_runs = !rows.front().scenario.programs.command.empty();
   constexpr std::uint32_t kAboutRuns = 2'000;  // of the whole search
   options.outputs.say(runner::real_time_notice({&rows.front().scenario},
@@ -139,7 +136,6 @@ void add_limit(CLI::App& app, int& exit_code) {
       ->type_name("CONDITION");
   options->overrides.add_simulated_to(command);
   add_jobs(command, options->jobs);
-  add_old_options(command, options->old);
   command.add_flag("--quiet", options->quiet, "Do not show progress");
   for (const report::LimitFormat& format : report::limit_formats())
     options->outputs.add_to(command, format.name, format.summary);

@@ -28,8 +28,6 @@ namespace hearsay::cli {
 namespace {
 
 void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options) {
-  if (options.repeat && options.old.max_runs)
-    throw InputError("--max-runs limits runs that are added; it cannot be combined with --repeat N");
   if (options.outputs.has_trace() && scenarios.size() > 1)
     throw InputError(fmt::format("--trace works with one scenario, not with {}", scenarios.size()));
   if (options.stop && (scenarios.size() > 1 || options.repeat.value_or(1) > 1 || options.until_sure))
@@ -81,7 +79,7 @@ int run(const RunOptions& options) {
   const std::vector<scenario::Scenario> scenarios = load(options.suite(), options.overrides);
   check(scenarios, options);
   for (const scenario::Scenario& scenario : scenarios) print_notices(scenario);
-  if (options.dry_run || options.old.plan) {
+  if (options.dry_run) {
     for (const scenario::Scenario& scenario : scenarios) {
       options.outputs.say_line(options_in_force(scenario, options));
       check_that_it_fits(scenario, options);
@@ -128,7 +126,6 @@ void add_run(CLI::App& app, int& exit_code) {
           "--stop-at", [options](const std::string& text) { options->stop = stop_of(text); },
           "Stop a program's run at this time, or before the message with this number, to attach a debugger")
       ->type_name("TIME|N");
-  add_old_options(command, options->old);
   command.callback([options, &exit_code] {
     exit_code = options->outputs.reporting_errors(options->paths, [&] { return run(*options); });
   });

@@ -26,7 +26,6 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "cli/runs/old_stores.hpp"
 #include "cli/runs/rows.hpp"
 #include "cli/runs/stored.hpp"
 #include "cli/shards/shards.hpp"
@@ -92,14 +91,13 @@ std::string unknown_program(const std::vector<Variant>& variants, const SweepOpt
 
 store::SweepPlan plan_of(const SweepOptions& options, const std::string& program,
                          const std::vector<Variant>& variants) {
-  const auto continued = options.shards.shard ? std::nullopt : std::optional(options.store);
-  store::SweepPlan plan{.program = program,
-                        .command = scenario::concealed_options(command_of(options)),
-                        .file = options.path,
-                        .scenario = marks_for(variants, continued) + checksum_of_programs(variants) +
-                                    text_of_sweep(options.path, options.overrides),
-                        .repeat = options.repeat.value_or(1),
-                        .rows = {}};
+  store::SweepPlan plan{
+      .program = program,
+      .command = scenario::concealed_options(command_of(options)),
+      .file = options.path,
+      .scenario = checksum_of_programs(variants) + text_of_sweep(options.path, options.overrides),
+      .repeat = options.repeat.value_or(1),
+      .rows = {}};
   std::set<Settings> seen;
   for (const Variant& variant : variants) {
     plan.rows.push_back(variant.settings);
@@ -135,15 +133,11 @@ class SweepWatch final : public runner::RowWatch {
   runner::Progress progress_;
 };
 
-/// The signatures of earlier releases may spell out a secret. They only serve to find an entry of [[known]],
-/// so that entry takes their place.
+/// An entry of [[known]] may spell out a secret, so each finding notes its entry before it is masked.
 void remove_secrets(const scenario::Scenario& scenario, metrics::ProgramResult& programs) {
-  for (metrics::Finding& finding : programs.findings) {
-    const std::string entry = checks::entry_for(finding, scenario.search);
-    finding.old_signatures.clear();
-    if (!entry.empty()) finding.old_signatures.insert(entry);
-    if (finding.old_mark) finding.old_mark = "***";
-  }
+  for (metrics::Finding& finding : programs.findings)
+    if (std::string entry = checks::entry_for(finding, scenario.search); !entry.empty())
+      finding.accepted_by = {std::move(entry)};
   programs = masked_for(report::Audience::programs, std::move(programs));
 }
 
@@ -259,29 +253,11 @@ std::string sweep_in_force(const store::SweepPlan& plan, const std::vector<Varia
   return line;
 }
 
-/// Whether the store holds a sweep in the scenario's own world, and not in `sim`. The first release had that
-/// default.
-bool continues_in_own_world(const SweepOptions& options) {
-  if (options.shards.shard || options.overrides.world_given || !std::filesystem::exists(options.store))
-    return false;
-  Overrides own = options.overrides;
-  own.world.reset();
-  try {
-    const std::string text = text_of_sweep(options.path, own);
-    return text != text_of_sweep(options.path, options.overrides) &&
-           text == store::Store(options.store).plan().scenario;
-  } catch (const InputError&) {
-    return false;  // the sweep reports it
-  }
-}
-
 /// A reference in one plan may stand where the other one has a plain setting. A gate must not guess that both
-/// mean the same. Before 0.10, a store spelled its secrets out.
+/// mean the same.
 void refuse_other_setting(const store::SweepPlan& stored, const store::SweepPlan& asked,
                           const SweepOptions& options) {
-  if (stored.scenario == asked.scenario ||
-      scenario::with_references(stored.scenario, scenario::given_secrets()) == asked.scenario)
-    return;
+  if (stored.scenario == asked.scenario) return;
   throw InputError(fmt::format(
       "{}: its rows may have had another value of {}, so --gate cannot judge them; use another --store",
       options.store, fmt::join(scenario::references_in(stored.scenario + asked.scenario), " or ")));
@@ -303,8 +279,6 @@ int sweep(const SweepOptions& options, const std::string& program) {
   if (options.shards.shard) return sweep_shard(options, variants, plan);
   store::Store store(options.store, plan);
   if (options.rows.gate && store.finished() > 0) refuse_other_setting(store.plan(), plan, options);
-  const std::optional<std::string> of_numbers =
-      keep_numbers_of(store.plan(), options.path, options.overrides, variants);
   for (Variant& variant : variants) variant.scenario.file = store.plan().file;
   options.rows.outputs.say_line(sweep_in_force(store.plan(), variants, options));
   if (store.finished() > 0)
@@ -317,14 +291,9 @@ int sweep(const SweepOptions& options, const std::string& program) {
                       "value. If that matters, use another --store.",
                       name));
   for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
-  const std::optional<std::string> notes = keep_presets_of(store.plan(), variants);
-  for (const std::optional<std::string>& line : {notes, of_numbers})
-    if (line) options.rows.outputs.say_line(*line);
-  if (options.shards.on_slurm && store.finished() < variants.size() &&
-      (notes || of_numbers || !other_origins(store, program).empty()))
+  if (options.shards.on_slurm && store.finished() < variants.size() && !other_origins(store, program).empty())
     throw InputError(options.store +
                      " is of another release; continue it without --on, or use another --store");
-  keep_retry_of(store, variants);
   if (options.rows.gate)
     for (Variant& variant : variants) compare::watch_traffic(variant.scenario);
   const Failure filled = fill_store(options, variants, store, program);
@@ -353,7 +322,6 @@ void add_sweep(CLI::App& app, int& exit_code, const std::string& program) {
       options->store = options->shards.part_file(std::filesystem::path(options->path).stem(), ".db");
     if (options->store.empty())
       options->store = std::filesystem::path(options->path).filename().replace_extension(".db");
-    if (continues_in_own_world(*options)) options->overrides.world.reset();
     exit_code = sweep(*options, program);
   });
 }

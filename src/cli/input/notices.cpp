@@ -11,7 +11,6 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "cli/input/old_options.hpp"
 #include "cli/print.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
@@ -103,7 +102,6 @@ void print_notices(const scenario::Scenario& scenario) {
     const std::string line = fmt::format("{}: notice: {}\n", printable(scenario.file), printable(notice));
     if (!notice.empty() && notes.insert(line).second) complain(line);
   };
-  print_old_keys(scenario);
   notify(notice_on_world(scenario));
   std::ranges::for_each(notices_on_lists(scenario), notify);
   for (const scenario::Fault& fault : scenario.faults) notify(notice_on_pairs(fault));

@@ -57,7 +57,7 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
   const scenario::Scenario& scenario = scenarios_[index];
   if (!may_add(scenario)) return;
   const bool is_simulated = !options_.until_sure && !is_costly(scenario);
-  const std::uint32_t max = options_.old.max_runs.value_or(is_simulated ? kMaxSimulatedRuns : kMaxOtherRuns);
+  const std::uint32_t max = is_simulated ? kMaxSimulatedRuns : kMaxOtherRuns;
   job.max_runs = max;
   // All runs write to the same logs, so a run that fails must be the last one.
   if (is_program(scenario) && is_costly(scenario))

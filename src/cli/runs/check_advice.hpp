@@ -8,7 +8,6 @@
 
 #include "cli/input/arguments.hpp"
 #include "cli/input/folders.hpp"
-#include "cli/input/old_options.hpp"
 #include "cli/output/output.hpp"
 #include "compare/check.hpp"
 #include "runner/local.hpp"
@@ -23,7 +22,6 @@ struct CheckOptions : compare::CheckTerms, SuiteOptions {
   bool dry_run = false;
   bool quiet = false;
   Outputs outputs;
-  OldOptions old;
 };
 
 /// The command that repeats the check.

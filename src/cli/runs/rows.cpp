@@ -45,7 +45,6 @@ void GridOptionsOfRuns::add_measuring_to(CLI::App& command, std::string_view eac
   add_jobs(command, jobs);
   command.add_flag("--dry-run", dry_run, kMeaningOfDryRun);
   command.add_flag("--quiet", quiet, "Do not show progress");
-  add_old_options(command, old);
 }
 
 std::string GridOptionsOfRuns::measuring() const {

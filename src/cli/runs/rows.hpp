@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "cli/input/arguments.hpp"
-#include "cli/input/old_options.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
 #include "report/compare/comparison.hpp"
@@ -28,7 +27,6 @@ struct GridOptionsOfRuns {
   std::uint32_t jobs = runner::processors();
   bool dry_run = false;
   bool quiet = false;
-  OldOptions old;
 
   /// Adds these options to `command`. `each` is the command's word for one setting.
   void add_measuring_to(CLI::App& command, std::string_view each);

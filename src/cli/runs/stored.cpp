@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <span>
 #include <utility>
@@ -13,9 +14,9 @@
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/output/secrets.hpp"
-#include "cli/runs/old_stores.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/given_secrets.hpp"
+#include "scenario/old_formats.hpp"
 
 namespace hearsay::cli {
 
@@ -31,6 +32,19 @@ std::vector<std::string> files_of_store(const std::string& path) {
 std::string headline(const store::SweepPlan& plan, const std::vector<Variant>& variants) {
   return fmt::format("{}: {} {}{}", plan.file, variants.size(), variants.size() == 1 ? "row" : "rows",
                      in_common(variants, plan.repeat));
+}
+
+std::vector<std::string> other_origins(store::Store& store, const std::string& program) {
+  std::map<std::string, std::size_t> rows;
+  for (const store::Origin& origin : store.origins())
+    if (origin.program != program)
+      ++rows[printable(origin.program) + (origin.method == metrics::kMethod ? "" : ", with other rules")];
+  std::vector<std::string> lines;
+  lines.reserve(rows.size());
+  for (const auto& [other, count] : rows)
+    lines.push_back(
+        fmt::format("Another release, {}, measured {} of {} rows.", other, count, store.plan().rows.size()));
+  return lines;
 }
 
 namespace {
@@ -95,12 +109,12 @@ int show(store::Store& store, const std::vector<Variant>& variants, std::size_t 
 int show_store(const std::string& path, const ComparisonOptions& options, const std::string& program) {
   store::Store store(path);
   std::vector<Variant> variants =
-      variants_of_text(store.plan().scenario, store.plan().file, store.plan().rows);
+      variants_of_text(scenario::upgraded_text_of_store(store.plan().scenario, store.plan().file),
+                       store.plan().file, store.plan().rows);
   for (const Variant& variant : variants) note_secrets(variant.scenario);
   const std::size_t reference = reference_of(variants, options.reference);
   options.outputs.say_line(headline(store.plan(), variants));
   for (const std::string& line : other_origins(store, program)) options.outputs.say_line(line);
-  if (const auto notes = keep_presets_of(store.plan(), variants)) options.outputs.say_line(*notes);
   return show(store, variants, reference, options);
 }
 

@@ -31,4 +31,7 @@ int show(store::Store& store, const std::vector<Variant>& variants, std::size_t 
 /// Opens a store, and shows it with its headline. `program` is this Hearsay's version.
 int show_store(const std::string& path, const ComparisonOptions& options, const std::string& program);
 
+/// Returns one sentence for each release other than `program` that measured rows of the store.
+std::vector<std::string> other_origins(store::Store& store, const std::string& program);
+
 }  // namespace hearsay::cli

@@ -44,7 +44,6 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
   std::string command = program_name() + " run " + shell_file(scenario.file) + alone.options();
   if (options.repeat) command += fmt::format(" --repeat {}", *options.repeat);
   if (options.until_sure) command += " --repeat auto";
-  if (options.old.max_runs) command += fmt::format(" --max-runs {}", *options.old.max_runs);
   if (options.check_determinism) command += " --check-determinism";
   if (options.timeout) command += " --timeout " + format_duration(*options.timeout);
   return command;

@@ -8,7 +8,6 @@
 #include "base/time.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/folders.hpp"
-#include "cli/input/old_options.hpp"
 #include "cli/output/output.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/scenario.hpp"
@@ -20,7 +19,6 @@ struct RunOptions : SuiteOptions {
   Overrides overrides;
   std::optional<std::uint32_t> repeat;  ///< nothing: runs are added as added_runs.hpp says
   bool until_sure = false;              ///< --repeat auto: runs are added without a budget
-  OldOptions old;
   std::uint32_t jobs = runner::processors();
   bool check_determinism = false;
   bool dry_run = false;

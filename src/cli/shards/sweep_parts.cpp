@@ -16,7 +16,6 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/started_program.hpp"
 #include "cli/print.hpp"
-#include "cli/runs/old_stores.hpp"
 #include "cli/runs/stored.hpp"
 #include "runner/local.hpp"
 #include "runner/slurm.hpp"

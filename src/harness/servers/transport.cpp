@@ -118,11 +118,8 @@ class Packets final : public Transport {
     if (checks::mistakes_in(found).empty()) return;
     for (const std::string& cause : {causes_.lacking(), causes_.collision(), causes_.only_localhost()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
-    if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty()) {
-      metrics::Finding warning = {.text = cause, .kind = checks::kSeeksLocalhost};
-      warning.set_former_signature("", metrics::MeasurementMethod::sixth);
-      found.add(checks::kWarning, std::move(warning));
-    }
+    if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty())
+      found.add(checks::kWarning, {.text = cause, .kind = checks::kSeeksLocalhost});
   }
   std::string explained(const std::string& error) const override {
     bool have_talked = true;

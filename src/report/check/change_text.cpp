@@ -66,7 +66,7 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
     case Reason::no_value_now:
       return {"no_value_now", "the new runs have no such value"};
     case Reason::other_method:
-      return {"other_method", "the earlier release measured otherwise or not at all"};
+      return {"other_method", "another release of Hearsay measured by other rules"};
     case Reason::lost_before:
       return {"lost_before", "the baseline lost too much"};
     case Reason::crashes:

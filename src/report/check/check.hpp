@@ -45,9 +45,6 @@ struct CheckResults {
 
 Conclusion conclude(const CheckResults& checks);
 
-/// Returns a sentence for each expectation that fails, whether it held before or not.
-std::vector<std::string> failing_expectations(const verdict::ScenarioResult& judgement);
-
 /// Returns "1 of 3 scenarios regressed".
 std::string counts_in_words(const CheckResults& checks);
 

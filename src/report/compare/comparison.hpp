@@ -34,10 +34,9 @@ struct VariantResult {
   std::optional<double> theory = {};  ///< the exact chance that a version commits, where it is known
   bool reference = false;             ///< the row that the others are compared with
   std::optional<RelativeResult> relative =
-      {};               ///< nothing if this is the reference, or that was not measured
-  bool winner = false;  ///< it is better than every other row
-  metrics::MeasurementMethod method =
-      metrics::MeasurementMethod::present;  ///< a row from a store may have an earlier one
+      {};                         ///< nothing if this is the reference, or that was not measured
+  bool winner = false;            ///< it is better than every other row
+  int method = metrics::kMethod;  ///< A row from a store may have another one.
   std::string show = {};  ///< This command runs it with the seed that is appended. It is empty if none does.
   bool has_signatures = true;  ///< A row from a store of release 0.8 or earlier lacks them.
   /// In a grid: how it compares with the settings of the reference at its own loss.
@@ -99,7 +98,7 @@ std::string to_json(const ComparisonResult& comparison, const Conclusion& conclu
 
 /// One row per setting, under a header line (RFC 4180): scenario, the keys that vary, world, runs, versions,
 /// commit_rate, low, high, p50_ms, p90_ms, p99_ms (empty: it falls on a lost version), coverage, per_version,
-/// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner. Then the
+/// theory, difference, difference_low, difference_high, standing, winner. Then the
 /// metrics of checks that some row has, such as detection_ms (inf: never). Then message_loss, packet_loss,
 /// request_loss, dropping_faults and failing_runs.
 std::string to_csv(const ComparisonResult& comparison);

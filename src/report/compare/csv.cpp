@@ -31,7 +31,7 @@ std::vector<std::string> header(const ComparisonResult& comparison) {
     for (const Setting& setting : comparison.rows.front().settings) names.push_back(setting.key);
   names.insert(names.end(), {"world", "runs", "versions", "commit_rate", "low", "high", "p50_ms", "p90_ms",
                              "p99_ms", "coverage", "per_version", "theory", "difference", "difference_low",
-                             "difference_high", "p_value", "adjusted_p_value", "standing", "winner"});
+                             "difference_high", "standing", "winner"});
   for (const checks::MetricSpec* metric : metrics_in(comparison))
     names.push_back(std::string(metric->name) +
                     (metric->unit == checks::MetricSpec::Unit::time ? "_ms" : ""));
@@ -43,7 +43,7 @@ std::vector<std::string> header(const ComparisonResult& comparison) {
 void add_standing(const ComparisonResult& comparison, const VariantResult& row,
                   std::vector<std::string>& values) {
   if (commits_of(row) == nullptr) {
-    values.insert(values.end(), {"", "", "", "", "",
+    values.insert(values.end(), {"", "", "",
                                  row.reference  ? "reference"
                                  : row.relative ? std::string(to_string(row.relative->is))
                                                 : ""});
@@ -53,7 +53,7 @@ void add_standing(const ComparisonResult& comparison, const VariantResult& row,
   values.push_back(fmt::format("{}", commits.now - commits.before));
   const verdict::Interval limits = difference_limits(comparison, row);
   values.insert(values.end(), {fmt::format("{}", limits.low), fmt::format("{}", limits.high)});
-  values.insert(values.end(), {"", "", std::string(to_string(row.relative->is))});
+  values.emplace_back(to_string(row.relative->is));
 }
 
 std::string metric_field(const checks::MetricSpec& metric, const VariantResult& row) {

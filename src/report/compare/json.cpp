@@ -31,8 +31,6 @@ Json versus_reference(const ComparisonResult& comparison, const VariantResult& r
   const std::optional<RelativeResult>& relative = row.relative;
   if (!relative) return nullptr;
   return {{"commit_rate", commit_difference(comparison, row)},
-          {"p_value", nullptr},
-          {"adjusted_p_value", nullptr},
           {"standing", to_string(relative->is)},
           {"metrics", metrics_array(relative->changes)}};
 }

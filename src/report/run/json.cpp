@@ -108,8 +108,6 @@ Json expectation_object(const verdict::ExpectationResult& judged) {
   shown["confidence"] = judged.interval ? Json(kConfidence) : Json();
   shown["during"] = judged.during.empty() ? Json() : Json(judged.during);
   shown["severity"] = judged.severity == scenario::Severity::warn ? "warn" : "fail";
-  shown["alpha"] = nullptr;  // released keys stay
-  shown["sequential_test"] = nullptr;
   shown["why"] = judged.why;
   shown["in_full"] = judged.verdict == verdict::Verdict::pass && !judged.is_waived && !judged.has_gaps &&
                      !judged.fails_in_added_runs;

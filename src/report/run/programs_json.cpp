@@ -1,6 +1,5 @@
 // What a result says of programs, as JSON.
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,14 +14,11 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json finding_object(const metrics::Finding& finding) {
-  return {{"run", finding.run}, {"kind", finding.kind.name}, {"text", finding.text}, {"log", finding.log}};
-}
-
 Json all_findings(const metrics::ProgramResult& programs) {
   Json all = Json::array();
   for (const metrics::Finding& finding : programs.findings) {
-    all.push_back(finding_object(finding));
+    all.push_back(
+        {{"run", finding.run}, {"kind", finding.kind.name}, {"text", finding.text}, {"log", finding.log}});
     all.back()["figure"] = finding.metric.empty() ? Json() : Json(finding.metric);
     all.back()["signature"] = checks::signature_of(finding);
     all.back()["excused"] = finding.excused ? Json{{"figure", finding.excused->metric},
@@ -61,26 +57,6 @@ Json all_metrics(const metrics::ProgramResult& programs, const scenario::Scenari
   return all;
 }
 
-// ---- Released keys name some metrics and findings a second time.
-
-Json released_list(const metrics::ProgramResult& programs, std::initializer_list<std::string_view> metrics) {
-  Json all = Json::array();
-  for (const metrics::Finding& finding : programs.findings)
-    if (std::ranges::count(metrics, finding.metric) > 0) all.push_back(finding_object(finding));
-  return all;
-}
-
-Json released_members(const metrics::ProgramResult& programs, const Json& metrics) {
-  const std::optional<metrics::MetricStats> watched = programs.stats_of("watched");
-  if (!watched) return nullptr;
-  return {{"detection", metrics.at("detection")},
-          {"merge", metrics.at("merge")},
-          {"false_deaths", metrics.at("false_deaths")},
-          {"watched_ms", milliseconds(watched->sum)},
-          {"mistaken", released_list(programs, {"mistaken"})},
-          {"cases", released_list(programs, {"detection", "merge", "false_deaths"})}};
-}
-
 }  // namespace
 
 Json maelstrom_object(const metrics::MaelstromMetrics& metrics) {
@@ -99,26 +75,20 @@ Json maelstrom_object(const metrics::MaelstromMetrics& metrics) {
 
 Json programs_object(const metrics::ProgramResult& programs, const scenario::Scenario& scenario) {
   const std::string_view read = scenario::form_of_read(scenario);
-  const Json metrics = all_metrics(programs, scenario);
   std::map<std::string, std::string> bounds = programs.bounds;
   std::erase_if(bounds, [](const auto& each) { return each.second.empty(); });
-  return {{"figures", metrics},
+  return {{"figures", all_metrics(programs, scenario)},
           {"not_judged", programs.unjudged},
           {"not_applicable", programs.inapplicable},
           {"bounds_not_judged", bounds},
           {"findings", all_findings(programs)},
-          {"gone", released_list(programs, {"gone"})},
-          {"missing", released_list(programs, {"missing"})},
-          {"crashes", released_list(programs, {"crashes"})},
           {"unanswered", programs.unanswered},
-          {"warnings", released_list(programs, {""})},
           {"cut_short", programs.cut_short},
           {"work", programs.work},
           {"service_messages", programs.service_messages},
           {"precision_ms", milliseconds(programs.precision)},
           {"maelstrom", maelstrom_object(programs.maelstrom)},
-          {"read", read.empty() ? Json() : Json(read)},
-          {"members", released_members(programs, metrics)}};
+          {"read", read.empty() ? Json() : Json(read)}};
 }
 
 }  // namespace hearsay::report

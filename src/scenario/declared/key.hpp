@@ -37,7 +37,6 @@ struct KeyDocumentation {
   bool is_by_name = false;        ///< The value is a table of such requests.
   bool is_of_servers = false;     ///< A table [nodes] with this key describes a server.
   bool may_differ = false;        ///< A [[nodes.group]] may have this key of [nodes].
-  bool is_retired = false;        ///< An earlier release had the key. It is accepted, and has no effect.
 };
 
 struct DeclaredKey {

@@ -21,7 +21,7 @@ struct KeyMeaning {
 struct ListedKey {
   DeclaredKey key;
   AllowedValues allowed;
-  std::vector<KeyMeaning> meanings;  ///< A table of the file and a retired key have none.
+  std::vector<KeyMeaning> meanings;  ///< A table of the file has none.
 };
 
 struct ListedTable {

@@ -258,8 +258,6 @@ struct ExpectKeys : KeysOfTable {
           {"fail: the run fails if this does not hold; warn: it only warns", "fail"});
   TypedKey<std::string> others = add("others", choice({"fail", "warn"}),
                                      {"with \"absent\": warn lets only that signature fail the run", "fail"});
-  DeclaredKey confidence = add("confidence", "", {.is_retired = true});
-  DeclaredKey indifference = add("indifference", "", {.is_retired = true});
 };
 
 struct SearchKeys : KeysOfTable {

@@ -4,11 +4,10 @@
 //
 // Sorted JSON, one block per scenario, by its name:
 //
-//   schema      "hearsay/baseline/3", 8 or 9, of the file
+//   schema      "hearsay/baseline/11", of the file
 //   program     the version of Hearsay that measured the block
 //   world, nodes, versions, commit, and for programs: time
 //               must be the same as today, or nothing can be compared
-//   clock       "waiting" for live runs, whose clock waits for the machine; without it, they may hold lag
 //   keys        every key of the scenario with its value, to show which keys changed
 //   runs, seed  how many runs; they have seed, seed + 1, …
 //   committed   how many versions each run committed. "3*20 18" is 20 three times, then 18
@@ -25,16 +24,11 @@
 //   signatures  in how many runs each crash or the like came
 //   sum         of all these numbers: it detects edits by hand or by a merge
 //
-// A file has schema 9 only if it has programs or live runs. Schema 8 has the same keys, but an earlier method
-// measured those. Otherwise a file has schema 8 only if a block has `rates`; schema 7 lacks them and `clock`.
+// Only programs have the keys from `metrics` to `signatures`, and may have 0 versions.
 //
-// Only programs have the keys from `samples` to `signatures`, and may have 0 versions. Schema 6 lacks
-// `findings`, `slowest` and many metrics, and schema 5 also `signatures`. So may a block in a newer file.
-// Schemas 3 and 4 measured programs by an earlier method, and schema 4 called that key `members`.
-//
-// Schema 2 has the same keys, but an earlier method measured them (metrics/method.hpp).
-// first_schema.hpp describes schema 1. A block of an earlier schema stays as it is until it is measured
-// again. In a file of the present schema, such a block has a `schema` of its own.
+// Earlier schemas have fewer of these keys. Schemas 8 to 10 have `clock` for live runs, schema 4 calls the
+// metrics `members`, and first_schema.hpp describes schema 1. A block that other rules measured stays as it
+// is until it is measured again. In a file of the newest schema, such a block has a `schema` of its own.
 
 #include <cstddef>
 #include <cstdint>
@@ -42,15 +36,12 @@
 #include <string>
 #include <string_view>
 
-#include "metrics/method.hpp"
 #include "regression/samples.hpp"
 
 namespace hearsay::baseline {
 
-inline constexpr std::string_view kSchema = "hearsay/baseline/3";
 inline constexpr std::string_view kSchemaPrefix = "hearsay/baseline/";
-inline constexpr int kSchemaWithRates = 8;
-inline constexpr int kNewestSchema = 10;
+inline constexpr int kNewestSchema = 11;
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.
@@ -64,14 +55,11 @@ struct BaselineEntry {
   std::string commit;  ///< "all" or "alive"
   std::map<std::string, std::string> keys = {};
   regression::Samples samples = {};
-  std::string time = {};     ///< "virtual" or "real" for a user's program; else empty
-  bool clock_waits = false;  ///< Its live runs left out the lag of the machine.
-  metrics::MeasurementMethod method = metrics::MeasurementMethod::present;
-  int earlier_schema = 0;  ///< The schema of `earlier`, if there is one.
-  std::string earlier =
-      {};  ///< of an earlier schema: the whole block as JSON, which is written back unchanged
+  std::string time = {};  ///< "virtual" or "real" for a user's program; else empty
 
-  bool is_simulated() const { return time.empty() && world != "live"; }
+  /// An earlier release measured it by other rules. The writer then writes the block back unchanged.
+  bool has_other_method = false;
+  std::string as_read = {};  ///< Such a block as JSON, with its `schema`.
 };
 
 /// The blocks, by scenario name.

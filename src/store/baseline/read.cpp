@@ -17,7 +17,6 @@ namespace hearsay::baseline {
 namespace {
 
 namespace fs = std::filesystem;
-using metrics::MeasurementMethod;
 
 int schema_of(const Object& object) {
   const std::string schema = object.text("schema");
@@ -29,15 +28,22 @@ int schema_of(const Object& object) {
         "schema",
         fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
                     quote(shortened(schema)), fmt::format("{}{}", kSchemaPrefix, kNewestSchema)));
-  object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
-                                      kSchema, quote(shortened(schema))));
+  object.refuse("schema",
+                fmt::format("must be \"{}{}\", not {}; measure again with --update into another file",
+                            kSchemaPrefix, kNewestSchema, quote(shortened(schema))));
 }
 
-/// The number of a schema is that of the method that measured it, up to 3.
-MeasurementMethod method_of(int schema) {
-  if (schema == kNewestSchema) return MeasurementMethod::present;
-  if (schema == 9) return MeasurementMethod::sixth;
-  return schema > 4 ? MeasurementMethod::fifth : static_cast<MeasurementMethod>(std::min(schema, 3));
+/// Simulated built-in nodes are measured alike since schema 3. In those schemas, the keys of a preset also
+/// name its protocol, unless the preset still meant the protocol swim.
+void note_earlier_schema(const Object& object, int schema, BaselineEntry& entry) {
+  const bool is_simulated = entry.world != "live" && !object.has("time") && !object.has("acknowledged");
+  const bool has_other_preset =
+      entry.keys.contains("gossip.like") && entry.keys.erase("gossip.protocol") == 0;
+  entry.has_other_method = schema < 3 || !is_simulated || has_other_preset;
+  if (!entry.has_other_method) return;
+  nlohmann::json block = object.json();
+  block["schema"] = fmt::format("{}{}", kSchemaPrefix, schema);
+  entry.as_read = block.dump();
 }
 
 /// Reads rows of one number a run.
@@ -114,8 +120,8 @@ std::map<std::string, std::string> read_keys(const Object& keys) {
   return all;
 }
 
-BaselineEntry read_entry(const Object& object, MeasurementMethod method, std::uint64_t& numbers_left) {
-  if (method == MeasurementMethod::first)
+BaselineEntry read_entry(const Object& object, int schema, std::uint64_t& numbers_left) {
+  if (schema == 1)
     object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "unit",
                   "first", "fresh"});
   else
@@ -127,20 +133,14 @@ BaselineEntry read_entry(const Object& object, MeasurementMethod method, std::ui
   BaselineEntry entry{.program = object.text("program"),
                       .world = object.text("world"),
                       .commit = one_of(object, "commit", "all", "alive"),
-                      .keys = read_keys(object.object("keys")),
-                      .method = method};
-  if (method == MeasurementMethod::third && !object.has("time") && !object.has("acknowledged"))
-    entry.method = MeasurementMethod::fifth;  // of a model
+                      .keys = read_keys(object.object("keys"))};
   if (object.has("time")) entry.time = one_of(object, "time", "virtual", "real");
-  if (entry.method >= MeasurementMethod::fifth && entry.is_simulated())
-    entry.method = MeasurementMethod::present;
-  entry.clock_waits = object.has("clock") && one_of(object, "clock", "waiting", "wall") == "waiting";
   entry.samples = {.seed = object.number("seed", 0, kAny),
                    .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),
                    .versions = object.number(
                        "versions", object.has("members") || object.has("figures") ? 0 : 1, kMaxVersions)};
   const std::uint64_t runs = object.number("runs", 1, kMaxRuns);
-  if (method == MeasurementMethod::first) {
+  if (schema == 1) {
     read_first_schema(object.object("first"), runs, numbers_left, entry.samples);
     return entry;
   }
@@ -171,8 +171,8 @@ Baseline read_text(std::string_view text, const std::string& file) {
   const nlohmann::json json = parse_json(text, file);
   const Object object(json, file);
   if (!json.contains("schema"))
-    throw InputError(
-        fmt::format("{}: is not a baseline: it has no \"schema\", which must be \"{}\"", file, kSchema));
+    throw InputError(fmt::format("{}: is not a baseline: it has no \"schema\", which must be \"{}{}\"", file,
+                                 kSchemaPrefix, kNewestSchema));
   const int schema_of_file = schema_of(object);
   object.allow({"schema", "scenarios"});
   Baseline baseline;
@@ -181,13 +181,8 @@ Baseline read_text(std::string_view text, const std::string& file) {
   for (const std::string& name : scenarios.keys()) {
     const Object written = scenarios.object(name);
     const int schema = written.has("schema") ? schema_of(written) : schema_of_file;
-    BaselineEntry entry = read_entry(written, method_of(schema), numbers_left);
-    if (entry.method != MeasurementMethod::present) {
-      nlohmann::json earlier = written.json();
-      earlier.erase("schema");
-      entry.earlier = earlier.dump();
-      entry.earlier_schema = schema;
-    }
+    BaselineEntry entry = read_entry(written, schema, numbers_left);
+    if (schema < kNewestSchema) note_earlier_schema(written, schema, entry);
     baseline.emplace(name, std::move(entry));
   }
   return baseline;

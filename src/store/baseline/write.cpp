@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -20,10 +19,8 @@ namespace {
 namespace fs = std::filesystem;
 using Json = nlohmann::json;
 
-constexpr int kMinSchema = 3;
-
 Json object(const BaselineEntry& entry) {
-  if (!entry.earlier.empty()) return Json::parse(entry.earlier);
+  if (entry.has_other_method) return Json::parse(entry.as_read);
   const regression::Samples& samples = entry.samples;
   Json latency = Json::object();
   for (const auto& [name, pace] : samples.pace)
@@ -49,7 +46,6 @@ Json object(const BaselineEntry& entry) {
               {"expected", expected},
               {"sum", sum_of(samples)}};
   if (!entry.time.empty()) all["time"] = entry.time;
-  if (entry.clock_waits) all["clock"] = "waiting";
   if (!samples.acknowledged.empty()) all["acknowledged"] = coded(samples.acknowledged);
   for (const auto& [name, row] : samples.named) all["figures"][name] = coded(row, true);
   for (const auto& [that, row] : samples.rates) all["rates"][that] = coded(row, true);
@@ -62,28 +58,12 @@ Json object(const BaselineEntry& entry) {
   return all;
 }
 
-/// Returns the oldest schema that can hold the block.
-int schema_for(const BaselineEntry& entry) {
-  if (!entry.earlier.empty())
-    return entry.method >= metrics::MeasurementMethod::fifth ? entry.earlier_schema : kMinSchema;
-  if (!entry.is_simulated()) return kNewestSchema;
-  return entry.samples.rates.empty() ? kMinSchema : kSchemaWithRates;
-}
-
-std::string name_of_schema(int schema) { return fmt::format("{}{}", kSchemaPrefix, schema); }
-
 }  // namespace
 
 std::string to_text(const Baseline& baseline) {
-  int schema = kMinSchema;
-  for (const auto& [name, block] : baseline) schema = std::max(schema, schema_for(block));
   Json scenarios = Json::object();
-  for (const auto& [name, block] : baseline) {
-    scenarios[name] = object(block);
-    if (!block.earlier.empty() && block.earlier_schema != schema)
-      scenarios[name]["schema"] = name_of_schema(block.earlier_schema);
-  }
-  const Json all = {{"schema", name_of_schema(schema)}, {"scenarios", scenarios}};
+  for (const auto& [name, block] : baseline) scenarios[name] = object(block);
+  const Json all = {{"schema", fmt::format("{}{}", kSchemaPrefix, kNewestSchema)}, {"scenarios", scenarios}};
   try {
     return all.dump(1) + '\n';
   } catch (const Json::type_error&) {

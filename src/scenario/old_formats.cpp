@@ -1,0 +1,58 @@
+#include "scenario/old_formats.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <vector>
+
+#include "scenario/load.hpp"
+#include "scenario/toml.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+/// Returns the tables of a list such as [[expect]].
+std::vector<Table*> entries_of(Table& tree, std::string_view key) {
+  std::vector<Table*> entries;
+  Member* const member = tree.find(key);
+  if (Array* const list = member == nullptr ? nullptr : std::get_if<Array>(&member->node.value))
+    for (Node& each : *list)
+      if (Table* const entry = std::get_if<Table>(&each.value)) entries.push_back(entry);
+  return entries;
+}
+
+/// Some bugs that releases up to 0.11 gave these signatures have graver ones today.
+bool may_be_renamed(std::string_view signature) {
+  constexpr std::array kKinds = {"no-catch-up", "not-synced", "endless-exchange", "never-seen-dead",
+                                 "comes-back"};
+  return std::ranges::count(kKinds, signature.substr(0, signature.find_first_of(":,"))) > 0;
+}
+
+}  // namespace
+
+void upgrade_kept_test(Table& tree) {
+  for (Table* expectation : entries_of(tree, "expect"))
+    if (may_be_renamed((*expectation)["absent"].text())) expectation->erase("others");
+}
+
+/// Release 0.1 had two more keys in [[expect]].
+std::string upgraded_text_of_store(const std::string& text, const std::string& file) {
+  Table tree = parse_toml(text, file);
+  for (Table* expectation : entries_of(tree, "expect"))
+    for (const char* key : {"confidence", "indifference"}) expectation->erase(key);
+  return to_toml(tree);
+}
+
+/// Only later releases say in a kept test which signature must be absent.
+bool is_kept_by_release_07(const Table& tree, const Scenario& read) {
+  return tree["run"].table().find("exact_seed") != nullptr && !is_regression_test(read);
+}
+
+bool extends_from_working_folder(const std::filesystem::path& path, const std::string& extends) {
+  std::error_code error;
+  return !std::filesystem::exists(path, error) && std::filesystem::is_regular_file(extends, error) &&
+         is_yaml(extends);
+}
+
+}  // namespace hearsay::scenario
