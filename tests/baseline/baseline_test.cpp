@@ -41,7 +41,7 @@ constexpr const char* kText = R"text({
    "world": "sim"
   }
  },
- "schema": "hearsay/baseline/3"
+ "schema": "hearsay/baseline/11"
 }
 )text";
 

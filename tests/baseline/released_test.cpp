@@ -5,6 +5,7 @@
 
 #include <fstream>
 #include <iterator>
+#include <nlohmann/json.hpp>
 #include <string>
 
 #include "base/errors.hpp"
@@ -23,7 +24,7 @@ std::string released_text(const std::string& name) {
 // The file says "56 1 1 1 38 1 57 1 93 1 50": versions 57, 59, 98, 156 and 250 were lost.
 TEST(ReleasedBaseline, OfSchema1HasTheCommitsOfEachRun) {
   const BaselineEntry block = read_text(released_text("baseline-1.json"), "it.json").at("lossy");
-  EXPECT_EQ(block.method, metrics::MeasurementMethod::first);
+  EXPECT_TRUE(block.has_other_method);
   EXPECT_EQ(coded(block.samples.committed), "5*10 8 3*10 9 5*10 9 8*10 9 5*10");
   EXPECT_EQ(coded(block.samples.sent), "5*3030 2430 3*3030 2730 5*3030 2730 8*3030 2730 5*3030");
   EXPECT_EQ(block.keys.at("fault.loss.probability"), "0.3");
@@ -44,25 +45,41 @@ TEST(ReleasedBaseline, OfSchema1IsRefusedIfALineWasChanged) {
         << line;
 }
 
-TEST(ReleasedBaseline, KeepsItsBlocksWhenOthersAreAdded) {
-  for (const char* name : {"baseline-1.json", "baseline-2.json"}) {
+TEST(ReleasedBaseline, OfAnotherMethodKeepsItsBlocksAndTheirSchemaWhenOthersAreAdded) {
+  for (const char* name :
+       {"baseline-1.json", "baseline-2.json", "baseline-4.json", "baseline-5.json", "baseline-6.json",
+        "baseline-7.json", "baseline-8.json", "counting-9.json", "earlier-9.json", "earlier-10.json",
+        "killed-3.json", "live-3.json", "program-2.json", "serf-3.json", "unnoticed-7.json",
+        "unnoticed-9.json", "wiped-1.json", "wiped-2.json"}) {
+    SCOPED_TRACE(name);
     Baseline all = read_text(released_text(name), name);
-    const BaselineEntry old = all.at("lossy");
     all.merge(small_baseline("new"));
     const Baseline again = read_text(to_text(all), name);
-    EXPECT_EQ(again.at("lossy").earlier, old.earlier);
-    EXPECT_EQ(again.at("lossy").method, old.method);
-    EXPECT_EQ(again.at("lossy").samples.committed, old.samples.committed);
-    EXPECT_EQ(again.at("new").method, metrics::MeasurementMethod::present);
+    EXPECT_FALSE(again.at("new").has_other_method);
+    const nlohmann::json old = nlohmann::json::parse(released_text(name));
+    const nlohmann::json written = nlohmann::json::parse(to_text(again));
+    for (const auto& each : old["scenarios"].items()) {
+      nlohmann::json block = each.value();
+      block["schema"] = old["schema"];
+      EXPECT_EQ(written["scenarios"].at(each.key()), block);
+      EXPECT_TRUE(again.at(each.key()).has_other_method);
+    }
+  }
+}
+
+TEST(ReleasedBaseline, OfSimulatedBuiltInNodesOnlyGetsThePresentSchema) {
+  for (const char* name : {"baseline-3.json", "during-8.json"}) {
+    nlohmann::json expected = nlohmann::json::parse(released_text(name));
+    expected["schema"] = "hearsay/baseline/11";
+    EXPECT_EQ(nlohmann::json::parse(to_text(read_text(released_text(name), name))), expected) << name;
   }
 }
 
 TEST(ReleasedBaseline, OfThePresentSchemaIsWrittenAsItWas) {
-  for (const char* name : {"baseline-3.json", "baseline-5.json", "baseline-6.json", "baseline-7.json",
-                           "unnoticed-9.json", "earlier-10.json"}) {
-    const std::string text = released_text(name);
-    EXPECT_EQ(to_text(read_text(text, "it.json")), text);
-  }
+  const std::string text = released_text("baseline-11.json");
+  const Baseline all = read_text(text, "it.json");
+  EXPECT_FALSE(all.at("lossy").has_other_method);
+  EXPECT_EQ(to_text(all), text);
 }
 
 TEST(ReleasedBaseline, HasSignaturesOnlyFromSchema6On) {

@@ -78,9 +78,10 @@ TEST(Deadlocks, AreOneFailureThatExplainsOnlyTheirOwnNode) {
   EXPECT_THAT(with_blocked_node(2, FindingStatus::fails), ElementsAre(::testing::StartsWith("lost-version")));
 }
 
-TEST(Deadlocks, AreAcceptedByAnEntryForTheirSymptoms) {
+TEST(Deadlocks, AreAcceptedByTheirOwnEntry_AndNotByOneForTheirSymptoms) {
   const std::string entry = with_blocked_node(1, FindingStatus::follows).at(0);
-  EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, entry), IsEmpty());
+  EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, "deadlock in compact"), IsEmpty());
+  EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, entry), ElementsAre("deadlock in compact"));
   EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, "deadlock in rebalance"),
               ElementsAre("deadlock in compact"));
 }

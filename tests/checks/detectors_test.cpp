@@ -153,19 +153,18 @@ TEST(Detectors, TakeInTheEndThatAReportCausesButNoLaterOne) {
               ElementsAre(HasSubstr("memory-error"), HasSubstr("data-race"), "crash: exited with status 3"));
 }
 
-TEST(Detectors, AreAcceptedByTheEntriesOfTheLastRelease) {
+TEST(Detectors, AreNotAcceptedByAnEntryForTheirLineOrTheirExit) {
   scenario::Scenario scenario = written_scenario();
   scenario.programs.checks.parameters["forbid"] = std::string("DATA RACE");
-  scenario.search.known = {{"forbidden-line: WARNING: DATA RACE", "old"},
-                           {"crash: exited with status 1", "old"}};
+  scenario.search.known = {{"forbidden-line: WARNING: DATA RACE", "another bug"},
+                           {"crash: exited with status 1", "another bug"}};
   Written run(scenario);
   log(run, 0, kAfterFree);
   exit_with(run, 0, 1);
   log(run, 1, race_of_go(kWrite, kRead));
   const metrics::ProgramResult found = run.end();
-  EXPECT_THAT(signatures(scenario, found), IsEmpty());
-  EXPECT_THAT(signatures(scenario, found, FindingStatus::known),
-              ElementsAre(HasSubstr("memory-error"), HasSubstr("data-race")));
+  EXPECT_THAT(signatures(scenario, found), ElementsAre(HasSubstr("memory-error"), HasSubstr("data-race")));
+  EXPECT_THAT(signatures(scenario, found, FindingStatus::known), IsEmpty());
 }
 
 }  // namespace

@@ -87,12 +87,12 @@ TEST_F(Repairs, APowerLossExcusesNoCopyThatPeersHave) {
   EXPECT_THAT(finding.text, HasSubstr("Nodes 0 and 1 have it"));
 }
 
-TEST_F(Repairs, TheFormerWarningStillMatchesKnownAndAbsent) {
-  const std::vector<metrics::Finding> findings = mistakes_in(after_power_loss(with_members(), 0, {0}));
-  scenario::SearchConfig search;
-  search.known["not-synced"] = "";
-  EXPECT_EQ(entry_for(findings.at(0), search), "not-synced");
-  EXPECT_EQ(finding_with("not-synced", findings), findings.data());
+TEST_F(Repairs, AnEntryForAWarningAcceptsNoFailure) {
+  const metrics::Finding diverges = mistakes_in(after_missed_write({}, "map")).at(0);
+  EXPECT_EQ(diverges.kind.name, "diverges");
+  EXPECT_EQ(entry_for(diverges, {.known = {{"no-catch-up", "reported"}}}), "");
+  const metrics::Finding lost = mistakes_in(after_power_loss(with_members(), 0, {0})).at(0);
+  EXPECT_EQ(entry_for(lost, {.known = {{"not-synced", "reported"}}}), "");
 }
 
 TEST_F(Repairs, APowerLossExcusesTheOnlyCopy) {

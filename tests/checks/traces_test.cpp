@@ -208,25 +208,14 @@ TEST(Traces, OfAnAbortInAHelperHaveItsCallerAndItsMessage) {
             in + "oops, called by merge");
   EXPECT_EQ(signature_of(abort_in({"merge", "tick", "main"}, "error: no ring")),
             in + "merge, called by tick: error: no ring");
-  const std::string old = in + "must";
-  EXPECT_EQ(entry_for(abort_in({"must", "merge"}, "check failed"), {.known = {{old, "reported"}}}), old);
 }
 
-TEST(Traces, AreAcceptedByTheEntriesOfEarlierReleases) {
-  for (const auto& [name, status, entry] : std::vector<std::tuple<std::string, int, std::string>>{
-           {"go-closure", 2 * kStatus, "crash: panic: runtime error: index out of range [#] with length #"},
-           {"python-key", kStatus, "crash: KeyError: 'node-c'"},
-           {"python-key", SIGSEGV, "crash: KeyError: 'node-c'"},
-           {"cpp-exception", SIGABRT, "crash: was ended by signal 6 (Aborted)"},
-           {"rust-backtrace", 101 * kStatus, "crash: " + kUnwrap + "swim/mod.rs"},
-           {"rust-thread", 101 * kStatus, "crash: " + kUnwrap + "swim/mod.rs"},
-           {"python-caught", kStatus, "crash: KeyError: # in ring.py:merge"},
-           {"python-group", kStatus, "crash: exited with status 1"}})
-    EXPECT_EQ(entry_for(crash_after(printed("crashes/" + name), status), {.known = {{entry, "reported"}}}),
-              entry);
-  EXPECT_EQ(entry_for(crash_after(printed("crashes/python-key"), kStatus),
-                      {.known = {{"crash: exited with status 1", "another bug"}}}),
-            "");
+TEST(Traces, AreAcceptedOnlyByTheirOwnSignature) {
+  const metrics::Finding crash = crash_after(printed("crashes/python-key"), kStatus);
+  const std::string own = signature_of(crash);
+  EXPECT_EQ(entry_for(crash, {.known = {{own, "reported"}}}), own);
+  for (const char* other : {"crash: KeyError: 'node-c'", "crash: exited with status 1"})
+    EXPECT_EQ(entry_for(crash, {.known = {{other, "another bug"}}}), "");
 }
 
 TEST(Traces, OfAssertionsKeepTheirDigits) {
@@ -239,8 +228,6 @@ TEST(Traces, OfAssertionsKeepTheirDigits) {
   const std::vector<metrics::Finding> found = mistakes_in(run.end());
   ASSERT_EQ(found.size(), 2U);
   EXPECT_EQ(signature_of(found[1]), "assertion: level 13 is sorted");
-  const std::string old = "assertion: level # is sorted";
-  EXPECT_EQ(entry_for(found[1], {.known = {{old, "reported"}}}), old);
 }
 
 TEST(Traces, AreNotNamedAfterAnEarlierOrLaterLine) {

@@ -26,7 +26,6 @@ using ::testing::EndsWith;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
-using ::testing::StartsWith;
 using Json = nlohmann::json;
 
 constexpr const char* kLossy = R"(
@@ -59,9 +58,9 @@ class Check : public ::testing::Test {
     return Json::parse(check(options, text).out).at(0);
   }
 
-  static Json subject(const Json& result, const std::string& name) {
-    for (const Json& subject : result["check"]["subjects"])
-      if (subject["subject"] == name) return subject;
+  static Json metric(const Json& result, const std::string& name) {
+    for (const Json& each : result["check"]["metrics"])
+      if (each["metric"] == name) return each;
     return {};
   }
 
@@ -75,20 +74,17 @@ TEST_F(Check, WhatIsAsItWasPasses) {
   EXPECT_EQ(result["schema"], "hearsay/result/1");
   EXPECT_EQ(result["runs"], 100);
   EXPECT_EQ(result["check"]["verdict"], "pass");
-  EXPECT_THAT(result["check"]["told"].dump(), HasSubstr("commit_latency.p99 <= 600ms does not hold"))
+  EXPECT_THAT(result["notes"].dump(), HasSubstr("commit_latency.p99 <= 600ms does not hold"))
       << "nor did it before";
-  std::vector<std::string> subjects;
-  for (const Json& subject : result["check"]["subjects"]) {
-    subjects.push_back(subject["subject"]);
-    EXPECT_EQ(subject["regression"], false);
-    EXPECT_EQ(subject["baseline"], subject["now"]);
-    EXPECT_EQ(subject["pairs"], 100);
-    EXPECT_EQ(subject["worse"], 0);
+  std::vector<std::string> names;
+  for (const Json& each : result["check"]["metrics"]) {
+    names.push_back(each["metric"]);
+    EXPECT_EQ(each["status"], "same");
+    EXPECT_EQ(each["baseline"], each["now"]);
   }
-  EXPECT_NEAR(subject(result, "commit_rate")["low"].get<double>(), -0.0295, 1e-4) << "0 of 100 pairs differ";
-  EXPECT_THAT(subjects,
-              ElementsAre("commit_rate", "coverage", "commit_latency.p50", "commit_latency.p90",
-                          "commit_rate(within = \"600ms\")", "messages.sent", "commit_latency.p99 <= 600ms"));
+  EXPECT_THAT(names, ElementsAre("commit_rate", "coverage", "commit_latency.p50", "commit_latency.p90",
+                                 "commit_latency.p99", "commit_rate(within = \"600ms\")", "messages.sent",
+                                 "commit_latency.p99 <= 600ms"));
   EXPECT_EQ(check({}).exit_code, 0);
 }
 
@@ -101,37 +97,36 @@ TEST_F(Check, OneThatCommitsLessIsFoundAndShown) {
                                ContainsRegex("Worst run .* --repeat 1 .*--seed "), HasSubstr("Reproduce ")));
   const Json result = checked({"--set", "fault.wifi.probability=70%"});
   EXPECT_EQ(result["check"]["verdict"], "fail");
-  const Json rate = subject(result, "commit_rate");
-  EXPECT_EQ(rate["regression"], true);
-  EXPECT_LT(rate["high"], 0);
+  const Json rate = metric(result, "commit_rate");
+  EXPECT_EQ(rate["status"], "worse");
   // The command repeats the worst run, which commits less than the scenario did in the baseline.
   std::vector<std::string> words;
-  std::istringstream command(rate["show"].get<std::string>());
+  std::istringstream command(result["notes"].at(0)["command"].get<std::string>());
   for (std::string word; command >> std::quoted(word, '\'');) words.push_back(word);
   ASSERT_THAT(words.front(), EndsWith("hearsay"));
   words.erase(words.begin());
   words.insert(words.end(), {"--json", "-"});
   const Json shown = Json::parse(hearsay(words).out);
-  EXPECT_EQ(shown["seed"], rate["seed"]);
+  EXPECT_EQ(shown["seed"], rate["seeds"].at(0));
   EXPECT_LT(shown["commit_rate"]["value"], rate["baseline"]);
-  EXPECT_EQ(subject(result, "messages.sent")["regression"], false);
+  EXPECT_NE(metric(result, "messages.sent")["status"], "worse");
 }
 
 TEST_F(Check, OneThatSendsMoreIsFound) {
   update();
   const Json result = checked({"--set", "gossip.rounds=6"});
   EXPECT_EQ(result["check"]["verdict"], "fail");
-  EXPECT_EQ(subject(result, "commit_rate")["regression"], false);
-  const Json messages = subject(result, "messages.sent");
-  EXPECT_EQ(messages["regression"], true);
+  EXPECT_NE(metric(result, "commit_rate")["status"], "worse");
+  const Json messages = metric(result, "messages.sent");
+  EXPECT_EQ(messages["status"], "worse");
   EXPECT_NEAR(messages["now"], 1.2 * messages["baseline"].get<double>(), 5);
 }
 
 TEST_F(Check, OneThatCommitsLaterIsFound) {
   update();
   const Json result = checked({"--set", "network.latency=\"60ms\""});
-  EXPECT_EQ(subject(result, "commit_rate")["regression"], false);
-  EXPECT_EQ(subject(result, "commit_rate(within = \"600ms\")")["regression"], true);
+  EXPECT_NE(metric(result, "commit_rate")["status"], "worse");
+  EXPECT_EQ(metric(result, "commit_rate(within = \"600ms\")")["status"], "worse");
 }
 
 TEST_F(Check, OnlyWhatIsWorseIsARegression) {
@@ -154,10 +149,9 @@ TEST_F(Check, ABaselineMeasuredByAnotherProgramIsToldAndJudged) {
   ASSERT_NE(at, std::string::npos);
   text.replace(at, text.find('\n', at) - at, "\"program\": \"hearsay 0.0.1 (old)\",");
   folder_.write("base.json", text);
-  const Json result = checked({});
-  EXPECT_EQ(result["check"]["verdict"], "pass");
-  EXPECT_THAT(result["check"]["told"].at(0),
-              StartsWith("the baseline was measured by hearsay 0.0.1 (old), this is "));
+  const Ended ended = check({});
+  EXPECT_EQ(ended.exit_code, 0);
+  EXPECT_THAT(ended.out, HasSubstr("the baseline was measured by hearsay 0.0.1 (old), this is "));
 }
 
 // The scenario has no expectations, about its speed or anything else.
@@ -169,21 +163,21 @@ TEST_F(Check, RegressionsAreFoundWithoutBeingAskedFor) {
   EXPECT_EQ(checked({"--set", "gossip.interval=\"400ms\""}, plain)["check"]["verdict"], "fail");
   update(kill);
   const Json more_down = checked({"--set", "fault.kill.nodes={count=9}"}, kill);
-  EXPECT_EQ(subject(more_down, "coverage")["regression"], true);
-  EXPECT_EQ(subject(more_down, "messages.sent")["regression"], false);
-  EXPECT_THAT(more_down["check"]["told"].dump(), HasSubstr("faults on nodes have changed: messages"));
+  EXPECT_EQ(metric(more_down, "coverage")["status"], "worse");
+  EXPECT_NE(metric(more_down, "messages.sent")["status"], "worse");
+  EXPECT_THAT(more_down["notes"].dump(), HasSubstr("faults on nodes have changed: messages"));
 }
 
 TEST_F(Check, AFactThatHoldsInFewerRunsIsFound) {
   const std::string text = std::string(kLossy) + "[[expect]]\nthat = \"messages.sent <= 765\"\n";
   update(text);
   const Json result = checked({"--set", "gossip.rounds=6"}, text);
-  EXPECT_EQ(subject(result, "messages.sent <= 765")["baseline"], 1);
-  EXPECT_EQ(subject(result, "messages.sent <= 765")["regression"], true);
+  EXPECT_EQ(metric(result, "messages.sent <= 765")["baseline"], 1);
+  EXPECT_EQ(metric(result, "messages.sent <= 765")["status"], "worse");
   std::string respelled = text;
   respelled.replace(respelled.find(" <= 765"), 7, "<=765");
-  EXPECT_EQ(subject(checked({"--set", "gossip.rounds=6"}, respelled), "messages.sent <= 765")["regression"],
-            true);
+  EXPECT_EQ(metric(checked({"--set", "gossip.rounds=6"}, respelled), "messages.sent <= 765")["status"],
+            "worse");
 }
 
 // The first of two expectations with the same text always failed. So the change must break the second one.
@@ -194,7 +188,7 @@ TEST_F(Check, ExpectationsOfDifferentPhasesAreDifferent) {
   update(both);
   EXPECT_EQ(check({}, both).exit_code, 0);
   const Json result = checked({"--set", "fault.wifi.for=\"1h\""}, both);
-  EXPECT_EQ(subject(result, "messages.dropped == 0 during settle")["regression"], true);
+  EXPECT_EQ(metric(result, "messages.dropped == 0 during settle")["status"], "worse");
 }
 
 TEST_F(Check, ANewExpectationMustHold) {
@@ -206,7 +200,7 @@ TEST_F(Check, ANewExpectationMustHold) {
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out,
               AllOf(HasSubstr("messages.sent <= 700 does not hold"), HasSubstr("is new and does not hold")));
-  EXPECT_EQ(subject(checked({}, failing), "messages.sent <= 700")["baseline"], nullptr);
+  EXPECT_EQ(metric(checked({}, failing), "messages.sent <= 700")["baseline"], nullptr);
   update(failing);
   EXPECT_EQ(check({}, failing).exit_code, 0) << "nor did it before";
 }
@@ -217,7 +211,7 @@ TEST_F(Check, ARenamedFaultIsStillJudged) {
            "\"\nkind = \"duplicate\"\nprobability = \"" + share + "\"\n";
   };
   update(copying("echo", "5%"));
-  EXPECT_EQ(subject(checked({}, copying("twice", "50%")), "messages.sent")["regression"], true);
+  EXPECT_EQ(metric(checked({}, copying("twice", "50%")), "messages.sent")["status"], "worse");
   EXPECT_EQ(check({}, copying("twice", "5%")).exit_code, 0);
 }
 
@@ -295,8 +289,8 @@ TEST_F(Check, ANewBoundIsToldAndNotJudged) {
   update();
   const std::string more = std::string(kLossy) + "[[expect]]\nthat = 'commit_rate(within = \"1s\") >= 50%'\n";
   const Json result = checked({}, more);
-  EXPECT_EQ(subject(result, "commit_rate(within = \"1s\")"), nullptr);
-  EXPECT_THAT(result["check"]["told"].dump(), HasSubstr("expect.2.that was not set"));
+  EXPECT_EQ(metric(result, "commit_rate(within = \"1s\")").at("baseline"), nullptr);
+  EXPECT_THAT(check({}, more).out, HasSubstr("expect.2.that was not set"));
 }
 
 TEST_F(Check, AnUpdateKeepsScenariosThatAreNotGiven) {
@@ -356,7 +350,6 @@ TEST_F(Check, WhatCannotBeComparedIsRefused) {
       {{"--set", "publish.versions=6"}, "publish.versions is 6 and was 5 in "},
       {{"--set", "cluster.commit=\"alive\""}, "cluster.commit is alive and was all in "},
       {{"--set", "name=\"else\""}, "has no scenario called \"else\"; --update adds it"},
-      {{"--alpha", "2"}, "--alpha: takes a fraction"},
       {{"--repeat", "0"}, "--repeat"},
       {{"--against", "other"}, "--against other: cannot be started"},
       {{"--against", "/bin/true"}, "--against /bin/true: is not a hearsay"},
@@ -382,7 +375,7 @@ TEST_F(Check, ABadBaselineIsRefusedBeforeAnythingStarts) {
   refused({}, "base.json:2:13: is not valid JSON");
   refused({"--update"}, "base.json:2:13: is not valid JSON");
   folder_.write("base.json", "{\"schema\": \"else/1\"}");
-  refused({"--update"}, "schema: must be \"hearsay/baseline/3\", not \"else/1\"");
+  refused({"--update"}, "schema: must be \"hearsay/baseline/11\", not \"else/1\"");
   baseline_ = folder_.path("no/base.json");
   refused({"--update"}, "no/base.json: cannot be written");
   baseline_ = folder_.path(".");

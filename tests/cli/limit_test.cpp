@@ -122,8 +122,6 @@ TEST_F(LimitTest, BadInputEndsWith64AndStartsNothing) {
       {{"--vary", "gossip.fanout=3", "--until", "commit_rate >= 99%"}, "needs at least two values"},
       {{"--vary", "gossip.fanout", "--until", "commit_rate >= 99%"}, "write KEY=VALUE"},
       {{"--vary", "gossip.fanot=1..4", "--until", "commit_rate >= 99%"}, "did you mean \"fanout\"?"},
-      {{"--vary", "gossip.fanout=1..4", "--until", "commit_rate >= 99%", "--confidence", "2"},
-       "--confidence: takes a fraction"},
   };
   for (const auto& [options, why] : bad) {
     const Ended ended = limit(options);

@@ -82,6 +82,29 @@ nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
   EXPECT_EQ(hearsay({"run", folder_.path("it.toml")}).exit_code, 64);
 }
 
+TEST_F(Sweep, AFindingWithASecretStaysAcceptedInItsStore) {
+  const auto gates_with = [this](const std::string& signature) {
+    std::filesystem::remove(store());
+    const Ended swept = sweep({"--loss=0", "--repeat=1", "--gate", "--set=nodes.env.API_TOKEN=swordfishes"},
+                              "known = [{ why = 'later', signature = '" + signature + R"(' }]
+expect = [{ absent = 'crash' }]
+cluster.nodes = 2
+run.length = '1s'
+clients.quiet = '1s'
+nodes.command = 'echo up n0; echo up n1; echo refused $API_TOKEN; exec sleep 100000'
+nodes.forbid = 'refused.*'
+nodes.port = 7000
+nodes.ready.log = '^up'
+nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
+)");
+    return std::pair(swept.exit_code, hearsay({"report", store(), "--gate"}).exit_code);
+  };
+  EXPECT_EQ(gates_with("forbidden-line: refused ***"), std::pair(0, 0));
+  EXPECT_EQ(text_of(store()).find("swordfishes"), std::string::npos);
+  EXPECT_EQ(gates_with("forbidden-line: refused swordfishes"), std::pair(0, 0));
+  EXPECT_EQ(gates_with("forbidden-line: another bug"), std::pair(1, 1));
+}
+
 // A sweep writes the same as `compare` in each format. Only JUnit differs: it has the command that repeats a
 // row.
 TEST_F(Sweep, GivesWhatCompareGives) {

@@ -9,7 +9,6 @@
 #include <random>
 
 #include "regression/differences.hpp"
-#include "regression/old_samples.hpp"
 #include "tests/regression/sides.hpp"
 
 namespace hearsay::regression {

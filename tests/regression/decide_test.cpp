@@ -79,6 +79,20 @@ TEST(Decide, AGainIsBetterAndExcusesTraffic) {
   EXPECT_EQ(decision_on("detection", before, now).first, Status::better);
 }
 
+TEST(Decide, BesideAnotherMethodEachChangeIsUndecided_AndNoMoreRunsHelp) {
+  const scenario::Scenario scenario = expecting({});
+  const Samples before = samples_of(scenario, runs_with({{"detection", 4 * kSecond}}));
+  for (const Duration now : {kSecond, 4 * kSecond, 9 * kSecond}) {
+    const std::vector<Change> all = compare(before, {scenario, runs_with({{"detection", now}}), {}},
+                                            {.error = 1e-5, .has_other_method = true});
+    const bool is_same = now == 4 * kSecond;
+    EXPECT_EQ(std::ranges::find(all, "detection", &Change::name)->status,
+              is_same ? Status::same : Status::undecided);
+    EXPECT_EQ(verdict_of(all), is_same ? Verdict::pass : Verdict::inconclusive);
+    EXPECT_TRUE(std::ranges::none_of(all, &Change::wants_more_runs));
+  }
+}
+
 TEST(Decide, AVanishedMetricIsWorseUnlessItsCheckOnlyWarns) {
   scenario::Scenario server = expecting({});
   server.programs.command = "./server";

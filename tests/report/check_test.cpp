@@ -136,13 +136,12 @@ TEST(CheckJson, IsTheResultObjectWithItsCheck) {
   const Json check = Json::parse(to_json(some_checks(), {})).at(0)["check"];
   EXPECT_EQ(check["verdict"], "fail");
   EXPECT_EQ(check["against"], "it.json");
-  const Json rate = check["subjects"][0];
-  EXPECT_EQ(rate["subject"], "commit_rate");
-  EXPECT_EQ(rate["regression"], true);
-  EXPECT_EQ(rate["low"], -0.03);
-  EXPECT_EQ(rate["show"], kShowsRate);
-  EXPECT_EQ(check["subjects"][1]["now"], 3100);
-  EXPECT_EQ(check["subjects"][1]["show"], nullptr);
+  const Json rate = check["metrics"][0];
+  EXPECT_EQ(rate["metric"], "commit_rate");
+  EXPECT_EQ(rate["status"], "worse");
+  EXPECT_EQ(rate["seeds"].dump(), "[17]");
+  EXPECT_EQ(check["metrics"][1]["now"], 3100);
+  EXPECT_EQ(check["metrics"][1]["seeds"].dump(), "[]");
 }
 
 TEST(CheckJunit, HasACaseAChange) {

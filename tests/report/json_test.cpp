@@ -141,7 +141,7 @@ TEST(JsonReport, Expectations) {
   EXPECT_EQ(expectations[0].dump(),
             R"({"that":"commit_rate >= 99%","observed":0.95,"verdict":"inconclusive",)"
             R"("low":0.75,"high":0.998,"confidence":0.95,"during":null,"severity":"fail",)"
-            R"("alpha":null,"sequential_test":null,"why":"19 of 20 versions committed","in_full":false})");
+            R"("why":"19 of 20 versions committed","in_full":false})");
   EXPECT_EQ(expectations[1]["observed"], nullptr);
   EXPECT_EQ(expectations[1].contains("low"), false);
   EXPECT_EQ(expectations[2]["verdict"], "pass");

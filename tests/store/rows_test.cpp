@@ -100,9 +100,9 @@ auto parts(const std::optional<metrics::ServedValues>& served) {
 
 auto parts(const std::optional<metrics::ProgramResult>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
-               precision, maelstrom, unjudged, inapplicable, worst_cases, redefined, traffic, builds, phrases,
-               stack, description_error, is_ambiguous, healed, has_fallen, effort, waits, upheld, refuted,
-               concluded, sometimes, journal, bounds] = programs.value_or(metrics::ProgramResult{});
+               precision, maelstrom, unjudged, inapplicable, worst_cases, traffic, builds, phrases, stack,
+               description_error, healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes,
+               journal, bounds] = programs.value_or(metrics::ProgramResult{});
   static_cast<void>(std::tie(unjudged, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,
@@ -143,13 +143,14 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
   expect_same(loaded(store, 1), all_kinds());
 }
 
-// Otherwise this build could not read a store that another build has filled.
+// Otherwise this build could not read a store that another build has filled. The checksum covers `details` as
+// stored text, so only a change of its keys may change this value.
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
   StoredRow measured = all_kinds();
-  measured.origin.method = metrics::MeasurementMethod::fifth;
+  measured.origin.method = 5;
   Store(path(), three_rows()).keep(0, measured);
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
-            "1049283960a588f9cc9a8ccb30bca6ae");
+            "4a656aa8fbdcae2acbc6042c92a5d908");
 }
 
 TEST_F(Rows, MayLackWhatNotEveryRunHas) {

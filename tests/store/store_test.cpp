@@ -63,6 +63,16 @@ TEST_F(Stores, GoOnWithWhatTheyHave) {
   EXPECT_EQ(Store(path()).finished(), 2);
 }
 
+TEST_F(Stores, TakeRowsOfAnotherReleaseOnlyIfItHasTheSameMethod) {
+  StoredRow measured = all_kinds();
+  measured.origin = {"hearsay 0.9", metrics::kMethod};
+  Store(path(), three_rows()).keep(0, measured);
+  measured.origin.method = metrics::kMethod - 1;
+  Store(path(), three_rows()).keep(1, measured);
+  EXPECT_THAT(refusal(three_rows()), AllOf(HasSubstr("by other rules"), HasSubstr("--store")));
+  EXPECT_EQ(Store(path()).finished(), 2);
+}
+
 // If the store or the scenario was moved, the command to continue must use the new names.
 TEST_F(Stores, HaveTheNamesOfTheLastSweep) {
   fill();

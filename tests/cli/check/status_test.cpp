@@ -36,7 +36,7 @@ fault = [{ name = "early", kind = "delay", delay = "500ms", for = "1s" },
          { name = "late", kind = "delay", delay = "1ms", at = "2s", for = "400ms" }]
 expect = [{ that = "commit_latency.p50 <= 150ms", during = "late" }])";
   ASSERT_EQ(command("check", it, {"--update", "--repeat=40"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("baseline.json")), HasSubstr("hearsay/baseline/8"));
+  EXPECT_THAT(text_of(folder_.path("baseline.json")), HasSubstr("hearsay/baseline/11"));
   EXPECT_EQ(command("check", it).exit_code, 0);
   const Ended traded = command("check", it, {"--set=fault.late.delay=150ms", "--set=fault.early.delay=1ms"});
   EXPECT_EQ(traded.exit_code, 1);

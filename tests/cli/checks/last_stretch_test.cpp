@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "tests/cli/findings.hpp"
 #include "tests/cli/single_runs.hpp"
 
 namespace hearsay::cli {
@@ -75,7 +76,7 @@ TEST_F(LastStretch, ANodeThatListedItselfMustStillDoSo) {
               ::testing::Contains("evicts-itself"));
   const Json right = once("run.length = '1s'\n" + moody("", asked));
   EXPECT_EQ(right["verdict"], "pass");
-  EXPECT_THAT(right["programs"]["warnings"], ::testing::IsEmpty());
+  EXPECT_THAT(findings_of(right, nullptr), ::testing::IsEmpty());
 }
 
 TEST_F(SlowLastStretch, AWarningDoesNotEndARunBeforeItsStormShows) {

@@ -32,7 +32,7 @@ class Membership : public WithServers {
 TEST_F(Membership, DetectionLastsFromAKillUntilAllSeeIt) {
   const nlohmann::json result =
       result_of(members("", kill() + expect("detection <= 2s")), {"--repeat", "2", "--trace", "trace.jsonl"});
-  const nlohmann::json& detection = result["programs"]["members"]["detection"];
+  const nlohmann::json& detection = result["programs"]["figures"]["detection"];
   EXPECT_EQ(detection["count"], 2);
   EXPECT_THAT(detection["least_ms"].get<double>(), Ge(2'500));
   EXPECT_THAT(detection["longest_ms"].get<double>(), Le(3'510));
@@ -55,7 +55,7 @@ TEST_F(Membership, APartitionCausesNoFalseDeathAndHeals) {
 
 TEST_F(Membership, ANodeThatNoPacketReachesIsNotReachable) {
   const nlohmann::json figures = result_of(
-      members("", fault("deaf", "drop", "probability = 1\nto = 2\nfor = '5s'")))["programs"]["members"];
+      members("", fault("deaf", "drop", "probability = 1\nto = 2\nfor = '5s'")))["programs"]["figures"];
   EXPECT_EQ(figures["false_deaths"], 0);
   EXPECT_GT(figures["merge"]["longest_ms"], 0);
 }
@@ -97,8 +97,8 @@ TEST_F(Membership, ASweepShowsWhatAValueBuysAndKeepsIt) {
   const nlohmann::json rows =
       result_of(members("", kill()),
                 {"--vary", "nodes.values.timeout=1,4", "--repeat", "2", "--store", "it.db"}, "sweep");
-  EXPECT_THAT(rows[0]["programs"]["members"]["detection"]["longest_ms"].get<double>(), Le(1'510));
-  EXPECT_THAT(rows[1]["programs"]["members"]["detection"]["least_ms"].get<double>(), Ge(3'500));
+  EXPECT_THAT(rows[0]["programs"]["figures"]["detection"]["longest_ms"].get<double>(), Le(1'510));
+  EXPECT_THAT(rows[1]["programs"]["figures"]["detection"]["least_ms"].get<double>(), Ge(3'500));
   const std::string store = folder_.path("it.db");
   EXPECT_EQ(nlohmann::json::parse(hearsay({"report", store, "--json", "-"}).out)[1]["programs"],
             rows[1]["programs"]);
@@ -112,7 +112,7 @@ TEST_F(Membership, CheckFindsThatDetectionGotSlower) {
     return command("check", scenario, options);
   };
   ASSERT_EQ(check({"--update", "--repeat", "24"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("it.json")), HasSubstr("hearsay/baseline/10"));
+  EXPECT_THAT(text_of(folder_.path("it.json")), HasSubstr("hearsay/baseline/11"));
   const Ended slower = check({"--set", "nodes.values.timeout=5"});
   EXPECT_EQ(slower.exit_code, 1) << slower.err;
   EXPECT_THAT(slower.out, AllOf(HasSubstr("nodes.values.timeout was 3, and is now 5"),

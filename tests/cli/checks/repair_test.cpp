@@ -15,17 +15,15 @@ using ::testing::Not;
 
 class Repair : public WithServers {
  protected:
-  /// The baseline of release 0.10 has this scenario.
+  /// The baselines of the releases 0.10 and 0.11 have this scenario.
   static std::string unnoticed_restart() {
     return text_of(HEARSAY_SOURCE_DIR "/tests/support/released/unnoticed.toml");
   }
 
   Repair() { folder_.write("forgetful.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/forgetful.py")); }
 
-  Ended check(const std::string& mode, const std::string& baseline) const {
-    return command("check", unnoticed_restart(),
-                   {"--set=nodes.values.mode=" + mode,
-                    "--baseline=" HEARSAY_SOURCE_DIR "/tests/support/released/" + baseline});
+  Ended check(const std::string& mode, const std::string& option) const {
+    return command("check", unnoticed_restart(), {"--set=nodes.values.mode=" + mode, option});
   }
 
   static std::string registry(const std::string& option) {
@@ -43,17 +41,22 @@ TEST_F(Repair, ARestartedNodeThatMissesLaterWritesFails) {
   EXPECT_THAT(ended.out, AllOf(HasSubstr("node 2 lacks version 4"), HasSubstr("Nodes 0 and 1 have it")));
 }
 
-TEST_F(Repair, WhatRelease010ToleratedIsNotNewToItsBaseline) {
-  const Ended ended = check("never", "unnoticed-7.json");
-  EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("not compared"), HasSubstr("--update")));
+TEST_F(Repair, WhatRelease010ToleratedIsInconclusiveBesideItsBaseline) {
+  const Ended ended =
+      check("never", "--baseline=" HEARSAY_SOURCE_DIR "/tests/support/released/unnoticed-7.json");
+  EXPECT_EQ(ended.exit_code, 2) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("--update"));
 }
 
 TEST_F(Repair, ALateRefillIsWorse_AndSoIsNone) {
-  const Ended late = check("late", "unnoticed-9.json");
+  ASSERT_EQ(
+      command("check", unnoticed_restart(), {"--set=nodes.values.mode=prompt", "--update", "--repeat=24"})
+          .exit_code,
+      0);
+  const Ended late = check("late", "--baseline=baseline.json");
   EXPECT_EQ(late.exit_code, 1) << late.err;
   EXPECT_THAT(late.out, HasSubstr("data convergence"));
-  EXPECT_EQ(check("prompt", "unnoticed-9.json").exit_code, 0);
+  EXPECT_EQ(check("prompt", "--baseline=baseline.json").exit_code, 0);
   EXPECT_EQ(result_of(unnoticed_restart())["programs"]["figures"]["not_refilled"], 1);
 }
 

@@ -1,26 +1,22 @@
-// A known server has the same checks in a container or not, and earlier baselines stay valid.
+// A known server has the same checks in a container or not.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
 #include <utility>
-#include <vector>
 
-#include "compare/check_sides.hpp"
 #include "discovery/shipped.hpp"
 #include "runner/load.hpp"
-#include "scenario/keys.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
-#include "tests/support/scripted_runner.hpp"
 #include "verdict/caveats.hpp"
 
 namespace hearsay::discovery {
 namespace {
 
-scenario::Scenario shipped_scenario(const std::string& name, const std::vector<std::string>& settings = {}) {
-  return runner::load_text(scenario::to_toml(shipped_tree(name)), name, settings);
+scenario::Scenario shipped_scenario(const std::string& name) {
+  return runner::load_text(scenario::to_toml(shipped_tree(name)), name, {});
 }
 
 TEST(ShippedChecks, AClusterMustServe_AndItsFaultsDoNotWaitForThat) {
@@ -45,20 +41,6 @@ TEST(ShippedChecks, OnlyRedisClusterSaysThatItsWritesArePublished) {
   EXPECT_THAT(verdict::caveats_of_nodes(shipped_scenario("redis-server")),
               ::testing::ElementsAre(::testing::HasSubstr("published message")));
   EXPECT_TRUE(verdict::caveats_of_nodes(shipped_scenario("redis-sentinel")).empty());
-}
-
-TEST(ShippedChecks, AnInvariantThatTheBaselineLacksIsLeftOut_UnlessTheUserAddedIt) {
-  const auto work_with = [](const std::string& setting) {
-    const scenario::Scenario it = shipped_scenario("nomad", {setting});
-    return compare::CheckJob{it, scenario::keys_of(*it.written), 1};
-  };
-  const compare::CheckJob old = work_with("nodes.invariants.leader=false");
-  std::vector all = {work_with("nodes.invariants.own={ http = 'GET /' }")};
-  compare::attach_baseline(
-      {{old.scenario.name, compare::entry_of_baseline(old, outcome_with(old.scenario), {})}}, {}, all);
-  EXPECT_THAT(all[0].scenario.programs.server.value().invariants,
-              ::testing::ElementsAre(::testing::Key("alive"), ::testing::Key("own")));
-  EXPECT_THAT(all[0].set, ::testing::ElementsAre("nodes.invariants.leader=false"));
 }
 
 }  // namespace

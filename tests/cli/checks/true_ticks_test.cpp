@@ -45,10 +45,22 @@ class TrueTicks : public WithServers {
         more);
   }
 
-  Ended check_against(const std::string& baseline, const std::string& setting) const {
-    const std::string released = HEARSAY_SOURCE_DIR "/tests/support/released/";
-    return command("check", text_of(released + "earlier.toml"),
-                   {"--baseline=" + released + baseline, "--set=" + setting});
+  /// Node 3 counts as a new member for ten seconds, but it misses the same keys without its restart.
+  Ended run_diverging(const std::string& more = "") const {
+    return command("run",
+                   truthful("map",
+                            {"{ kind = 'kill', nodes = 3, at = '100ms', restart_after = '200ms' }",
+                             "{ kind = 'drop', probability = 1, to = 3, at = '7.2s', for = '2s' }"},
+                            "durable = false\n" + more),
+                   {"--set=publish.versions=16", "--set=publish.keys=16", "--repeat=1"});
+  }
+
+  static std::string released(const std::string& name) {
+    return HEARSAY_SOURCE_DIR "/tests/support/released/" + name;
+  }
+
+  Ended check_earlier(const std::vector<std::string>& options) const {
+    return command("check", text_of(released("earlier.toml")), options);
   }
 };
 
@@ -62,17 +74,35 @@ TEST_F(TrueTicks, AKillDoesNotHideWhatACutHasLost) {
             1);
 }
 
-/// Node 3 counts as a new member for ten seconds, but it misses the same keys without its restart.
 TEST_F(TrueTicks, ARestartExcusesNoKeyThatAlsoDiffersWithoutIt) {
-  const Ended ended =
-      command("run",
-              truthful("map",
-                       {"{ kind = 'kill', nodes = 3, at = '100ms', restart_after = '200ms' }",
-                        "{ kind = 'drop', probability = 1, to = 3, at = '7.2s', for = '2s' }"},
-                       "durable = false\n"),
-              {"--set=publish.versions=16", "--set=publish.keys=16"});
+  const Ended ended = run_diverging();
   EXPECT_EQ(ended.exit_code, 1) << ended.out;
   EXPECT_THAT(ended.out, HasSubstr("✗ all nodes serve the same values"));
+}
+
+TEST_F(TrueTicks, AnEntryForNoCatchUpDoesNotAcceptDiverges) {
+  const auto knowing = [this](const std::string& signature) {
+    return run_diverging("[[expect]]\nabsent = 'crash'\n[[known]]\nwhy = 'later'\nsignature = '" + signature +
+                         "'\n")
+        .exit_code;
+  };
+  EXPECT_EQ(knowing("no-catch-up"), 1);
+  EXPECT_EQ(knowing("diverges, after a fault"), 0);
+}
+
+/// Release 0.11 called this bug "no-catch-up".
+TEST_F(TrueTicks, AKeptTestStillFailsOnItsBugUnderAGraverSignature) {
+  EXPECT_EQ(run_diverging("[[expect]]\nabsent = 'no-catch-up'\nothers = 'warn'\n").exit_code, 1);
+  EXPECT_EQ(run_diverging("[[expect]]\nabsent = 'crash'\nothers = 'warn'\n").exit_code, 0);
+}
+
+TEST_F(TrueTicks, ACorrectServerThatIsNotDurablePassesIfAllWritesPredateAKill) {
+  for (const auto& [kind, figure] : {std::pair("set", "missing"), {"map", "diverged"}}) {
+    const nlohmann::json result = result_of(
+        truthful(kind, {"{ kind = 'kill', nodes = 3, at = '7s' }"}, "durable = false\n"), {"--repeat=1"});
+    EXPECT_EQ(result["verdict"], "pass") << kind << result["expectations"];
+    EXPECT_EQ(result["programs"]["figures"][figure], 0) << kind << result["programs"]["not_judged"];
+  }
 }
 
 /// The repair comes 90 s after the start, long after the deadline of the writes that the cut has lost.
@@ -141,31 +171,30 @@ TEST_F(TrueTicks, AProgramsOwnNumbersRepairNothing_AndTheAdviceTellsThemApart) {
 
 /// The run ends before the program has counted to 21.
 TEST_F(TrueTicks, ARunWithOneWriteShowsTheNumbersOfASlowProgram) {
-  const std::string scenario = text_of(HEARSAY_SOURCE_DIR "/tests/support/released/counting.toml");
+  const std::string scenario = text_of(released("counting.toml"));
   const Ended ambiguous = command("run", scenario);
   EXPECT_EQ(ambiguous.exit_code, 2);
   EXPECT_THAT(ambiguous.out, HasSubstr("in a run with one write, node 0 showed the number 2"));
   EXPECT_EQ(command("run", scenario, {"--set=nodes.env={ REPAIR = 1 }"}).exit_code, 0);
 }
 
-TEST_F(TrueTicks, AProgramsOwnNumbersOnlyWarnBesideABaselineOfRelease011) {
-  const std::string released = HEARSAY_SOURCE_DIR "/tests/support/released/";
+TEST_F(TrueTicks, AProgramsOwnNumbersAreNoPassBesideABaselineOfRelease011) {
   const Ended unchanged =
-      command("check", text_of(released + "counting.toml"), {"--baseline=" + released + "counting-9.json"});
-  EXPECT_EQ(unchanged.exit_code, 0) << unchanged.out;
+      command("check", text_of(released("counting.toml")), {"--baseline=" + released("counting-9.json")});
+  EXPECT_EQ(unchanged.exit_code, 2) << unchanged.out;
   EXPECT_THAT(unchanged.out, HasSubstr("they hide lost writes"));
 }
 
-TEST_F(TrueTicks, WhatRelease011DidNotCheckIsNotNewToItsBaseline) {
-  const Ended unchanged = check_against("earlier-9.json", "nodes.env.OTHER=1");
-  EXPECT_EQ(unchanged.exit_code, 0) << unchanged.out;
-  EXPECT_THAT(unchanged.out, HasSubstr("not compared"));
+TEST_F(TrueTicks, WhatRelease011DidNotCheckIsInconclusiveBesideItsBaseline) {
+  const Ended unchanged = check_earlier({"--baseline=" + released("earlier-9.json")});
+  EXPECT_EQ(unchanged.exit_code, 2) << unchanged.out;
+  EXPECT_THAT(unchanged.out, HasSubstr("--update"));
 }
 
-/// The server of this baseline has REPAIR.
 TEST_F(TrueTicks, ANewBaselineGuardsTheEarlierWrites) {
-  EXPECT_EQ(check_against("earlier-10.json", "nodes.env.REPAIR=1").exit_code, 0);
-  const Ended worse = check_against("earlier-10.json", "nodes.env.OTHER=1");
+  ASSERT_EQ(check_earlier({"--set=nodes.env.REPAIR=1", "--update", "--repeat=24"}).exit_code, 0);
+  EXPECT_EQ(check_earlier({"--set=nodes.env.REPAIR=1"}).exit_code, 0);
+  const Ended worse = check_earlier({});
   EXPECT_EQ(worse.exit_code, 1);
   EXPECT_THAT(worse.out, HasSubstr("acknowledged and checked writes 100%"));  // No node refuses a write.
 }

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/cli/findings.hpp"
 #include "tests/cli/servers.hpp"
 #include "tests/support/junit.hpp"
 #include "tests/support/needs.hpp"
@@ -158,7 +159,7 @@ TEST_F(AFailure, CanBeStoppedForGdbAndThenGoesOnAsBefore) {
             "-ex detach\nwait\n");
   EXPECT_THAT(printed, AllOf(HasSubstr("at message " + tell["number"].dump()), HasSubstr("\"got")));
   const auto crashes_in = [&](const std::string& name) {
-    return nlohmann::json::parse(file(name))["programs"]["crashes"];
+    return findings_of(nlohmann::json::parse(file(name)), "crashes");
   };
   EXPECT_EQ(plain.exit_code, 1);
   EXPECT_EQ(crashes_in("stopped.json"), crashes_in("kept/result.json"));

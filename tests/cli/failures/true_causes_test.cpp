@@ -10,6 +10,7 @@
 
 #include "scenario/pattern.hpp"
 #include "tests/cli/catalogue.hpp"
+#include "tests/cli/findings.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -118,7 +119,7 @@ TEST_F(SlowToldCauses, AReportHasTheTimesOfTheSavedRunThoughItsFirstRoundFails) 
   ASSERT_EQ(result["verdict"], "fail");
   const scenario::Pattern times(R"(\b\d+\.\d+s)");
   const std::string report = text_of(folder_.path("kept/report.md"));
-  const std::string failure = result["programs"]["members"]["mistaken"][0]["text"];
+  const std::string failure = findings_of(result, "mistaken").at(0)["text"];
   ASSERT_FALSE(times.all_in(failure).empty());
   for (const std::string_view time : times.all_in(failure)) EXPECT_THAT(report, HasSubstr(std::string(time)));
   EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("kept/result.json")))["trace_digest"],

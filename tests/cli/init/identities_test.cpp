@@ -87,19 +87,14 @@ TEST_F(Identities, AnOwnPatternOrFilterForTheMembersOfNatsSeesTheRawAnswer) {
   }
 }
 
-TEST_F(Identities, APatternForTheBareAddressesOfNatsSeesNoOtherNumber) {
+TEST_F(Identities, AFilterGivesAPatternTheBareAddressesOfNats) {
   HEARSAY_NEEDS("nats-server");
   const std::string death = "extends = 'nats'\ncluster.nodes = 3\npublish.versions = 0\n" +
                             fault("death", "kill", "nodes = 2\nat = '1s'") + expect("detection <= 1m");
-  for (const char* const own : {"nodes.members.match='^([0-9.]+)$'", "nodes.members.match='([0-9.]+)'"}) {
-    const Ended ended = command("run", death, {"--repeat", "1", "--set", own});
-    EXPECT_EQ(ended.exit_code, 0) << own << ended.out << ended.err;
-  }
-  const Ended elsewhere = command("run", death,
-                                  {"--repeat", "1", "--set", "nodes.members.match='^(10.5.0.[2-4])$'",
-                                   "--set", "nodes.members.http=GET /routez?subs=1", "--set",
-                                   "nodes.subnet={ network = '10.5.0.0/24', skip = 1 }"});
-  EXPECT_EQ(elsewhere.exit_code, 0) << elsewhere.out << elsewhere.err;
+  const Ended ended = command(
+      "run", death,
+      {"--repeat=1", "--set=nodes.members.match='^([0-9.]+)$'", "--set=nodes.members.jq=.routes[]?.ip"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
 }
 
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {

@@ -25,7 +25,7 @@ TEST(ListedKeys, EachHasAMeaningADefaultAndValues) {
   const std::string printed = hearsay({"list", "keys"}, {.environment = {"COLUMNS=1000"}}).out;
   for (const scenario::ListedTable& table : scenario::listed_tables(runner::known()))
     for (const scenario::ListedKey& key : table.keys) {
-      if (key.meanings.empty() && (key.key.about.is_retired || !key.key.about.holds.empty())) continue;
+      if (key.meanings.empty() && !key.key.about.holds.empty()) continue;
       SCOPED_TRACE(fmt::format("{}.{}", table.path, key.key.name));
       EXPECT_THAT(key.allowed.text, Not(IsEmpty()));
       EXPECT_THAT(key.meanings, Not(IsEmpty()));

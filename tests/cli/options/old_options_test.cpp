@@ -1,11 +1,13 @@
 // Command lines of earlier releases.
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/cli/process.hpp"
@@ -13,10 +15,7 @@
 namespace hearsay::cli {
 namespace {
 
-using ::testing::ElementsAre;
 using ::testing::HasSubstr;
-using ::testing::Not;
-using ::testing::StartsWith;
 using Json = nlohmann::json;
 
 class OldCommands : public ::testing::Test {
@@ -38,69 +37,43 @@ class OldCommands : public ::testing::Test {
   std::string file_ = folder_.write("it.toml", kRate);
 };
 
-TEST_F(OldCommands, OptionsWithoutEffectSaySoInOneLineAndAreNotInTheHelp) {
-  ASSERT_EQ(here({"check", file_, "--update", "--repeat", "20"}).exit_code, 0);
-  for (const std::vector<std::string>& words : std::vector<std::vector<std::string>>{
-           {"run", file_, "--alpha", "1e-3"},
-           {"run", file_, "--max-lag", "20ms"},
-           {"compare", file_, "--loss", "0,10%", "--repeat", "1", "--max-lag", "20ms"},
-           {"sweep", file_, "--loss", "0,10%", "--max-lag", "20ms"},
-           {"check", file_, "--alpha", "0.0001"},
-           {"check", file_, "--max-lag", "20ms"},
-           {"limit", file_, "--vary", "gossip.fanout=3,4", "--confidence", "99%"}}) {
-    const std::string& option = words[words.size() - 2];
-    const Ended ended = here(words);
-    EXPECT_EQ(ended.exit_code, 0) << ended.err;
-    EXPECT_THAT(lines_of(ended.err), ElementsAre(StartsWith(option + " has no effect: ")));
-    EXPECT_THAT(here({words[0], "--help"}).out, Not(HasSubstr(option)));
+TEST_F(OldCommands, RetiredOptionsAreUnknown) {
+  for (const auto& [command, option] : {std::pair<std::string, std::string>("run", "--alpha"),
+                                        {"run", "--max-lag"},
+                                        {"run", "--max-runs"},
+                                        {"run", "--plan"},
+                                        {"compare", "--max-lag"},
+                                        {"sweep", "--max-lag"},
+                                        {"check", "--alpha"},
+                                        {"check", "--max-lag"},
+                                        {"limit", "--max-runs"},
+                                        {"limit", "--confidence"}}) {
+    const Ended ended = here({command, file_, option + "=1"});
+    EXPECT_EQ(ended.exit_code, 64);
+    EXPECT_THAT(ended.err, HasSubstr(fmt::format("{}: there is no option \"{}\"", command, option)));
   }
 }
 
-TEST_F(OldCommands, KeysWithoutEffectSaySoOnce) {
-  const std::string old =
-      folder_.write("old.toml", std::string(kRate) + "confidence = '99%'\nindifference = 0.8\n");
-  const Ended ended = here({"run", "old.toml", "old.toml"});
-  EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(lines_of(ended.err),
-              ElementsAre(StartsWith("old.toml: \"confidence\" in [[expect]] has no effect: "),
-                          StartsWith("old.toml: \"indifference\" in [[expect]] has no effect: ")));
-  EXPECT_EQ(json_of({"run", old})["runs"], json_of({"run", file_})["runs"]);
-  EXPECT_THAT(here({"list", "keys"}).out, Not(HasSubstr("indifference")));
+TEST_F(OldCommands, RetiredKeysAreUnknown) {
+  for (const std::string key : {"confidence", "indifference"}) {
+    const Ended ended = here({"run", folder_.write("old.toml", kRate + key + " = 0.8\n")});
+    EXPECT_EQ(ended.exit_code, 64);
+    EXPECT_THAT(ended.err, HasSubstr("unknown key \"" + key + '"'));
+  }
 }
 
-TEST_F(OldCommands, RepeatAutoAddsRunsUpToMaxRuns) {
+TEST_F(OldCommands, RepeatAutoAddsRunsUntilTheRateIsSure) {
   const Json sure = json_of({"run", file_, "--repeat", "auto"});
   EXPECT_EQ(sure["verdict"], "pass");
   EXPECT_GT(sure["runs"], 2);
   EXPECT_EQ(json_of({"run", file_, "--repeat", "auto", "--check-determinism"})["runs"], sure["runs"]);
-  const Ended ended = here({"run", file_, "--repeat", "auto", "--max-runs", "2", "--json", "-"});
-  EXPECT_EQ(ended.exit_code, 2);
-  EXPECT_EQ(Json::parse(ended.out)["runs"], 2);
-  EXPECT_THAT(ended.err, HasSubstr("--repeat auto --max-runs 2"));
 }
 
 TEST_F(OldCommands, RepeatAutoAddsRunsInRealTimeToo) {
-  const std::string live = folder_.write("live.toml", quick("[[expect]]\nthat = 'commit_rate >= 99%'\n"));
-  const Json result = json_of({"run", live, "--repeat", "auto", "--max-runs", "2"});
+  const std::string live = folder_.write("live.toml", quick("[[expect]]\nthat = 'commit_rate >= 80%'\n"));
+  const Json result = json_of({"run", live, "--repeat", "auto"});
   EXPECT_EQ(result["world"], "live");
-  EXPECT_EQ(result["runs"], 2);
-}
-
-TEST_F(OldCommands, PlanStartsNothing) {
-  const Ended ended = here({"run", folder_.write("endless.toml", endless()), "--plan", "--json", "it.json"});
-  EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(ended.err, StartsWith("--plan only validates"));
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("it.json")));
-}
-
-TEST_F(OldCommands, ASearchHasAtMostMaxRunsOfEachValue) {
-  for (const int most : {1, 60}) {
-    const Json limit =
-        json_of({"limit", file_, "--until", "commit_rate >= 70%", "--max-runs", std::to_string(most)});
-    ASSERT_GT(limit["places"].size(), 2);
-    for (const Json& place : limit["places"]) EXPECT_LE(place["runs"], most);
-    EXPECT_TRUE(most == 1 || limit["holds"].is_string()) << limit;
-  }
+  EXPECT_GT(result["runs"], 1);
 }
 
 // The other hearsay is this one with another gossip interval, which it gets after all other settings.
@@ -113,7 +86,7 @@ TEST_F(OldCommands, AModelIsCheckedAgainstAnotherHearsay) {
   const Json same = json_of(
       {"check", file_, "--against", HEARSAY_PROGRAM, "--repeat", "20", "--loss", "30%", "--seed", "5"})[0];
   EXPECT_EQ(same["check"]["verdict"], "pass");
-  for (const Json& subject : same["check"]["subjects"]) EXPECT_EQ(subject["baseline"], subject["now"]);
+  for (const Json& metric : same["check"].at("metrics")) EXPECT_EQ(metric["baseline"], metric["now"]);
   EXPECT_EQ(here({"check", file_, "--against", faster, "--repeat", "30"}).exit_code, 1);
 
   ASSERT_EQ(here({"check", file_, "--update", "--repeat", "30"}).exit_code, 0);
@@ -138,7 +111,7 @@ TEST_F(OldCommands, IntegersAreDecimal) {
   const Json result = json_of({"run", file_, "--seed", "010", "--repeat", "011", "--jobs", "09"});
   EXPECT_EQ(result["seed"], 10);
   EXPECT_EQ(result["runs"], 11);
-  EXPECT_EQ(json_of({"run", file_, "--seed=0812", "--max-runs", "02"})["seed"], 812);
+  EXPECT_EQ(json_of({"run", file_, "--seed=0812"})["seed"], 812);
   EXPECT_EQ(json_of({"run", file_, "--seed", "00"})["seed"], 0);
   EXPECT_EQ(here({"explain", file_, "--version", "010"}).out,
             here({"explain", file_, "--version", "10"}).out);

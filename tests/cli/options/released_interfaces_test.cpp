@@ -1,5 +1,5 @@
-// Everything that a release offered is still there. tests/support/released/promises.json lists it. A release
-// adds to that list, and nothing ever leaves it.
+// What the manual of the last release shows still works. tests/support/released/promises.json lists it. An
+// entry leaves that list only if users gain by that, and the changelog then has the upgrade step.
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

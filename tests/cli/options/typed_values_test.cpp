@@ -6,8 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "cli/runs/old_stores.hpp"
-#include "store/store.hpp"
 #include "tests/cli/lone_server.hpp"
 
 namespace hearsay::cli {
@@ -45,14 +43,9 @@ TEST_F(TypedValue, KeepsItsSpelling_ButANumberInAFileDoesNot) {
   EXPECT_THAT(log_with({}), HasSubstr("has 2.5 \n"));
 }
 
-TEST_F(TypedValue, KeepsItsSpellingInASweep_UnlessAnEarlierReleaseBeganThat) {
-  ASSERT_EQ(sweep("1.10", "new.db").exit_code, 0);
-  store::SweepPlan plan = store::Store(folder_.path("new.db")).plan();
-  plan.scenario.erase(0, kMarkOfSpelling.size());
-  { const store::Store unmarked(folder_.path("old.db"), plan); }
-  const Ended continued = sweep("1.10", "old.db");
-  EXPECT_EQ(continued.exit_code, 1) << continued.err;
-  EXPECT_THAT(continued.out, HasSubstr("reads varied values as numbers"));
+TEST_F(TypedValue, KeepsItsSpellingInASweep) {
+  EXPECT_EQ(sweep("1.10", "long.db").exit_code, 0);
+  EXPECT_EQ(sweep("1.1", "short.db").exit_code, 1);
 }
 
 }  // namespace

@@ -126,7 +126,7 @@ TEST_F(LiveRun, ADeadlineWithinTheSlackIsNoGain) {
   write_scenario("gossip = { fanout = 5, rounds = 1 }\npublish = { interval = '1ms', deadline = '19900us' }");
   ASSERT_EQ(command({"check", "it.toml", "--world=live", "--repeat=25", "--update"}).exit_code, 0);
   const auto checked = nlohmann::json::parse(command({"check", "it.toml", "--json=-"}).out);
-  EXPECT_EQ(checked[0]["check"]["subjects"][0]["now"], 0);
+  EXPECT_EQ(checked[0]["check"]["metrics"][0]["now"], 0);
 }
 
 TEST_F(LiveRun, TheLineAtASlowNodeTakesTheSameTimeUnderStalls) {

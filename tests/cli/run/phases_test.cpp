@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/cli/findings.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {
@@ -20,7 +21,7 @@ struct Phased {
   nlohmann::json result;
 
   const nlohmann::json& programs() const { return result["programs"]; }
-  std::string first(const char* list) const { return programs()[list].at(0)["text"]; }
+  std::string first(const nlohmann::json& figure) const { return findings_of(result, figure).at(0)["text"]; }
 };
 
 /// Runs two nodes of tests/programs/quirky.py with five versions.
@@ -48,7 +49,7 @@ TEST(RunsOfPrograms, FailIfOnlyReadsMakeNodesConverge) {
 TEST(RunsOfPrograms, DoNotEndWhenReadsFirstAgree) {
   const Phased run = run_quirky("expires");
   EXPECT_EQ(run.exit_code, 1);
-  EXPECT_EQ(run.programs()["gone"].size(), 5U);
+  EXPECT_EQ(findings_of(run.result, "gone").size(), 5U);
 }
 
 TEST(RunsOfPrograms, MeasureWhenANodeServesAVersion) {
@@ -76,7 +77,7 @@ expect = [{{ that = "commit_latency.max <= 1s" }}]
 TEST(RunsOfPrograms, WaitLongerForASlowProgramUnlessTheQuietTimeIsSet) {
   const Phased run = run_quirky("tells-late", {"publish.deadline=20s"});
   EXPECT_EQ(run.exit_code, 0);
-  EXPECT_THAT(run.first("warnings"), HasSubstr("not after the 10s that Maelstrom waits"));
+  EXPECT_THAT(run.first(nullptr), HasSubstr("not after the 10s that Maelstrom waits"));
   EXPECT_EQ(run_quirky("tells-late", {"publish.deadline=20s", "clients.quiet=10s"}).exit_code, 1);
 }
 

@@ -102,12 +102,11 @@ TEST_F(Accepted, AKnownLineHidesNoOtherLineOfItsNode) {
   EXPECT_EQ(ended_.exit_code, 0);
 }
 
-TEST_F(Accepted, TwoNullPointersHaveTwoSignaturesAndTheEntryOfTheLastReleaseAcceptsBoth) {
+TEST_F(Accepted, TwoNullPointersHaveTwoSignatures_AndAnEntryMustNameTheFunction) {
   const std::string merge = fmt::format("{} in merge_state", kSegfault);
   const std::string load = fmt::format("{} in load_snapshot", kSegfault);
   EXPECT_THAT(new_failures("nothing merge load", merge), ElementsAre(load));
-  EXPECT_THAT(new_failures("nothing merge load", kSegfault), ElementsAre());
-  EXPECT_THAT(ended_.out, HasSubstr(fmt::format("a narrower one is: signature = \"{}\"", merge)));
+  EXPECT_THAT(new_failures("nothing merge load", kSegfault), ElementsAre(load));
 }
 
 TEST_F(Accepted, AHangIsNamedByTheFunctionOfItsLoop) {
