@@ -58,12 +58,11 @@ class Delivery final : public Check {
       has_judged |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
       if (!lack.behind.empty() && !is_sum) older[lack.newcomer].push_back(index);
       if (lacking.empty() || is_sum) continue;
-      const bool is_held = lack.is_held || lack.unsure;
-      metrics::Finding finding = is_held ? blame.why_missing(index, lacking) : blame.why_gone(index);
+      metrics::Finding finding = lack.is_held ? blame.why_missing(index, lacking) : blame.why_gone(index);
       finding.scope = required_writes.scope_of(index, lacking);
       finding.lacking = lacking.size();
       finding.ends_of_copies = ends_of_copies(index);
-      found.add(is_held ? kMissing : kGone, std::move(finding));
+      found.add(lack.is_held ? kMissing : kGone, std::move(finding));
     }
     gaps.report(found);
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));

@@ -1,30 +1,21 @@
 #pragma once
 
-// The one rule that says which node must have which write.
-//
-// Each running node must have each acknowledged write, as long as some node is its keeper. A keeper has had
-// the write, and no fault was allowed to take it there. A new member need not have what was written before
-// the writer knew it. With durable = false, a node that went down after a write neither keeps nor owes it.
+// What the list of write_rules.hpp means for the checks: which nodes lack a write that they must have.
 
-#include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "history/node_lifecycles.hpp"
 #include "history/observed_versions.hpp"
+#include "history/write_rules.hpp"
 
 namespace hearsay::history {
 
-/// What the rule asks of one node for one write.
-enum class Duty : std::uint8_t {
-  have,
-  refill,    ///< The node has lost its disk. It must get the write again once it has rejoined.
-  catch_up,  ///< The write was made before the node and the writer knew each other. Its lack only warns.
-  none,
-};
-
 /// Which of some nodes lack a version. `sure` has only those that must have it.
-struct LackingNodes : ObservedVersions::Lack {
+struct LackingNodes {
+  std::vector<NodeId> sure = {};
+  std::optional<NodeId> unsure = {};  ///< No read can show whether this one has it.
+  bool is_held = false;               ///< One of the nodes has it, or may have it unseen.
   bool is_counted = true;  ///< It is false if some node lacks a version that the rates do not count.
 
   /// These lack it because it was written before they and its writer knew each other.
@@ -40,22 +31,22 @@ class RequiredWrites {
   RequiredWrites(const ObservedVersions& observed, const NodeLifecycles& lifecycles)
       : observed_(observed), lifecycles_(lifecycles) {}
 
-  Duty duty_of(VersionIndex index, NodeId node) const;
+  Duty duty_of(VersionIndex index, NodeId node) const { return rule_for(facts_of(index), node).duty; }
 
   /// Whether the version has a keeper, and has not expired.
-  bool is_owed(VersionIndex index) const;
+  bool is_owed(VersionIndex index) const {
+    return !facts_of(index).has_expired() && facts_of(index).has_keeper();
+  }
 
   /// Whether a node of a program that is not durable went down or came back after the write. That node may
   /// have been a relay, so only a control run can show that a lack is a bug.
-  bool predates_end(VersionIndex index) const {
-    return observed_.write(index).asked < lifecycles_.last_gap();
-  }
+  bool predates_end(VersionIndex index) const { return facts_of(index).predates_end(); }
 
   /// Whether the rates and the latencies count the version.
   bool is_counted(VersionIndex index) const { return !predates_end(index) && is_owed(index); }
 
   /// Whether the version is owned, and its owner went down after the write and has not served it since.
-  bool is_orphan(VersionIndex index) const;
+  bool is_orphan(VersionIndex index) const { return facts_of(index).is_orphan(); }
 
   /// Whether the node lacks an acknowledged version that it should get, and that was written at `since` or
   /// later.
@@ -79,9 +70,7 @@ class RequiredWrites {
   metrics::FindingScope::Predates predates(VersionIndex index, const std::vector<NodeId>& lacking) const;
 
  private:
-  bool is_keeper(VersionIndex index, NodeId node) const;
-  bool has_stayed_up(NodeId node, Tick since) const;
-  bool must_refill(VersionIndex index, NodeId node) const;
+  WriteFacts facts_of(VersionIndex index) const { return {observed_, lifecycles_, index}; }
 
   const ObservedVersions& observed_;
   const NodeLifecycles& lifecycles_;

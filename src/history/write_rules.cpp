@@ -1,0 +1,118 @@
+#include "history/write_rules.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "history/newcomers.hpp"
+
+namespace hearsay::history {
+namespace {
+
+bool is_any_node(const WriteFacts& facts, auto is_such) {
+  for (NodeId node = 0; node < facts.observed.nodes(); ++node)
+    if (is_such(node)) return true;
+  return false;
+}
+
+Newcomers newcomers_in(const WriteFacts& facts) { return {facts.observed, facts.lifecycles}; }
+
+bool has_stayed_up(const WriteFacts& facts, NodeId node) {
+  return facts.lifecycles.runs(node) && facts.lifecycles.of(node).started <= facts.write().asked;
+}
+
+bool were_strangers(const WriteFacts& facts, NodeId node) {
+  return newcomers_in(facts).were_strangers(facts.index, node) &&
+         !newcomers_in(facts).was_believed_in(facts.index, node);
+}
+
+/// A log or a subscription shows only what a node gets while Hearsay follows it.
+bool is_hidden(const WriteFacts& facts, NodeId node) {
+  return facts.write().key == 0 && !facts.observed.trail(facts.index, node).held &&
+         facts.write().asked < facts.observed.holder(node).blind_until;
+}
+
+bool can_refill(const WriteFacts& facts, NodeId node) {
+  const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
+  return lifecycle.owes_past &&
+         facts.write().asked >= std::max(lifecycle.member_since, facts.observed.holder(node).blind_until) &&
+         (facts.write().key != 0 || is_any_node(facts, [&](NodeId other) { return facts.is_source(other); }));
+}
+
+// ---- When each rule fits.
+
+bool expired(const WriteFacts& facts, NodeId /*node*/) { return facts.has_expired(); }
+
+bool no_keeper(const WriteFacts& facts, NodeId /*node*/) { return !facts.has_keeper(); }
+
+bool lost_its_copy(const WriteFacts& facts, NodeId node) {
+  return facts.lifecycles.are_owners() && facts.write().asked < facts.lifecycles.of(node).entered &&
+         can_refill(facts, node);
+}
+
+bool owned(const WriteFacts& facts, NodeId /*node*/) { return facts.lifecycles.are_owners(); }
+
+bool lost_its_memory(const WriteFacts& facts, NodeId node) {
+  return facts.predates_end() && (!has_stayed_up(facts, node) || were_strangers(facts, node));
+}
+
+bool lost_its_disk(const WriteFacts& facts, NodeId node) {
+  return can_refill(facts, node) && were_strangers(facts, node) &&
+         !newcomers_in(facts).has_new_writer(facts.index, node);
+}
+
+/// A new member begins with an empty log, so even that shows its lack of an older write.
+bool joined_later(const WriteFacts& facts, NodeId node) {
+  return were_strangers(facts, node) &&
+         (!is_hidden(facts, node) ||
+          (facts.lifecycles.of(node).needs_join && newcomers_in(facts).is_new_reader(facts.index, node)));
+}
+
+bool may_need_a_relay(const WriteFacts& facts, NodeId /*node*/) { return facts.predates_end(); }
+
+bool member(const WriteFacts& /*facts*/, NodeId /*node*/) { return true; }
+
+using Predates = metrics::FindingScope::Predates;
+
+constexpr auto kWriteRules = std::to_array<WriteRule>({
+    {"expired", expired, Duty::none},
+    {"no_keeper", no_keeper, Duty::none},
+    {"lost_its_copy", lost_its_copy, Duty::have, Predates::wipe},
+    {"owned", owned, Duty::have},
+    {"lost_its_memory", lost_its_memory, Duty::none},
+    {"lost_its_disk", lost_its_disk, Duty::refill, Predates::wipe},
+    {"joined_later", joined_later, Duty::catch_up},
+    {"cannot_be_seen", is_hidden, Duty::unknown},
+    {"may_need_a_relay", may_need_a_relay, Duty::have, Predates::end},
+    {"member", member, Duty::have},
+});
+
+}  // namespace
+
+bool WriteFacts::is_orphan() const {
+  const NodeId owner = write().node;
+  const NodeChange& end = lifecycles.last_end(owner);
+  return lifecycles.are_owners() && end.goes_down() && end.at >= write().asked &&
+         !(lifecycles.runs(owner) && observed.trail(index, owner).held);
+}
+
+bool WriteFacts::has_keeper() const {
+  if (lifecycles.are_owners()) return !is_orphan();
+  const auto keeps = [this](NodeId node) {
+    const ObservedVersions::Trail& trail = observed.trail(index, node);
+    if (node != write().node && trail.had == kNever) return false;
+    if (predates_end()) return has_stayed_up(*this, node);
+    const NodeLifecycles::Lifecycle& lifecycle = lifecycles.of(node);
+    const bool is_emptied =
+        lifecycle.emptied >= write().asked && (trail.kept == kNever || trail.kept <= lifecycle.emptied);
+    return !lifecycle.is_given_up && !is_emptied;
+  };
+  return keeps(write().node) || is_any_node(*this, keeps);
+}
+
+std::span<const WriteRule> write_rules() { return kWriteRules; }
+
+const WriteRule& rule_for(const WriteFacts& facts, NodeId node) {
+  return *std::ranges::find_if(kWriteRules, [&](const WriteRule& rule) { return rule.fits(facts, node); });
+}
+
+}  // namespace hearsay::history

@@ -1,0 +1,64 @@
+#pragma once
+
+// Which node must have which write: one ordered list of named rules. The first rule that fits a write and a
+// node decides. Sets, maps, rates and the wait for recovery all read that answer. docs/rules/checks.md shows
+// the list.
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "history/node_lifecycles.hpp"
+#include "history/observed_versions.hpp"
+
+namespace hearsay::history {
+
+/// What a rule asks of one node for one write.
+enum class Duty : std::uint8_t {
+  none,
+  catch_up,  ///< A lack only warns.
+  unknown,   ///< No read can show whether the node has the write.
+  refill,    ///< The node must get the write again once it has rejoined. Until then, a lack only warns.
+  have,
+};
+
+/// What is known of one write in a run so far.
+struct WriteFacts {
+  const ObservedVersions& observed;
+  const NodeLifecycles& lifecycles;
+  VersionIndex index;
+
+  const ObservedVersions::Write& write() const { return observed.write(index); }
+
+  bool has_expired() const { return write().asked < lifecycles.expired_before(); }
+
+  /// Whether the write is owned, and its owner went down after it and has not served it since.
+  bool is_orphan() const;
+
+  /// Whether some node has had the write, and no fault was allowed to take it there.
+  bool has_keeper() const;
+
+  /// Whether a node of a program that is not durable went down or came back after the write.
+  bool predates_end() const { return write().asked < lifecycles.last_gap(); }
+
+  /// Whether the node runs, has shown the write since its last restart, and still has it.
+  bool is_source(NodeId node) const {
+    return lifecycles.runs(node) && observed.is_shown_since_kill(index, node);
+  }
+};
+
+struct WriteRule {
+  std::string_view name;
+  bool (*fits)(const WriteFacts& facts, NodeId node);
+  Duty duty;
+
+  /// What came after the write. It decides which excuses may explain a lack.
+  metrics::FindingScope::Predates predates = metrics::FindingScope::Predates::nothing;
+};
+
+std::span<const WriteRule> write_rules();
+
+/// Returns the first rule that fits. The last one always does.
+const WriteRule& rule_for(const WriteFacts& facts, NodeId node);
+
+}  // namespace hearsay::history
