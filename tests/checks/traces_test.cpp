@@ -116,11 +116,31 @@ TEST(Traces, OfCAndCppNameAnAbort) {
         "crash: std::out_of_range: vector::_M_range_check: __n (which is #) >= this->size() (which is #)");
 }
 
+TEST(Traces, OfDotnetNameAnAbortByTheInnermostExceptionAndTheWrittenMethod) {
+  const std::string key =
+      "System.Collections.Generic.KeyNotFoundException: The given key # was not present in the dictionary. "
+      "in ";
+  for (const auto& [name, mark] : std::vector<std::pair<std::string, std::string>>{
+           {"key", key + "Gossip.Ring.Merge"},
+           {"inner", key + "Gossip.Ring.Merge"},
+           {"group", key + "Gossip.Ring.Merge"},
+           {"async", key + "Gossip.Ring.Push"},
+           {"lambda", key + "Gossip.Ring.Main"},
+           {"thread", key + "Gossip.Ring.Main"},
+           {"local", "System.InvalidOperationException: no ring in Gossip.Table`1.Evict.Drop"},
+           {"unthrown", "System.TimeoutException: The operation has timed out. in Gossip.Ring.Main"}})
+    for (const Output& lines : forms_of(printed("crashes/dotnet-" + name)))
+      for (const int status : {SIGABRT, (128 + SIGABRT) * kStatus})
+        EXPECT_EQ(signature_of(crash_after(lines, status)), "crash: " + mark)
+            << fmt::format("{}", fmt::join(lines, "\n"));
+}
+
 TEST(Traces, ThatWereCaughtAreNoPanic) {
   for (const auto& [name, status] : std::vector<std::pair<std::string, int>>{{"go-caught", 2},
                                                                              {"go-handler", 2},
                                                                              {"rust-caught", 1},
                                                                              {"java-caught", 1},
+                                                                             {"dotnet-caught", 1},
                                                                              {"python-caught", 1},
                                                                              {"python-thread", 1},
                                                                              {"node-caught", 1},

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <iterator>
 #include <set>
 #include <utility>
@@ -102,6 +103,36 @@ MaybeTrace trace_of_java(Lines lines) {
       frame = own;
   }
   return {{first, without_data(reason), frame, 1}};
+}
+
+std::string_view own_function_of_dotnet(std::string_view line) {
+  static const Pattern frame(R"(^\s+at ([^\s(]+\.[^\s(]+)\()");
+  static const Pattern runtime(R"(^\s+at (?:System|Microsoft|Internal|Interop)\.)");
+  return runtime.is_in(line) ? "" : frame.first_in(line);
+}
+
+/// The compiler numbers lambdas, local functions and state machines, and an edit changes those numbers. So
+/// "Ring.<>c.<<Merge>b__4_2>d.MoveNext" becomes "Ring.Merge".
+std::string without_generated_names(std::string_view method) {
+  static const Pattern nested(R"(>g__|\+)");
+  static const Pattern generated(R"(<>c[\w`]*\.|>b__[\d_]+|\|[\d_]+|>d[\d_`]*\.MoveNext|\[.*\]|[<>$])");
+  return generated.replaced(nested.replaced(method, "."), "");
+}
+
+/// The innermost exception counts, and of a group the first. Its heading is the last one before any stack.
+MaybeTrace trace_of_dotnet(Lines lines) {
+  static const Pattern unhandled(R"(^Unhandled exception\. (.+))");
+  static const Pattern inner(R"(^ ---> (.+))");
+  static const Pattern stack(R"(^\s+(?:at \S+\(|--- End of inner))");
+  const std::size_t first = unhandled.last_line_in(lines);
+  if (first == lines.size()) return {};
+  lines = lines.subspan(first);
+  const Lines headings = lines.first(stack.first_line_in(lines));
+  const std::size_t cause = inner.last_line_in(headings);
+  return {
+      {first,
+       without_data(cause < headings.size() ? inner.first_in(lines[cause]) : unhandled.first_in(lines[0])),
+       without_generated_names(first_own_function(lines, own_function_of_dotnet)), 128 + SIGABRT}};
 }
 
 /// The frames of a traceback begin where the exception was caught. So an uncaught one begins at the top of
@@ -208,7 +239,7 @@ MaybeTrace trace_of_ruby(Lines lines) {
            fmt::format("{}:{}", groups[0], groups[1]), 1}};
 }
 
-constexpr std::array kTraceReaders = {trace_of_go,     trace_of_rust, trace_of_java,
+constexpr std::array kTraceReaders = {trace_of_go,     trace_of_rust, trace_of_java, trace_of_dotnet,
                                       trace_of_python, trace_of_node, trace_of_ruby};
 
 // ---- Prefixes.
@@ -220,7 +251,7 @@ std::set<std::string_view> prefixes_of_traces(Lines lines) {
   constexpr std::size_t kMaxPrefixes = 8;
   static const Pattern heading(
       R"(^(.+?)(?:panic: |fatal error: |SIG[A-Z]+: |goroutine \d+ \[|thread '.*panicked at|Exception in thread "|)"
-      R"((?:  \+ Exception Group )?Traceback \(most|Node\.js v\d)|^(.*\s)\S+:\d+:in [`'].*\)$)");
+      R"(Unhandled exception\. |(?:  \+ Exception Group )?Traceback \(most|Node\.js v\d)|^(.*\s)\S+:\d+:in [`'].*\)$)");
   static const Pattern goes_on(R"(^(?:\s|$|goroutine |\[signal |note: |stack backtrace:))");
   std::set<std::string_view> prefixes;
   for (std::size_t i = lines.size(); i-- > 0 && prefixes.size() < kMaxPrefixes;) {

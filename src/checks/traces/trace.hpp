@@ -1,6 +1,6 @@
 #pragma once
 
-// Reads the traces that Go, Rust, Java, Python, Node.js and Ruby print for a panic or an exception.
+// Reads the traces that Go, Rust, Java, .NET, Python, Node.js and Ruby print for a panic or an exception.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,7 +19,7 @@ struct Trace {
   std::string reason;  ///< It is masked: "panic: close of closed channel".
   std::string frame;   ///< The first frame of the program itself. Empty if the trace has none.
 
-  /// The runtime exits with this status if the trace ends the program.
+  /// The runtime exits with this status if the trace ends the program. If it aborts, its shell does.
   int status;
 
   /// The program has printed the trace itself, or the runtime always goes on after such a trace.
