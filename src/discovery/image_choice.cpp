@@ -6,12 +6,10 @@
 #include <map>
 #include <set>
 
-#include "base/errors.hpp"
 #include "base/unicode.hpp"
 #include "harness/container.hpp"
 #include "harness/images/build.hpp"
 #include "harness/images/image.hpp"
-#include "harness/images/sources.hpp"
 #include "host/private_paths.hpp"
 #include "scenario/compose/service.hpp"
 #include "scenario/fault_writer.hpp"
@@ -28,17 +26,11 @@ scenario::Container wanted_container(const scenario::Scenario& read, NodeId node
   return container;
 }
 
-/// Both maps have the names of images as their keys.
-struct Builds {
-  std::map<std::string, std::string> why_not;
-  std::map<std::string, std::string> built_as;  ///< Equal builds give one image, which has the first name.
-};
-
-/// All builds come first, since a service may use the image of a later one.
-Builds build_all(const scenario::Scenario& read) {
+/// All builds come first, since a service may use the image of a later one. Equal builds give one image,
+/// which has the first of their names. Returns that for each name.
+std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
   using Named = std::pair<scenario::ImageBuild, std::vector<std::string>>;
   std::vector<Named> all;
-  Builds builds;
   const auto add = [&all](const scenario::ImageBuild& build, const std::string& name) {
     auto same = std::ranges::find_if(
         all, [&](const Named& each) { return images::is_same_build(each.first, build); });
@@ -47,39 +39,23 @@ Builds build_all(const scenario::Scenario& read) {
   };
   for (const NodeId node : nodes_with_images(read)) {
     const scenario::Container own = wanted_container(read, node);
-    if (!own.build || images::has_pin(own.image)) continue;
-    if (images::file_named(own.image)) {
-      builds.why_not[own.image] = "its name is that of a file";
-      continue;
-    }
+    if (!own.build || !read.programs.builds_images || images::has_pin(own.image)) continue;
     for (const scenario::ImageBuild& base : own.build->bases) add(base, base.name);
     add(*own.build, own.image);
   }
+  std::map<std::string, std::string> built_as;
   for (const auto& [build, names] : all) {
-    const std::string why =
-        read.programs.builds_images ? images::build_image(names, build) : "\"build\" in [nodes] is false";
-    for (const std::string& name : names)
-      why.empty() ? builds.built_as[name] = names.front() : builds.why_not[name] = why;
+    images::build_image(names, build);
+    for (const std::string& name : names) built_as[name] = names.front();
   }
-  return builds;
-}
-
-const images::Image& image_for(const scenario::Container& container, const std::string& why_unbuilt) try {
-  return images::image_named(container.image);
-} catch (const CannotRun& error) {
-  if (why_unbuilt.empty()) throw;
-  throw CannotRun(
-      fmt::format("{}. Hearsay did not build it, since {}", error.what(), printable(why_unbuilt)));
+  return built_as;
 }
 
 /// Returns what follows the name of the image in a caveat, or an empty text.
-std::string doubt_of(const scenario::Container& container, const images::Image& image,
-                     const std::string& why_unbuilt) {
+std::string doubt_of(const scenario::Container& container, const images::Image& image) {
   static std::set<std::string> chosen;  // A command may read a description again that it has completed.
   if (!images::has_pin(container.image)) {
     chosen.insert(image.pinned());
-    if (!why_unbuilt.empty())
-      return "may be older than its code. Hearsay did not build it, since " + why_unbuilt;
     return image.why_cached.empty() ? ""
                                     : "may be old. Hearsay takes the cached copy, since " + image.why_cached;
   }
@@ -103,14 +79,14 @@ void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
 
 CompletedDescription with_images(scenario::Table tree, const scenario::Scenario& read) {
   host::PrivatePaths::check_for_images();
-  auto [unbuilt, built_as] = build_all(read);
+  const std::map<std::string, std::string> built_as = build_all(read);
   tree.table_at("nodes").erase("pinned");  // A failure of this run must name its own images.
   std::set<std::string> caveats;
   for (const NodeId node : nodes_with_images(read)) {
     scenario::Container container = wanted_container(read, node);
     if (built_as.contains(container.image)) container.image = built_as.at(container.image);
-    const images::Image& image = image_for(container, unbuilt[container.image]);
-    if (const std::string doubt = doubt_of(container, image, unbuilt[container.image]); !doubt.empty())
+    const images::Image& image = images::image_named(container.image);
+    if (const std::string doubt = doubt_of(container, image); !doubt.empty())
       caveats.insert(printable(fmt::format("The image {} {}", image.name, doubt)));
     scenario::Table& service = table_of_node(tree, read, node);
     (service.find("image") != nullptr ? service : tree.table_at("nodes")).find("image")->node.value =

@@ -48,6 +48,14 @@ bool uses_buildx() {
          run_tool({"docker", "buildx", "version"}).has_succeeded;
 }
 
+constexpr std::string_view kWithoutBuild =
+    "To test an image that exists already, add --set nodes.build=false";
+
+[[noreturn]] void refuse_build(const std::string& name, const std::string& why) {
+  throw CannotRun(
+      printable(fmt::format("the image {} cannot be built, since {}. {}", name, why, kWithoutBuild)));
+}
+
 /// Podman keeps a healthcheck only in Docker's format.
 void build_with(const std::string& engine, const std::vector<std::string>& names,
                 const scenario::ImageBuild& build) {
@@ -68,25 +76,24 @@ void build_with(const std::string& engine, const std::vector<std::string>& names
   words.push_back(is_remote ? build.context : fs::absolute(build.context).string());
   fmt::print(stderr, "building {} with {}\n", printable(name), engine);
   if (const ToolResult result = run_tool(words, ToolUse::build); !result.has_succeeded)
-    throw CannotRun(
-        fmt::format("{} cannot build {}. To test an image that exists already, add --set nodes.build=false. "
-                    "The build ends with:\n{}",
-                    engine, printable(name), end_of_output(result.output)));
+    throw CannotRun(fmt::format("{} cannot build {}. {}. The build ends with:\n{}", engine, printable(name),
+                                kWithoutBuild, end_of_output(result.output)));
 }
 
 }  // namespace
 
-std::string build_image(const std::vector<std::string>& names, const scenario::ImageBuild& build) {
-  for (const scenario::ImageBuild& base : build.bases)
-    if (std::string why = build_image({base.name}, base); !why.empty()) return why;
+void build_image(const std::vector<std::string>& names, const scenario::ImageBuild& build) {
+  for (const scenario::ImageBuild& base : build.bases) build_image({base.name}, base);
   static std::map<std::string, scenario::ImageBuild> built;
   if (std::ranges::all_of(names, [&](const std::string& name) {
         return built.contains(name) && is_same_build(built.at(name), build);
       }))
-    return "";
+    return;
+  for (const std::string& name : names)
+    if (file_named(name)) refuse_build(name, "its name is that of a file");
   const fs::path needed = build.text ? fs::path(build.context) : dockerfile_of(build);
   if (std::error_code error; !scenario::ImageBuild::is_remote(build.context) && !fs::exists(needed, error))
-    return needed.lexically_normal().string() + " is missing";
+    refuse_build(names.front(), needed.lexically_normal().string() + " is missing");
   for (const char* const engine : {"docker", "podman"})
     if (run_tool({engine, "info"}).has_succeeded) {
       build_with(engine, names, build);
@@ -95,9 +102,9 @@ std::string build_image(const std::vector<std::string>& names, const scenario::I
         built[name] = build;
         forget_image(name);
       }
-      return "";
+      return;
     }
-  return "neither Docker nor Podman answers";
+  refuse_build(names.front(), "neither Docker nor Podman answers");
 }
 
 bool is_same_build(const scenario::ImageBuild& one, const scenario::ImageBuild& other) {

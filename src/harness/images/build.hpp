@@ -9,9 +9,8 @@
 namespace hearsay::images {
 
 /// Builds the bases of an image, and then the image with all these names, once in a process, and says so on
-/// standard error. If there is no engine or no context, it returns that reason. Throws CannotRun if the build
-/// fails.
-std::string build_image(const std::vector<std::string>& names, const scenario::ImageBuild& build);
+/// standard error. Throws CannotRun if there is no engine or no Dockerfile, or if the build fails.
+void build_image(const std::vector<std::string>& names, const scenario::ImageBuild& build);
 
 /// Whether both give the same image, however they spell their paths.
 bool is_same_build(const scenario::ImageBuild& one, const scenario::ImageBuild& other);

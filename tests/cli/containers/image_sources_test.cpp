@@ -91,6 +91,24 @@ TEST_F(ImageSources, EachRunBuildsTheCodeAsItIs_AndNoCachedImagePassesUnnamed) {
   EXPECT_EQ(caveats_on_image(edited), 0);
 }
 
+TEST_F(ImageSources, WhatCannotBeBuiltIsAnError_UnlessTheOldImageIsAskedFor) {
+  write_project_with_two_releases();
+  folder_.write("Dockerfile", "new");
+  ASSERT_EQ(run("it.toml").exit_code, 0);
+  const auto expect_error = [this](const char* why, const std::string& file = "it.toml") {
+    const Ended ended = run(file);
+    EXPECT_EQ(ended.exit_code, 69) << why;
+    EXPECT_THAT(ended.err, ::testing::AllOf(HasSubstr(why), HasSubstr("nodes.build=false")));
+  };
+  expect_error("its name is that of a file",
+               folder_.write("it.yaml", "services: { a: { image: ./new, build: . } }"));
+  std::filesystem::remove(folder_.path("docker"));
+  expect_error("neither Docker nor Podman answers");
+  std::filesystem::remove(folder_.path("Dockerfile"));
+  expect_error("Dockerfile is missing");
+  EXPECT_EQ(run("it.toml", {"--set=nodes.build=false"}).exit_code, 0);
+}
+
 TEST_F(SlowImageSources, TryBuildsAFixFirst_AndOnlyTheSavedFailureSaysThatItRunsTheEarlierImage) {
   write_project_with_two_releases();
   const auto tried = [this](const std::string& release) {

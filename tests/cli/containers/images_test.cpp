@@ -64,7 +64,7 @@ TEST_F(Images, TryGivesAVerdictWithoutAnyRequest) {
   EXPECT_EQ(ended.exit_code, 0) << ended.out;
 }
 
-TEST_F(Images, AnEngineBuildsEachTime_AndAnImageThatMayBeOldGetsACaveat) {
+TEST_F(Images, AnEngineBuildsEachTime_AndAPinnedImageGetsACaveat) {
   make_image();
   write_compose("", "    build: { context: ., args: [MODE=fast] }\n");
   std::string compose = "name: shop\n" + text_of(folder_.path("compose.yaml"));
@@ -89,7 +89,7 @@ esac
   folder_.write("calls", "");
   folder_.write("Dockerfile", "broken");
   EXPECT_EQ(run_with("").exit_code, 69);
-  EXPECT_THAT(caveats_of(run_with("nodes.build = false", {"--json=-"})), HasSubstr("shop-n1"));
+  EXPECT_EQ(run_with("nodes.build = false").exit_code, 0);
   EXPECT_THAT(caveats_of(run("kept/scenario.toml", {"--json=-"})), HasSubstr("shop-n1"));
   EXPECT_THAT(text_of(folder_.path("calls")), Not(HasSubstr("save")));
 }
