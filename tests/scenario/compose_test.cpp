@@ -5,9 +5,11 @@
 #include <set>
 #include <string>
 
+#include "scenario/compose/compose.hpp"
 #include "scenario/compose/project.hpp"
 #include "scenario/compose/variables.hpp"
 #include "scenario/compose/yaml.hpp"
+#include "scenario/toml.hpp"
 
 namespace hearsay::scenario::compose {
 namespace {
@@ -50,6 +52,25 @@ TEST(Compose, ABracketOrAQuoteMayCloseBelowItsKey_AndTheProjectHasItsVariable) {
       "none/it.yaml", {});
   EXPECT_EQ(project["services"]["a"]["command"].items.at(0).text, "shop");
   EXPECT_EQ(project["services"]["a"]["user"].text, "x ");
+}
+
+TEST(Compose, ServicesThatShareNoNetworkAreRefused_UnlessOneIsLeftOut) {
+  const auto read = [](const std::string& keys_of_web, const std::string& services = "") {
+    const std::string yaml = "services:\n  web: { image: it, " + keys_of_web + R"( }
+  a: { image: it, networks: [default, front] }
+  b: { image: it }
+  c: { image: it }
+networks: { front: {}, default: { name: back }, same: { name: back } })";
+    description_of({yaml, "none/it.yaml", {}}, parse_toml(services, "it.toml"));
+  };
+  EXPECT_THAT([&] { read("networks: [front]"); },
+              ThrowsMessage<InputError>(::testing::AllOf(HasSubstr(R"("web" shares no network with b, c.)"),
+                                                         HasSubstr("services.web = false"))));
+  EXPECT_THAT([&] { read("network_mode: bridge"); },
+              ThrowsMessage<InputError>(HasSubstr("shares no network with a, b, c.")));
+  EXPECT_NO_THROW(read("networks: [front]", "web = false"));
+  EXPECT_NO_THROW(read("networks: [front, default]"));
+  EXPECT_NO_THROW(read("networks: [same]"));
 }
 
 TEST(Compose, OwnKeysWinOverMergedOnes) {

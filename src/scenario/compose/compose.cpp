@@ -62,6 +62,7 @@ class Translation {
     for (const Service& service : services_) groups.push_back({service.yaml->where, group_for(service)});
     std::vector<const Yaml*> written(services_.size());
     std::ranges::transform(services_, written.begin(), &Service::yaml);
+    check_shared_networks(written, project_);
     Table nodes;
     nodes.set("group", std::move(groups), where)
         .set("names", names(), where)
@@ -250,17 +251,6 @@ class Translation {
     return group;
   }
 
-  /// Returns a sentence on the first two services that share no network. It is empty if there are none.
-  std::string note_on_networks() const {
-    for (const Service& one : services_)
-      for (const Service& other : services_)
-        if (const std::vector<std::string> own = networks_of(*one.yaml);
-            std::ranges::find_first_of(own, networks_of(*other.yaml)) == own.end())
-          return fmt::format("{} and {} share no network, but they reach each other in Hearsay",
-                             one.yaml->key, other.yaml->key);
-    return "";
-  }
-
   /// Returns a sentence on the first mounted folder that lies in another one. It is empty if there is none.
   std::string note_on_folders() const {
     std::map<std::string, std::string> folders;  // The key is the absolute path.
@@ -279,8 +269,8 @@ class Translation {
   std::vector<std::string> notes() const {
     std::vector<std::string> all;
     const std::string& file = project_["services"].where.file;
-    for (const std::string& note : {note_on_networks(), note_on_folders()})
-      if (!note.empty()) all.push_back(fmt::format("{}: {}", file, note));
+    if (const std::string note = note_on_folders(); !note.empty())
+      all.push_back(fmt::format("{}: {}", file, note));
     if (std::filesystem::path other = file;
         std::filesystem::exists(other.replace_extension(".override" + other.extension().string())))
       all.push_back(

@@ -1,7 +1,11 @@
 #include "scenario/compose/networks.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "scenario/container_reader.hpp"
 #include "scenario/deployment_reader.hpp"
 
@@ -34,6 +38,20 @@ Table written_subnet(const std::string& network, const Yaml& pool, NodeId nodes)
       .set("skip", std::int64_t{subnet ? skipped_in(*subnet, pool, nodes) : 0});
 }
 
+std::string name_of_network(const std::string& key, const Project& project) {
+  const Yaml& network = project["networks"][key];
+  const Yaml& name = network["name"] ? network["name"] : network["external"]["name"];
+  return name ? name.text : project.name() + '_' + key;
+}
+
+/// Two keys may name one network. The bridge of the engine is no network of the project.
+std::set<std::string> joined_by(const Yaml& service, const Project& project) {
+  if (service["network_mode"]) return {service["network_mode"].text};
+  std::set<std::string> all;
+  for (const std::string& key : networks_of(service)) all.insert(name_of_network(key, project));
+  return all;
+}
+
 }  // namespace
 
 std::vector<std::string> networks_of(const Yaml& service) {
@@ -44,12 +62,31 @@ std::vector<std::string> networks_of(const Yaml& service) {
 
 std::set<std::string> domains_of(const Yaml& service, const Project& project) {
   std::set<std::string> all;
-  for (const std::string& key : networks_of(service)) {
-    const Yaml& network = project["networks"][key];
-    const Yaml& name = network["name"] ? network["name"] : network["external"]["name"];
-    all.insert({key, name ? name.text : project.name() + '_' + key});
-  }
+  for (const std::string& key : networks_of(service)) all.insert({key, name_of_network(key, project)});
   return all;
+}
+
+/// The error names the service that is apart from most others, since that is most likely a side service.
+void check_shared_networks(const std::vector<const Yaml*>& services, const Project& project) {
+  const Yaml* outsider = nullptr;
+  std::vector<std::string_view> most;
+  for (const Yaml* one : services) {
+    const std::set<std::string> own = joined_by(*one, project);
+    std::vector<std::string_view> apart;
+    for (const Yaml* other : services)
+      if (std::ranges::find_first_of(own, joined_by(*other, project)) == own.end())
+        apart.push_back(other->key);
+    if (apart.empty() || apart.size() < most.size()) continue;
+    outsider = one;
+    most = apart;
+  }
+  if (outsider != nullptr)
+    fail(outsider->where,
+         fmt::format(
+             "the service {} shares no network with {}. Hearsay lets all containers reach each other, so "
+             "a run might give a wrong verdict. Give them a common network, or leave the service out: a "
+             "description that extends this file takes services.{} = false",
+             quote(outsider->key), fmt::join(most, ", "), outsider->key));
 }
 
 /// The first fixed address decides, or else the first network with a subnet. That must have room for the

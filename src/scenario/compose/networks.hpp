@@ -20,6 +20,9 @@ std::vector<std::string> networks_of(const Yaml& service);
 /// Returns the domains in which the names of a service resolve, too: the keys and the names of its networks.
 std::set<std::string> domains_of(const Yaml& service, const Project& project);
 
+/// Throws InputError if two of these services share no network.
+void check_shared_networks(const std::vector<const Yaml*>& services, const Project& project);
+
 /// Returns the value of "subnet" in [nodes] for these services, which have so many containers.
 Table subnet_of(const std::vector<const Yaml*>& services, NodeId nodes, const Project& project,
                 std::set<std::string>& ignored);

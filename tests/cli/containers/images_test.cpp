@@ -201,11 +201,10 @@ TEST_F(Images, ALayerWritesNothingOutsideOfTheCache) {
 TEST_F(Images, WhatDockerWouldDoOtherwiseGetsANotice) {
   make_image();
   write_compose("", "",
-                "  web:\n    image: box.tar\n    command: httpd -f\n    networks: [other]\n    volumes: "
+                "  web:\n    image: box.tar\n    command: httpd -f\n    volumes: "
                 "['./a:/a', './a/b:/b']\n"
                 "    depends_on: { n1: { condition: service_healthy } }\n");
-  EXPECT_THAT(run_with("").err, AllOf(HasSubstr("n1 and web share no network"), HasSubstr("a/b/ lies in "),
-                                      HasSubstr("n1 has no healthcheck")));
+  EXPECT_THAT(run_with("").err, AllOf(HasSubstr("a/b/ lies in "), HasSubstr("n1 has no healthcheck")));
 }
 
 TEST_F(Images, AMissingProgramIsNamedWithItsService) {
