@@ -180,11 +180,6 @@ void add_what_a_run_shows(runner::Runner& runner, CompletedDescription& done, co
     notices.emplace_back(
         R"(The containers run a known server, but fewer than two of them answer its requests for a cluster. If they need a password, give it in "login" or "headers" of a description)");
   if (known != RecognitionLevel::with_checks && is_silent(services)) refuse_silence(read);
-  if (known != RecognitionLevel::nothing) return;
-  notices.push_back(
-      "Hearsay checks only crashes, hangs, restart loops, healthchecks, traffic storms and lasting splits. "
-      "It does not see whether nodes agree on their members, or whether writes arrive. A description that "
-      "has \"members\", or \"write\" and \"read\", adds that; `hearsay init` drafts one from a compose file");
 }
 
 }  // namespace

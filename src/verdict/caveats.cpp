@@ -39,9 +39,9 @@ std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
   if (writes_by_publishing(scenario.programs) && std::ranges::count(all, kOnPublishedWrites) == 0)
     all.emplace_back(kOnPublishedWrites);
   if (lacks_members_and_data(scenario.programs) && why_nothing_is_checked(scenario).empty())
-    all.push_back(fmt::format(
-        "Hearsay checked only crashes, hangs, {}and traffic. It did not check members or data",
-        scenario.programs.server.value().invariants.empty() ? "" : "healthchecks or invariants, "));
+    all.emplace_back(
+        "Hearsay checked only crashes, hangs, healthchecks or invariants, and traffic. It did not check "
+        "members or data");
   return all;
 }
 
@@ -74,12 +74,14 @@ std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const me
 }
 
 std::string why_nothing_is_checked(const scenario::Scenario& scenario) {
+  if (!lacks_members_and_data(scenario.programs)) return "";
   for (const scenario::Server* server : scenario::servers_in(scenario.programs))
-    if (scenario::is_recognized(*server) && lacks_members_and_data(scenario.programs))
+    if (scenario::is_recognized(*server))
       return fmt::format(
           R"(the containers run {}, but Hearsay can check neither their members nor their data. Add "members", or "write" and "read", to a description; a password goes into "login" or "headers")",
           server->container.value().recognized);
-  return "";
+  if (!scenario.programs.server.value().invariants.empty()) return "";
+  return R"(Hearsay cannot see whether the containers work. Give a service a "healthcheck", or add "members", or "write" and "read", to a description; `hearsay init` drafts one from a compose file)";
 }
 
 }  // namespace hearsay::verdict

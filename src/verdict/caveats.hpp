@@ -15,8 +15,8 @@ std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const me
 /// Returns those that also hold with other faults and writes.
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario);
 
-/// A known server does not pass unless its members or its data are checked. This says what to add, or is
-/// empty.
+/// Containers do not pass unless some request checks them. For a known server, that must be one for members
+/// or data. This says what to add, or is empty.
 std::string why_nothing_is_checked(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::verdict

@@ -65,10 +65,15 @@ class WithImages : public WithServers {
     return hearsay(words, surroundings());
   }
 
-  Ended run_with(const std::string& keys, const std::vector<std::string>& more = {}) const {
+  Ended run_only_with(const std::string& keys, const std::vector<std::string>& more = {}) const {
     return run(folder_.write("it.toml",
                              "extends = 'compose.yaml'\nrun.length = '10s'\nclients.quiet = '10s'\n" + keys),
                more);
+  }
+
+  /// The description also gets an invariant, since containers pass only if something checks them.
+  Ended run_with(const std::string& keys, const std::vector<std::string>& more = {}) const {
+    return run_only_with("nodes.invariants.up.run = 'true'\n" + keys, more);
   }
 
   std::string log_of(int node) const {

@@ -41,7 +41,7 @@ esac)");
 )");
     folder_.write("it.toml",
                   "extends = 'compose.yaml'\nrun.length = '2s'\nclients.quiet = '2s'\n"
-                  "nodes.forbid = 'is old'\n");
+                  "nodes.forbid = 'is old'\nnodes.invariants.up.run = 'true'\n");
   }
 
   nlohmann::json json_of(const std::string& file, const std::string& option = "--seed=1") const {
@@ -68,7 +68,7 @@ esac)");
   folder_.write(".env", "REGISTRY=127.0.0.1:1\n");
   folder_.write("compose.yaml",
                 "services:\n  ring: { image: '${REGISTRY}/ring:1', command: ring, deploy: { replicas: 3 } }");
-  const Ended ended = run_with(R"(nodes.members = { log = '^up: (\S+)', gone = '^down: (\S+)' })");
+  const Ended ended = run_only_with(R"(nodes.members = { log = '^up: (\S+)', gone = '^down: (\S+)' })");
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(log_of(2), HasSubstr("runs as 77:88, process 1\n"));
   EXPECT_THAT(text_of(folder_.path("calls")), HasSubstr("docker://127.0.0.1:1/ring:1 dir:"));

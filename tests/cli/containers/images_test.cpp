@@ -26,8 +26,7 @@ TEST_F(Images, ANodeFindsWhatDockerWouldGive) {
       "    mem_limit: 64m\n");
   const Ended ended = run_with("");
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
-  EXPECT_THAT(ended.err,
-              AllOf(HasSubstr("Hearsay ignores mem_limit"), HasSubstr("Hearsay checks only crashes")));
+  EXPECT_THAT(ended.err, HasSubstr("Hearsay ignores mem_limit"));
   EXPECT_THAT(log_of(1), HasSubstr("[{id} $HOME] app 1 n2 /data dark none kept\n"));
 }
 
@@ -55,13 +54,22 @@ TEST_F(Images, AHealthcheckThatStaysBadFailsAndReproducesFromTheCache) {
   EXPECT_EQ(run("kept/scenario.toml").exit_code, 1);
 }
 
-TEST_F(Images, TryGivesAVerdictWithoutAnyRequest) {
+TEST_F(Images, NoCommandPassesContainersThatNothingChecks) {
   make_image();
+  folder_.write("it.toml", "extends = 'compose.yaml'\nrun.length = '2s'\nclients.quiet = '2s'\n");
+  const std::vector<std::string> update = {"check", "it.toml", "--repeat=1", "--update"};
+  write_compose("", "    healthcheck: { test: [CMD, 'true'] }\n");
+  EXPECT_EQ(hearsay(update, surroundings()).exit_code, 0);
+  EXPECT_EQ(hearsay({"try", "--only=calm", "it.toml"}, surroundings()).exit_code, 0);
   write_compose("");
-  const Ended ended =
-      hearsay({"try", "--only", "rolling restart", "compose.yaml"},
-              {.environment = {"XDG_CACHE_HOME=" + folder_.path("cache")}, .folder = folder_.path("")});
-  EXPECT_EQ(ended.exit_code, 0) << ended.out;
+  for (const std::vector<std::string>& words : {update,
+                                                {"check", "it.toml", "--repeat=1"},
+                                                {"run", "it.toml", "--repeat=1"},
+                                                {"try", "--only=calm", "it.toml"}}) {
+    const Ended ended = hearsay(words, surroundings());
+    EXPECT_EQ(ended.exit_code, 2) << words.front();
+    EXPECT_THAT(ended.out + ended.err, HasSubstr("Give a service a \"healthcheck\""));
+  }
 }
 
 TEST_F(Images, AnEngineBuildsEachTime_AndAPinnedImageGetsACaveat) {
@@ -152,7 +160,8 @@ TEST_F(Images, AContainerFindsNoVolumeBelowTmp_AndADamagedCacheHeals) {
 TEST_F(Images, ANodeWhoseOnlySeedIsDeadWarns) {
   make_image();
   write_compose("test $(hostname) = $1 || { sleep 1; nc $1 80 </dev/null; } || exit 3",
-                "    command: n1\n    restart: on-failure\n");
+                "    command: n1\n    restart: on-failure\n",
+                "  stays: { <<: *node, hostname: up, command: up }\n");
   const Ended ended = run_with(fault("death", "kill", "nodes = 0\nat = '1s'") +
                                    fault("down", "kill", "nodes = 1\nat = '2s'\nrestart_after = '1s'"),
                                {"--set=clients.quiet=1m"});
@@ -163,7 +172,8 @@ TEST_F(Images, ANodeWhoseOnlySeedIsDeadWarns) {
 TEST_F(Images, ADeadSeedExcusesAChainOfSeeds) {
   make_image();
   write_compose("test $(hostname) = $1 || { sleep 1; nc $1 80 </dev/null; } || exit 3",
-                "    command: n1\n    restart: on-failure\n", "  n3: { <<: *node, command: n2 }\n");
+                "    command: n1\n    restart: on-failure\n",
+                "  n3: { <<: *node, command: n2 }\n  stays: { <<: *node, hostname: up, command: up }\n");
   const Ended ended = run_with(fault("death", "kill", "nodes = 0\nat = '1s'") +
                                    fault("down", "kill", "nodes = [1, 2]\nat = '2s'\nrestart_after = '1s'"),
                                {"--set=clients.quiet=1m", "--json=-"});
@@ -217,7 +227,7 @@ TEST_F(Images, AMissingProgramIsNamedWithItsService) {
 TEST_F(Images, ADescriptionThatKnowsItsJobsStillGetsTheFirstRun) {
   make_image();
   write_compose("exec sleep 1000");
-  EXPECT_THAT(run_with("services.n1.container.job = false\nservices.n2.container.job = false\n").err,
+  EXPECT_THAT(run_only_with("services.n1.container.job = false\nservices.n2.container.job = false\n").err,
               HasSubstr("sent each other no packet"));
 }
 

@@ -67,9 +67,10 @@ TEST_F(ContainerLife, TheSameNeedsNoRootOnTheMachine) {
   if (geteuid() != 0) GTEST_SKIP() << "the other tests run without root already";
   make_image("adds=peer");
   write_pair_that_drops_root();
+  folder_.write("it.toml", "extends = 'compose.yaml'\nnodes.invariants.up.run = 'true'\n");
   EXPECT_EQ(shell("chown -R 65534:65534 . && XDG_CACHE_HOME=$PWD/cache "
                   "setpriv --reuid 65534 --regid 65534 --clear-groups /proc/self/fd/3 "
-                  "run compose.yaml --repeat=1 --set=nodes.logs=logs >out 2>&1 3<" HEARSAY_PROGRAM),
+                  "run it.toml --repeat=1 --set=nodes.logs=logs >out 2>&1 3<" HEARSAY_PROGRAM),
             0)
       << text_of(folder_.path("out"));
   EXPECT_THAT(log_of(1), AllOf(HasSubstr("app:x:4100:app\n"), HasSubstr("runs as 4100:4100")));

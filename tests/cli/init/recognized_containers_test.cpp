@@ -169,11 +169,14 @@ TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
   EXPECT_FALSE(on(it, 0).read);
 }
 
-TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneGetsACaveat) {
+TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneNeedsAHealthcheck) {
   answers_ = [](const Scenario&, NodeId, const RequestSpec&) { return false; };
   const Scenario known = completed("redis-server");
   EXPECT_EQ(verdict::judge(known, outcome_with(known)).reasons.size(), 1U);
   EXPECT_EQ(verdict_of(known), verdict::Verdict::inconclusive);
+  EXPECT_EQ(verdict_of(completed("mine")), verdict::Verdict::inconclusive);
+  keys_ = "healthcheck: { test: [CMD, 'true'] }";
+  EXPECT_NE(verdict::why_nothing_is_checked(completed("redis-server")), "");
   const Scenario unknown = completed("mine");
   EXPECT_TRUE(verdict::judge(unknown, outcome_with(unknown)).reasons.empty());
   EXPECT_EQ(verdict::caveats_of(unknown, {}).size(), 1U);
@@ -197,7 +200,7 @@ TEST_F(Recognition, TwoCachesThatNeverTalkAreNoCluster) {
   senders_ = {{2}, {3}, {3}, {2}};
   answers_ = [](const Scenario&, NodeId, const RequestSpec&) { return false; };
   const Scenario it = completed("redis-server");
-  EXPECT_EQ(verdict::why_nothing_is_checked(it), "");
+  EXPECT_THAT(verdict::why_nothing_is_checked(it), ::testing::Not(HasSubstr("the containers run")));
   EXPECT_THAT(scenario::targets_among(it.programs, 4), ElementsAre(2, 3));
 }
 
