@@ -92,6 +92,7 @@ CompletedDescription with_images(scenario::Table tree, const scenario::Scenario&
     (service.find("image") != nullptr ? service : tree.table_at("nodes")).find("image")->node.value =
         scenario::node_of(image.pinned()).value;
     if (container.needs_first_run) add_healthcheck_of(image, service);
+    scenario::compose::set_shell_of_health(service, image.shell);
   }
   return {.tree = std::move(tree), .caveats = {caveats.begin(), caveats.end()}};
 }

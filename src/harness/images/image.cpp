@@ -35,6 +35,7 @@ Image read_image(const std::string& name, const std::string& id) {
                  .command = words("Cmd"),
                  .environment = words("Env"),
                  .healthcheck = words("Healthcheck/Test"),
+                 .shell = words("Shell"),
                  .user = text("User"),
                  .folder = text("WorkingDir"),
                  .stop_signal = text("StopSignal")};

@@ -19,6 +19,7 @@ struct Image {
   std::vector<std::string> environment = {};
   std::vector<std::string> volumes = {};
   std::vector<std::string> healthcheck = {};
+  std::vector<std::string> shell = {};
   std::string user = {};
   std::string folder = {};
   std::string stop_signal = {};

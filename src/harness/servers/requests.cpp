@@ -151,10 +151,13 @@ void Requests::work_on_command(Request& request, bool has_run) {
   request.partial = command.standard().untaken();
   const std::optional<ProcessExit> exit = command.ending();
   if (!exit) return;
-  request.says_no = exit->has_status(1);
+  // As in Docker, a healthcheck has no way to say that it does not know.
+  const bool is_healthcheck = cluster_.server(request.node).container &&
+                              request.key == fmt::format("invariants.{}", scenario::kHealthcheck);
+  request.says_no = is_healthcheck ? !exit->has_status(0) : exit->has_status(1);
   end(request,
       exit->has_status(0) || (request.says_no && request.request->asks_each_key) ? "" : "it " + exit->words);
-  if (exit->could_not_start())
+  if (exit->could_not_start() && !is_healthcheck)
     throw CannotRun(fmt::format("the command of {} in [nodes] cannot be started: {}", quote(request.key),
                                 request.failure));
 }

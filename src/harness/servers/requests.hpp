@@ -65,7 +65,7 @@ class Requests {
   struct Answer {
     enum class Status : std::uint8_t {
       yes,      ///< the request succeeded, as for `tell`
-      no,       ///< a command exited with 1, HTTP refused, or the answer does not fit
+      no,       ///< a command exited with 1, a healthcheck failed, HTTP refused, or the answer does not fit
       missing,  ///< anything else
     };
 

@@ -121,6 +121,11 @@ std::string literal_word(const std::string& word) {
   return plain.is_in(word) ? word : '\'' + for_single_quotes(word) + '\'';
 }
 
+std::string command_of(std::vector<std::string> words) {
+  std::ranges::transform(words, words.begin(), literal_word);
+  return fmt::to_string(fmt::join(words, " "));
+}
+
 }  // namespace
 
 void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
@@ -215,10 +220,21 @@ Table container_of_service(const Yaml& service, const Project& project) {
 
 Node invariant_of_health(const std::vector<std::string>& test, const Location& where) {
   if (test.size() < 2 || (test.front() != "CMD" && test.front() != "CMD-SHELL")) return {where, false};
-  std::vector<std::string> words(test.begin() + 1, test.end());
-  if (test.front() == "CMD-SHELL") words.insert(words.begin(), {"/bin/sh", "-c"});
-  std::ranges::transform(words, words.begin(), literal_word);
-  return {where, Table().set_text("run", fmt::format("{}", fmt::join(words, " ")), where)};
+  const auto first = test.begin() + (test.front() == "CMD" ? 1 : 0);
+  return {where, Table().set_text("run", command_of({first, test.end()}), where)};
+}
+
+void set_shell_of_health(Table& group, const std::vector<std::string>& shell) {
+  constexpr std::string_view kStandIn = "CMD-SHELL ";
+  Member* member = group.find("invariants");
+  for (const std::string_view key : {kHealthcheck, std::string_view("run")})
+    member = member != nullptr && member->node.is<Table>() ? std::get<Table>(member->node.value).find(key)
+                                                           : nullptr;
+  Text* const run = member == nullptr ? nullptr : std::get_if<Text>(&member->node.value);
+  if (run == nullptr) return;
+  for (std::string* const text : {&run->text, &run->concealed})
+    if (text->starts_with(kStandIn))
+      text->replace(0, kStandIn.size(), (shell.empty() ? "/bin/sh -c" : command_of(shell)) + ' ');
 }
 
 std::string for_single_quotes(const std::string& text) {

@@ -99,6 +99,32 @@ TEST_F(ComposeRules, AHealthcheckMayHaveSeveralLines_AndReplicasADomain) {
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
 }
 
+TEST_F(ComposeRules, AnyExitCodeFailsAHealthcheck_ButNoOtherInvariant) {
+  make_image();
+  const std::string start = "echo >>/lives";
+  const std::string restart =
+      fault("down", "kill", "nodes = 1\nstate = 'keep'\nat = '1s'\nrestart_after = '1s'");
+  for (const std::string code : {"22", "127"}) {
+    write_compose(start, "    healthcheck: { test: 'test $$(wc -l </lives) = 1 || exit " + code + "' }\n");
+    const Ended ended = run_with(restart);
+    EXPECT_EQ(ended.exit_code, 1) << ended.err;
+    EXPECT_THAT(ended.out, HasSubstr("violates the invariant \"healthcheck\""));
+  }
+  write_compose(start);
+  EXPECT_EQ(
+      run_with("nodes.invariants.own.run = 'test $(wc -l </lives) = 1 || exit 22'\n" + restart).exit_code, 2);
+}
+
+TEST_F(ComposeRules, OnlyCmdShellTakesTheShellOfTheImage) {
+  make_image(R"('config={"Shell": ["env", "OWN=a b", "sh", "-c"], )"
+             R"("Healthcheck": {"Test": ["CMD-SHELL", "test \"$OWN\""]}}')");
+  write_compose("", "",
+                "  n3: { <<: *node, healthcheck: { test: 'test \"$$OWN\" = \"a b\"' } }\n"
+                "  n4: { <<: *node, healthcheck: { test: [CMD, /bin/sh, -c, 'test -z \"$$OWN\"'] } }\n");
+  const Ended ended = run_briefly();
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+}
+
 TEST_F(ComposeRules, NamesAndAddressesThatCannotWorkAreListed) {
   make_image();
   write_compose("", "    networks: { default: { aliases: [n1] } }\n    extra_hosts: { ext: [10.9.9.9] }\n");
