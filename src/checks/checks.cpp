@@ -8,7 +8,6 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/excusing.hpp"
 #include "checks/judging/flood.hpp"
-#include "checks/judging/in_memory.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
 
@@ -95,7 +94,6 @@ void Checks::conclude(metrics::ProgramResult& found) const {
 void Checks::conclude() {
   const auto earlier = std::ssize(found_.findings);
   conclude(found_);
-  advise_on_memory({scenario_, history_, found_}, found_.findings);
   has_concluded_ = true;
   if (!found_.waits.is_short) {
     for (auto each = found_.findings.begin() + earlier;
@@ -138,13 +136,14 @@ bool Checks::needs_full_ending(metrics::HintSource& memory) const {
   const scenario::RunShortcuts& shortcuts = scenario_.programs.shortcuts;
   metrics::ProgramResult found = {found_.findings};
   conclude(found);
-  return std::ranges::any_of(
-      std::span(found.findings).subspan(found_.findings.size()), [&](const metrics::Finding& each) {
-        return shortcuts.wanted.empty()
-                   ? shortcuts.waits_for_news && !memory.recall({metrics::SearchHint::Category::ending,
-                                                                 hint_of(each, history_.excuses().all())})
-                   : has_signature(each, shortcuts.wanted);
-      });
+  return !found.description_error.empty() ||
+         std::ranges::any_of(
+             std::span(found.findings).subspan(found_.findings.size()), [&](const metrics::Finding& each) {
+               return shortcuts.wanted.empty() ? shortcuts.waits_for_news &&
+                                                     !memory.recall({metrics::SearchHint::Category::ending,
+                                                                     hint_of(each, history_.excuses().all())})
+                                               : has_signature(each, shortcuts.wanted);
+             });
 }
 
 void Checks::keep_open_failures() {

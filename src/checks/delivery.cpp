@@ -13,6 +13,9 @@
 #include "checks/delivery_gaps.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/blame.hpp"
+#include "checks/judging/excusing.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/kinds.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::checks {
@@ -23,18 +26,15 @@ class Delivery final : public Check {
   explicit Delivery(const Context& context)
       : context_(context), observed_(context.history.observed_versions()) {}
 
-  /// While faults may act, a node may still show what it need not show.
+  /// Returns 0 once each node has shown all writes that it owes, else kNever.
   Tick settles() const override {
     const history::History& history = context_.history;
     if (observed_.acknowledged() == 0) return kNever;
     const Tick first = history.awaits_earlier_writes() ? 0 : history.lifecycles().last_gap();
-    for (NodeId node = 0; node < history.nodes(); ++node) {
-      const Tick blind_until = observed_.holder(node).blind_until;
-      const Tick since = std::max(first, history.is_waiting() ? blind_until : 0);
+    for (NodeId node = 0; node < history.nodes(); ++node)
       if (history.serves_versions(node) &&
-          (blind_until == kNever || history.required_writes().lacks_any(node, since)))
+          (observed_.holder(node).blind_until == kNever || history.required_writes().lacks_any(node, first)))
         return kNever;
-    }
     return 0;
   }
 
@@ -43,16 +43,17 @@ class Delivery final : public Check {
     const Blame blame(context_);
     const history::RequiredWrites required_writes = context_.history.required_writes();
     const std::vector<NodeId> witnesses = context_.history.witnesses();
-    std::vector<NodeId> blind;                          // one for each version that is not judged
     std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
     DeliveryGaps gaps(context_);
+    std::map<NodeId, std::size_t> unshown;  // how many versions each node has not shown
     bool has_judged = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::LackingNodes lack = required_writes.of(index, witnesses);
       const std::vector<NodeId>& lacking = lack.sure.empty() && !is_sum ? lack.to_refill : lack.sure;
       gaps.add(index, !lacking.empty());
-      if (lack.sure.empty() && lack.unsure) blind.push_back(*lack.unsure);
+      if (lacking.empty() && must_be_shown(index, lack))
+        for (const NodeId node : lack.unshown) ++unshown[node];
       has_judged |=
           (!lacking.empty() && lack.is_counted) || (!lack.unsure && shows_delivery(index, lack, witnesses));
       has_judged |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
@@ -65,16 +66,14 @@ class Delivery final : public Check {
       found.add(lack.is_held ? kMissing : kGone, std::move(finding));
     }
     gaps.report(found);
-    if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
     for (const auto& [node, indices] : older) add_behind(node, indices, found);
     if (!context_.history.ambiguity().empty()) return note_ambiguity(found);
+    if (!unshown.empty()) return note_unshown(unshown.begin()->first, unshown.begin()->second, found);
     if (has_judged) return;
-    const char* const why =
-        observed_.acknowledged() == 0
-            ? (scenario::makes_messages(context_.scenario) ? "the program made no message"
-                                                           : "no node acknowledged a write")
-        : !blind.empty() ? "\"read\" cannot show the writes of a node that restarted or lost its subscription"
-                         : "no node is required to keep any write";
+    const char* const why = observed_.acknowledged() == 0 ? (scenario::makes_messages(context_.scenario)
+                                                                 ? "the program made no message"
+                                                                 : "no node acknowledged a write")
+                                                          : "no node is required to keep any write";
     for (const std::string_view metric : {kGone, kMissing}) found.cannot_judge(metric, why);
   }
 
@@ -98,6 +97,29 @@ class Delivery final : public Check {
     const history::RequiredWrites required_writes = context_.history.required_writes();
     return lack.is_counted || required_writes.is_orphan(index) ||
            (context_.scenario.programs.expires && required_writes.has_reached(index, witnesses));
+  }
+
+  /// Whether the run would fail if the nodes that have not shown the version lacked it.
+  bool must_be_shown(VersionIndex index, const history::LackingNodes& lack) const {
+    if (lack.unshown.empty()) return false;
+    const history::History& history = context_.history;
+    const metrics::Finding finding = {.at = history.phase().at,
+                                      .scope = history.required_writes().scope_of(index, lack.unshown)};
+    const MetricSpec& metric = *metric_named(finding.scope.is_repairable ? kMissing : kGone);
+    return status_of_count(1, metric, context_.scenario) == FindingStatus::fails &&
+           excuses_for(finding, history.excuses().all()).empty();
+  }
+
+  void note_unshown(NodeId node, std::size_t versions, metrics::ProgramResult& found) const {
+    const Tick started = context_.history.lifecycles().of(node).started;
+    found.description_error = fmt::format(
+        R"(node {} {} at {}, and has not shown {} since. This "read" cannot tell whether the node has {}. Poll it with "every" in "read", or let the node log what it loads{})",
+        node, started > 0 ? "restarted" : "lost its subscription",
+        format_time(started > 0 ? started : observed_.holder(node).blind_until),
+        format_count(versions, "older write"), versions == 1 ? "it" : "them",
+        started > 0 ? ". If it keeps its data in memory, set durable = false in [nodes]" : "");
+    for (const std::string_view metric : {kGone, kMissing})
+      found.cannot_judge(metric, "a node has not shown its older writes");
   }
 
   void note_ambiguity(metrics::ProgramResult& found) const {
@@ -131,17 +153,6 @@ class Delivery final : public Check {
         .node = node,
         .at = lifecycle.started};
     found.add(kBehind, std::move(finding));
-  }
-
-  metrics::Finding unseen(NodeId node, std::size_t versions) const {
-    const Tick since = observed_.holder(node).blind_until;
-    return {.text = fmt::format(
-                "node {} restarted or lost its subscription, and has not shown {} from before {}. This "
-                "\"read\" cannot tell whether the node has {}. To check that, poll with \"every\"",
-                node, format_count(versions, "write"), format_time(since), versions == 1 ? "it" : "them"),
-            .kind = kUnseen,
-            .node = node,
-            .at = since};
   }
 
   Context context_;

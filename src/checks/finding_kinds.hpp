@@ -190,7 +190,6 @@ inline const metrics::FindingKind kNotFormed = {"not-formed",
                                                 "clients should begin only when the cluster has formed"};
 inline const metrics::FindingKind kUnreadAssertion = {
     "unread-assertion", "each line of the assertion file should be a short JSON object"};
-inline const metrics::FindingKind kUnseen = {"unseen", "a read should show all that a node has"};
 inline const metrics::FindingKind kUnseenDeath = {"unseen-death",
                                                   "a pattern should match the lines that report a dead node"};
 inline const metrics::FindingKind kOwnUnseen = {"own-unseen",

@@ -59,7 +59,8 @@ const std::vector<Kind>& kinds() {
                                           ROW(startup),
                                           ROW(waivers),
                                           ROW(traffic_parts),
-                                          ROW(slowest_write)};
+                                          ROW(slowest_write),
+                                          ROW(writes_under_faults)};
 #undef ROW
   return table;
 }

@@ -239,7 +239,8 @@ class Maps final : public Check {
                  served, [&](const auto& each) { return std::ranges::any_of(each.second, is_among); }) > 1;
     };
     const auto must_have = [&](NodeId node) { return required_.duty_of(last, node) == Duty::have; };
-    finding.scope = {.symptoms = {metrics::Symptom::lack}, .predates = required_.predates(last, {})};
+    finding.scope = {.symptoms = {metrics::Symptom::lack},
+                     .predates = required_.predates(last, emptied_in(last, served))};
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
     if (differ_among(must_have)) {
       finding.scope.is_repairable = true;
@@ -270,6 +271,16 @@ class Maps final : public Check {
     finding.node = newcomer;
     if (needs_refill) found.add(kDiverged, std::move(finding));
     return needs_refill;
+  }
+
+  /// Returns the nodes that serve no value, unless a delete may explain that.
+  std::vector<NodeId> emptied_in(VersionIndex last, const ByValues& served) const {
+    const auto deletes = [this](VersionIndex write) { return observed_.write(write).deletes; };
+    const auto none = served.find({});
+    return none == served.end() || !required_.predates_end(last) ||
+                   std::ranges::any_of(entries_.keys().at(observed_.write(last).key).writes, deletes)
+               ? std::vector<NodeId>()
+               : none->second;
   }
 
   /// Returns the writer if it was new, or else a new node that differs from all members.

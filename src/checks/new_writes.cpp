@@ -197,7 +197,8 @@ std::set<NodeId> nodes_to_await(const Context& context) {
 Kind new_writes() {
   return {.name = "new writes",
           .metrics = {{.name = kUndelivered,
-                       .meaning = "nodes whose new writes do not arrive after the faults; try fails on them",
+                       .meaning = "nodes whose new writes do not arrive after the faults; for a server with "
+                                  "faults, it must be 0 by default",
                        .plain = "new writes arrive after the faults",
                        .zero = MetricSpec::Zero::wished,
                        .may_mend = true,

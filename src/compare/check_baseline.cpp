@@ -113,10 +113,12 @@ baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::O
 
 std::vector<std::string> mismatches(const BaselineEntry& before, const Scenario& scenario) {
   std::vector<std::string> all;
+  const bool follows_faults = scenario.publish.has_default_versions && !scenario.programs.command.empty();
   const Keys then =
       regression::scale_of(before.world, before.samples.nodes, before.commit, before.samples.versions);
   for (const auto& [key, now] : regression::scale_of(scenario))
-    if (then.at(key) != now) all.push_back(fmt::format("{} is {} and was {}", key, now, then.at(key)));
+    if (then.at(key) != now && !(key == "publish.versions" && follows_faults))
+      all.push_back(fmt::format("{} is {} and was {}", key, now, then.at(key)));
   return all;
 }
 

@@ -46,7 +46,9 @@ RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
   const metrics::Outcome outcome = outcome_of_one_run(runner, scenario);
   const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome);
   const metrics::ProgramResult& found = outcome.programs.value();
-  if (bugs.empty()) return {.why_cut_short = found.cut_short ? checks::why_cut_short(found) : ""};
+  if (bugs.empty())
+    return {.why_cut_short = found.cut_short ? checks::why_cut_short(found) : "",
+            .has_growing_files = found.has_growing_files};
   RunTrouble trouble = {printable(bugs.front().text()), bugs.front().finding.kind};
   for (const verdict::Failure& each : bugs) trouble.requests.insert(each.finding.request);
   return trouble;

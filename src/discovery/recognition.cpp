@@ -44,6 +44,7 @@ class Recognition {
     else
       take_one_by_one();
     if (!has("members") && !has("write")) return false;
+    if (server_.shipped["nodes"]["durable"].is_false()) tree_.table_at("nodes").set_missing("durable", false);
     if (has_job() && has_formed_) tree_ = with(tree_, {"setup"});
     name_unanswered_checks();
     if (has("write") && !loses_without_faults_) add_expectations();

@@ -10,23 +10,24 @@
 
 namespace hearsay::harness {
 
-/// A program that counts fast passes the last write during the run, and so needs no second one.
+/// The ids of rows repeat the numbers of writes. A slow counter makes writes seem to arrive late. A program
+/// that counts fast passes the last write during the run, and so needs no second one.
 void AfterTheRead::look_for_own_numbers() {
   const history::ObservedVersions& observed = world_.history().observed_versions();
-  if (!scenario::reads_any_number(scenario_) || scenario_.faults.empty() ||
-      scenario_.programs.is_second_run || !world_.cluster().is_virtual() ||
-      !world_.history().ambiguity().empty())
+  if (!scenario_.programs.server || scenario::makes_messages(scenario_) || scenario::is_map(scenario_) ||
+      scenario_.programs.is_second_run || !world_.history().ambiguity().empty())
     return;
   const Duration age = world_.cluster().began();
+  const bool may_count = scenario::reads_any_number(scenario_) && !scenario_.faults.empty();
   Tick latest = 0;
-  for (VersionIndex index = 0; index < observed.versions(); ++index)
+  for (VersionIndex index = 0; may_count && index < observed.versions(); ++index)
     for (NodeId node = 0; node < observed.nodes(); ++node)
       if (const Tick seen = observed.trail(index, node).seen;
           seen != kNever && seen > observed.write(index).asked + kSecond &&
           (age + seen) / (index + 1) >= (age + now()) / (observed.versions() + 2))
         latest = std::max(latest, seen);
-  if (const auto ambiguity = latest == 0 ? std::nullopt : second_runs_.own_numbers(latest))
-    world_.history().add(*ambiguity);
+  if (latest == 0 && !observed.has_repeats()) return;
+  if (const auto ambiguity = second_runs_.own_numbers(latest)) world_.history().add(*ambiguity);
 }
 
 /// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
@@ -124,8 +125,9 @@ std::optional<Duration> AfterTheRead::hint_on(const metrics::FindingKind& kind) 
 /// the whole sample.
 bool AfterTheRead::has_sampled_delivery() {
   const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
+  const scenario::Expectation* const asked = expectation_on(checks::kUndelivered, scenario_);
   return shortcuts_.trusts_workload && world_.found().findings.empty() && !scenario_.clients.watch &&
-         expectation_on(checks::kUndelivered, scenario_) == nullptr &&
+         (asked == nullptr || asked->source != scenario::Expectation::Source::written) &&
          std::ranges::all_of(scenario_.faults, is_steady);
 }
 

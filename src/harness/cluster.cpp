@@ -238,17 +238,24 @@ Tick Cluster::moment_of_start(Tick wanted) const {
   return wanted;
 }
 
-bool Cluster::has_own_files(NodeId node) const {
+std::uintmax_t Cluster::bytes_in(const Machine& machine) {
   namespace fs = std::filesystem;
-  const Machine& machine = of(node);
+  std::uintmax_t bytes = 0;
   std::error_code error;
-  for (fs::recursive_directory_iterator each(machine.folder, error), end; !error && each != end;
-       each.increment(error))
-    if (std::error_code unknown; each->is_regular_file(unknown) && each->file_size(unknown) != 0 &&
-                                 !machine.files.contains(each->path().lexically_relative(machine.folder)))
-      return true;
-  return static_cast<bool>(error);
+  for (const fs::path& folder : {fs::path(machine.folder), fs::path(host::layer_of(machine.folder))})
+    for (fs::recursive_directory_iterator each(folder, error), end; !error && each != end;
+         each.increment(error))
+      if (std::error_code unknown; each->is_regular_file(unknown) &&
+                                   !machine.files.contains(each->path().lexically_relative(machine.folder)))
+        if (const std::uintmax_t size = each->file_size(unknown); !unknown) bytes += size;
+  return bytes;
 }
+
+bool Cluster::has_grown(const Machine& machine) {
+  return machine.first_bytes && bytes_in(machine) > *machine.first_bytes;
+}
+
+bool Cluster::have_files_grown() const { return have_files_grown_ || std::ranges::any_of(all_, has_grown); }
 
 /// A program may have changed one of its files, so each is written only if it is missing or has a new text.
 /// A loss of power may have replaced folders, so each start has its own mounts.
@@ -321,6 +328,8 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
 
 void Cluster::kill(NodeId node, bool wipe) {
   Machine& machine = of(node);
+  have_files_grown_ |= has_grown(machine);
+  machine.first_bytes.reset();
   if (machine.program) machine.program->kill();
   machine.runs = false;
   machine.starts = kNever;

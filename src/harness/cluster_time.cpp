@@ -43,7 +43,10 @@ Tick Cluster::now() const {
 
 void Cluster::begin() {
   began_ = now();
-  for (const Machine& machine : all_) machine.log->begin(began_);
+  for (Machine& machine : all_) {
+    machine.log->begin(began_);
+    if (machine.runs) machine.first_bytes = bytes_in(machine);
+  }
 }
 
 Tick Cluster::clock_of(NodeId node) const { return std::llround(faults_.local_time(first_of(node), now())); }

@@ -168,7 +168,7 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
   metrics::Outcome outcome = engine::finish(scenario, books.network, books.commit_counter, end, interrupted);
   std::erase_if(outcome.versions, [&](const metrics::VersionRecord& version) {
     const auto index = static_cast<VersionIndex>(version.version - 1);
-    return found.cut_short || !spread.acknowledged[index] ||
+    return found.cut_short || spread.is_ambiguous || !spread.acknowledged[index] ||
            (spread.is_unseen[index] && version.committed == kNever);
   });
   found.precision = add_doubt(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);

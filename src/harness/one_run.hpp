@@ -17,6 +17,7 @@ struct OneRun {
   /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
   std::string why_blind = {};
   bool do_writes_fail = false;
+  bool has_ends = false;  ///< Some node went down.
 
   // A run without faults has the measurement that its purpose asks for, unless it was broken off.
   std::optional<history::FaultFreeReference> fault_free = {};

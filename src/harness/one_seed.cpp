@@ -59,6 +59,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
     outcome_ = std::move(run.outcome);
     why_blind_ = std::move(run.why_blind);
     do_writes_fail_ = run.do_writes_fail;
+    has_ends_ = run.has_ends;
   }
 
   metrics::Outcome& outcome() { return outcome_; }
@@ -75,6 +76,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
 
   const std::string& why_blind() const { return why_blind_; }
   bool do_writes_fail() const { return do_writes_fail_; }
+  bool has_ends() const { return has_ends_; }
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
 
   /// Runs it again in virtual time, and notes whether that is the same. The logs then go to this folder.
@@ -150,6 +152,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   metrics::Outcome outcome_;
   std::string why_blind_;
   bool do_writes_fail_ = false;
+  bool has_ends_ = false;
   std::vector<Version> published_;
   std::vector<Learned> learned_;
   std::vector<metrics::Event> events_;
@@ -191,7 +194,8 @@ class OneSeed {
   metrics::Outcome run() {
     if (stop_ && !is_virtual_)
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
-    BufferedRun reported = pace_.reads_may_help ? timed_and_quiet() : quiet(scenario_, observer_, kNever);
+    BufferedRun reported = judged_run();
+    if (may_be_in_memory(reported)) reported = run_as_in_memory(reported);
     if (!reported.why_blind().empty()) check_description(reported);
     if (!is_virtual_ || reported.outcome().interrupted || scenario_.programs.is_second_run ||
         checks::storm_in(reported.outcome()) != nullptr)
@@ -207,6 +211,35 @@ class OneSeed {
 
  private:
   bool has_one_run() const { return pace_.is_watched && !pace_.reads_may_help; }
+
+  BufferedRun judged_run() {
+    return pace_.reads_may_help ? timed_and_quiet() : quiet(scenario_, observer_, kNever);
+  }
+
+  /// Whether the run may have failed only because its description lacks durable = false.
+  bool may_be_in_memory(BufferedRun& run) const {
+    const auto is_about_data = [](const checks::JudgedFinding& each) {
+      return each.status == checks::FindingStatus::fails && each.spec->may_mend;
+    };
+    return scenario_.programs.is_durable_by_default && !scenario_.programs.is_second_run && run.is_whole() &&
+           !run.found().has_growing_files && run.has_ends() &&
+           std::ranges::any_of(checks::judge(scenario_, run.outcome()).all, is_about_data);
+  }
+
+  /// Runs the seed with durable = false. What still fails needs no disk. If nothing does, only the user knows
+  /// what the program promises.
+  BufferedRun run_as_in_memory(BufferedRun& failed) {
+    const std::string loss = checks::judge(scenario_, failed.outcome()).failures().front().text;
+    scenario_.programs.durable = false;
+    BufferedRun second = judged_run();
+    second.found().effort += failed.found().effort;
+    if (!checks::judge(scenario_, second.outcome()).has_new_failure())
+      second.found().description_error = fmt::format(
+          "{}. The files of the nodes did not grow, so they may keep their data in memory. If they do, set "
+          "durable = false in [nodes], and this run passes. With durable = true, it fails",
+          loss);
+    return second;
+  }
 
   /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows. A search
   /// does not show it.

@@ -143,7 +143,8 @@ class Phases : private AfterTheRead {
     world_.finish(why_broken_off(), std::bind_front(&SecondRuns::without, &second_runs_));
 
     outcome.interrupted |= interrupted_ || observer_.interrupted();
-    return {std::move(outcome), is_explained ? "" : std::move(why_blind), world_.client().do_writes_fail()};
+    return {std::move(outcome), is_explained ? "" : std::move(why_blind), world_.client().do_writes_fail(),
+            world_.history().has_any_gone_down()};
   }
 
   void run_phases(std::initializer_list<void (Phases::*)()> phases) try {

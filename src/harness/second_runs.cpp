@@ -31,9 +31,10 @@ std::string identity_of(Scenario fault_free) {
                   fault_free.programs.workload, static_cast<int>(fault_free.cluster.commit),
                   fault_free.run.length, fault_free.cluster.nodes, fault_free.publish.versions,
                   fault_free.publish.interval, fault_free.publish.keys, workload::clients_of(fault_free));
+  text += fmt::format("{}\n", fault_free.programs.unused_numbers);
   for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
   if (!fault_free.written) return text;
-  // Only some tests of a search write "durable" and "time", and all of them share one yardstick.
+  // Neither "durable" nor "time" changes a run without faults.
   for (const auto& [key, value] : scenario::keys_of(*fault_free.written))
     if ((scenario::is_of_program(key) || scenario::role_of(key) == scenario::KeyRole::network) &&
         key != "nodes.durable" && key != "nodes.time")
@@ -115,12 +116,16 @@ NodeId SecondRuns::writers() {
 }
 
 std::optional<history::Ambiguity> SecondRuns::own_numbers(Tick until) try {
-  Scenario one_write = prepare(scenario_, {Purpose::calm_numbers});
-  one_write.seed = 1;
-  // Some programs count only once they have a write. Their 2 then comes twice as late as their 1.
-  one_write.publish.versions = 1;
-  one_write.run.length = (2 * (workload::idle_time(scenario_) + until) / kMinute + 1) * kMinute;
-  const std::optional<history::Ambiguity> answer = run_shared(one_write).own_numbers;
+  constexpr std::uint64_t kWrites = 3;
+  Scenario shifted = prepare(scenario_, {Purpose::calm_numbers});
+  shifted.seed = 1;
+  shifted.programs.unused_numbers = scenario_.publish.versions + 1;
+  shifted.publish.versions = kWrites;
+  shifted.run.length =
+      ((workload::idle_time(scenario_) + until + Duration{kWrites + 1} * shifted.publish.interval) / kMinute +
+       1) *
+      kMinute;
+  const std::optional<history::Ambiguity> answer = run_shared(shifted).own_numbers;
   return answer && !answer->text.empty() ? answer : std::nullopt;
 } catch (const CannotRun&) {
   return {};

@@ -36,6 +36,7 @@ struct VersionHistory {
   std::vector<std::shared_ptr<const Write>> writes =
       {};                   ///< by slot, of a map; null: it may not have happened
   bool share_fate = false;  ///< versions travel together, so they are not independent
+  bool is_ambiguous = false;  ///< a number that nobody wrote may stand in for a write, so no rate is known
 };
 
 /// Adds what each version writes, and when nodes learned and forgot it. See map_timeline.cpp.

@@ -127,6 +127,16 @@ void Excuses::take(const NodeChange& change) {
                                 change.node, format_time(change.at)),
                     change.at,
                     change.at});
+  if (const NodeChange& end = lifecycles_.last_end(change.node);
+      change.what == Type::ready && end.is_killed() && lifecycles_.is_volatile())
+    all_.push_back(
+        {Excuse::Cause::lost_memory,
+         {end.by},
+         {},
+         fmt::format("node {} was down from {} to {}, and writes of that time need not spread without it. ",
+                     change.node, format_time(end.at), format_time(change.at)),
+         change.at,
+         change.at});
   if (change.removes && lifecycles_.runs(*change.removes))
     add_outsider(*change.removes, change.by, change.at, "after its removal");
   if (const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(change.node);

@@ -32,6 +32,12 @@ bool History::is_any_down() const {
   return false;
 }
 
+bool History::has_any_gone_down() const {
+  for (NodeId node = 0; node < nodes(); ++node)
+    if (lifecycles_.of(node).has_gone_down) return true;
+  return false;
+}
+
 void History::add(const HistoryEvent& record) {
   if (const auto* line = std::get_if<LogLine>(&record)) {
     last_lines_[line->node].add(line->at, line->text);

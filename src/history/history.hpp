@@ -77,6 +77,7 @@ class History {
   bool is_starting(NodeId node) const { return states_[node] == State::starting; }
   /// Whether a node has gone down, and has not started again.
   bool is_any_down() const;
+  bool has_any_gone_down() const;
   bool is_any_starting() const { return std::ranges::find(states_, State::starting) != states_.end(); }
 
   /// The nodes that are up, and whose versions are known.

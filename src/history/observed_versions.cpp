@@ -71,11 +71,13 @@ void ObservedVersions::show(VersionIndex index, const Sample& sample) {
 void ObservedVersions::take(const Sample& sample) {
   change_ = {};
   if (sample.is_late) return;
-  for (const VersionIndex index : sample.versions) show(index, sample);
+  ++samples_;
+  for (const VersionIndex index : sample.versions) {
+    show(index, sample);
+    has_repeats_ |= std::exchange(shown_in_[index], samples_) == samples_;
+  }
   if (!sample.is_whole) return;
   holders_[sample.node].shows_all = true;
-  ++samples_;
-  for (const VersionIndex index : sample.versions) shown_in_[index] = samples_;
   for (const VersionIndex index : std::exchange(held_[sample.node], sample.versions)) {
     if (shown_in_[index] == samples_ || !trail(index, sample.node).held) continue;
     change_.lost = std::min(change_.lost.value_or(index), index);

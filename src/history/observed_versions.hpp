@@ -113,6 +113,9 @@ class ObservedVersions {
   };
   Lack lack_of(VersionIndex index, const std::vector<NodeId>& among) const;
 
+  /// Whether one answer or line has had the same number twice.
+  bool has_repeats() const { return has_repeats_; }
+
   // ---- Hints.
 
   /// Whether nothing speaks against the hints, and they agree with the reads: some message seemed to tell a
@@ -156,6 +159,7 @@ class ObservedVersions {
   std::vector<Trail> trails_;  // by version and node
   VersionIndex acknowledged_ = 0;
   Change change_;
+  bool has_repeats_ = false;
   bool doubts_hints_ = false;
   bool share_messages_ = false;
   bool are_all_direct_ = true;

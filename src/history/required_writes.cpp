@@ -8,11 +8,14 @@
 namespace hearsay::history {
 
 bool RequiredWrites::lacks_any(NodeId node, Tick since) const {
-  if (observed_.holder(node).acknowledged == observed_.acknowledged()) return false;
+  const ObservedVersions::Holder& holder = observed_.holder(node);
+  if (holder.acknowledged == observed_.acknowledged() &&
+      (holder.shows_all || lifecycles_.of(node).started == 0))
+    return false;
   for (VersionIndex index = observed_.versions(); index > 0 && observed_.write(index - 1).asked >= since;
        --index)
-    if (observed_.is_acknowledged(index - 1) && !observed_.trail(index - 1, node).held &&
-        duty_of(index - 1, node) != Duty::none)
+    if (observed_.is_acknowledged(index - 1) && !facts_of(index - 1).is_shown(node) &&
+        duty_of(index - 1, node) != Duty::none && duty_of(index - 1, node) != Duty::unknown)
       return true;
   return false;
 }
@@ -23,11 +26,13 @@ LackingNodes RequiredWrites::of(VersionIndex index, const std::vector<NodeId>& a
   for (const NodeId node : among) {
     const bool is_held = observed_.trail(index, node).held;
     lack.is_held |= is_held || observed_.write(index).asked < observed_.holder(node).blind_until;
+    if (facts_of(index).is_shown(node)) continue;
+    const Duty duty = duty_of(index, node);
+    if (duty == Duty::show) lack.unshown.push_back(node);
     if (is_held) continue;
     lack.is_counted = is_counted(index);
-    const Duty duty = duty_of(index, node);
     if (duty == Duty::have) lack.sure.push_back(node);
-    if (duty == Duty::unknown) lack.unsure = node;
+    if (duty == Duty::unknown || duty == Duty::show) lack.unsure = node;
     if (duty == Duty::refill) lack.to_refill.push_back(node);
     if (duty != Duty::refill && duty != Duty::catch_up) continue;
     lack.behind.push_back(node);

@@ -15,7 +15,9 @@ namespace hearsay::history {
 struct LackingNodes {
   std::vector<NodeId> sure = {};
   std::optional<NodeId> unsure = {};  ///< No read can show whether this one has it.
-  bool is_held = false;               ///< One of the nodes has it, or may have it unseen.
+  std::vector<NodeId> unshown =
+      {};                  ///< These must have it, but their logs or subscriptions have not shown that.
+  bool is_held = false;    ///< One of the nodes has it, or may have it unseen.
   bool is_counted = true;  ///< It is false if some node lacks a version that the rates do not count.
 
   /// These lack it because it was written before they and its writer knew each other.
@@ -48,8 +50,8 @@ class RequiredWrites {
   /// Whether the version is owned, and its owner went down after the write and has not served it since.
   bool is_orphan(VersionIndex index) const { return facts_of(index).is_orphan(); }
 
-  /// Whether the node lacks an acknowledged version that it should get, and that was written at `since` or
-  /// later.
+  /// Whether the node has not shown an acknowledged version that it should get, and that was written at
+  /// `since` or later.
   bool lacks_any(NodeId node, Tick since) const;
 
   LackingNodes of(VersionIndex index, const std::vector<NodeId>& among) const;

@@ -27,8 +27,13 @@ bool were_strangers(const WriteFacts& facts, NodeId node) {
 
 /// A log or a subscription shows only what a node gets while Hearsay follows it.
 bool is_hidden(const WriteFacts& facts, NodeId node) {
-  return facts.write().key == 0 && !facts.observed.trail(facts.index, node).held &&
-         facts.write().asked < facts.observed.holder(node).blind_until;
+  const ObservedVersions::Holder& holder = facts.observed.holder(node);
+  return facts.write().key == 0 && !facts.is_shown(node) &&
+         (facts.observed.trail(facts.index, node).held || facts.write().asked < holder.blind_until);
+}
+
+bool must_get_past(const NodeLifecycles::Lifecycle& lifecycle) {
+  return lifecycle.owes_past && lifecycle.has_rejoined;
 }
 
 bool can_refill(const WriteFacts& facts, NodeId node) {
@@ -43,6 +48,12 @@ bool can_refill(const WriteFacts& facts, NodeId node) {
 bool expired(const WriteFacts& facts, NodeId /*node*/) { return facts.has_expired(); }
 
 bool no_keeper(const WriteFacts& facts, NodeId /*node*/) { return !facts.has_keeper(); }
+
+bool showed_it(const WriteFacts& facts, NodeId node) {
+  const ObservedVersions::Trail& trail = facts.observed.trail(facts.index, node);
+  return facts.predates_end() && !trail.held && trail.kept != kNever &&
+         trail.kept >= facts.lifecycles.of(node).started;
+}
 
 bool lost_its_copy(const WriteFacts& facts, NodeId node) {
   return facts.lifecycles.are_owners() && facts.write().asked < facts.lifecycles.of(node).entered &&
@@ -62,9 +73,16 @@ bool lost_its_disk(const WriteFacts& facts, NodeId node) {
 
 /// A new member begins with an empty log, so even that shows its lack of an older write.
 bool joined_later(const WriteFacts& facts, NodeId node) {
+  const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
   return were_strangers(facts, node) &&
-         (!is_hidden(facts, node) ||
-          (facts.lifecycles.of(node).needs_join && newcomers_in(facts).is_new_reader(facts.index, node)));
+         (!is_hidden(facts, node) || (lifecycle.needs_join && !must_get_past(lifecycle) &&
+                                      newcomers_in(facts).is_new_reader(facts.index, node)));
+}
+
+bool not_followed_yet(const WriteFacts& facts, NodeId node) {
+  const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
+  return is_hidden(facts, node) && lifecycle.lacks_past && lifecycle.entered >= lifecycle.started &&
+         !must_get_past(lifecycle);
 }
 
 bool may_need_a_relay(const WriteFacts& facts, NodeId /*node*/) { return facts.predates_end(); }
@@ -76,12 +94,14 @@ using Predates = metrics::FindingScope::Predates;
 constexpr auto kWriteRules = std::to_array<WriteRule>({
     {"expired", expired, Duty::none},
     {"no_keeper", no_keeper, Duty::none},
+    {"showed_it", showed_it, Duty::have},
     {"lost_its_copy", lost_its_copy, Duty::have, Predates::wipe},
     {"owned", owned, Duty::have},
     {"lost_its_memory", lost_its_memory, Duty::none},
     {"lost_its_disk", lost_its_disk, Duty::refill, Predates::wipe},
     {"joined_later", joined_later, Duty::catch_up},
-    {"cannot_be_seen", is_hidden, Duty::unknown},
+    {"not_followed_yet", not_followed_yet, Duty::unknown},
+    {"cannot_be_seen", is_hidden, Duty::show},
     {"may_need_a_relay", may_need_a_relay, Duty::have, Predates::end},
     {"member", member, Duty::have},
 });

@@ -17,7 +17,8 @@ namespace hearsay::history {
 enum class Duty : std::uint8_t {
   none,
   catch_up,  ///< A lack only warns.
-  unknown,   ///< No read can show whether the node has the write.
+  unknown,   ///< No read can show whether the node has the write, and it need not have it.
+  show,      ///< The node must have the write, but its log or subscription has not shown that.
   refill,    ///< The node must get the write again once it has rejoined. Until then, a lack only warns.
   have,
 };
@@ -40,6 +41,12 @@ struct WriteFacts {
 
   /// Whether a node of a program that is not durable went down or came back after the write.
   bool predates_end() const { return write().asked < lifecycles.last_gap(); }
+
+  /// Whether the node has the write, and has shown it since it last started.
+  bool is_shown(NodeId node) const {
+    const ObservedVersions::Trail& trail = observed.trail(index, node);
+    return trail.held && (observed.holder(node).shows_all || trail.kept >= lifecycles.of(node).started);
+  }
 
   /// Whether the node runs, has shown the write since its last restart, and still has it.
   bool is_source(NodeId node) const {

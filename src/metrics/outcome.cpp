@@ -185,14 +185,12 @@ void merge(Outcome& into, Outcome&& next) {
   for (const auto& [node, versions] : next.restarted.named) into.restarted.add(node, versions);
   into.restarted.of_others += next.restarted.of_others;
   into.runs += 1;
-  into.added += next.added;
   into.duration += next.duration;
   into.interrupted |= next.interrupted;
   if (next.unit == SamplingUnit::run) into.unit = SamplingUnit::run;
   into.messages += next.messages;
   for (std::size_t i = 0; i < into.faults.size(); ++i) {
     merge(into.faults[i], next.faults[i]);
-    if (next.added > 0) into.faults[i].added += next.faults[i].hit;
   }
   for (std::size_t i = 0; i < into.phases.size(); ++i) merge(into.phases[i], next.phases[i]);
   if (into.trace_digest && next.trace_digest) {

@@ -109,7 +109,6 @@ struct FaultHits {
   std::string kind;
   std::uint64_t eligible = 0;  ///< messages that reached it, matched its selectors and came in its window
   std::uint64_t hit = 0;
-  std::uint64_t added = 0;            ///< the part of `hit` from runs that were added to decide a rate
   bool on_nodes = false;              ///< it acts on nodes: `hit` counts actions while a version is unsettled
   bool off = false;                   ///< set to do nothing
   bool opened = false;                ///< a window of it opened before the run ended
@@ -227,7 +226,6 @@ struct Outcome {
   std::string world;
   std::uint64_t seed = 0;  ///< of the first run; run i uses seed + i
   std::uint32_t runs = 1;
-  std::uint32_t added = 0;  ///< how many of the last runs serve only to decide a rate
   std::uint32_t nodes = 0;
   Duration duration = 0;  ///< summed over the runs
   bool interrupted = false;

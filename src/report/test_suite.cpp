@@ -21,7 +21,7 @@ std::string to_repeat(const std::string& command) {
 
 End end_of(const verdict::ExpectationResult& judged) {
   if (judged.is_waived) return End::skipped;
-  if (judged.verdict == Verdict::pass) return judged.fails_in_added_runs ? End::warned : End::pass;
+  if (judged.verdict == Verdict::pass) return End::pass;
   if (judged.severity == scenario::Severity::warn) return End::warned;
   return judged.verdict == Verdict::fail ? End::fail : End::error;
 }

@@ -30,9 +30,8 @@ scenario::Registry make_known() {
   known.zero_metrics = [](const scenario::Scenario& scenario) {
     std::vector<const checks::MetricSpec*> all =
         checks::metrics_that_are(checks::MetricSpec::Zero::always, scenario);
-    // A regression test fails wherever `try` would.
-    if (scenario::is_regression_test(scenario) && scenario.programs.server &&
-        scenario::has_last_writes(scenario) && !scenario.faults.empty())
+    // Stores know an expectation by its place, so this one comes last.
+    if (scenario.programs.server && scenario::has_last_writes(scenario) && !scenario.faults.empty())
       all.push_back(checks::metric_named(checks::kUndelivered));
     return all;
   };

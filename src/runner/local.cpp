@@ -187,7 +187,7 @@ Runs LocalRunner::run(const Job& job, RunWatcher& watch) {
   } catch (...) {
     return {std::nullopt, std::current_exception()};
   }
-  const Run world = noting_run_values(world_named(job.scenario.world).run, job.scenario, job.runs);
+  const Run world = noting_run_values(world_named(job.scenario.world).run);
   SignalWatch with_signals(watch);
   return run_all(job.scenario, job.enough ? job.max_runs : job.runs, threads,
                  advising(job.wrap ? job.wrap(world) : world), with_signals, job.enough, job.step);

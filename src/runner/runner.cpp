@@ -20,12 +20,10 @@ const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* ref
   return run.outcome && !run.outcome->interrupted ? &*run.outcome : nullptr;
 }
 
-Run noting_run_values(Run run, const scenario::Scenario& scenario, std::uint32_t asked) {
-  return [run = std::move(run), first = scenario.seed, asked](const scenario::Scenario& one,
-                                                              engine::Observer& observer) {
+Run noting_run_values(Run run) {
+  return [run = std::move(run)](const scenario::Scenario& one, engine::Observer& observer) {
     metrics::Outcome outcome = run(one, observer);
     outcome.run_values = verdict::run_values_of(one, outcome);
-    outcome.added = one.seed - first < asked ? 0 : 1;
     return outcome;
   };
 }

@@ -77,9 +77,8 @@ class Runner {
 /// exceptions of the run. `refusal` gets the text of a CannotRun, unless it is null.
 const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal = nullptr);
 
-/// Wraps `run` to note the run values of each run for the expectations. The user asked for the first `asked`
-/// runs of `scenario`; the others were added.
-Run noting_run_values(Run run, const scenario::Scenario& scenario, std::uint32_t asked);
+/// Wraps `run` to note the run values of each run for the expectations.
+Run noting_run_values(Run run);
 
 /// Runs a scenario `runs` times, and merges the runs. Throws what a run threw. Returns nothing if
 /// interrupted.

@@ -16,6 +16,7 @@
 #include "scenario/decode.hpp"
 #include "scenario/gossip_reader.hpp"
 #include "scenario/included.hpp"
+#include "scenario/inherited_expectations.hpp"
 #include "scenario/old_formats.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/types.hpp"
@@ -122,8 +123,11 @@ class ChainLoader {
     if (std::ranges::count(chain_, self) > 0) refuse(path, from, "the files extend each other in a circle");
     chain_.push_back(self);
     if (is_yaml(path)) return load_compose(path, from);
-    Table tree = parse_toml(read_text_file(path, from, kMaxMebibytesOfScenario), path.string());
-    upgrade_kept_test(tree);
+    const std::string text = read_text_file(path, from, kMaxMebibytesOfScenario);
+    Table tree = parse_toml(text, path.string());
+    const bool is_old = has_first_format(path, text, tree);
+    if (is_old) upgrade_own_keys(tree);
+    const bool inherits_expect = take_inherit_expect(tree);
     take_services(tree);
     include_files(tree, [&](const std::string& file, const Location& where) {
       included_.push_back(identity(extended_by(path, file)));
@@ -131,12 +135,17 @@ class ChainLoader {
     });
     has_command_ |= has_own_command(tree);
     const std::optional<Extension> extension = take_extension(tree);
-    if (!extension) return tree;
-    Table base = base_at(extended_by(path, extension->text), *extension);
-    base.erase("name");
-    drop_overruled(base, tree, known_);
-    merge(base, std::move(tree));
-    return base;
+    if (extension) {
+      Table base = base_at(extended_by(path, extension->text), *extension);
+      for (const char* key : {"name", "format"}) base.erase(key);
+      if (!inherits_expect) base.erase("expect");
+      inherit_expectations(base, tree);
+      drop_overruled(base, tree, known_);
+      merge(base, std::move(tree));
+      tree = std::move(base);
+    }
+    if (is_old) upgrade_defaults(tree);
+    return tree;
   }
 
   /// All files that were read. The included ones come last.

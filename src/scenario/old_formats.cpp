@@ -5,7 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/own_folder_mark.hpp"
 #include "scenario/load.hpp"
+#include "scenario/server_reader.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 
@@ -31,16 +33,39 @@ bool may_be_renamed(std::string_view signature) {
 
 }  // namespace
 
-void upgrade_kept_test(Table& tree) {
-  for (Table* expectation : entries_of(tree, "expect"))
-    if (may_be_renamed((*expectation)["absent"].text())) expectation->erase("others");
+bool has_first_format(const std::filesystem::path& path, std::string_view text, const Table& tree) {
+  const auto names_a_bug = [](const Node& each) { return each.table().find("absent") != nullptr; };
+  return tree.find("format") == nullptr && (text.starts_with("# A regression test") ||
+                                            std::ranges::any_of(tree["expect"].array(), names_a_bug) ||
+                                            is_own_folder(std::filesystem::absolute(path).parent_path()));
 }
 
 /// Release 0.1 had two more keys in [[expect]].
-std::string upgraded_text_of_store(const std::string& text, const std::string& file) {
-  Table tree = parse_toml(text, file);
-  for (Table* expectation : entries_of(tree, "expect"))
+void upgrade_own_keys(Table& tree) {
+  tree.set_missing("inherit_expect", false);
+  for (Table* expectation : entries_of(tree, "expect")) {
+    if (may_be_renamed((*expectation)["absent"].text())) expectation->erase("others");
     for (const char* key : {"confidence", "indifference"}) expectation->erase(key);
+  }
+}
+
+/// No known server had the key `durable`.
+void upgrade_defaults(Table& tree) {
+  constexpr std::int64_t kWrites = 10;
+  if (tree["nodes"].table().members.empty()) return;
+  Table& nodes = tree.table_at("nodes");
+  if (nodes.find("durable") == nullptr || nodes["durable"].where.file.starts_with(kFileOfKnownServer))
+    nodes.set("durable", true);
+  if (!describes_server(tree) || (nodes.find("write") != nullptr && !nodes["write"].is_false()))
+    tree.table_at("publish").set_missing("versions", kWrites);
+}
+
+std::string upgraded_text(const std::string& text, const std::string& file) {
+  Table tree = parse_toml(text, file);
+  if (tree.find("format") != nullptr) return text;
+  upgrade_own_keys(tree);
+  upgrade_defaults(tree);
+  tree.erase("inherit_expect");
   return to_toml(tree);
 }
 

@@ -4,18 +4,24 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 #include "scenario/scenario.hpp"
 #include "scenario/tree.hpp"
 
 namespace hearsay::scenario {
 
-/// Lets a kept test fail on its bug, although that bug has another signature today. Other trees stay as they
-/// are.
-void upgrade_kept_test(Table& tree);
+/// Whether Hearsay has saved this file without a `format`: it is a kept test, or lies in the folder of a
+/// failure.
+bool has_first_format(const std::filesystem::path& path, std::string_view text, const Table& tree);
 
-/// Returns the scenario of a store as today's reader takes it.
-std::string upgraded_text_of_store(const std::string& text, const std::string& file);
+/// Gives such a file its old meaning. Call the first before the file is laid over the one that it extends,
+/// and the second afterwards.
+void upgrade_own_keys(Table& tree);
+void upgrade_defaults(Table& tree);
+
+/// Does the same for the whole scenario in a store, a part or a file of nights.
+std::string upgraded_text(const std::string& text, const std::string& file);
 
 /// Whether release 0.7 has kept this test. It then needs the date and the addresses of that release.
 bool is_kept_by_release_07(const Table& tree, const Scenario& read);

@@ -87,8 +87,9 @@ struct ProgramConfig {
   /// Nothing: the program speaks Maelstrom's protocol. If groups differ, it has each request that some node
   /// has; groups.hpp tells what holds for one node.
   std::optional<Server> server = {};
-  Parameters checks = {};  ///< the keys that checks declare
-  bool durable = true;     ///< what a node acknowledged must survive a kill or a stop
+  Parameters checks = {};             ///< the keys that checks declare
+  bool durable = true;                ///< what a node acknowledged must survive a kill or a stop
+  bool is_durable_by_default = true;  ///< The description lacks the key `durable`.
   bool owned = false;  ///< a version belongs to the node that acknowledged it, and ends when that drops it
   Transport transport = Transport::lines;
   std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
@@ -114,6 +115,9 @@ struct ProgramConfig {
   std::optional<ShortWait> short_wait = {};
   bool has_baseline = false;  ///< The description has worked before, so it is not blamed.
   bool is_checked = false;    ///< The run also measures what explains a regression.
+
+  /// A control run leaves out the numbers up to this one. So a node that shows one has made it itself.
+  std::uint64_t unused_numbers = 0;
 
   // Commands set these for one run. No file does, and they change no verdict.
   std::optional<DebugStop> stop = {};

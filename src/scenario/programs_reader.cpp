@@ -117,7 +117,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.read(keys.topology, programs.topology);
   fields.read(keys.time, programs.time);
   fields.read(keys.logs, programs.logs);
-  fields.read(keys.durable, programs.durable);
+  programs.is_durable_by_default = !fields.read(keys.durable, programs.durable);
   if (fields.read(keys.date, programs.date) && programs.time == "real")
     fields.refuse(*fields.find("date"), "needs virtual time: remove time = \"real\" from [nodes]");
   if (has_keys_of_servers(fields) || has_image) {

@@ -10,6 +10,7 @@
 #include "scenario/cluster_reader.hpp"
 #include "scenario/container_reader.hpp"
 #include "scenario/declared/tables.hpp"
+#include "scenario/default_writes.hpp"
 #include "scenario/expectation_reader.hpp"
 #include "scenario/fault_reader.hpp"
 #include "scenario/fields.hpp"
@@ -52,6 +53,10 @@ class ScenarioReader {
   Scenario read() {
     top_.read(keys_.name, scenario_.name);
     top_.read(keys_.seed, scenario_.seed);
+    std::int64_t format = 0;
+    top_.read(keys_.format, format);
+    if (const Member* late = top_.take(keys_.inherit_expect))
+      top_.refuse(*late, "works only in a scenario file");
     top_.read(keys_.world, scenario_.world, context_);
     scenario_.cluster = read_cluster(section(keys_.cluster), members_, problems_, has_servers_);
     scenario_.programs = read_programs(section(keys_.nodes), top_, known_, members_, problems_);
@@ -66,9 +71,10 @@ class ScenarioReader {
       scenario_.gossip = read_gossip(section(keys_.gossip), known_, members_);
     read_publish(section(keys_.publish));
     if (has_programs) check_programs(scenario_, top_, problems_);
-    scenario_.clients = read_clients(section(keys_.clients), scenario_, top_, known_);
     read_run(section(keys_.run));
-    read_steps();
+    if (has_programs) plan_default_writes();
+    read_steps(schedule(), problems_);
+    scenario_.clients = read_clients(section(keys_.clients), scenario_, top_, known_);
     read_expectations();
     if (has_programs) expect_of_programs(scenario_, known_, top_.find("nodes")->node.where);
     scenario_.search = read_search(section(keys_.search), top_, known_, problems_);
@@ -96,13 +102,24 @@ class ScenarioReader {
             fmt::format(" in [{}]", name), problems_};
   }
 
+  /// The times of faults depend on the writes, too. So the faults are read again afterwards.
+  void plan_default_writes() {
+    if (!scenario_.publish.has_default_versions || scenario_.publish.versions == 0 || !problems_.empty())
+      return;
+    std::vector<InputProblem> later;
+    read_steps({.opens = scenario_.run.warmup}, later);
+    const Member* const publish = top_.find("publish");
+    if (later.empty())
+      scenario_.publish = writes_for_faults(
+          scenario_, publish != nullptr && publish->node.table().find("interval") != nullptr);
+  }
+
   /// Only faults may select nodes by their roles. An action hands its role to the faults that run it.
-  void read_steps() {
+  void read_steps(const RunSchedule& times, std::vector<InputProblem>& problems) {
     const Server server = scenario_.programs.server.value_or(Server());
     ClusterNames members = members_;
     members.roles = roles_of(scenario_.programs);
-    scenario_.faults =
-        read_faults(top_.tables(keys_.fault), FaultContext{known_, members, schedule()}, problems_);
+    scenario_.faults = read_faults(top_.tables(keys_.fault), FaultContext{known_, members, times}, problems);
     for (Fault& fault : scenario_.faults)
       if (fault.effect == Effect::asks && fault.has("do"))
         if (const auto action = server.actions.find(fault.get<std::string>("do"));
@@ -335,7 +352,7 @@ std::string text_in_force(const std::filesystem::path& path, const Registry& kno
     Member name{"name", whole, {whole, Text{default_name(path), whole}}};
     tree.put(std::move(name));
   }
-  return to_toml(tree);
+  return to_toml(tree.set("format", kFormatOfScenarios));
 }
 
 Scenario read_text(std::string_view text, const std::string& file, const Registry& known,

@@ -30,6 +30,9 @@
 
 namespace hearsay::scenario {
 
+/// The value of `format` in each scenario that Hearsay writes. Format 1 has no such key.
+inline constexpr std::int64_t kFormatOfScenarios = 2;
+
 enum class CommitRule {
   all,    ///< every node must hold the version, dead ones too
   alive,  ///< every node that is up at that instant must hold it

@@ -23,11 +23,11 @@ std::string fault_free_keys(const scenario::Scenario& scenario, Duration round) 
           ? ""
           : ", writers = " + node_range(0, std::max<NodeId>(scenario.cluster.nodes / 2, 1) - 1);
   return fmt::format(
-      "world = \"sim\"\ncluster.commit = \"alive\"\n{}"
-      "publish = {{ versions = 10, interval = \"{}\", deadline = \"{}\"{} }}\n{}{}",
+      "inherit_expect = false\nworld = \"sim\"\ncluster.commit = \"alive\"\n{}"
+      "publish = {{ versions = 10, interval = \"{}\", deadline = \"{}\"{} }}\n{}",
       scenario.network.latency ? "" : "network.latency = \"1ms..5ms\"\n", format_duration(3 * round),
       format_duration(std::max(200 * round, 4 * exchange)), writers,
-      scenario.faults.empty() ? "" : "fault = []\n", scenario.expectations.empty() ? "" : "expect = []\n");
+      scenario.faults.empty() ? "" : "fault = []\n");
 }
 
 }  // namespace

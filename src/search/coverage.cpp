@@ -118,8 +118,8 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
     if (is_open) recorder.want({Category::feature, name == nullptr ? what : name}, {what, remedy, ++index});
   };
 
-  add(program.has_versions() && !program.crash && !program.has_one_process(), "whether writes survive a kill",
-      "--crash", "whether versions survive a kill");
+  add(program.has_versions() && !program.is_durable() && !program.has_one_process(),
+      "whether writes survive a kill", "--crash", "whether versions survive a kill");
   add(!program.has_versions(), "whether writes spread", R"("write" and "read" in [nodes])",
       "whether versions spread");
   add(has_machines && !program.has_members(), "who is believed alive", R"("members" in [nodes])");

@@ -20,6 +20,7 @@
 #include "checks/bounds.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
+#include "checks/writes_under_faults.hpp"
 #include "faults/kinds.hpp"
 #include "search/coverage.hpp"
 #include "search/list.hpp"
@@ -61,11 +62,13 @@ std::string signature_of_loss(const TestResult& result) {
       }));
 }
 
-/// A panic is a usual way to give up a join, and in C++ it aborts. No program gives up by another fatal
-/// signal, or by a hang.
-bool may_have_given_up(const TestResult& failed) {
-  return std::ranges::all_of(failed.bugs, [](const verdict::Failure& bug) {
+/// Only the new node may give up its join. A panic is a usual way to do so, and in C++ it aborts. No program
+/// gives up by another fatal signal, or by a hang.
+bool may_have_given_up(const Test& test, const TestResult& failed) {
+  return std::ranges::all_of(failed.bugs, [&test](const verdict::Failure& bug) {
     const std::optional<ProcessExit>& exit = bug.finding.exit;
+    if (exit && bug.is_new() && !scenario::selects(*test.test.steps.back().traits().nodes, bug.finding.node))
+      return false;
     return !is_grave(bug) || (exit && (exit->is_panic || exit->has_signal(SIGABRT)));
   });
 }
@@ -93,7 +96,7 @@ std::optional<std::vector<Test>> FixedTests::begin() {
   seen.most_named = tester_.traffic.most_named;
   seen.seeds = tester_.traffic.seeds;
   tests = fixed_tests(seen, tester_.plan.seed);
-  for (Test& test : tests) tester_.pace.fit(test.test);
+  for (Test& test : tests) tester_.pace.fit(tester_.pace.lengthen_faults(test.test));
   add_chosen(tests, seen);
   plan(tests);
   const Test calm = tests.front();
@@ -331,7 +334,7 @@ record::TestRecord FixedTests::judge(Confirmation run) {
     test = {entry.only_warns() ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",
                         format_duration(run.waited.value().quiet))};
-  } else if (entry.warns == Warns::always && may_have_given_up(last)) {
+  } else if (entry.warns == Warns::always && may_have_given_up(entry, last)) {
     const std::string why = ". This test only warns, since many programs leave a failed join to a supervisor";
     const verdict::Failure& bug = last.bugs.front();
     tester_.warn(bug.signature(), run, what_failed(bug, last) + why, true, failure_in_brief(bug, last) + why);
@@ -378,6 +381,9 @@ record::TestRecord FixedTests::judge_held(const Confirmation& run) {
     note_survival(run.result, tester_.recorder.facts());
     return {TestEnd::flawed};
   }
+  if (const std::string why = checks::why_no_write_met(result.found(), result.scenario);
+      has_hit && !why.empty())
+    return {test.only_warns() ? TestEnd::untested : TestEnd::undecided, "not tested: " + why};
   if (const std::string why = why_no_bound(test, result); !why.empty())
     return {TestEnd::untested, "not tested: " + why};
   if (!test.test.steps.empty() && !has_hit && !result.loses_versions()) {

@@ -73,8 +73,8 @@ std::vector<Test> standard_tests(const ProgramUnderTest& program, std::uint64_t 
 testgen::FaultCatalog catalog_of(const ProgramUnderTest& program, const testgen::FaultFreeTraffic& traffic) {
   const bool needs_writes = program.promises_delivery() || !program.has_members();
   testgen::FaultCatalog catalog = {
-      blank_test(program, 1), program.file,  program.profile().scale(),
-      program.nodes,          program.crash, !program.has_versions() ? 0U : needs_writes ? 1U : 4U};
+      blank_test(program, 1), program.file,         program.profile().scale(),
+      program.nodes,          program.is_durable(), !program.has_versions() ? 0U : needs_writes ? 1U : 4U};
   catalog.blank.quiet = program.quiet();
   if (!program.server() || program.is_polled()) catalog.blank.is_timed = false;
   if (!program.server() && program.keys.find("time") == nullptr)
@@ -98,7 +98,6 @@ Test generated_test(const ProgramUnderTest& program, const testgen::FaultCatalog
   test.is_extra = test.test.shape->steps == testgen::RunShape::Steps::long_fault;
 
   test.may_not_apply = test.has_late_nodes() || test.test.has(scenario::Effect::stops);
-  if (!program.crash && test.test.has(scenario::Effect::stops)) test.test.is_durable = false;
   if (!program.from.empty()) mix_releases(test, program);
   if (program.server())
     wait_for_bounds(test, test.test.knobs().empty() ? program.file : scenario_of(test, program));
@@ -149,7 +148,7 @@ std::vector<ListedTest> listed_tests() {
 
 Test test_named(std::string_view name, ProgramUnderTest program, std::uint64_t seed) {
   if (name == kSearch) return generated_test(program, catalog_of(program), seed);
-  program.crash |= name.starts_with("crash");
+  program.crash |= name.starts_with("crash") && !program.is_durable();
   return test_among(aimed(tests_without(UsedBy::none, program, seed)), name);
 }
 

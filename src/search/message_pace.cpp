@@ -1,6 +1,9 @@
 #include "search/message_pace.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include "checks/writes_under_faults.hpp"
 
 namespace hearsay::search {
 
@@ -9,6 +12,20 @@ MessagePace::MessagePace(const scenario::Scenario& scenario, const metrics::Outc
   const auto made = static_cast<std::uint64_t>(fault_free.versions.back().version);
   period_ = scenario::time_between_messages(made, fault_free.versions.back().published);
   if (made < scenario.publish.versions) max_ = made;  // It makes no more.
+  Tick before = 0;
+  for (const metrics::VersionRecord& each : fault_free.versions)
+    longest_pause_ = std::max(longest_pause_, each.published - std::exchange(before, each.published));
+}
+
+testgen::TestCase& MessagePace::lengthen_faults(testgen::TestCase& test) const {
+  if (period_ == 0 || test.versions == 0) return test;
+  const Duration needed = (longest_pause_ * 3 / 2 / kSecond + 1) * kSecond;
+  Duration span = test.writes_end();
+  for (testgen::TestStep& step : test.steps)
+    if (checks::must_meet_a_write(step) && step.window.every == 0 && step.length().value_or(needed) < needed)
+      span = std::max(span, step.set_length(needed).end(test.nodes));
+  test.interval = span / static_cast<Duration>(test.versions);
+  return test;
 }
 
 /// All nodes may make a message at once, so each gets one more.

@@ -88,7 +88,7 @@ class SuiteFitter {
     std::erase_if(entries, is_left_out);
     for (Test& entry : entries) {
       if (program_.server()) fit_to_server(entry);
-      spread_writes(entry.test);
+      spread_writes(pace.lengthen_faults(entry.test));
       pace.fit(entry.test);
       if (entry.meets_a_write) aim_at_write(entry.test);
       if (entry.ends_at_any_phase) entry.test.steps.back().longer_by = period_of_ages();

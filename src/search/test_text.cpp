@@ -45,7 +45,7 @@ std::string of_metric(const checks::MetricSpec& metric, const Test& test,
 /// It is empty unless the run has timed its writes, and half of them came after their deadline.
 std::string of_late_median(const Test& test, const TestResult& result) {
   const metrics::Summary summary = metrics::summarize(result.outcome);
-  return test.test.is_timed && test.test.is_durable && !summary.latencies.empty() &&
+  return test.test.is_timed && result.scenario.programs.durable && !summary.latencies.empty() &&
                  !metrics::latency(summary, 0.5)
              ? "p50 latency over " + format_duration(result.scenario.publish.deadline)
              : "";
@@ -109,7 +109,7 @@ std::string refusals_in(const TestResult& result) {
 
 std::string what_held(const Test& test, const TestResult& result) {
   std::vector<std::string> parts;
-  if (!result.outcome.versions.empty() && (test.test.is_durable || result.has_judged_versions()))
+  if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_judged_versions()))
     parts.push_back(of_versions(test, result.outcome));
   parts.push_back(of_late_median(test, result));
   for (const checks::MetricSpec* metric : checks::metric_specs())
@@ -150,7 +150,7 @@ std::string in_brief(const Test& test, const TestResult& result,
         stats && stats->sum > 0)
       parts.push_back(of_metric(*metric, test, found));
   if (goes_unnoticed(test, result)) parts.emplace_back("no node was marked dead");
-  if (!result.outcome.versions.empty() && (test.test.is_durable || result.has_judged_versions()))
+  if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_judged_versions()))
     parts.push_back(of_versions(test, result.outcome));
   std::string text;
   for (const std::string& part : parts)

@@ -44,7 +44,6 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
                    .budget = scenario.clients.budget,
                    .clients = scenario.clients.count,
                    .is_timed = scenario.clients.timed,
-                   .is_durable = scenario.programs.durable,
                    .rest = *scenario.written,
                    .warmup = scenario.run.warmup};
   for (const scenario::Fault& fault : scenario.faults) test.steps.push_back(TestStep::of(fault));
@@ -82,6 +81,7 @@ std::string TestCase::toml() const {
   const auto set_count = [&](const char* section, const char* key, std::optional<std::uint64_t> count) {
     if (count) file.set(section, key, static_cast<std::int64_t>(*count));
   };
+  file.set("", "format", scenario::kFormatOfScenarios);
   set_count("", "seed", seed);
   set_count("cluster", "nodes", nodes);
   set_count("publish", "versions", versions);
@@ -93,7 +93,6 @@ std::string TestCase::toml() const {
   set_count("clients", "count", clients);
   if (latency) file.set("network", "latency", scenario::node_of(*latency).value);
   if (!is_timed) file.set("clients", "timed", false);
-  if (!is_durable) file.set("nodes", "durable", false);
 
   scenario::Array faults;
   for (const TestStep& step : steps) faults.push_back({{}, step.table(warmup)});

@@ -46,7 +46,6 @@ struct TestCase {
   std::optional<std::uint64_t> budget = {};
   std::optional<std::uint32_t> clients = {};
   bool is_timed = true;
-  bool is_durable = true;
   std::vector<scenario::Expectation> expectations = {};  ///< those that it writes
 
   scenario::Table rest = {};        ///< all other keys of the file

@@ -7,12 +7,12 @@
 namespace hearsay::triage {
 namespace {
 
-/// Takes back the faults, the expectations and the times that only the description has, as `try` does.
+/// Takes back the faults and the times that only the description has, as `try` does.
 void overrule_scenario_of(const testgen::TestCase& description, testgen::TestCase& test) {
   const auto is_inherited = [&](const char* section, const char* key) {
     return description.find(section, key) != nullptr && test.find(section, key) == nullptr;
   };
-  for (const auto& [section, key] : {std::pair("", "fault"), {"", "expect"}, {"network", "group"}})
+  for (const auto& [section, key] : {std::pair("", "fault"), {"network", "group"}})
     if (is_inherited(section, key)) test.set(section, key, scenario::Array());
   for (const auto& [key, none] : {std::pair("warmup", "0s"), {"settle", "0s"}, {"length", "1us"}})
     if (is_inherited("run", key)) test.set_text("run", key, none);
@@ -30,7 +30,9 @@ std::string keys_beyond(const scenario::Scenario& description, testgen::TestCase
   }
   file.erase("", "known").erase("", "search");
   overrule_scenario_of({.rest = *description.written}, file);
-  return scenario::to_readable_toml(scenario::difference(file.rest, *description.written));
+  scenario::Table inherited = *description.written;
+  for (const char* key : {"expect", "format"}) inherited.erase(key);
+  return scenario::to_readable_toml(scenario::difference(file.rest, inherited).set("inherit_expect", false));
 }
 
 }  // namespace hearsay::triage

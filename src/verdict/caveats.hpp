@@ -9,9 +9,6 @@
 
 namespace hearsay::verdict {
 
-/// Returns the sentences that stand beside the verdict.
-std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
-
 /// Returns those that also hold with other faults and writes.
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario);
 

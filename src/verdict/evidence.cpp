@@ -6,6 +6,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/writes_under_faults.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -50,13 +51,14 @@ void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::O
   HEARSAY_CHECK(scenario.faults.size() == outcome.faults.size(), "an outcome has evidence of every fault");
   for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
     const FaultHits& fault = outcome.faults[i];
-    if (fault.off || scenario.faults[i].is_optional || fault.hit > fault.added) continue;
+    if (fault.off || scenario.faults[i].is_optional || fault.hit > 0) continue;
     judgement.missed_faults[judgement.reasons.size()] = fault.name;
-    judgement.reasons.push_back(fmt::format(
-        "fault {} never hit{}", quote(fault.name),
-        fault.added > 0 ? fmt::format(" in seed {}; added runs count only for rates", outcome.seed)
-                        : ": " + cause(fault, scenario.faults[i], scenario.publish.interval)));
+    judgement.reasons.push_back(fmt::format("fault {} never hit: {}", quote(fault.name),
+                                            cause(fault, scenario.faults[i], scenario.publish.interval)));
   }
+  if (std::string why = outcome.programs ? checks::why_no_write_met(*outcome.programs, scenario) : "";
+      !why.empty() && judgement.missed_faults.empty())
+    judgement.reasons.push_back(std::move(why));
 }
 
 std::vector<std::string> faults_off_their_chance(const metrics::Outcome& outcome) {

@@ -141,14 +141,15 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
   ScenarioResult judgement;
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
     judgement.expectations.push_back(judge_one(scenario, i, outcome, rates));
+  const bool fits_description = !outcome.programs || outcome.programs->description_error.empty();
   if (outcome.interrupted)
     judgement.reasons.push_back(interruption(metrics::summarize(outcome)));
-  else if (outcome.versions.empty() && !has_checked_uncounted_writes(outcome) &&
+  else if (fits_description && outcome.versions.empty() && !has_checked_uncounted_writes(outcome) &&
            (scenario.publish.versions > 0 || !outcome.programs || outcome.programs->cut_short))
     judgement.reasons.push_back("nothing was checked: " + why_no_version(outcome));
   else if (outcome.programs && outcome.programs->cut_short)
     judgement.reasons.push_back("not everything was checked: " + why_no_version(outcome));
-  if (outcome.programs && !outcome.programs->description_error.empty())
+  if (!fits_description)
     judgement.reasons.push_back("not everything was checked: " + outcome.programs->description_error);
   if (std::string why = why_nothing_is_checked(scenario); !why.empty())
     judgement.reasons.push_back(std::move(why));

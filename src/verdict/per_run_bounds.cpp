@@ -1,5 +1,4 @@
 #include "verdict/per_run_bounds.hpp"
-#include "verdict/beta.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -104,7 +103,7 @@ Verdict judge(const Condition& condition, const RunValue& value) {
   return min ? Verdict::pass : Verdict::fail;
 }
 
-/// The worst of the runs that the user asked for.
+/// The worst of the runs.
 struct Worst {
   Verdict verdict = Verdict::pass;
   std::size_t run = 0;
@@ -175,21 +174,6 @@ std::string seen(const Condition& condition, const Worst& worst, const Outcome& 
                      in_words(condition, greatest, outcome));
 }
 
-/// Runs of built-in nodes that are added to decide rates do not make other expectations stricter. But an
-/// expectation fails if the added runs show that it fails in more than one run of 20.
-void look_at_added_runs(const Condition& condition, std::span<const RunValue> added,
-                        ExpectationResult& judged) {
-  constexpr double kSeldom = 1.0 / 20;
-  constexpr double kError = 0.001;
-  const auto fails = static_cast<std::uint64_t>(std::ranges::count_if(
-      added, [&](const RunValue& value) { return judge(condition, value) == Verdict::fail; }));
-  if (fails == 0) return;
-  judged.why +=
-      fmt::format("; of the {} runs that were added to decide rates, {} fail this", added.size(), fails);
-  if (binomial_at_least(fails, added.size(), kSeldom) <= kError) judged.verdict = Verdict::fail;
-  judged.fails_in_added_runs = judged.verdict == Verdict::pass;
-}
-
 /// A bound on `lost` may hold although the result has more lost versions. This says why they do not count.
 std::string other_lost_versions(const Condition& condition, const Outcome& outcome,
                                 const std::string& during) {
@@ -200,10 +184,7 @@ std::string other_lost_versions(const Condition& condition, const Outcome& outco
                   lost == 1 ? "was" : "were");
   if (!during.empty())
     return total + fmt::format("only those that a run published during {} count", quote(during));
-  if (outcome.added == 0 || outcome.programs) return total + "the bound is for each run alone";
-  return total +
-         fmt::format("only the first run must meet this bound. To apply it to each run, give --repeat {}",
-                     outcome.runs);
+  return total + "the bound is for each run alone";
 }
 
 /// The metric of a run, or of one phase of it. Nothing if the condition wants few messages and no node
@@ -338,10 +319,8 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
 
 std::string why_no_version(const Outcome& outcome) {
   if (outcome.programs && outcome.programs->cut_short) return checks::why_cut_short(*outcome.programs);
-  if (outcome.programs && std::ranges::any_of(outcome.programs->findings, [](const metrics::Finding& each) {
-        return each.kind.name == checks::kUnseen.name;
-      }))
-    return "\"read\" cannot show the writes of a node that restarted or lost its subscription";
+  if (outcome.programs && !outcome.programs->description_error.empty())
+    return "the description may hide a lost write";
   if (outcome.programs && outcome.versions.empty() &&
       std::ranges::any_of(outcome.programs->findings, [](const metrics::Finding& each) {
         return each.kind.name == checks::kFewMessages.name && each.version == 0;
@@ -363,8 +342,7 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
                          ExpectationResult& judged) {
   const Condition& condition = scenario.expectations[expectation].condition;
   const std::vector<RunValue> runs = by_run(scenario, expectation, outcome);
-  const std::size_t asked = runs.size() - (outcome.programs ? 0 : outcome.added);
-  const Worst worst = worst_of(condition, std::span(runs).first(asked));
+  const Worst worst = worst_of(condition, runs);
   const double value = worst.value.seen;
   if (std::isnan(value)) {
     judged.obstacle = judged.during.empty()
@@ -392,16 +370,14 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
   std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
     which.push_back(fmt::format("seed {}", outcome.seed + worst.run));
-  if (asked > 1) which.push_back(fmt::format("the worst of {} runs", asked));
+  if (runs.size() > 1) which.push_back(fmt::format("the worst of {} runs", runs.size()));
   if (!which.empty()) judged.why += fmt::format(" ({})", fmt::join(which, ", "));
   if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(scenario, outcome);
-  look_at_added_runs(condition, std::span(runs).subspan(asked), judged);
   if (condition.metric == MetricId::lost && judged.verdict == Verdict::pass)
     judged.why += other_lost_versions(condition, outcome, judged.during);
   if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
   // Only the last run was interrupted.
-  if (worst_of(condition, std::span(runs).first(std::min(asked, runs.size() - 1))).verdict == Verdict::fail)
-    return;
+  if (worst_of(condition, std::span(runs).first(runs.size() - 1)).verdict == Verdict::fail) return;
   judged.verdict = Verdict::inconclusive;
   judged.why += " so far";
 }

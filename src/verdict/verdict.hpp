@@ -47,7 +47,6 @@ struct ExpectationResult {
   std::uint64_t runs_to_decide = 0;  ///< About so many runs in all would decide a rate. 0: no number would.
   bool is_infinite = false;          ///< `observed` is missing because it is infinite.
   bool has_gaps = false;  ///< It passes, but something was tolerated or not checked. `why` says how much.
-  bool fails_in_added_runs = false;  ///< It passes, since only the first run of built-in nodes must meet it.
 };
 
 /// The verdict on one result.

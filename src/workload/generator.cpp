@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <functional>
+#include <numeric>
 #include <variant>
+
+#include "scenario/fault_times.hpp"
 
 namespace hearsay::workload {
 namespace {
@@ -13,6 +16,17 @@ constexpr Duration kLatestRead =
 
 bool has_jitter(const scenario::Scenario& scenario) {
   return is_timed(kind_of(scenario), scenario) && !aims_at_writes(scenario);
+}
+
+/// Returns the times of the faults that default writes must meet. The one that ends first comes last.
+std::vector<Generator::FaultSpan> spans_to_meet(const scenario::Scenario& scenario) {
+  std::vector<Generator::FaultSpan> spans;
+  for (const scenario::Fault& fault : scenario.faults)
+    if (const Duration length = scenario::length_of_turn(fault);
+        scenario.publish.has_default_versions && length != kNever && !scenario::is_cued(fault))
+      spans.push_back({fault.window.at, fault.window.at + length});
+  std::ranges::sort(spans, std::greater<>(), &Generator::FaultSpan::until);
+  return spans;
 }
 
 }  // namespace
@@ -59,7 +73,8 @@ Generator::Generator(const scenario::Scenario& scenario, const history::History&
       next_client_(scenario.cluster.nodes),
       asked_(nodes_with_clients(scenario)),
       free_(scenario.cluster.nodes),
-      reads_(scenario.clients.reads.value_or(std::min(scenario_.publish.versions, kUsualReads))) {
+      reads_(scenario.clients.reads.value_or(std::min(scenario_.publish.versions, kUsualReads))),
+      unmet_(spans_to_meet(scenario)) {
   for (std::uint32_t i = 0; i < (scenario.programs.server ? asked_.size() : clients_of(scenario)); ++i)
     free_[asked_[i % asked_.size()]].push_back(next_client_++);
   for (std::uint32_t i = 0; i < reads_.size(); ++i)
@@ -92,9 +107,13 @@ Tick Generator::due() const {
     return kNever;
   constexpr std::uint32_t kMaxLag = 10 * kMillisecond;
   const Duration lag = races_next() ? key_.block(written_ + 1, 3, 0, 0)[1] % kMaxLag : 0;
-  const Tick own = static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
-                                     static_cast<double>(scenario_.publish.interval)) +
-                   std::min(lag, scenario_.publish.interval) + delay_;
+  Tick own = static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
+                               static_cast<double>(scenario_.publish.interval)) +
+             std::min(lag, scenario_.publish.interval);
+  // The next write comes earlier if a fault would otherwise end without one.
+  if (!unmet_.empty() && own >= unmet_.back().until)
+    own = std::midpoint(unmet_.back().from, unmet_.back().until);
+  own += delay_;
   return scheduled() == nullptr ? own : std::max(own, scheduled()->at);
 }
 
@@ -154,6 +173,7 @@ std::optional<Operation> Generator::take(Tick now) {
     reads_.pop_back();
   } else {
     operation.version = ++written_;
+    std::erase_if(unmet_, [&](const FaultSpan& span) { return span.from + delay_ < now; });
     operation.value = value_of(kind_of(scenario_), scenario_, operation.version);
     keys_.give_key(operation, *place);
     last_place_ = *place;

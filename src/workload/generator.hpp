@@ -30,6 +30,11 @@ inline Duration wait_for_message(const scenario::Scenario& scenario) {
 
 class Generator final : public history::Observer {
  public:
+  struct FaultSpan {
+    Tick from;
+    Tick until;
+  };
+
   /// Both must outlive it.
   Generator(const scenario::Scenario& scenario, const history::History& history);
 
@@ -82,7 +87,8 @@ class Generator final : public history::Observer {
   std::vector<NodeId> asked_;                            // the nodes that have clients
   std::vector<std::deque<std::uint32_t>> free_;          // clients, by node
   std::map<std::uint64_t, history::Operation> waiting_;  // by number
-  std::vector<double> reads_;  // each after how many writes, with a fraction; the next is last
+  std::vector<double> reads_;     // each after how many writes, with a fraction; the next is last
+  std::vector<FaultSpan> unmet_;  // These faults have met no write yet.
   KeyChooser keys_{scenario_, asked_.size()};
   VersionIndex written_ = 0;
   NodeId last_place_ = 0;  // of the node that got a write

@@ -53,7 +53,7 @@ constexpr std::uint32_t kRunsOfACheck = 1'000;
 /// A baseline has fields of its own for the scale, the name and the seed. It needs no port.
 bool is_unstored(const std::string& key) {
   return scenario::role_of(key) == scenario::KeyRole::scale || key == "name" || key == "seed" ||
-         key == "cluster.start_port";
+         key == "format" || key == "cluster.start_port";
 }
 
 /// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from

@@ -154,7 +154,8 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
   CLI::App& command = *app.add_subcommand(
       "try", "Test your own program: run it as a cluster under faults, and say what it does wrong");
   command.add_flag("--crash", options->program.crash,
-                   "Also kill nodes and start them again: for programs that write to disk");
+                   "Writes must survive a kill, as with durable = true. A Maelstrom program is then killed "
+                   "and started again");
   command
       .add_option("--seed", options->seed,
                   "The seed of all random choices, such as which messages are dropped and which faults are "

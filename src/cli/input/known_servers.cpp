@@ -142,6 +142,7 @@ const scenario::Registry& known_with_servers() {
 std::string plain_description(const std::string& command) {
   scenario::Table tree = shipped_tree("http");
   command_in(tree) = command;
+  tree.table_at("nodes").erase("durable");
   return scenario::to_toml(tree);
 }
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/own_folder_mark.hpp"
 #include "base/read_file.hpp"
 #include "base/replace_file.hpp"
 #include "cli/print.hpp"
@@ -23,7 +24,6 @@
 namespace hearsay::cli {
 namespace {
 
-constexpr const char* kListOfFiles = ".written-by-hearsay";
 constexpr const char* kEndingOfRun = ".run";
 
 std::string hash_of_text(std::string_view text) {
@@ -39,12 +39,6 @@ bool has_hash(const std::filesystem::path& file, const std::string& hash) {
 bool is_there(const std::string& path) {
   std::error_code error;
   return std::filesystem::exists(std::filesystem::symlink_status(path, error));
-}
-
-/// An artifact of a CI job may lack hidden files. All files are then moved aside, and none is deleted.
-bool is_own_folder(const std::string& path) {
-  return is_there(path + "/" + kListOfFiles) ||
-         (is_there(path + "/messages.jsonl") && is_there(path + "/result.json"));
 }
 
 void remove_own_files(const std::filesystem::path& folder) {

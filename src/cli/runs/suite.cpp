@@ -166,8 +166,8 @@ class Suite {
     const std::uint32_t asked = options_.repeat_of(scenario).value_or(1);
     runner::Run run = world;
     if (options_.page)  // Runs that are added to decide a rate get no page.
-      run = [world, on_page = runner::noting_run_values(run_on_a_page, scenario, asked), seed = scenario.seed,
-             asked](const scenario::Scenario& each, engine::Observer& observer) {
+      run = [world, on_page = runner::noting_run_values(run_on_a_page), seed = scenario.seed, asked](
+                const scenario::Scenario& each, engine::Observer& observer) {
         return (each.seed - seed < asked ? on_page : world)(each, observer);
       };
     if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);

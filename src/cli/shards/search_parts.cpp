@@ -23,6 +23,7 @@
 #include "report/table.hpp"
 #include "runner/slurm.hpp"
 #include "scenario/given_secrets.hpp"
+#include "scenario/old_formats.hpp"
 #include "store/record/files.hpp"
 
 namespace hearsay::cli {
@@ -172,7 +173,7 @@ std::optional<std::string> read_scenario_in_search(const std::string& name) {
   if (path == name || !looks_like_search(path)) return {};
   std::string names;
   for (const auto& [key, example] : examples_in(path)) {
-    if (scenario_in(path, key) == name) return example.scenario;
+    if (scenario_in(path, key) == name) return scenario::upgraded_text(example.scenario, name);
     names += fmt::format("\n  {}  {}", scenario_in(path, key), example.signature);
   }
   throw InputError(fmt::format("{}: this search has no such failure; it has{}", name,

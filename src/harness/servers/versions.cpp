@@ -51,8 +51,8 @@ bool Versions::wants_read(NodeId node) const {
 }
 
 bool Versions::needs_first_read(NodeId node) const {
-  return has_load() && !history_.has_formed() && !watcher_.follows(node) &&
-         !watcher_.ask(node).takes_any_number && answered_[node] < 0 && watcher_.failure(node).empty();
+  return has_load() && !history_.has_formed() && !watcher_.follows(node) && answered_[node] < 0 &&
+         watcher_.failure(node).empty();
 }
 
 Tick Versions::followed_from(NodeId node) const {
@@ -98,7 +98,7 @@ void Versions::write(const Operation& operation) {
     return complete(operation.number, Operation::Result::failed, "its group has no \"delete\"");
   requests_.tell(
       operation.deletes ? "delete" : "write", (operation.deletes ? server.erase : server.write).value(),
-      operation.node, {.version = operation.version, .key = operation.key}, Requests::kTimeout,
+      operation.node, {.version = operation.version + unused_, .key = operation.key}, Requests::kTimeout,
       [this, operation](const std::string& failure) {
         const NodeId node = operation.node;
         complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
@@ -186,8 +186,8 @@ std::vector<VersionIndex> Versions::numbers_in(const Matches& matches) {
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), version);
     if (error == std::errc::invalid_argument || end != text.data() + text.size()) continue;
     const std::string key = i < matches.keys.size() ? matches.keys[i] : "";
-    if (was_written(version, key))
-      versions.push_back(static_cast<VersionIndex>(version - 1));
+    if (version > unused_ && was_written(version - unused_, key))
+      versions.push_back(static_cast<VersionIndex>(version - unused_ - 1));
     else if (history_.arrivals().has(version))
       last_writes.insert(version);
     else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
@@ -225,16 +225,19 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
   const scenario::RequestSpec& read = watcher_.ask(node);
   const std::size_t max = read.takes_any_number ? 1 : 20;
   if (!has_load() || history_.phase().phase >= history::Phase::end) return;
-  const bool may_hide_loss =
-      !scenario_.faults.empty() || scenario_.programs.purpose == scenario::Purpose::calm_numbers;
-  if (read.takes_any_number && value > 0 && std::cmp_less_equal(value, scenario_.publish.versions + 1) &&
-      may_hide_loss && !history_.excuses().has(history::Excuse::Cause::damage))
+  const auto last = unused_ > 0             ? unused_
+                    : read.takes_any_number ? static_cast<Version>(scenario_.publish.versions) + 1
+                                            : 0;
+  if (value > 0 && value <= last && !history_.excuses().has(history::Excuse::Cause::damage))
     history_.add(history::Ambiguity{fmt::format(
-        "{}node {} showed the number {}, which no client had written. If the program makes such numbers "
-        "itself, they hide lost writes. To tell them apart, send 9000{{version}} in \"write\", and give "
+        "{}node {} showed the number {}, which no client had written, so Hearsay cannot tell which writes "
+        "the nodes have. {}If the program makes such numbers "
+        "itself, send 9000{{version}} in \"write\", and give "
         "\"read\" match = '\\b9000(\\d+)'. Or let \"write\" follow the log; {}",
-        scenario_.faults.empty() ? "in a run with one write, " : "", node, value,
+        unused_ > 0 ? "in a run with larger numbers, " : "", node, value,
+        unused_ > 0 ? "" : "If it is left from an earlier run, keep the data in the data directory {dir}. ",
         scenario::kOtherKindsOfProgram)});
+  if (unused_ > 0 || !history_.ambiguity().empty()) return;
   if (strays_.size() == max || !strays_.insert(number).second) return;
   if (read.takes_any_number && scenario::is_map(scenario_) &&
       !history_.excuses().has(history::Excuse::Cause::damage))

@@ -109,8 +109,7 @@ Json expectation_object(const verdict::ExpectationResult& judged) {
   shown["during"] = judged.during.empty() ? Json() : Json(judged.during);
   shown["severity"] = judged.severity == scenario::Severity::warn ? "warn" : "fail";
   shown["why"] = judged.why;
-  shown["in_full"] = judged.verdict == verdict::Verdict::pass && !judged.is_waived && !judged.has_gaps &&
-                     !judged.fails_in_added_runs;
+  shown["in_full"] = judged.verdict == verdict::Verdict::pass && !judged.is_waived && !judged.has_gaps;
   return shown;
 }
 
@@ -205,7 +204,7 @@ Json result_object(const Result& result) {
           {"bugs", result.judgement.bugs},
           {"lost_versions", lost_version_objects(outcome)},
           {"unchecked", verdict::unchecked(result.scenario).reasons},
-          {"caveats", verdict::caveats_of(result.scenario, result.outcome)}};
+          {"caveats", verdict::caveats_of_nodes(result.scenario)}};
 }
 
 std::string json_text(const Json& json) {

@@ -42,11 +42,6 @@ Notes notes_of_expectations(const Result& result) {
     const verdict::ExpectationResult& judged = result.judgement.expectations[i];
     const scenario::MetricSpec* const metric = metric_of(result, i);
     if (judged.is_waived) skipped.push_back(metric != nullptr ? quote(metric->plain) : judged.that);
-    if (judged.fails_in_added_runs)
-      all.push_back({.level = Level::warning,
-                     .text = fmt::format("{} does not hold in every run: {}", in_full(judged), judged.why),
-                     .topic = in_full(judged) + '!',
-                     .has_case = true});
     if (judged.verdict == verdict::Verdict::pass) continue;
     const bool fails = judged.verdict == verdict::Verdict::fail;
     const Level level = judged.severity == scenario::Severity::warn ? Level::warning
@@ -160,7 +155,7 @@ Notes notes_of(const Result& result) {
   add_false_deaths_without_faults(result, all);
   add_clock_wait(result.outcome, all);
   add_measured_bounds(result.scenario, all);
-  for (const std::string& caveat : verdict::caveats_of(result.scenario, result.outcome))
+  for (const std::string& caveat : verdict::caveats_of_nodes(result.scenario))
     all.push_back({Level::warning, caveat});
   if (std::string text = verdict::unchecked(result.scenario).text(); !text.empty())
     all.push_back({.level = Level::warning, .text = std::move(text), .topic = kTopicOfModel});

@@ -100,8 +100,7 @@ std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
 std::string mark_of(const verdict::ExpectationResult& judged, const TextStyle& style) {
   if (judged.is_waived) return "–";
   if (judged.has_gaps) return coloured(judged.verdict, "(✓)", style);
-  const bool warns = judged.fails_in_added_runs || (judged.severity == scenario::Severity::warn &&
-                                                    judged.verdict == verdict::Verdict::fail);
+  const bool warns = judged.severity == scenario::Severity::warn && judged.verdict == verdict::Verdict::fail;
   return warns ? coloured(verdict::Verdict::inconclusive, "!", style)
                : coloured(judged.verdict, word_for(judged.verdict, "✓", "✗", "?"), style);
 }

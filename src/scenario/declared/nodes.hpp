@@ -82,9 +82,8 @@ struct NodesKeys : KeysWithRoles {
            "virtual if the program allows it, else real"});
   TypedKey<std::string> logs = add("logs", KeyRole::neutral, plain_text("logs"),
                                    {"the folder that keeps the log of each node", "none"});
-  TypedKey<bool> durable =
-      add("durable", KeyRole::question, yes_or_no(),
-          {"false: a node may lose its writes when it goes down", "true; for try, only with --crash"});
+  TypedKey<bool> durable = add("durable", KeyRole::question, yes_or_no(),
+                               {"false: a node may lose its writes when it goes down", "true"});
   TypedKey<bool> build = add("build", KeyRole::operation, yes_or_no(),
                              {"whether Docker or Podman builds the services that have \"build\"", "true"});
   TypedKey<bool> pinned =

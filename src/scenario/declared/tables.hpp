@@ -33,6 +33,16 @@ struct TopKeys : KeysWithRoles {
                             "the path of a file, relative to this one, such as \"base.toml\"; a compose "
                             "file; or a known server, such as \"serf\"",
                             {"another scenario, whose keys apply unless this one sets them", "none"});
+  DeclaredKey inherit_expect =
+      add("inherit_expect", KeyRole::neutral, "true or false",
+          {"false leaves out the expectations of the file in \"extends\". Otherwise they add up, and one on "
+           "the same metric, field and phase replaces the inherited one",
+           "true"});
+  TypedKey<std::int64_t> format = add(
+      "format", KeyRole::neutral, whole_number(kFormatOfScenarios, kFormatOfScenarios, kFormatOfScenarios),
+      {"the format of a scenario that Hearsay has written. A later release reads it with the defaults of "
+       "today",
+       "none"});
   DeclaredKey services =
       add("services", KeyRole::start, "a table such as { grafana = false, web = { member = false } }",
           {"changes the services of the compose file that this one extends: false leaves "
@@ -103,7 +113,8 @@ struct PublishKeys : KeysWithRoles {
       add("versions", KeyRole::scale, whole_number(1, kMaxVersions, 20),
           {"how many versions a run publishes; for a program, how many writes. A server with \"members\", "
            "\"agree\", invariants or an image may have 0",
-           fmt::to_string(plain().publish.versions) + "; 0 for a server without \"write\""});
+           fmt::to_string(plain().publish.versions) + "; for a program, as many more as reach the end of its "
+                                                      "last fault; 0 for a server without \"write\""});
   TypedKey<Duration> interval =
       add("interval", KeyRole::load,
           +[](const KeyContext& context) { return duration(context.known->endless ? 1 : 0, "1s"); },

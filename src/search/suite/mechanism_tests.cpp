@@ -150,7 +150,6 @@ class MechanismTests {
     Test& test = tests_.emplace_back(
         server_test(program_, blank_, name, about, course.steps_end() + after, course.steps, 20));
     test.may_go_unnoticed = true;
-    if (course.has(scenario::Effect::stops)) test.test.is_durable &= program_.crash;
     if (program_.has_one_process()) test.why_not = "all nodes share one process";
     if (members_.size() < min_members)
       test.why_not = fmt::format("it needs at least {} members", min_members);

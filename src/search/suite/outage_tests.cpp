@@ -160,11 +160,10 @@ struct OutageTests {
     return steps;
   }
 
-  /// Without --crash, only the versions after a restart count. So a late one needs more writes.
+  /// With durable = false, only the versions after a restart count. So a late one needs more writes.
   Test row_of(const OutageTest& test) const {
     Test entry = server_test(program, blank, test.name, test.about, test.during, steps_of(test),
                              test.at == kLate && test.seconds_down > 0 ? 60 : 20);
-    entry.test.is_durable &= program.crash;
     entry.may_not_apply = true;
     entry.is_extra = test.back != Back::as_before;
     entry.races_detection = test.then != Then::nothing;

@@ -56,9 +56,8 @@ ProgramUnderTest program_of(const scenario::Scenario& scenario) {
   ProgramUnderTest program = {.command = programs.command, .workload = programs.workload, .file = scenario};
   const scenario::Table& written = *scenario.written;
   program.keys = written["nodes"].table();
-  program.crash = programs.durable && program.keys.find("durable") != nullptr;
-  for (const std::string_view key : {"command", "speaks", "workload", "logs", "durable"})
-    program.keys.erase(key);
+  program.crash = programs.durable && !programs.is_durable_by_default;
+  for (const std::string_view key : {"command", "speaks", "workload", "logs"}) program.keys.erase(key);
   if (written["cluster"].table().find("nodes") != nullptr || !programs.groups.empty() ||
       !scenario.cluster.groups.empty())
     program.nodes = scenario.cluster.nodes;
@@ -83,7 +82,7 @@ std::vector<const scenario::MetricSpec*> demands_of(const ProgramUnderTest& prog
   const bool allows_losses =
       !program.promises_delivery() || expects_only_a_warning(program, checks::kDiverged);
   std::vector<const scenario::MetricSpec*> all;
-  if (has_faults ? program.server().has_value() : allows_losses && may_lose_without_faults(program))
+  if (!has_faults && allows_losses && may_lose_without_faults(program))
     all.push_back(checks::metric_named(checks::kUndelivered));
   if (program.crash && program.file.programs.owned) all.push_back(checks::metric_named(checks::kForgotten));
   return all;

@@ -17,8 +17,8 @@ struct ProgramUnderTest {
   std::string command;  ///< for the shell
   std::string workload;
   std::optional<NodeId> nodes = {};  ///< nothing: five in the fixed rows, and the search draws the number
-  bool crash = false;                ///< versions must survive a kill
-  std::string from = {};             ///< the command of the old release; empty: there is only one release
+  bool crash = false;     ///< --crash or a written durable = true demands that versions survive a kill
+  std::string from = {};  ///< the command of the old release; empty: there is only one release
 
   scenario::Scenario file = {};  ///< its description. A Maelstrom program needs none
   scenario::Table keys = {};     ///< those of [nodes] that all runs have, without the command
@@ -38,6 +38,8 @@ struct ProgramUnderTest {
   const TestProfile& profile() const;
   const std::optional<scenario::Server>& server() const { return file.programs.server; }
   bool has_versions() const { return file.publish.versions > 0; }
+  /// Whether tests kill nodes to see that writes survive. A Maelstrom program must ask for that.
+  bool is_durable() const { return crash || (server() && file.programs.durable); }
   bool has_members() const { return scenario::has_members(file); }
   bool has_one_process() const { return scenario::has_one_process(file); }
   bool is_polled() const { return server() && server()->read && server()->read->every > 0; }

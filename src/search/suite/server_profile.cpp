@@ -154,7 +154,7 @@ class ServerTests {
       add("restart", "One node is killed, and restarts with its data directory.", kHalfMinute,
           {step_of("outage", "kill", keep, kSecond, kHalfMinute)}, 0);
     }
-    if (program_.crash && program_.has_versions())  // right after a write
+    if (program_.is_durable() && program_.has_versions())  // right after a write
       add("crash", "Nodes are killed during the writes, and restart with their data directories.",
           kHalfMinute,
           {step_of("outage", "kill", keep + "every = \"9s\"\nlimit = 3", 3 * kSecond + kMillisecond,
@@ -174,7 +174,6 @@ class ServerTests {
                  fmt::format("names = [\"{}\"]\nhow = \"missing\"\ndelay = \"4s\"\noptional = true", names),
                  kEarly)});
     test.may_not_apply = true;
-    if (!program_.crash) test.test.is_durable = false;
   }
 
   /// All nodes have the first values before the fault begins, and no later write hides what it did.
@@ -200,7 +199,7 @@ class ServerTests {
     if (!server.erase || owners.empty() || owners.front() >= members_.back()) return;
     const auto add_with = [&](std::string_view name, const char* about, TestStep step) {
       Test& test = add(name, about, 50 * kSecond, {std::move(step)}, kWrites);
-      test.test.set("clients", "count", std::int64_t{owners.front()} + 1).is_durable &= program_.crash;
+      test.test.set("clients", "count", std::int64_t{owners.front()} + 1);
       if (blank_.find("publish", "keys") == nullptr)
         test.test.set("publish", "keys", std::int64_t{server.read.value().asks_each_key ? 25 : 500});
     };
@@ -215,12 +214,10 @@ class ServerTests {
                 2 * minute_));
   }
 
-  /// Adds a row in which the cluster changes while clients write. Without --crash, only the versions after a
-  /// restart count.
+  /// Adds a row in which the cluster changes while clients write.
   Test& change(std::string_view name, const char* about, TestStep step, Duration during = kHalfMinute) {
     Test& test = add(name, about, during, {std::move(step)});
     test.may_not_apply = true;
-    if (!program_.crash && !test.has_late_nodes()) test.test.is_durable = false;
     return test;
   }
 
@@ -252,7 +249,6 @@ class ServerTests {
     const bool is_listed = scenario::knows_only_listed_peers(program_.file.programs);
     test.test.steps.push_back(step_of(
         "join", "join", fmt::format("nodes = {}\n{}", last, is_listed ? "peers = \"all\"" : ""), kEarly));
-    test.test.is_durable = blank_.is_durable;
     test.warns = Warns::always;
     test.may_go_unnoticed = true;
     return test;

@@ -58,8 +58,7 @@ testgen::TestCase blank_test(const ProgramUnderTest& program, std::uint64_t seed
                      scenario::Table{{{"signature", {}, scenario::node_of(signature)},
                                       {"why", {}, scenario::node_of(why)}}}});
   if (!known.empty()) test.set("", "known", std::move(known));
-
-  test.is_durable = program.crash || !scenario::has_restart_policy(program.file.programs);
+  if (program.crash) test.set("nodes", "durable", true);
   return test;
 }
 
@@ -69,7 +68,7 @@ testgen::TestStep drawn_step(std::string_view way, const testgen::TestCase& test
   const std::vector<NodeId> targets = scenario::targets_among(program.file.programs, test.nodes);
   const NodeId focus = targets[random.shuffled(static_cast<NodeId>(targets.size())).front()];
   return testgen::StepGenerator::named(way).step(
-      random, {program.file.programs, test.nodes, focus, length, program.crash}, at);
+      random, {program.file.programs, test.nodes, focus, length, program.is_durable()}, at);
 }
 
 /// In a map, only an odd write is sure to have a time of its own.

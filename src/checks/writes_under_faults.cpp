@@ -1,0 +1,90 @@
+#include "checks/writes_under_faults.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "base/text.hpp"
+#include "checks/check.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+/// Its statistic is 1 in a run in which the fault has met a write, and 0 if it has acted without one.
+std::string name_of_meeting(const scenario::Fault& fault) { return "meets_a_write." + fault.name; }
+
+class WritesUnderFaults final : public Check {
+ public:
+  explicit WritesUnderFaults(const Context& context) : context_(context) {}
+
+  void observe(const history::HistoryEvent& record) override {
+    const auto* open = std::get_if<history::OpenFaults>(&record);
+    if (open == nullptr) return;
+    for (auto& [fault, windows] : windows_)
+      if (!open->faults.contains(fault)) windows.back().until = std::min(windows.back().until, open->at);
+    for (const FaultId fault : open->faults)
+      if (std::vector<Span>& windows = windows_[fault]; windows.empty() || windows.back().until != kNever)
+        windows.push_back({open->at});
+  }
+
+  void conclude(metrics::ProgramResult& found) const override {
+    for (const auto& [id, windows] : windows_)
+      if (const scenario::Fault& fault = context_.scenario.faults.at(id - 1U); must_meet_a_write(fault))
+        found.measure(name_of_meeting(fault))
+            .add(std::ranges::any_of(windows, [this](Span each) { return has_write_under_way(each); }) ? 1
+                                                                                                       : 0);
+  }
+
+ private:
+  struct Span {
+    Tick from;
+    Tick until = kNever;
+  };
+
+  bool has_write_under_way(Span span) const {
+    const history::History& history = context_.history;
+    const history::ObservedVersions& observed = history.observed_versions();
+    for (VersionIndex index = 0; index < observed.versions() && observed.write(index).asked < span.until;
+         ++index)
+      for (NodeId node = 0; node < history.nodes(); ++node)
+        if (const history::ObservedVersions::Trail& trail = observed.trail(index, node);
+            observed.write(index).asked >= span.from ||
+            (history.serves_versions(node) && (trail.seen == kNever || trail.unseen >= span.from)))
+          return true;
+    return false;
+  }
+
+  Context context_;
+  std::map<FaultId, std::vector<Span>> windows_;
+};
+
+}  // namespace
+
+std::string why_no_write_met(const metrics::ProgramResult& found, const scenario::Scenario& scenario) {
+  for (const scenario::Fault& fault : scenario.faults) {
+    metrics::MetricStats all;
+    for (const metrics::StatsByMetric& run : found.stats)
+      if (const auto met = run.find(name_of_meeting(fault)); met != run.end()) all.add(met->second.sum);
+    if (all.count > 0 && all.sum == 0)
+      return fmt::format(
+          "no write was under way while fault {} acted, so it has tested nothing. {}", quote(fault.name),
+          scenario::makes_messages(scenario)
+              ? R"(Give it a longer "for" than the program pauses between two messages, and let "versions" in [publish] count messages until then)"
+              : R"(Raise "versions" in [publish], so that clients write until then)");
+  }
+  return "";
+}
+
+Kind writes_under_faults() {
+  return {.name = "writes under faults",
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario.programs.server && scenario.publish.versions > 0 &&
+                       (scenario.publish.has_default_versions || scenario::makes_messages(scenario));
+              },
+          .make = make<WritesUnderFaults>};
+}
+
+}  // namespace hearsay::checks

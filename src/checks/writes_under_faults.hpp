@@ -1,0 +1,21 @@
+#pragma once
+
+// A partition or a drop tests delivery only if a write is under way while it acts. Hearsay checks that unless
+// the user has planned the writes.
+
+#include <string>
+
+#include "metrics/program_result.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::checks {
+
+inline bool must_meet_a_write(const scenario::Fault& fault) {
+  return (fault.effect == scenario::Effect::separates || fault.effect == scenario::Effect::drops) &&
+         !fault.is_optional;
+}
+
+/// Names a fault that has met no write in any run, and says what would help. Returns "" if there is none.
+std::string why_no_write_met(const metrics::ProgramResult& found, const scenario::Scenario& scenario);
+
+}  // namespace hearsay::checks

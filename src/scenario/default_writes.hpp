@@ -1,0 +1,13 @@
+#pragma once
+
+// If a scenario of a program names no number of writes, clients write until its last fault has ended.
+
+#include "scenario/scenario.hpp"
+
+namespace hearsay::scenario {
+
+/// Returns `scenario.publish` with enough writes for its faults. Their number is bounded, so they come less
+/// often in a long scenario, unless it `has_interval`.
+PublishConfig writes_for_faults(const Scenario& scenario, bool has_interval);
+
+}  // namespace hearsay::scenario
