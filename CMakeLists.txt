@@ -32,7 +32,7 @@ module(page       IN formats   FOLDER src/report/page        USES base scenario 
 module(http_nodes IN io        FOLDER src/http_nodes WITHOUT control USES engine control page OWNS PkgConfig::EVENT CURL::libcurl)
 module(host       IN io        FOLDER src/host               USES base OWNS Threads::Threads PkgConfig::DW ${LDNS})
 module(images     IN formats   FOLDER src/harness/images     USES host scenario OWNS ${json} ${ARCHIVE} ${ZSTD} ${CRYPTO} ZLIB::ZLIB)
-module(harness    IN processes FOLDER src/harness WITHOUT images USES host images checks faults engine OWNS Threads::Threads ${HTTP_PARSER})
+module(harness    IN processes FOLDER src/harness WITHOUT images USES host images checks faults engine OWNS Threads::Threads ${HTTP_PARSER} ${CRYPTO})
 module(drafting   IN analyses  FOLDER src/discovery/drafting USES harness)
 module(runner     IN results   FOLDER src/runner             USES sim http_nodes harness verdict report OWNS Threads::Threads)
 module(triage     IN analyses  FOLDER src/triage             USES runner page testgen)

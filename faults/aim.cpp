@@ -37,7 +37,7 @@ void check_protocol(const Refusals& refuse) {
   const TargetTraffic target = kind_of(fault).target;
   if (target == TargetTraffic::datagrams || fault.protocol == "udp")
     refuse.key("opened_by", "is only for TCP: UDP has no connections");
-  if (fault.protocol.empty()) return;
+  if (fault.protocol.empty() || fault.protocol == "any") return;
   if (target == TargetTraffic::datagrams && fault.protocol != "udp" && fault.spares_a_protocol())
     refuse.key("protocol", fmt::format("must be \"udp\": TCP would hide {} from the program", fault.kind));
   if (target == TargetTraffic::connections && fault.protocol == "udp")
@@ -66,8 +66,10 @@ TrafficFilter::TrafficFilter(const scenario::Fault& rule)
     : is_narrow_(rule.spares_a_protocol() || rule.port != 0 || aims_at_opener(rule)), port_(rule.port) {
   const TargetTraffic target = kind_of(rule).target;
   const bool any = !rule.spares_a_protocol();
-  const bool tcp = rule.protocol == "tcp" || rule.protocol == "ip";
-  const bool http = rule.protocol.empty() || rule.protocol == "http";
+  const std::string_view usual = target == TargetTraffic::connections ? "any" : "ip";
+  const std::string_view protocol = rule.protocol.empty() ? usual : rule.protocol;
+  const bool tcp = protocol == "tcp" || protocol == "ip";
+  const bool http = protocol == "any" || protocol == "http";
   if (rule.traits().drops_responses) {
     requests_ = true;
     return;

@@ -145,20 +145,15 @@ scenario::FaultTraits traits_of_churn(const scenario::Fault& rule) {
 
 Kind churn() {
   return {
-      .known = {.declaration = {.name = "churn",
-                                .summary =
-                                    "nodes leave and come back at random times; leaving acts like kill",
-                                .parameters = {{"nodes", ParameterType::nodes, "*", "which nodes may leave"},
-                                               {"rate", ParameterType::rate, "",
-                                                "how often a node leaves, on average"},
-                                               {kRestart, ParameterType::duration_range, "1s",
-                                                "how long each node stays away"},
-                                               {"state",
-                                                ParameterType::choice,
-                                                "wipe",
-                                                "what a returning node still has: nothing, or all it had",
-                                                {"wipe", "keep"}}},
-                                .worlds = "sim, live, programs"},
+      .known = {.declaration =
+                    {.name = "churn",
+                     .summary = "nodes leave and come back at random times; leaving acts like kill",
+                     .parameters =
+                         {{"nodes", ParameterType::nodes, "*", "which nodes may leave"},
+                          {"rate", ParameterType::rate, "", "how often a node leaves, on average"},
+                          {kRestart, ParameterType::duration_range, "1s", "how long each node stays away"},
+                          {"state", ParameterType::choice, "wipe", kMeaningOfState, {"wipe", "keep"}}},
+                     .worlds = "sim, live, programs"},
                 .on_messages = false,
                 .lasting = true,
                 .ramps = {kRestart},

@@ -28,8 +28,9 @@ struct Context {
   RandomKey key;  ///< the key of all random draws of this fault, made from seed and name
   NodeId nodes;
   std::uint64_t seed;
-  Tick since = 0;              ///< the fault does nothing to nodes before this instant
-  Duration longest_delay = 0;  ///< See `longest_delay_in`.
+  Tick since = 0;                               ///< the fault does nothing to nodes before this instant
+  Duration longest_delay = 0;                   ///< See `longest_delay_in`.
+  std::span<const scenario::Fault> rules = {};  ///< all rules of the run; only while the fault is made
 };
 
 /// The context of a rule in the run of `seed`.
@@ -138,7 +139,7 @@ struct LongestDuration {
 /// What a fault on messages hits if nodes are servers.
 enum class TargetTraffic : std::uint8_t {
   packets,      ///< datagrams, and all packets of TCP
-  losses,       ///< the same, but whole requests on connections of HTTP/1
+  losses,       ///< the same, or whole requests of HTTP/1 if the fault asks for them
   connections,  ///< requests of HTTP/1, and other packets of TCP that carry bytes
   datagrams,
 };

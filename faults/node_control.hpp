@@ -53,7 +53,8 @@ class NodeControl {
   /// node is down already.
   virtual bool kill(NodeId node, bool wipe) = 0;
 
-  /// The same in one of the ways that programs have. A node that is asked to leave may go on for a while.
+  /// The same in one of the ways that programs have. A node may go on for a while: until it has left, or
+  /// until a busy moment.
   virtual bool take_down(NodeId node, const Takedown& way) { return kill(node, way.wipe); }
   virtual bool is_leaving(NodeId) const { return false; }
 

@@ -40,7 +40,7 @@ std::vector<Pair> pairs_of(const Context& context) {
     const std::size_t number = pairs.size();
     pairs.push_back({NodeSelection(sides.a, context, fmt::format("a{}", number)),
                      NodeSelection(sides.b, context, fmt::format("b{}", number))});
-    NodeSelection::keep_apart(pairs.back().b, pairs.back().a);
+    NodeSelection::keep_sides_apart(pairs.back().b, pairs.back().a);
   }
   return pairs;
 }
@@ -207,18 +207,18 @@ Kind partition() {
       .known = {.declaration =
                     {.name = "partition",
                      .summary = "drops every message that crosses from one side to the other",
-                     .parameters =
-                         {{"between", ParameterType::sides, "",
-                           "the sides that cannot reach each other, such as [\"0..1\", \"2..3\"] or [[0, 1, "
-                           "2], [3, 4]]; but [[0, 1], [2, 3]] is two pairs, and cuts only two links"},
-                          {"direction",
-                           ParameterType::choice,
-                           "both",
-                           "one-way: only from the first side to the second",
-                           {"both", "one-way"}},
-                          Parameter::choice("how", {"silent", "unreachable"},
-                                            "unreachable: the sends of servers also fail, with ENETUNREACH")
-                              .only_for(Parameter::Needs::servers, "only their sends can fail")},
+                     .parameters = {{"between", ParameterType::sides, "",
+                                     "the sides that cannot reach each other, such as [\"0..1\", \"2..3\"] "
+                                     "or [[0, 1, 2], [3, 4]]; or a list of such pairs"},
+                                    {"direction",
+                                     ParameterType::choice,
+                                     "both",
+                                     "one-way: only from the first side to the second",
+                                     {"both", "one-way"}},
+                                    Parameter::choice(
+                                        "how", {"silent", "unreachable"},
+                                        "unreachable: the sends of servers also fail, with ENETUNREACH")
+                                        .only_for(Parameter::Needs::servers, "only their sends can fail")},
                      .worlds = "sim, live, programs"},
                 .on_messages = true,
                 .lasting = true,

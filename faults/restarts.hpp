@@ -14,6 +14,11 @@ namespace hearsay::faults {
 /// The parameter that says how long nodes stay down.
 inline constexpr std::string_view kRestart = "restart_after";
 
+inline constexpr std::string_view kMeaningOfState =
+    "what a restarted node still holds. wipe: nothing; keep: all it held. For programs, the default is "
+    "always "
+    "keep";
+
 /// Which nodes a fault took down, and when it brings each up again.
 class Restarts {
  public:

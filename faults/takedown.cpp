@@ -81,8 +81,7 @@ std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> stat
       {"nodes", ParameterType::nodes, "",
        "which nodes; a random choice is made anew each time the fault starts, among the nodes that are up"},
       {kRestart, ParameterType::duration_range, "never", "how long the nodes stay down"},
-      Parameter::choice("state", std::move(states),
-                        "what a restarted node still holds. wipe: nothing; keep: all it held"),
+      Parameter::choice("state", std::move(states), kMeaningOfState),
       own,
       Parameter::choice("address", {"same", "new"},
                         "new: a server comes back with its name, at another address")

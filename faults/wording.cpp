@@ -110,6 +110,7 @@ FaultWording::FaultWording(scenario::Fault rule, const scenario::Scenario& scena
       kind_(kind_of(rule_)),
       context_(context_of(rule_, scenario.seed, scenario.cluster.nodes)),
       has_programs_(!scenario.programs.command.empty()),
+      has_servers_(scenario.programs.server.has_value()),
       has_initiator_(!has_programs_ && scenario.publish.entries == 0),
       is_one_run_(is_one_run) {
   rule_.written = scenario::table_of(rule_, kind_.known);  // the values as they were understood
@@ -133,12 +134,12 @@ std::string FaultWording::in(std::string text) {
                                    : "for all links together";
   });
   fill("dropped", [this] {
-    return says("what", "response")                  ? "responses to the messages"
-           : says("what", "both")                    ? "messages (and of their responses)"
-           : rule_.protocol == "ip" && has_programs_ ? "packets"
-                                                     : "messages";
+    return says("what", "response") ? "responses to the messages"
+           : says("what", "both")   ? "messages (and of their responses)"
+           : has_servers_ && !rule_.spares_a_protocol() && rule_.protocol != "any" ? "packets"
+                                                                                   : "messages";
   });
-  if (rule_.protocol == "ip") told_keys_.emplace("protocol");
+  if (!rule_.spares_a_protocol() || rule_.traits().drops_responses) told_keys_.emplace("protocol");
   for (const Parameter& parameter : kind_.known.declaration.parameters)
     fill(parameter.name, [&] { return take(parameter.name); });
   const std::string repeats =

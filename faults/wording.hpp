@@ -42,6 +42,7 @@ class FaultWording {
   const Kind& kind_;
   Context context_;
   bool has_programs_;
+  bool has_servers_;
   bool has_initiator_;
   bool is_one_run_;
   std::set<std::string, std::less<>> told_keys_ = {"name",  "kind",  "at",       "for",

@@ -16,6 +16,7 @@
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
+#include "base/inherited_variables.hpp"
 #include "base/read_file.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
@@ -99,9 +100,10 @@ std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& progr
   };
   const std::array files = {host::Descriptor(open(input.c_str(), O_RDONLY | O_CLOEXEC)), create(outputs[0]),
                             create(outputs[1])};
-  const host::Command command = {
-      scenario::filled_command(programs.checks.get<std::string>("check"), {programs.values}),
-      folder_of_checker(programs)};
+  const std::string line =
+      scenario::filled_command(programs.checks.get<std::string>("check"), {programs.values});
+  const host::Command command = {line, folder_of_checker(programs),
+                                 inherited_variables(line, programs.passed_variables)};
   const int status =
       wait_for_checker(host::start(host::launches_of(command, folder.path()),
                                    {files[0].number(), files[1].number(), files[2].number()}, nullptr),

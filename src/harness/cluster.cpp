@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "base/errors.hpp"
+#include "base/inherited_variables.hpp"
 #include "base/text.hpp"
 #include "checks/traces/printed.hpp"
 #include "harness/coverage.hpp"
@@ -179,6 +180,19 @@ NodeId Cluster::first() const {
 
 // ---- Programs start and end.
 
+/// A container gets only what `pass_env` names.
+std::vector<std::string> Cluster::inherited_by(NodeId node, std::string scripts) const {
+  const std::vector<std::string>& passed = programs_.passed_variables;
+  if (programs_.server)
+    for (const auto& [name, text] : server(node).files) scripts += '\n' + text;
+  std::vector<std::string> all = inherited_variables(scripts, passed);
+  if (of(node).container)
+    std::erase_if(all, [&](const std::string& each) {
+      return std::ranges::count(passed, each.substr(0, each.find('='))) == 0;
+    });
+  return all;
+}
+
 /// The random numbers of a program are part of what a seed means: baselines pair their runs by it.
 host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Details& details,
                                   bool is_client) {
@@ -217,11 +231,12 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
     setup.process_of_server = [&machine](pid_t shown) {
       return machine.program ? machine.program->process_to_signal(shown) : 0;
     };
+  std::ranges::move(inherited_by(node, setup.command.line), std::back_inserter(setup.command.environment));
   if (!programs_.coverage.empty())
     std::ranges::copy(variables_for_coverage(folder_.path(), node, machine.started),
                       std::back_inserter(setup.command.environment));
   for (const std::string& variable : variables_of(programs_, node))
-    setup.command.environment.push_back(scenario::filled(variable, with));
+    setup.command.environment.push_back(scenario::filled_variable(variable, with));
   if (!options_.randomness) return setup;
   const RandomKey own = options_.randomness->with(first_of(node));
   setup.randomness = options_.has_network ? own.with(machine.started) : own;
@@ -307,7 +322,7 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
   metrics::RunLog::Start start = {node};
   std::string options;  // The same variables, for Docker.
   for (const std::string& variable : variables_of(programs_, node)) {
-    const std::string word = shell_word(scenario::filled(variable, with));
+    const std::string word = shell_word(scenario::filled_variable(variable, with));
     start.command += word + ' ';
     options += " --env " + word;
   }

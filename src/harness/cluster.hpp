@@ -279,6 +279,7 @@ class Cluster {
   Machine& of(NodeId node) { return all_[first_of(node)]; }
   const Machine& of(NodeId node) const { return all_[first_of(node)]; }
   host::NodeSetup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client);
+  std::vector<std::string> inherited_by(NodeId node, std::string scripts) const;
   Tick moment_of_start(Tick wanted) const;
   void prepare_folder(NodeId node);
   Tick clock_of(NodeId node) const;

@@ -126,7 +126,7 @@ void Control::start(NodeId node, Duration after, std::string words) {
 }
 
 bool Control::restart(NodeId node) {
-  if (departures_.contains(node) && !is_leaving(node)) go_down(node, departures_.extract(node).mapped());
+  if (departures_.contains(node) && !is_stopping(node)) go_down(node, departures_.extract(node).mapped());
   if (cluster_.runs(node) || !cluster_.has_joined(node) || has_ended_) return false;
   if (const auto down = down_.find(node); down != down_.end() && !down->second.comes_back) return false;
   if (scenario_.programs.server && is_job(cluster_.server(node)) &&
@@ -195,7 +195,7 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
   return true;
 }
 
-bool Control::is_leaving(NodeId node) const {
+bool Control::is_stopping(NodeId node) const {
   const auto found = departures_.find(node);
   return found != departures_.end() && found->second.way.how == Mode::stop;
 }
@@ -221,7 +221,7 @@ void Control::take_down_due() {
 
 /// A node may leave with any status, but not by a fault of its own code.
 bool Control::has_left(NodeId node, const ProcessExit& exit) {
-  if (!is_leaving(node)) return false;
+  if (!is_stopping(node)) return false;
   const Departure departure = departures_.extract(node).mapped();
   if (exit.is_crash()) return false;
   go_down(node, departure, true);
@@ -279,7 +279,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
 
 bool Control::request(NodeId node, const std::string& action, std::optional<NodeId> target) {
   const bool removes = action == scenario::kRemove;
-  if (!is_up(node) || is_leaving(node) || !cluster_.server(node).actions.contains(action) ||
+  if (!is_up(node) || is_stopping(node) || !cluster_.server(node).actions.contains(action) ||
       (target && (removes ? !history_.duties(*target).is_member : !cluster_.has_joined(*target))))
     return false;
   tell(node, NodeChange::Type::asked,
@@ -294,7 +294,7 @@ bool Control::request(NodeId node, const std::string& action, std::optional<Node
 void Control::pause(NodeId node) {
   const bool was_paused = cluster_.faults().is_paused(node);
   cluster_.pause(node);
-  if (is_leaving(node)) departures_.at(node).is_hindered = true;
+  if (is_stopping(node)) departures_.at(node).is_hindered = true;
   if (!was_paused) tell(node, NodeChange::Type::paused, "");
 }
 

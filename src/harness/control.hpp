@@ -55,7 +55,7 @@ class Control final : public faults::NodeControl {
   bool is_up(NodeId node) const override { return history_.is_up(node); }
   bool kill(NodeId node, bool wipe) override { return take_down(node, {.wipe = wipe}); }
   bool take_down(NodeId node, const faults::Takedown& way) override;
-  bool is_leaving(NodeId node) const override;
+  bool is_leaving(NodeId node) const override { return departures_.contains(node); }
   bool restart(NodeId node) override;
   bool join(NodeId node) override;
   bool request(NodeId node, const std::string& action, std::optional<NodeId> target) override;
@@ -85,6 +85,7 @@ class Control final : public faults::NodeControl {
   void start(NodeId node, Duration after, std::string words = "");
   bool is_replaced_by_setup(NodeId node) const;
   void leave_out(NodeId job);
+  bool is_stopping(NodeId node) const;
   void go_down(NodeId node, const Departure& departure, bool has_exited = false);
   void tell(NodeId node, history::NodeChange::Type what, std::string words,
             std::optional<NodeId> removes = {});

@@ -18,6 +18,8 @@ struct OneRun {
   std::string why_blind = {};
   bool do_writes_fail = false;
   bool has_ends = false;  ///< Some node went down.
+  std::optional<std::int64_t> later_date =
+      {};  ///< The run does not pass, and a certificate is valid only then.
 
   // A run without faults has the measurement that its purpose asks for, unless it was broken off.
   std::optional<history::FaultFreeReference> fault_free = {};

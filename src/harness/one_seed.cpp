@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <fmt/chrono.h>
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -60,6 +61,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
     why_blind_ = std::move(run.why_blind);
     do_writes_fail_ = run.do_writes_fail;
     has_ends_ = run.has_ends;
+    later_date_ = run.later_date;
   }
 
   metrics::Outcome& outcome() { return outcome_; }
@@ -77,6 +79,11 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   const std::string& why_blind() const { return why_blind_; }
   bool do_writes_fail() const { return do_writes_fail_; }
   bool has_ends() const { return has_ends_; }
+  std::optional<std::int64_t> later_date() const { return later_date_; }
+  bool passes() {
+    return is_whole() && why_blind_.empty() && found().description_error.empty() &&
+           standing() != checks::FindingStatus::fails;
+  }
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
 
   /// Runs it again in virtual time, and notes whether that is the same. The logs then go to this folder.
@@ -153,6 +160,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   std::string why_blind_;
   bool do_writes_fail_ = false;
   bool has_ends_ = false;
+  std::optional<std::int64_t> later_date_;
   std::vector<Version> published_;
   std::vector<Learned> learned_;
   std::vector<metrics::Event> events_;
@@ -195,6 +203,8 @@ class OneSeed {
     if (stop_ && !is_virtual_)
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
     BufferedRun reported = judged_run();
+    if (const auto date = reported.later_date(); date && is_virtual_ && !reported.passes())
+      check_date(reported, *date);
     if (may_be_in_memory(reported)) reported = run_as_in_memory(reported);
     if (!reported.why_blind().empty()) check_description(reported);
     if (!is_virtual_ || reported.outcome().interrupted || scenario_.programs.is_second_run ||
@@ -214,6 +224,22 @@ class OneSeed {
 
   BufferedRun judged_run() {
     return pace_.reads_may_help ? timed_and_quiet() : quiet(scenario_, observer_, kNever);
+  }
+
+  /// Throws CannotRun if the seed passes once its certificates are valid.
+  void check_date(BufferedRun& failed, std::int64_t date) {
+    scenario::Scenario later = scenario_;
+    later.programs.date = date;
+    later.programs.logs.clear();
+    later.programs.stop.reset();
+    BufferedRun second = attempt(std::move(later), observer_, kNever);
+    failed.found().effort += second.found().effort;
+    if (second.passes())
+      throw CannotRun(
+          fmt::format("a certificate of the nodes is not yet valid when their clocks start. The same run "
+                      "passes at a later date. Set "
+                      "date = {:%FT%TZ} in [nodes]",
+                      fmt::gmtime(date)));
   }
 
   /// Whether the run may have failed only because its description lacks durable = false.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/inherited_variables.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/judging/signature.hpp"
@@ -16,6 +17,7 @@
 #include "harness/after_the_read.hpp"
 #include "harness/purpose.hpp"
 #include "host/errors.hpp"
+#include "host/file_limit.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -51,9 +53,15 @@ class Phases : private AfterTheRead {
     found.effort.add(name_of(purpose), {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
     second_runs_.report(found);
     if (!made.why_blind.empty()) made.why_blind = world_.transport().explained(made.why_blind);
+    if (!scenario_.programs.is_second_run &&
+        (!checks::mistakes_in(found).empty() || !found.description_error.empty()))
+      made.later_date = world_.transport().later_date();
     return made;
   } catch (const CannotRun& error) {
-    const std::string explained = world_.transport().explained(error.what());
+    std::string explained = world_.transport().explained(error.what());
+    if (!world_.history().has_formed() && world_.history().is_any_down() &&
+        !scenario::has_containers(scenario_.programs))
+      explained += fmt::format("\n{}", kHowToPassVariables);
     if (explained == error.what()) throw;
     throw CannotRun(explained);
   }
@@ -461,8 +469,13 @@ class Unseen final : public engine::Observer {
 }  // namespace
 
 OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
-                Tick open_until) {
-  return Phases(scenario, observer, transcript, open_until).run();
+                Tick open_until) try {
+  OneRun made = Phases(scenario, observer, transcript, open_until).run();
+  host::check_open_files();
+  return made;
+} catch (...) {
+  host::check_open_files();  // It may be the cause.
+  throw;
 }
 
 RunOnce unobserved_runs(engine::Observer& observer, bool is_virtual, Tick open_until) {

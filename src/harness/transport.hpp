@@ -102,6 +102,9 @@ class Transport : public history::Observer {
   /// The error of a run that cannot be judged, with what may have caused it.
   virtual std::string explained(const std::string& error) const { return error; }
 
+  /// See FailureCauses::later_date.
+  virtual std::optional<std::int64_t> later_date() const { return {}; }
+
   /// Ends the programs of a whole run. Throws CannotRun if that shows their description to be wrong.
   virtual void stop_programs(const metrics::ProgramResult& found) = 0;
 

@@ -94,15 +94,9 @@ std::vector<std::string> paths_in(const std::vector<std::string>& environment, c
 std::vector<Launch> launches_of(const Command& command, const std::string& node_folder) {
   Launch shell = {
       .path = "/bin/sh", .arguments = {"sh", "-c", script_of(command.line)}, .folder = command.folder};
-  if (command.container) {
-    shell.folder = std::filesystem::path(command.container->folder) / command.folder;
-  } else {
-    for (char** variable = environ; *variable != nullptr; ++variable)
-      shell.environment.emplace_back(*variable);
-  }
+  if (command.container) shell.folder = std::filesystem::path(command.container->folder) / command.folder;
   set_variable(shell.environment, "NODE_DIR=" + node_folder);
-  const auto names_assertions = [](const std::string& each) { return each.starts_with(kAssertionsVariable); };
-  if (command.has_assertions && std::ranges::none_of(shell.environment, names_assertions))
+  if (command.has_assertions)
     shell.environment.push_back(std::string(kAssertionsVariable) + assertions_of(node_folder));
   std::error_code error;
   if (!command.folder.empty() && !command.container)

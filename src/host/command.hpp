@@ -17,7 +17,7 @@ namespace hearsay::host {
 struct Command {
   std::string line;                           ///< for a shell
   std::string folder = {};                    ///< where it starts; empty: where Hearsay was started
-  std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
+  std::vector<std::string> environment = {};  ///< NAME=value; a later one wins
 
   bool has_assertions = false;  ///< it is told of that file, unless the user has named another one
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/new_process.hpp"
+#include "host/file_limit.hpp"
 
 namespace hearsay::host {
 
@@ -14,7 +15,7 @@ namespace hearsay::host {
 class Descriptor {
  public:
   Descriptor() = default;
-  explicit Descriptor(long number) : number_(static_cast<int>(number)) {}
+  explicit Descriptor(long number) : number_(static_cast<int>(number)) { count_open_file(number_); }
   Descriptor(Descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
   Descriptor& operator=(Descriptor&& other) noexcept {
     std::swap(number_, other.number_);

@@ -24,6 +24,7 @@
 
 #include "base/errors.hpp"
 #include "host/descriptor.hpp"
+#include "host/file_limit.hpp"
 #include "host/launch.hpp"
 #include "host/own_files.hpp"
 #include "host/proc.hpp"
@@ -156,7 +157,7 @@ void fork_detached_guard(const sigset_t& blocked) {
 
 void be_guarded() {
   if (guarded != 0) return;
-  raise_file_limit();
+  file_limit();
   std::fflush(nullptr);
   sigset_t passed;
   sigset_t before;

@@ -23,6 +23,7 @@
 
 #include "base/errors.hpp"
 #include "host/command.hpp"
+#include "host/file_limit.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -40,19 +41,6 @@ std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
   for (const std::string& text : texts) pointers.push_back(const_cast<char*>(text.c_str()));
   pointers.push_back(nullptr);
   return pointers;
-}
-
-/// The limit on open files that new processes get. It is the first one of this process, which then raises its
-/// own as far as the system allows, since it watches many programs at once.
-const rlimit& file_limit() {
-  static const rlimit first = [] {
-    rlimit before = {};
-    getrlimit(RLIMIT_NOFILE, &before);
-    const rlimit raised = {before.rlim_max, before.rlim_max};
-    setrlimit(RLIMIT_NOFILE, &raised);
-    return before;
-  }();
-  return first;
 }
 
 /// All that the new process needs, since it may not allocate.
@@ -157,8 +145,6 @@ std::vector<std::string> texts_in(const std::string& path) {
 }
 
 }  // namespace
-
-void raise_file_limit() { file_limit(); }
 
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
             const PrivatePaths* paths) {

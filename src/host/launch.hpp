@@ -25,9 +25,6 @@ struct Launch {
   friend bool operator==(const Launch&, const Launch&) = default;
 };
 
-/// Lets this process open as many files as the system allows. Programs from `start` keep the old limit.
-void raise_file_limit();
-
 /// Starts the first of the launches that works, in a process group of its own. All must have the same folder.
 /// If none works, the process exits with 127. `files` become its standard input, output and error. If
 /// `filter` is not null, the calls of the program are trapped. Throws CannotRun if no process can be started.

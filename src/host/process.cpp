@@ -43,8 +43,7 @@ std::map<std::uint64_t, std::uint64_t> auxiliary_vector(pid_t process) {
 
 Process::Process(pid_t id, const RandomKey& randomness)
     : shown_id(id), id_(id), handle_(syscall(SYS_pidfd_open, id, 0)), randomness_(randomness) {
-  if (!handle_ && (errno == EMFILE || errno == ENFILE))
-    throw CannotRun("cannot watch all nodes: too many open files; `ulimit -n` shows the limit");
+  if (!handle_) check_open_files();
 }
 
 Process::Process(pid_t id, const RandomKey& randomness, const Process& parent) : Process(id, randomness) {

@@ -40,7 +40,13 @@ Cluster::Cluster(const scenario::Scenario& scenario, engine::Observer& observer,
       loop_(make_loop(scenario.cluster.nodes)),
       nodes_(start_nodes()),
       client_(loop_, ports()),
-      engine_(scenario, {.has_sockets = true, .slack = clock_waits_ ? kSlack : 0}, observer) {}
+      engine_(
+          scenario,
+          {.latency = scenario.publish.versions == scenario::kEndless ? std::nullopt
+                                                                      : std::optional(engine::kUsualLatency),
+           .has_sockets = true,
+           .slack = clock_waits_ ? kSlack : 0},
+          observer) {}
 
 /// Under a waiting clock, connections have no timeout, since it would expire during ^Z.
 std::vector<Cluster::Node> Cluster::start_nodes() {

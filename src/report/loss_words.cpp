@@ -21,14 +21,6 @@ using scenario::Fault;
 
 std::string key_of_probability(const Fault& fault) { return fmt::format("fault.{}.probability", fault.name); }
 
-constexpr const char* kNoLossyNetwork =
-    "drops whole HTTP requests, which TCP does not retransmit. That is not a lossy network.";
-constexpr const char* kAdviceOfPackets = "To drop packets instead, add:";
-
-std::string option_for_packets(const Fault& fault) {
-  return "--set " + shell_word(fmt::format("fault.{}.protocol=ip", fault.name));
-}
-
 bool loses_requests(const Fault& fault) {
   return faults::kind_of(fault).target == faults::TargetTraffic::losses &&
          faults::TrafficFilter(fault).takes_requests() && !fault.traits().spares_requests;
@@ -92,16 +84,15 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::string& 
                    "The fault {}{} corrupts messages. They do not count as loss, even if nodes reject them.",
                    quote(fault.name), origin));
     if (!fault.may_drop()) continue;
-    const bool drops_responses = fault.traits().drops_responses;
-    if (drops_responses)
+    if (fault.traits().drops_responses)
       add_once(
           legend.notes,
           fmt::format("The fault {} drops responses. They do not count as loss, since their messages arrive.",
                       quote(fault.name)));
-    if (drops_requests && loses_requests(fault)) {
-      add_once(legend.notes, fmt::format("The fault {} {}", quote(fault.name), kNoLossyNetwork));
-      if (!drops_responses) add_once(legend.advice, {kAdviceOfPackets, option_for_packets(fault)});
-    }
+    if (drops_requests && loses_requests(fault))
+      add_once(legend.notes, fmt::format("The fault {} drops whole HTTP requests, which TCP does not "
+                                         "retransmit. That is not a lossy network.",
+                                         quote(fault.name)));
     const auto is_own = [&](const std::string& key) { return key.starts_with("fault." + fault.name + '.'); };
     if (std::ranges::any_of(keys, is_own)) continue;
     add_once(legend.other_faults, fault.name);
@@ -174,15 +165,6 @@ std::string loss_in_words(const metrics::Losses& losses, const std::vector<LossN
 
 std::vector<std::string> dropping_faults(const Result& result) {
   return loss_legend({&result.scenario}, {}, {}).other_faults;
-}
-
-std::string note_on_requests(const metrics::FaultHits& fault, const scenario::Scenario& scenario) {
-  const auto rule = std::ranges::find(scenario.faults, fault.name, &Fault::name);
-  if (fault.units.requests == 0 || rule == scenario.faults.end() || !rule->protocol.empty() ||
-      !loses_requests(*rule) || rule->traits().drops_responses)
-    return "";
-  return fmt::format("The fault {} {} {} {}", quote(fault.name), kNoLossyNetwork, kAdviceOfPackets,
-                     option_for_packets(*rule));
 }
 
 bool is_loss_key(const std::string& key, const scenario::Scenario& scenario) {

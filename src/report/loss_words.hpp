@@ -45,10 +45,6 @@ std::string loss_in_words(const metrics::Losses& losses, const std::vector<LossN
 /// The names of the faults that can drop traffic, unless they are turned off.
 std::vector<std::string> dropping_faults(const Result& result);
 
-/// Says that a fault has dropped whole requests although it names no protocol, and gives the option. Else
-/// empty.
-std::string note_on_requests(const metrics::FaultHits& fault, const scenario::Scenario& scenario);
-
 /// Whether `key` sets the probability of a fault that drops traffic.
 bool is_loss_key(const std::string& key, const scenario::Scenario& scenario);
 

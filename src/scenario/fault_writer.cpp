@@ -8,6 +8,7 @@
 
 #include "base/units.hpp"
 #include "scenario/parameter_reader.hpp"
+#include "scenario/types.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -35,12 +36,14 @@ Node node_of_ids(const Selector& selector) {
   return parts.size() == 1 ? parts.front() : Node{{}, std::move(parts)};
 }
 
-/// Two lists of nodes stay inside a list of pairs, since [[0, 1], [2, 3]] alone means two pairs.
+/// Two lists of nodes stay inside a list of pairs, since they might be taken for two pairs.
 Node node_of_sides(const std::vector<PartitionSides>& all) {
   Array pairs;
   for (const PartitionSides& sides : all) pairs.push_back({{}, Array{node_of(sides.a), node_of(sides.b)}});
-  return pairs.size() == 1 && !pairs.front().is_array_of<Array>() ? pairs.front()
-                                                                  : Node{{}, std::move(pairs)};
+  if (pairs.size() == 1 && !pairs.front().is_array_of<Array>()) return pairs.front();
+  Node between = {{}, std::move(pairs)};
+  keep_as_pairs(between);
+  return between;
 }
 
 struct NodeOfValue {
@@ -116,7 +119,7 @@ Table table_of(const Fault& fault, const FaultKind& kind, Tick opens) {
   put(table, "kind", node_of(fault.kind));
   for (const Parameter& declared : kind.declaration.parameters)
     if (const auto own = fault.parameters.find(declared.name);
-        own != fault.parameters.end() && own->second != default_of(declared))
+        own != fault.parameters.end() && (own->second != default_of(declared) || declared.name == "state"))
       put(table, declared.name, std::visit(NodeOfValue{declared.type}, own->second));
   for (const auto& [key, nodes] :
        {std::pair("from", &fault.from), {"to", &fault.to}, {"opened_by", &fault.opened_by}})

@@ -6,23 +6,15 @@
 #include <vector>
 
 #include "base/own_folder_mark.hpp"
+#include "scenario/fault_defaults.hpp"
 #include "scenario/load.hpp"
 #include "scenario/server_reader.hpp"
 #include "scenario/toml.hpp"
+#include "scenario/types.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::scenario {
 namespace {
-
-/// Returns the tables of a list such as [[expect]].
-std::vector<Table*> entries_of(Table& tree, std::string_view key) {
-  std::vector<Table*> entries;
-  Member* const member = tree.find(key);
-  if (Array* const list = member == nullptr ? nullptr : std::get_if<Array>(&member->node.value))
-    for (Node& each : *list)
-      if (Table* const entry = std::get_if<Table>(&each.value)) entries.push_back(entry);
-  return entries;
-}
 
 /// Some bugs that releases up to 0.11 gave these signatures have graver ones today.
 bool may_be_renamed(std::string_view signature) {
@@ -43,7 +35,7 @@ bool has_first_format(const std::filesystem::path& path, std::string_view text, 
 /// Release 0.1 had two more keys in [[expect]].
 void upgrade_own_keys(Table& tree) {
   tree.set_missing("inherit_expect", false);
-  for (Table* expectation : entries_of(tree, "expect")) {
+  for (Table* expectation : tree.entries_of("expect")) {
     if (may_be_renamed((*expectation)["absent"].text())) expectation->erase("others");
     for (const char* key : {"confidence", "indifference"}) expectation->erase(key);
   }
@@ -52,6 +44,12 @@ void upgrade_own_keys(Table& tree) {
 /// No known server had the key `durable`.
 void upgrade_defaults(Table& tree) {
   constexpr std::int64_t kWrites = 10;
+  spell_out_faults(tree, "wipe", "any");
+  std::vector<Table*> with_sides = tree.entries_of("fault");
+  if (!tree["network"].table().members.empty())
+    std::ranges::copy(tree.table_at("network").entries_of("group"), std::back_inserter(with_sides));
+  for (Table* each : with_sides)
+    if (Member* const between = each->find("between")) keep_as_pairs(between->node);
   if (tree["nodes"].table().members.empty()) return;
   Table& nodes = tree.table_at("nodes");
   if (nodes.find("durable") == nullptr || nodes["durable"].where.file.starts_with(kFileOfKnownServer))

@@ -60,6 +60,12 @@ struct PlaceholderValues {
 /// that node. A list leaves out a node whose identity it needs, while that is not known.
 std::string filled(std::string_view text, const PlaceholderValues& with);
 
+/// The same for the value in NAME=value.
+inline std::string filled_variable(std::string_view variable, const PlaceholderValues& with) {
+  const std::size_t value = variable.find('=') + 1;
+  return std::string(variable.substr(0, value)) + filled(variable.substr(value), with);
+}
+
 /// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.
 std::string filled_command(std::string_view command, const PlaceholderValues& with);
 

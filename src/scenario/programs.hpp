@@ -94,9 +94,10 @@ struct ProgramConfig {
   Transport transport = Transport::lines;
   std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
 
-  Duration hangs_after = 20 * kSecond;    ///< of processor time in one instant
-  std::optional<Duration> expires = {};   ///< no node needs a version that is older
-  std::vector<std::string> absent = {};   ///< the paths of files that no node can open
+  Duration hangs_after = 20 * kSecond;             ///< of processor time in one instant
+  std::optional<Duration> expires = {};            ///< no node needs a version that is older
+  std::vector<std::string> passed_variables = {};  ///< the names in `pass_env`
+  std::vector<std::string> absent = {};            ///< the paths of files that no node can open
   std::vector<std::string> outside = {};  ///< Nodes may try to reach these addresses without a warning.
 
   std::string coverage = {};  ///< This folder collects the counters of coverage, unless it is empty.

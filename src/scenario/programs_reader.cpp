@@ -132,6 +132,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.read(keys.build, programs.builds_images);
   fields.read(keys.pinned, programs.pins_images);
   fields.take(keys.secrets);  // `reveal_secrets` has read it.
+  fields.read(keys.pass_env, programs.passed_variables);
   fields.read(keys.absent, programs.absent);
   fields.read(keys.outside, programs.outside);
   fields.read(keys.expires, programs.expires);

@@ -120,11 +120,14 @@ class ScenarioReader {
     ClusterNames members = members_;
     members.roles = roles_of(scenario_.programs);
     scenario_.faults = read_faults(top_.tables(keys_.fault), FaultContext{known_, members, times}, problems);
-    for (Fault& fault : scenario_.faults)
+    for (Fault& fault : scenario_.faults) {
+      if (!scenario_.programs.command.empty() && fault.has("state") && fault.written.find("state") == nullptr)
+        fault.parameters["state"] = "keep";  // Only programs have a disk.
       if (fault.effect == Effect::asks && fault.has("do"))
         if (const auto action = server.actions.find(fault.get<std::string>("do"));
             action != server.actions.end())
           fault.role = action->second.role;
+    }
   }
 
   void read_expectations() {

@@ -205,7 +205,7 @@ struct Fault : Parameters {
 
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
 
-  bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip"; }
+  bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip" && protocol != "any"; }
 
   /// Whether the commit counter may count messages as dropped by it.
   bool may_drop() const {

@@ -6,6 +6,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "scenario/types.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -52,6 +53,21 @@ bool are_two_lists(const Array& arrays) {
   return arrays.size() == 2 && !std::ranges::all_of(arrays, is_pair);
 }
 
+bool is_one_node(const Selector& side) {
+  return side.kind == Selector::Kind::ids && side.groups.empty() && side.ranges.size() == 1 &&
+         side.ranges[0].first == side.ranges[0].last;
+}
+
+/// Whether these are two lists of two selectors, each of which might also stand in a list of nodes.
+bool are_two_flat_pairs(const Node& between) {
+  const auto is_flat = [](const Node& side) {
+    return side.is<std::int64_t>() || (side.is<Text>() && side.text() != "*" && side.text() != "initiator");
+  };
+  return is_pair(between) && std::ranges::all_of(between.array(), [&](const Node& pair) {
+           return is_pair(pair) && std::ranges::all_of(pair.array(), is_flat);
+         });
+}
+
 /// Reads two sides, or several pairs of sides.
 class SidesReader {
  public:
@@ -61,7 +77,7 @@ class SidesReader {
   SidesRead read(const Node& node) const {
     const auto array = node.as<Array>();
     if (array == nullptr) return refuse(mismatch(kTwoSides, node));
-    if (node.is_array_of<Array>() && !are_two_lists(*array)) return pairs(*array);
+    if (node.is_array_of<Array>() && !are_two_lists(*array)) return pairs(node);
     if (array->size() != 2)
       return refuse(fmt::format("must be {}, not {} selectors", kTwoSides, array->size()));
     std::vector<PartitionSides> one(1);
@@ -72,7 +88,8 @@ class SidesReader {
  private:
   static SidesRead refuse(std::string why) { return {{}, std::move(why)}; }
 
-  SidesRead pairs(const Array& array) const {
+  SidesRead pairs(const Node& node) const {
+    const Array& array = node.array();
     if (array.size() > kMaxPairs)
       return refuse(fmt::format("has {} pairs; at most {} are possible", array.size(), kMaxPairs));
     std::vector<PartitionSides> all(array.size());
@@ -85,7 +102,13 @@ class SidesReader {
       const std::string why = pair(array[i].array(), all[i]);
       if (!why.empty()) return refuse(fmt::format("has a wrong pair {}: it {}", i + 1, why));
     }
-    return {std::move(all)};
+    const auto is_link = [](const PartitionSides& two) { return is_one_node(two.a) && is_one_node(two.b); };
+    if (!are_two_flat_pairs(node) || !std::ranges::all_of(all, is_link)) return {std::move(all)};
+    Node links = node;
+    keep_as_pairs(links);
+    return refuse(
+        fmt::format("may mean two sides, or two links. For the sides, write [{}]. For the links, write {}",
+                    toml_value(node), toml_value(links)));
   }
 
   /// Reads `two` sides into `into`. Returns why they are wrong; empty: they are right.
@@ -103,6 +126,12 @@ class SidesReader {
 };
 
 }  // namespace
+
+void keep_as_pairs(Node& between) {
+  if (!are_two_flat_pairs(between)) return;
+  for (Node& pair : std::get<Array>(between.value))
+    for (Node& side : std::get<Array>(pair.value)) side.value = Array{side};
+}
 
 ValueType<std::vector<PartitionSides>> sides(SelectorContext what, const ClusterNames& members) {
   const SidesReader reader(what, members);

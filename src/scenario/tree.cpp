@@ -76,6 +76,15 @@ Member* Table::find(std::string_view key) {
   return found != members.end() && found->key == key ? &*found : nullptr;
 }
 
+std::vector<Table*> Table::entries_of(std::string_view key) {
+  std::vector<Table*> entries;
+  Member* const member = find(key);
+  if (Array* const list = member == nullptr ? nullptr : std::get_if<Array>(&member->node.value))
+    for (Node& each : *list)
+      if (Table* const entry = std::get_if<Table>(&each.value)) entries.push_back(entry);
+  return entries;
+}
+
 const Node& Table::operator[](std::string_view key) const {
   static const Node none = {{}, Table()};
   const Member* const member = find(key);

@@ -75,6 +75,9 @@ struct Table {
 
   /// Returns the table at this key, and adds it if it is missing. A value of another type is replaced.
   Table& table_at(const std::string& key);
+
+  /// Returns the tables of a list such as [[expect]].
+  std::vector<Table*> entries_of(std::string_view key);
 };
 
 struct Text {

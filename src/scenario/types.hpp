@@ -117,6 +117,9 @@ ValueType<Selector> fixed_nodes();
 /// others.
 ValueType<std::vector<PartitionSides>> sides(SelectorContext what, const ClusterNames& members);
 
+/// Rewrites [[0, 1], [2, 3]], which `sides` refuses, so that it means two pairs of sides.
+void keep_as_pairs(Node& between);
+
 /// What `parameter` may hold in the cluster of `members`, which must outlive the type.
 ValueType<Value> value_of(const Parameter& parameter, const ClusterNames& members);
 

@@ -42,14 +42,6 @@ void spread_writes(testgen::TestCase& test) {
                              std::min(end, kMillisecond));
 }
 
-void drop_only_packets(Test& test) {
-  for (testgen::TestStep& step : test.test.steps)
-    if (step.drops_uniformly() && step.protocol.empty()) {
-      step.protocol = "ip";
-      test.about = "The network loses packets at random. Nodes must retransmit.";
-    }
-}
-
 class SuiteFitter {
  public:
   SuiteFitter(runner::Runner& runner, const ProgramUnderTest& program, runner::Listener& listener)
@@ -159,7 +151,6 @@ class SuiteFitter {
     const double factor = static_cast<double>(detection) / kUsualDetection;
     if (factor > 1 || entry.precedes_detection) scale_times(entry.test, factor);
     entry.test.quiet = std::max(entry.quiet(), 3 * detection / kSecond * kSecond);
-    drop_only_packets(entry);
   }
 
   /// Of many runs, a few recover late. A longer recovery period for them is free if the usual run ends early.

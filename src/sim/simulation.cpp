@@ -9,8 +9,7 @@
 namespace hearsay::sim {
 namespace {
 
-constexpr engine::WorldTraits kWorld = {.latency = DurationModel{.low = kMillisecond, .high = kMillisecond},
-                                        .min_latency = kMicrosecond};
+constexpr engine::WorldTraits kWorld = {.latency = engine::kUsualLatency, .min_latency = kMicrosecond};
 
 }  // namespace
 

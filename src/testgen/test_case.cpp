@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "scenario/fault_defaults.hpp"
 #include "scenario/fault_writer.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/written.hpp"
@@ -81,7 +82,6 @@ std::string TestCase::toml() const {
   const auto set_count = [&](const char* section, const char* key, std::optional<std::uint64_t> count) {
     if (count) file.set(section, key, static_cast<std::int64_t>(*count));
   };
-  file.set("", "format", scenario::kFormatOfScenarios);
   set_count("", "seed", seed);
   set_count("cluster", "nodes", nodes);
   set_count("publish", "versions", versions);
@@ -101,7 +101,7 @@ std::string TestCase::toml() const {
   for (const scenario::Expectation& each : expectations) expected.push_back({{}, table_of_expectation(each)});
   if (!expected.empty()) file.set("", "expect", std::move(expected));
   scenario::conceal_commands(file.rest);
-  return scenario::to_readable_toml(file.rest);
+  return scenario::to_readable_toml(scenario::as_saved(std::move(file.rest)));
 }
 
 TestCase& TestCase::set(const std::string& section, const std::string& key, Value value) {

@@ -29,7 +29,7 @@ const std::vector<Library> kLibraries = {
     {"jq.h", {"scenario"}},
     {"libfyaml", {"scenario"}},
     {"archive", {"images"}},
-    {"openssl/", {"images", "page"}},
+    {"openssl/", {"images", "page", "harness"}},
 };
 
 struct Include {

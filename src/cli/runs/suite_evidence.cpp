@@ -9,6 +9,7 @@
 #include "cli/output/own_folder.hpp"
 #include "cli/output/secrets.hpp"
 #include "report/layout.hpp"
+#include "scenario/fault_defaults.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
 
@@ -89,7 +90,7 @@ void SuiteEvidence::add(std::size_t index, const report::Result& result) {
                                        : folder_for_run_of(result.scenario.file, options_.keep);
   report::Result one = result_of_one(result, *recorded.outcome);
   if (result.outcome.runs > 1) one.command = command_to_run(folder + '/' + kScenarioFile);
-  keep_run(folder, scenario::to_toml(*one.scenario.written), one, recorded);
+  keep_run(folder, scenario::to_toml(scenario::as_saved(*one.scenario.written)), one, recorded);
   for (const char* const file : {"/page.html", "/report.md"}) kept_files_.emplace(index, folder + file);
   next_steps_ += report::next_step(
       "Logs",

@@ -14,6 +14,9 @@
 
 namespace hearsay::engine {
 
+/// The latency between built-in nodes, in both worlds, if the scenario names none.
+inline constexpr DurationModel kUsualLatency = {.low = kMillisecond, .high = kMillisecond};
+
 /// What the engine must know of the world that a scenario runs in.
 struct WorldTraits {
   /// The latency of messages if the scenario names none. Nothing: as fast as the world carries them.

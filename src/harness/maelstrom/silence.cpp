@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "base/formatting.hpp"
+#include "base/inherited_variables.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -53,7 +54,9 @@ Silence explain_silence(std::string_view program, const Symptoms& seen) {
   const std::string mistake = mistake_in_output(seen);
   if (!mistake.empty()) return {fmt::format("{} did not answer {}: {}", program, request, mistake), true};
   if (!seen.ended.empty())
-    return {fmt::format("{} {} before it answered {}{}", program, seen.ended, request, log), false};
+    return {fmt::format("{} {} before it answered {}{}\n{}", program, seen.ended, request, log,
+                        kHowToPassVariables),
+            false};
   const std::string_view line = std::string_view(seen.nonsense).substr(0, seen.nonsense.find('\n'));
   const std::string_view wrote = line.empty() ? std::string_view(seen.unfinished) : line;
   std::string text =

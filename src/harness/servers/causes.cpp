@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <ctime>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -15,6 +16,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "harness/servers/certificates.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::harness {
@@ -188,8 +190,22 @@ std::string FailureCauses::foreign_address() const {
   return "";
 }
 
+/// A certificate that a node has made itself begins within the run. One in a keystore or an image shows only
+/// in the log.
+std::optional<std::int64_t> FailureCauses::later_date() const {
+  constexpr std::int64_t kMargin = 60;
+  std::set<std::string> paths;
+  for (const host::net::Stack* stack : cluster_.stacks())
+    paths.insert(stack->remarks.read.begin(), stack->remarks.read.end());
+  std::int64_t start = 0;
+  for (const std::string& path : paths) start = std::max(start, start_of_certificates(path));
+  const std::int64_t end_of_run = (cluster_.date() + cluster_.now()) / kSecond + kMargin;
+  if (start <= end_of_run && doubts_certificate_) start = std::time(nullptr);
+  return start > end_of_run ? std::optional(start + kMargin) : std::nullopt;
+}
+
 std::string FailureCauses::wrong_date(const std::string& error) const {
-  if (!doubts_certificate_ && !is_about_dates(error)) return "";
+  if (!doubts_certificate_ && !is_about_dates(error) && !later_date()) return "";
   return fmt::format(
       "a certificate is not valid on {:%F}, which the clocks of the nodes show. \"date\" in [nodes] sets "
       "them",

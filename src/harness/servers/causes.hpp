@@ -3,6 +3,8 @@
 // What the machines saw that may explain why servers do not work. It comes before any blame on a pattern or a
 // log.
 
+#include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -24,6 +26,9 @@ class FailureCauses {
   /// The error of a run that could not be judged, with the causes that may explain it. If nodes
   /// `have_talked`, they probably work without what the machines lack, so that comes last.
   std::string explained(const std::string& error, bool have_talked, bool has_any_packet) const;
+
+  /// If a certificate of a node begins after the run: a date at which it is valid, in seconds since 1970.
+  std::optional<std::int64_t> later_date() const;
 
   /// Each of these is a sentence without its full stop, or empty.
   std::string lacking() const;

@@ -121,6 +121,7 @@ class Packets final : public Transport {
     if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty())
       found.add(checks::kWarning, {.text = cause, .kind = checks::kSeeksLocalhost});
   }
+  std::optional<std::int64_t> later_date() const override { return causes_.later_date(); }
   std::string explained(const std::string& error) const override {
     bool have_talked = true;
     for (NodeId node = 0; node < cluster_.nodes(); ++node) have_talked &= packet_network_.is_addressed(node);

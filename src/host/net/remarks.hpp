@@ -19,10 +19,11 @@ struct Remarks {
   std::set<std::uint16_t> unheard = {};  ///< ports of localhost that they tried, and where nobody listened
   std::set<std::uint16_t> called = {};   ///< all ports of localhost that they tried
   std::set<std::string> foreign = {};    ///< addresses of IPv4 that they tried to bind, but do not have
+  std::set<std::string> read = {};       ///< paths outside of the system's folders that they opened to read
 
   template <typename T>
-  static void add(std::set<T>& to, T what) {
-    if (to.size() < kMax) to.insert(std::move(what));
+  static void add(std::set<T>& to, T what, std::size_t max = kMax) {
+    if (to.size() < max) to.insert(std::move(what));
   }
 };
 

@@ -106,10 +106,7 @@ std::string footnote_of(const LossLegend& loss, const std::vector<metrics::Losse
   for (const LossName& unit : loss.units)
     if (std::ranges::any_of(rows, [&](const auto& row) { return loss_rate(row, unit).has_value(); }))
       text += fmt::format("Faults dropped {} of the {}. ", loss_range(rows, unit), unit.plural);
-  text += fmt::format("{}", fmt::join(loss.notes, " "));
-  if (std::ranges::count(loss.units, metrics::LossUnit::requests, &LossName::unit) > 0)
-    text += " To drop packets instead, give the fault protocol = \"ip\".";
-  return text;
+  return text + fmt::format("{}", fmt::join(loss.notes, " "));
 }
 
 /// Notes name a row by its setting, and the axis by its measured loss. Adds that loss to each such setting.

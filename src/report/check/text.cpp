@@ -37,9 +37,6 @@ Notes remarks_on(const CheckResults& checks) {
   for (const CheckResult& check : checks.all) {
     Notes& all = parts.emplace_back(NotedPart{check.result.scenario.name, {}}).notes;
     for (const std::string& line : check.notes) all.push_back({.text = line});
-    for (const metrics::FaultHits& fault : check.result.outcome.faults)
-      if (const std::string note = note_on_requests(fault, check.result.scenario); !note.empty())
-        all.push_back({.text = note});
     if (const metrics::Summary summary = metrics::summarize(check.result.outcome); summary.never_entered > 0)
       all.push_back(
           {.text = fmt::format("{} of {} reached no node", summary.never_entered,

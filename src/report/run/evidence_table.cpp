@@ -176,8 +176,6 @@ Table faults_with_hits(const Result& result) {
     if (fault.units.datagrams > 0 && is_on_fragments(fault, result.scenario) && result.outcome.programs &&
         result.outcome.programs->stats_of(metrics::kFragments).value_or(metrics::MetricStats()).sum > 0)
       table.add({"", "Each fragment of a large datagram counts, and the datagram is lost with any of them."});
-    if (const std::string note = note_on_requests(fault, result.scenario); !note.empty())
-      table.add({"", printable(note)});
   }
   return table;
 }

@@ -36,9 +36,6 @@ std::string section(const Result& result) {
   if (!judgement.expectations.empty()) text += '\n' + expectations_of(result).markdown();
   if (!result.scenario.faults.empty()) text += '\n' + descriptions_of(result).markdown();
   if (!result.outcome.faults.empty()) text += '\n' + faults_of(result.outcome).markdown();
-  for (const metrics::FaultHits& fault : result.outcome.faults)
-    if (const std::string note = note_on_requests(fault, result.scenario); !note.empty())
-      text += list({note});
   return text + list(lost_versions(result.outcome)) + how_to_repeat(result.command);
 }
 

@@ -31,10 +31,12 @@ struct FaultKeys : KeysOfTable {
   TypedKey<Selector> to = add("to", selector_in<SelectorContext::receivers>,
                               {"a fault on messages hits only those to these receivers", "*"});
   TypedKey<std::string> protocol =
-      add("protocol", choice({"udp", "tcp", "ip", "http"}),
-          {"for servers and memberlist: a fault on messages hits only datagrams, TCP packets, or HTTP/1. "
-           "With ip, it hits all packets and no whole HTTP requests, as a real network does",
-           "all that it can hit"});
+      add("protocol", choice({"udp", "tcp", "ip", "http", "any"}),
+          {"for servers and memberlist: what a fault on messages hits. udp: datagrams; tcp: packets of TCP; "
+           "ip: all "
+           "packets; http: only HTTP/1, of which drop and burst take whole requests; any: as http on "
+           "connections of HTTP/1, and as ip elsewhere",
+           "ip; any for reset; http for a drop of responses"});
   TypedKey<std::int64_t> port =
       add("port", whole_number(1, kHighestPort, 7946),
           {"a fault on the messages of servers hits only those from or to this port", "any port"});

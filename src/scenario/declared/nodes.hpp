@@ -4,10 +4,12 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "base/inherited_variables.hpp"
 #include "base/units.hpp"
 #include "scenario/declared/key.hpp"
 #include "scenario/deployment_reader.hpp"
@@ -47,10 +49,18 @@ struct NodesKeys : KeysWithRoles {
   DeclaredKey env =
       add("env", KeyRole::setting,
           "a table of strings, numbers and booleans, such as { LEVEL = \"debug\", WORKERS = 2 }",
-          {.meaning = "variables for the program, besides those that Hearsay was started with. In a group, "
+          {.meaning = "variables for the program, besides those that it inherits. In a group, "
                       "false removes a variable, and \"false\" sets it",
            .fallback = "none",
            .may_differ = true});
+  TypedKey<std::vector<std::string>> pass_env =
+      add("pass_env", KeyRole::start,
+          one_or_more(text_that("the name of a variable, such as \"API_TOKEN\"", is_name_of_variable)),
+          {fmt::format(
+               "the variables of your shell that nodes, requests and checkers get. Outside of containers, "
+               "they also get each that their command or a file in \"files\" has as $NAME, and these: {}",
+               fmt::join(kInheritedVariables, ", ")),
+           "none"});
   DeclaredKey knobs =
       add("knobs", KeyRole::setting, "a table of lists, such as { timeout = [15000, 500] } for {timeout}",
           {.meaning = "placeholders that try varies; the first choice is the default, and a "

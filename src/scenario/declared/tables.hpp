@@ -83,9 +83,10 @@ struct ClusterKeys : KeysWithRoles {
 struct NetworkKeys : KeysOfTable {
   NetworkKeys() : KeysOfTable("network") {}
 
-  TypedKey<DurationModel> latency = add("latency", duration_model(),
-                                        {"how long a message takes, unless a group says otherwise",
-                                         "1ms in sim, 1ms..5ms for servers, and none elsewhere"});
+  TypedKey<DurationModel> latency =
+      add("latency", duration_model(),
+          {"how long a message takes, unless a group says otherwise",
+           "1ms for built-in nodes, 1ms..5ms for servers; none for Maelstrom programs, and in `hearsay up`"});
   DeclaredKey group = add_table("group", "network.group");
 };
 
@@ -95,9 +96,7 @@ struct LatencyGroupKeys : KeysOfTable {
   TypedKey<std::vector<PartitionSides>> between =
       add("between",
           +[](const KeyContext& context) { return sides(SelectorContext::latencies, *context.members); },
-          {"messages between two sides have the group's latency, both ways; in place of \"nodes\". Two lists "
-           "of two nodes, such as [[0, 1], [2, 3]], are two pairs, not two sides",
-           "none"});
+          {"messages between two sides have the group's latency, both ways; in place of \"nodes\"", "none"});
   TypedKey<Selector> nodes =
       add("nodes", selector_in<SelectorContext::latencies>,
           {"messages among these nodes have the group's latency; required without \"between\"", "none"});

@@ -50,7 +50,7 @@ class ServerTests {
         minute_, cut("split", kSecond, minute_));
     if (program_.has_invariants())
       tests_.back().test.set_text("clients", "watch", format_duration(checks::kToRelapse));
-    add("loss", "One in five datagrams, TCP packets or HTTP requests is dropped.", kHalfMinute,
+    add("loss", "The network loses packets at random. Nodes must retransmit.", kHalfMinute,
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
     if (program_.is_map()) add_rows_of_maps();

@@ -8,6 +8,8 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
@@ -111,8 +113,12 @@ std::optional<std::string> text_of_machine(const Syscall& call, const std::strin
 
 std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
                                           const OpenRequest& opening) {
-  if ((opening.flags & O_ACCMODE) == O_RDONLY || (opening.folder != AT_FDCWD && !path.starts_with('/')))
-    return {};
+  constexpr std::size_t kMaxRead = 4'096;
+  constexpr std::array kOfSystem = {"/usr/", "/lib", "/proc/", "/sys/", "/dev/"};
+  const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
+  const auto has_it = [&](const char* folder) { return path.starts_with(folder); };
+  if (opening.folder != AT_FDCWD && !path.starts_with('/')) return {};
+  if (reads && (call.machine.container || std::ranges::any_of(kOfSystem, has_it))) return {};
   net::Stack& stack = *call.machine.network;
   std::error_code error;
   const std::filesystem::path from =
@@ -120,6 +126,10 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
           ? ""
           : std::filesystem::read_symlink(fmt::format("/proc/{}/cwd", call.process.id()), error);
   const std::string whole = (from / path).lexically_normal();
+  if (reads) {
+    net::Remarks::add(stack.remarks.read, whole, kMaxRead);
+    return {};
+  }
   if (whole == "/dev/net/tun") {
     stack.lacks("TUN and TAP devices");
     return SyscallResult::give(-EPERM);

@@ -1,0 +1,35 @@
+#pragma once
+
+// The variables that nodes, requests and checkers get from Hearsay's own environment. Others may hold the
+// secrets of a CI job, and would make a run depend on the shell.
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hearsay {
+
+/// A name that ends with * stands for all that begin so.
+inline constexpr auto kInheritedVariables = std::to_array<std::string_view>(
+    {"PATH", "HOME", "TMPDIR", "LANG", "LANGUAGE", "LC_*", "LOCPATH",
+     // the search paths of runtimes
+     "LD_LIBRARY_PATH", "PYTHONPATH", "PYTHONHOME", "PYTHONUSERBASE", "VIRTUAL_ENV", "CONDA_PREFIX",
+     "PYENV_ROOT", "PYENV_VERSION", "NODE_PATH", "CLASSPATH", "JAVA_HOME", "DOTNET_ROOT", "ERL_LIBS",
+     "GEM_HOME", "GEM_PATH", "RUBYLIB", "PERL5LIB", "LUA_PATH", "LUA_CPATH", "GOROOT", "GOPATH", "GOCACHE",
+     "GOMODCACHE", "CARGO_HOME", "RUSTUP_HOME",
+     // the options of sanitizers
+     "ASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS", "ASAN_SYMBOLIZER_PATH",
+     "GORACE", "RUST_BACKTRACE", "RUST_LIB_BACKTRACE"});
+
+bool is_name_of_variable(std::string_view text);
+
+/// The sentence for the error of a program that cannot start.
+inline constexpr std::string_view kHowToPassVariables =
+    "If it needs a variable of your shell, name that in [nodes]: pass_env = [\"NAME\"]";
+
+/// Returns those variables as NAME=value, in order of their names. It adds the ones in `names`, and those
+/// that `script` has as $NAME or ${NAME}.
+std::vector<std::string> inherited_variables(std::string_view script, const std::vector<std::string>& names);
+
+}  // namespace hearsay

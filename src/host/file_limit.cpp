@@ -1,0 +1,43 @@
+#include "host/file_limit.hpp"
+
+#include <fmt/format.h>
+
+#include <atomic>
+
+#include "base/errors.hpp"
+
+namespace hearsay::host {
+namespace {
+
+std::atomic<bool> has_used_all_files = false;
+
+}  // namespace
+
+const rlimit& file_limit() {
+  static const rlimit first = [] {
+    rlimit before = {};
+    getrlimit(RLIMIT_NOFILE, &before);
+    const rlimit raised = {before.rlim_max, before.rlim_max};
+    setrlimit(RLIMIT_NOFILE, &raised);
+    return before;
+  }();
+  return first;
+}
+
+/// Linux gives out the lowest free number. Streams and libraries open a few files that do not come here.
+void count_open_file(int number) {
+  constexpr rlim_t kUncounted = 8;
+  if (number >= 0 && static_cast<rlim_t>(number) + kUncounted >= file_limit().rlim_max)
+    has_used_all_files = true;
+}
+
+void check_open_files() {
+  if (has_used_all_files)
+    throw CannotRun(
+        fmt::format("Hearsay needs more than its limit of {} open files, since it holds the sockets of all "
+                    "nodes. Raise the hard limit, "
+                    "which `ulimit -Hn` shows, or use fewer nodes or --jobs",
+                    file_limit().rlim_max));
+}
+
+}  // namespace hearsay::host
