@@ -44,6 +44,8 @@ std::string remark_on_accepting(const report::CheckResults& all) {
     return each.kind == regression::Kind::signature && each.status == regression::Status::better;
   };
   for (const report::CheckResult& check : all.all) {
+    if (std::ranges::count(check.changes, regression::Reason::other_method, &regression::Change::reason) > 0)
+      return "Run it only with code and settings that you trust.";
     if (checks::storm_in(check.result.outcome) != nullptr)
       return "An update ends no storm, so it may take hours.";
     if (const regression::Change* const worst = regression::most_informative(check.changes);

@@ -105,8 +105,9 @@ std::string status_cell(const ChangeRow& row) {
     case Status::worse:
       return word_for_worse(change);
     case Status::undecided:
-      return change.reason == Reason::new_failure
-                 ? "new, but undecided"
+      return change.reason == Reason::new_failure ? "new, but undecided"
+             : change.reason == Reason::other_method
+                 ? "undecided"
                  : "undecided in " + format_count(row.check->result.outcome.runs, "run");
     case Status::excused:
       return "tolerated: " + explanation_of(change);

@@ -21,6 +21,7 @@ Json object(const CheckResult& check) {
   Json shown = result_object(check.result);
   shown["check"] = {{"against", check.against},
                     {"verdict", verdict::to_string(check.verdict)},
+                    {"told", check.notes},
                     {"reasons", check.reasons},
                     {"metrics", metrics_array(check.changes)}};
   return shown;
