@@ -112,7 +112,7 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
   VersionHistory spread = {.events = all_,
                            .share_fate = kind.is_sum() || observed.share_messages() ||
                                          (history_.nodes() > 1 && !observed.hints_fit()),
-.is_ambiguous = !history_.ambiguity().empty()};
+                           .is_ambiguous = !history_.ambiguity().empty()};
   const std::vector<NodeId> witnesses = history_.witnesses();
   for (VersionIndex index = 0; index < observed.versions(); ++index) {
     spread.acknowledged.push_back(observed.is_acknowledged(index));

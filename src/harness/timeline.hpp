@@ -34,8 +34,8 @@ struct VersionHistory {
   std::vector<bool> is_unseen = {};        ///< by slot: only nodes lack it that need not show it
   std::vector<NodeId> entries = {};        ///< by slot: the node that a client asked
   std::vector<std::shared_ptr<const Write>> writes =
-      {};                   ///< by slot, of a map; null: it may not have happened
-  bool share_fate = false;  ///< versions travel together, so they are not independent
+      {};                     ///< by slot, of a map; null: it may not have happened
+  bool share_fate = false;    ///< versions travel together, so they are not independent
   bool is_ambiguous = false;  ///< a number that nobody wrote may stand in for a write, so no rate is known
 };
 
