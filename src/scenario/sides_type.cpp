@@ -106,6 +106,8 @@ class SidesReader {
     if (!are_two_flat_pairs(node) || !std::ranges::all_of(all, is_link)) return {std::move(all)};
     Node links = node;
     keep_as_pairs(links);
+    if (PartitionSides two; !pair(array, two).empty())
+      return refuse("looks like two sides. For two links, write " + toml_value(links));
     return refuse(
         fmt::format("may mean two sides, or two links. For the sides, write [{}]. For the links, write {}",
                     toml_value(node), toml_value(links)));

@@ -1,5 +1,6 @@
 // The less simple types of parameters, and parameters that go together.
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
@@ -92,11 +93,23 @@ TEST(Sides, MayBeTwoListsOfNodes) {
 }
 
 TEST(Sides, MayBeSeveralPairs) {
-  EXPECT_EQ(sides("[[0, 1], [2, 3]]"),
+  EXPECT_EQ(sides("[[[0], [1]], [[2], [3]]]"),
             (std::vector<PartitionSides>{{ids({{0, 0}}), ids({{1, 1}})}, {ids({{2, 2}}), ids({{3, 3}})}}));
   EXPECT_EQ(sides("[[0, 1], ['2..4', '5..9']]"),
             (std::vector<PartitionSides>{{ids({{0, 0}}), ids({{1, 1}})}, {ids({{2, 4}}), ids({{5, 9}})}}));
   EXPECT_EQ(sides("[[[0, 1], [2, 3]]]"), (std::vector<PartitionSides>{{ids({{0, 1}}), ids({{2, 3}})}}));
+}
+
+TEST(Sides, AreRefusedAsTwoListsOfTwoNodes_WithEachMeaningThatTheyMayHave) {
+  const std::string both =
+      "may mean two sides, or two links. For the sides, write [[[0, 1], [2, 3]]]. For the links, write "
+      "[[[0], [1]], [[2], [3]]]";
+  EXPECT_THAT(fault_refusal("kind = 'split'\nbetween = [[0, 1], [2, 3]]"), ::testing::EndsWith(both));
+  EXPECT_THAT(bad("network.group = [{ between = [[0, 1], [2, 3]], latency = '1ms' }]"),
+              ::testing::EndsWith(both));
+  EXPECT_THAT(fault_refusal("kind = 'split'\nbetween = [[0, 1], [0, 2]]"),
+              ::testing::EndsWith("looks like two sides. For two links, write [[[0], [1]], [[0], [2]]]"));
+  EXPECT_EQ(sides("[[0, 1], [2, 3], [4, 5]]").size(), 3U);
 }
 
 TEST(Sides, AreRefusedWhereTheyAreNotTwo) {
