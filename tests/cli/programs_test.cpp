@@ -497,8 +497,10 @@ TEST(Programs, LeaveNothingBehindHoweverHearsayEnds) {
     const Folder folder;
     const std::string nodes = "python3 " + kPrograms + "clinging.py " + kExamples + "durable.py";
     const std::string file = folder.write("it.toml", with_program(nodes));
-    const std::string long_one = folder.write(
-        "long.toml", "extends = \"it.toml\"\n[publish]\nversions = 1000\ninterval = \"100ms\"\n");
+    const std::string long_one =
+        folder.write("long.toml",
+                     "extends = \"it.toml\"\nnodes.pass_env = \"HEARSAY_MARK\"\n[publish]\nversions = "
+                     "1000\ninterval = \"100ms\"\n");
     const std::string files = folder.path("files");
     std::filesystem::create_directory(files);
     const Process hearsay({"run", long_one}, {.environment = {mark, "TMPDIR=" + files}});

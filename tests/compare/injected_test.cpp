@@ -43,7 +43,7 @@ TEST(Injected, EachFaultIsToldAsItWasUnderstood) {
       {"kind = 'kill', nodes = 2, at = '1s'", "At 1s: kill node 2, permanently."},
       {"kind = 'kill', nodes = { share = '50%' }, at = '1s', restart_after = '2s'",
        "At 1s: kill 3 random nodes. Start again after 2s, with an empty state."},
-      {"kind = 'partition', between = [[0, 1], [2, 3]], at = '1s'",
+      {"kind = 'partition', between = [[[0], [1]], [[2], [3]]], at = '1s'",
        "From 1s to the end: cut the network between node 0 and node 1, and between node 2 and node 3. These "
        "links alone do not split the cluster."},
       {"kind = 'kill', nodes = 1, at = '1s', every = '1s', limit = 2, restart_after = '10ms'",
@@ -72,7 +72,7 @@ TEST(Injected, OnlyAPartitionThatSplitsTheClusterGetsAdviceOnTheInitiator) {
                    {.width = 200});
   };
   EXPECT_THAT(text_of("['0..2', '3..5']"), HasSubstr("does not cut off the initiator"));
-  EXPECT_THAT(text_of("[[0, 1], [2, 3]]"), ::testing::Not(HasSubstr("initiator")));
+  EXPECT_THAT(text_of("[[[0], [1]], [[2], [3]]]"), ::testing::Not(HasSubstr("initiator")));
 }
 
 TEST(Injected, AFaultThatOutlastsTheRunSaysSo) {

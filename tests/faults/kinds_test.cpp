@@ -55,6 +55,7 @@ scenario::Value value_of(const Parameter& parameter, int strength) {
 
 scenario::Fault rule_of(const Kind& kind, int strength) {
   scenario::Fault rule = bare("it", kind.known.declaration.name);
+  rule.effect = kind.known.effect;
   for (const Parameter& parameter : kind.known.declaration.parameters)
     if ((parameter.fallback != "never" && parameter.fallback != "none") || parameter.name == "factor")
       rule.parameters.emplace(parameter.name, value_of(parameter, strength));

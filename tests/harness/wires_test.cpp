@@ -172,7 +172,7 @@ TEST(Wires, PacketsOfAConnectionDoNotOvertakeEachOther) {
 }
 
 TEST(Wires, DropTakesAWholeRequestAndItsSenderNoticesNothing) {
-  TwoMachines two("kind = 'drop'\nprobability = 1\nlimit = 1");
+  TwoMachines two("kind = 'drop'\nprobability = 1\nlimit = 1\nprotocol = 'http'");
   const SocketPointer listener = two.bound(1, Protocol::tcp, kHttpPort);
   const auto [client, server] = two.connect(listener);
   ASSERT_NE(server, nullptr) << "the SYN for a port of HTTP is not dropped";
@@ -196,7 +196,7 @@ TEST(Wires, DropTakesAWholeRequestAndItsSenderNoticesNothing) {
 
 TEST(Wires, ADroppedRequestStaysDroppedWhenItsPacketIsSentAgain) {
   TwoMachines two(
-      "kind = 'drop'\nprobability = 1\n[[fault]]\nname = 'split'\nkind = 'partition'\n"
+      "kind = 'drop'\nprobability = 1\nprotocol = 'http'\n[[fault]]\nname = 'split'\nkind = 'partition'\n"
       "between = [0, 1]\nat = '400ms'\nfor = '1s'");
   const SocketPointer listener = two.bound(1, Protocol::tcp, kHttpPort);
   const auto [client, server] = two.connect(listener);
@@ -230,7 +230,7 @@ TEST(Wires, OnlyAValidHeadMakesAConnectionHttp) {
            {"SUBSCRIBE news\r\n", false},
            {"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", false},
            {"POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n4\r\n1\r\n2\r\n0\r\n\r\n", true}}) {
-    TwoMachines two("kind = 'drop'\nprobability = 1e-9");
+    TwoMachines two("kind = 'drop'\nprobability = 1e-9\nprotocol = 'any'");
     const SocketPointer listener = two.bound(1, Protocol::tcp, kOtherPort);
     const auto [client, server] = two.connect(listener);
     for (const char letter : bytes) client->send({&letter, 1});
@@ -259,7 +259,8 @@ TEST(Wires, AFaultAimsAtAProtocolOrAPort) {
     }
     return text;
   };
-  EXPECT_EQ(passes(""), "syn ");
+  EXPECT_EQ(passes(""), "");
+  EXPECT_EQ(passes("protocol = 'any'"), "syn ");
   EXPECT_EQ(passes("protocol = 'udp'"), "tcp http ");
   EXPECT_EQ(passes("protocol = 'tcp'"), "udp ");
   EXPECT_EQ(passes("protocol = 'http'"), "udp tcp syn ");
@@ -305,7 +306,7 @@ TEST(Wires, ASlowMachineTakesOnePacketAtATime) {
 }
 
 TEST(Wires, InOneProcessThePortTellsTheReceiver) {
-  TwoMachines two("kind = 'drop'\nprobability = 1\nto = 0", true);
+  TwoMachines two("kind = 'drop'\nprobability = 1\nto = 0\nprotocol = 'http'", true);
   for (std::uint16_t port = 8000; port <= 8002; ++port) {
     const SocketPointer listener = two.bound(0, Protocol::tcp, port);
     const auto [client, server] = two.connect(listener);

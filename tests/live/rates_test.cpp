@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "gossip/engine/network.hpp"
 #include "http_nodes/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/chi_square.hpp"
@@ -72,7 +73,7 @@ TEST(DelayLiveStatistics, EveryDistributionIsWhatItsFormulaSays) {
     const metrics::Outcome outcome = run(scenario, sends);
     EXPECT_EQ(outcome.messages.delivered, 2'000U);
     std::vector<double> delays;
-    for (const metrics::Event& send : sends.all) delays.push_back(send.duration);
+    for (const metrics::Event& send : sends.all) delays.push_back(send.duration - engine::kUsualLatency.low);
     EXPECT_GT(testing::kolmogorov_smirnov_p_value(delays, law.distribution), testing::kFalseAlarm)
         << law.written;
   }

@@ -122,7 +122,7 @@ class Burden final : public engine::Observer {
 TEST(Lag, IsThatOfMessagesTooWhetherTheyArriveOrAreRefused) {
   for (const char* fault : {"", "fault = [{ name = \"crash\", kind = \"kill\", nodes = \"*\" }]"}) {
     const scenario::Scenario scenario = scenario_of(
-        "cluster.nodes = 5\ngossip = { fanout = 5, rounds = 0 }\n"
+        "cluster.nodes = 5\nnetwork.latency = \"0s\"\ngossip = { fanout = 5, rounds = 0 }\n"
         "publish = { versions = 1, interval = \"10ms\", deadline = \"1h\", retry = false }\n" +
         std::string(fault));
     Burden burden;

@@ -49,8 +49,9 @@ TEST(BadInput, TopLevel) {
           {"[netwrk]", "2:2: unknown table \"netwrk\"; did you mean \"network\"?"},
           {"[[faults]]", "2:3: unknown table \"faults\"; did you mean \"fault\"?"},
           {"banana = 1",
-           "2:1: unknown key \"banana\"; known names: \"name\", \"seed\", \"world\", \"cluster\", "
-           "\"nodes\", \"network\", \"gossip\", \"publish\", \"clients\", \"run\", \"fault\", \"expect\", "
+           "2:1: unknown key \"banana\"; known names: \"name\", \"seed\", \"format\", \"inherit_expect\", "
+           "\"world\", \"cluster\", "
+           "\"nodes\", \"network\", \"gossip\", \"publish\", \"run\", \"fault\", \"clients\", \"expect\", "
            "\"search\" and \"known\""},
           {"gossip = 3", "2:10: \"gossip\" must be a table, written [gossip], not 3"},
           {"[[gossip]]", "2:1: \"gossip\" must be a table, written [gossip], not an array"},

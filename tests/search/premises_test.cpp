@@ -32,7 +32,7 @@ TEST(Premises, ADropOnTheLinksOfTheLostVoterWaivesNoFailover) {
 
 TEST(Premises, APartitionCountsByItsLinks_HoweverItIsWritten) {
   const std::string cut = "kind = 'partition', between = ";
-  for (const char* sides : {"[0, '*']", "['1..2', '*']", "[[0, 1], [0, 2]]"})
+  for (const char* sides : {"[0, '*']", "['1..2', '*']", "[[[0], [1]], [[0], [2]]]"})
     EXPECT_FALSE(waives_failover(cut + sides)) << sides;
   for (const char* sides : {"[1, '*']", "[0, 1]"}) EXPECT_TRUE(waives_failover(cut + sides)) << sides;
 }

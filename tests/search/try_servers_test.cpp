@@ -147,9 +147,9 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
       for (const search::Test& row : all) {
         EXPECT_NO_THROW(scenario_of(row, subject)) << toml_of(row, subject);
         EXPECT_THAT(toml_of(row, subject), Not(HasSubstr("maelstrom")));
-        const bool kills = std::ranges::count(row.test.steps, "kill", &testgen::TestStep::kind) > 0;
-        EXPECT_FALSE(kills && row.test.versions > 0 && !subject.crash && row.test.is_durable)
-            << "only --crash says that versions are stored";
+        const scenario::ProgramConfig programs = scenario_of(row, subject).programs;
+        EXPECT_TRUE(programs.durable) << row.name;
+        EXPECT_EQ(programs.is_durable_by_default, !subject.crash) << row.name;
       }
     }
 }

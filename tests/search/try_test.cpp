@@ -305,9 +305,9 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
   std::vector<std::string> names;
   for (const Scenario& scenario : started_)
     if (names.empty() || names.back() != scenario.name) names.push_back(scenario.name);
-  EXPECT_THAT(std::vector(names.begin(), names.begin() + 11),
+  EXPECT_THAT(std::vector(names.begin(), names.begin() + 12),
               ElementsAre("calm", "partition", "dead machine", "rolling restart", "power blip", "loss",
-                          "leave", "frozen node", "search", "seed restart", "search"));
+                          "leave", "crash", "frozen node", "search", "seed restart", "search"));
   EXPECT_THAT(std::vector(names.end() - 6, names.end()),
               ElementsAre("copies", "backlog", "new address", "empty folder", "flapping", "search"));
 }

@@ -100,7 +100,7 @@ class Author {
     for (std::int64_t group = chance(30) ? number(1, 3) : 0; group > 0; --group) {
       const bool one_side = chance(50);
       say("[[network.group]]\n{} = {}\nlatency = {}\n", one_side ? "nodes" : "between",
-          one_side ? fixed_nodes() : fmt::format("[{}, {}]", fixed_nodes(), fixed_nodes()), link());
+          one_side ? fixed_nodes() : fmt::format("[[{}, {}]]", fixed_nodes(), fixed_nodes()), link());
     }
   }
 

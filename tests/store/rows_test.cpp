@@ -44,10 +44,9 @@ auto parts(const metrics::MessageCounts& messages) {
 }
 
 auto parts(const metrics::FaultHits& fault) {
-  const auto& [name, kind, eligible, hit, added, on_nodes, off, opened, shared, expected_hits, chance,
-               independent, times, instants, units, victims, began] = fault;
+  const auto& [name, kind, eligible, hit, on_nodes, off, opened, shared, expected_hits, chance, independent,
+               times, instants, units, victims, began] = fault;
   const auto& [datagrams, packets, requests, responses] = units;
-  EXPECT_EQ(added, 0U);
   return std::tuple(name, kind, eligible, hit, on_nodes, off, opened, shared, expected_hits, chance,
                     independent, times, instants, datagrams, packets, requests, responses, victims, began);
 }
@@ -101,8 +100,8 @@ auto parts(const std::optional<metrics::ServedValues>& served) {
 auto parts(const std::optional<metrics::ProgramResult>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
                precision, maelstrom, unjudged, inapplicable, worst_cases, traffic, builds, phrases, stack,
-               description_error, healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes,
-               journal, bounds] = programs.value_or(metrics::ProgramResult{});
+               description_error, healed, has_fallen, has_growing_files, effort, waits, upheld, refuted,
+               concluded, sometimes, journal, bounds] = programs.value_or(metrics::ProgramResult{});
   static_cast<void>(std::tie(unjudged, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,
@@ -111,11 +110,11 @@ auto parts(const std::optional<metrics::ProgramResult>& programs) {
 }
 
 void expect_same(const StoredRow& a, const StoredRow& b) {
-  const auto& [world, seed, runs, added, nodes, duration, interrupted, unit, sequential, versions, foreign,
-               meddled, near_windows, messages, phases, faults, recovery, served, programs, facts,
-               trace_digest, learned_digest, lag, restarted, clock] = a.outcome;
+  const auto& [world, seed, runs, nodes, duration, interrupted, unit, sequential, versions, foreign, meddled,
+               near_windows, messages, phases, faults, recovery, served, programs, facts, trace_digest,
+               learned_digest, lag, restarted, clock] = a.outcome;
   EXPECT_EQ(restarted.named.size(), b.outcome.restarted.named.size());
-  EXPECT_TRUE(foreign.empty() && meddled == 0 && near_windows.sent == 0 && added == 0);
+  EXPECT_TRUE(foreign.empty() && meddled == 0 && near_windows.sent == 0);
   EXPECT_EQ(std::tie(world, seed, runs, nodes, duration, interrupted, unit, sequential, trace_digest,
                      learned_digest),
             std::tie(b.outcome.world, b.outcome.seed, b.outcome.runs, b.outcome.nodes, b.outcome.duration,

@@ -42,17 +42,12 @@ TEST(Judge, AFaultThatHitOrIsOffIsNoReason) {
   EXPECT_EQ(reason({.name = "wifi", .kind = "drop", .off = true}), "none");
 }
 
-TEST(Judge, OnlyRunsThatWereAskedForShowThatAFaultHit) {
+TEST(Judge, AnyRunShowsThatAFaultHit) {
   auto [scenario, outcome] = with_fault({.name = "hiccup", .kind = "drop", .eligible = 12, .opened = true});
-  auto added =
-      with_fault({.name = "hiccup", .kind = "drop", .eligible = 12, .hit = 3, .opened = true}).second;
-  added.added = 1;
-  outcome.seed = 10;
-  metrics::merge(outcome, std::move(added));
-  const ScenarioResult judgement = judge(scenario, outcome);
-  EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
-  EXPECT_EQ(judgement.reasons.at(0),
-            "fault \"hiccup\" never hit in seed 10; added runs count only for rates");
+  metrics::merge(
+      outcome,
+      with_fault({.name = "hiccup", .kind = "drop", .eligible = 12, .hit = 3, .opened = true}).second);
+  EXPECT_TRUE(judge(scenario, outcome).reasons.empty());
 }
 
 ScenarioResult judged(const metrics::FaultHits& evidence) {

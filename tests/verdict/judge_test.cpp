@@ -275,40 +275,15 @@ TEST(Judge, CountsAreThoseOfTheWorstRun) {
   EXPECT_EQ(judgement.expectations[3].verdict, Verdict::fail);
 }
 
-TEST(Judge, RunsThatWereNotAskedForDecideNoFact) {
+TEST(Judge, EachRunCounts_OfBuiltInNodesAsOfAProgram) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
-  Outcome outcome = runs_that_lost({0, 3, 0}, scenario);
-  outcome.added = 2;
-  const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
-  EXPECT_EQ(judged.verdict, Verdict::pass);
-  EXPECT_EQ(
-      judged.why,
-      "it is 0 (seed 7); of the 2 runs that were added to decide rates, 1 fail this; 3 versions were lost "
-      "in all, but only the first run must meet this bound. To apply it to each run, give --repeat 3");
-  EXPECT_TRUE(judged.fails_in_added_runs);
-}
-
-TEST(Judge, EachRunOfAProgramCounts) {
-  const scenario::Scenario scenario = expecting({"lost == 0"});
-  Outcome outcome = runs_that_lost({0, 3, 0}, scenario);
-  outcome.added = 2;
-  outcome.programs.emplace();
-  const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
-  EXPECT_EQ(judged.verdict, Verdict::fail);
-  EXPECT_EQ(judged.why, "it is 3 (seed 8, the worst of 3 runs)");
-}
-
-// The fact holds in the first run, and fails in a quarter of all runs. If it failed in one run of 20, that
-// would happen by chance once in a million times.
-TEST(Judge, WhatOftenFailsInAddedRunsDoesNotHold) {
-  const scenario::Scenario scenario = expecting({"lost == 0"});
-  std::vector<std::uint64_t> lost(101);
-  for (std::size_t run = 4; run < lost.size(); run += 4) lost[run] = 1;
-  Outcome outcome = runs_that_lost(lost, scenario);
-  outcome.added = 100;
-  const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
-  EXPECT_EQ(judged.verdict, Verdict::fail);
-  EXPECT_EQ(judged.why, "it is 0 (seed 7); of the 100 runs that were added to decide rates, 25 fail this");
+  for (const bool is_program : {false, true}) {
+    Outcome outcome = runs_that_lost({0, 3, 0}, scenario);
+    if (is_program) outcome.programs.emplace();
+    const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
+    EXPECT_EQ(judged.verdict, Verdict::fail);
+    EXPECT_EQ(judged.why, "it is 3 (seed 8, the worst of 3 runs)");
+  }
 }
 
 TEST(Judge, NothingPassesOnNothing) {

@@ -43,12 +43,11 @@ class Liveness : public WithServers {
   }
 };
 
-TEST_F(Liveness, NewWritesThatNeverArriveWarnInRun) {
+TEST_F(Liveness, NewWritesThatNeverArriveFailInRun) {
   const Ended mute = run(server("once mutes", kFromLog + cut() + kBestEffort));
-  EXPECT_EQ(mute.exit_code, 0);
+  EXPECT_EQ(mute.exit_code, 1);
   EXPECT_THAT(mute.out, HasSubstr("new writes do not arrive"));
-  EXPECT_EQ(
-      run(server("once fumbles", kFromLog + cut() + kBestEffort + expect("undelivered == 0"))).exit_code, 0);
+  EXPECT_EQ(run(server("once fumbles", kFromLog + cut() + kBestEffort)).exit_code, 0);
 }
 
 TEST_F(Liveness, TrySavesItsDemandWithTheFailure) {
@@ -93,7 +92,7 @@ TEST_F(Liveness, NewWritesThatWaitOnlyBrieflyDoNotWarn) {
   const Ended ended =
       command("run", server("once naps", "env.REPAIR = '10'\n" + (kFromLog + cut()) + kBestEffort),
               {"--repeat", "1", "--set", "clients.quiet=60s", "--set", "publish.versions=2"});
-  EXPECT_THAT(ended.out, Not(HasSubstr("new writes")));
+  EXPECT_THAT(ended.out, ::testing::AllOf(HasSubstr("✓ new writes arrive"), Not(HasSubstr("! new writes"))));
 }
 
 TEST_F(Liveness, ADeadRelayExcusesNewWritesAlsoBesideAnExpectation) {

@@ -17,7 +17,7 @@ using ::testing::HasSubstr;
 using ServerCosts = WithServers;
 
 TEST_F(ServerCosts, APolledReadGivesTheLatenciesOfTheLog) {
-  const std::string polled = "read = { http = 'GET /versions', every = '2s' }\n";
+  const std::string polled = "read = { http = 'GET /versions', json = '/versions', every = '2s' }\n";
   const auto slowest = [this](const std::string& read, const std::string& timed) {
     return result_of(server("", read),
                      {"--repeat", "1", "--set", "clients.timed=" + timed})["commit_latency_ms"]["max"]

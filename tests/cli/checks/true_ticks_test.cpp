@@ -115,9 +115,12 @@ TEST_F(TrueTicks, TheWaitForEarlierWritesAddsNoLateWriteToTheRates) {
   EXPECT_EQ(result["programs"]["figures"]["unrelayed"], 0);
 }
 
+/// Without its hub, the cluster also delivers no new write. Only that fails.
 TEST_F(TrueTicks, WhatADeadHubTookOnlyWarns) {
-  const nlohmann::json result = result_of(
-      truthful("set", {"{ kind = 'kill', nodes = 0, at = '6.2s' }"}, "durable = false\nenv.HUB = 1\n"));
+  const std::string scenario =
+      truthful("set", {"{ kind = 'kill', nodes = 0, at = '6.2s' }"}, "durable = false\nenv.HUB = 1\n");
+  EXPECT_EQ(command("run", scenario, {"--repeat=1"}).exit_code, 1);
+  const nlohmann::json result = result_of(scenario + expect("undelivered == 0") + "severity = 'warn'\n");
   EXPECT_EQ(result["verdict"], "pass");
   EXPECT_EQ(result["programs"]["figures"]["missing"], 0);
   EXPECT_EQ(result["programs"]["figures"]["unrelayed"], 6);
@@ -170,11 +173,11 @@ TEST_F(TrueTicks, AProgramsOwnNumbersRepairNothing_AndTheAdviceTellsThemApart) {
 }
 
 /// The run ends before the program has counted to 21.
-TEST_F(TrueTicks, ARunWithOneWriteShowsTheNumbersOfASlowProgram) {
+TEST_F(TrueTicks, ARunWithLargerNumbersShowsTheNumbersOfASlowProgram) {
   const std::string scenario = text_of(released("counting.toml"));
   const Ended ambiguous = command("run", scenario);
   EXPECT_EQ(ambiguous.exit_code, 2);
-  EXPECT_THAT(ambiguous.out, HasSubstr("in a run with one write, node 0 showed the number 2"));
+  EXPECT_THAT(ambiguous.out, HasSubstr("in a run with larger numbers, node 0 showed the number 1"));
   EXPECT_EQ(command("run", scenario, {"--set=nodes.env={ REPAIR = 1 }"}).exit_code, 0);
 }
 
@@ -182,7 +185,7 @@ TEST_F(TrueTicks, AProgramsOwnNumbersAreNoPassBesideABaselineOfRelease011) {
   const Ended unchanged =
       command("check", text_of(released("counting.toml")), {"--baseline=" + released("counting-9.json")});
   EXPECT_EQ(unchanged.exit_code, 2) << unchanged.out;
-  EXPECT_THAT(unchanged.out, HasSubstr("they hide lost writes"));
+  EXPECT_THAT(unchanged.out, HasSubstr("Hearsay cannot tell which writes the nodes have"));
 }
 
 TEST_F(TrueTicks, WhatRelease011DidNotCheckIsInconclusiveBesideItsBaseline) {

@@ -68,7 +68,7 @@ TEST_F(MeasuredLoss, AFaultThatARoundEndsHasNoOtherLength) {
   const std::string faults = fault("loss", "drop", "probability = 0.1\nat = '2s'\nfor = '30s'") +
                              fault("rest", "settle", "at = '5s'");
   EXPECT_EQ(result_of(server("", kMembers + faults), {"--repeat", "1"})["faults"][0]["description"],
-            "From 2s until the round ends: drop 10% of the messages.");
+            "From 2s until the round ends: drop 10% of the packets.");
 }
 
 TEST_F(MeasuredLoss, OfServersLeavesOutTheRecoveryPeriodAndIsStored) {
@@ -103,13 +103,13 @@ TEST_F(MeasuredLoss, ATableOfServersAdvisesOneNumberOfRunsAndSaysThatItIsNotLive
 
 TEST_F(MeasuredLoss, PairsThatLookLikeSidesGetANotice) {
   const auto notice = [this](const std::string& between) {
-    return command("run", "cluster.nodes = 4\n" + fault("cut", "partition", "between = " + between),
+    return command("run", "cluster.nodes = 6\n" + fault("cut", "partition", "between = " + between),
                    {"--dry-run"})
         .err;
   };
-  EXPECT_THAT(notice("[[0, 1], [2, 3]]"), HasSubstr("between = [[[0, 1], [2, 3]]]"));
+  EXPECT_THAT(notice("[[0, 1], [2, 3], [4, 5]]"), HasSubstr("between = [[[0, 1], [2, 3]], "));
   EXPECT_THAT(notice("[[[0, 1], [2, 3]]]"), Not(HasSubstr("between")));
-  EXPECT_THAT(notice("[[0, 1], [0, 2]]"), Not(HasSubstr("between")));
+  EXPECT_THAT(notice("[[0, 1], [0, 2], [0, 3]]"), Not(HasSubstr("between")));
 }
 
 }  // namespace

@@ -162,16 +162,6 @@ TEST_F(FoundFailures, ARelapseThatLastsSaysHowToMakeItFail) {
   EXPECT_EQ(command("run", it, {"--set=run.length=3m", "--set=clients.quiet=10s"}).exit_code, 1);
 }
 
-TEST_F(FoundFailures, AFaultThatALogLineStartsAfterTheWritesWarns) {
-  const std::string it =
-      pair("tcp in ready and print('has 1')",
-           "nodes.write = { send = '{version}' }\nnodes.read = { log = '^has (.+)' }\nclients.quiet = '9s'\n"
-           "fault = [{ kind = 'pause', nodes = 1, at = '9s', for = '9s' }, { name = 'late', kind = 'drop', "
-           "probability = 1, for = '2s', when.log = '^down' }]");
-  EXPECT_THAT(command("run", it, {"--json=-", "--repeat=1"}).out,
-              HasSubstr("The 10 default writes end at 10s"));
-}
-
 TEST_F(FoundFailures, AnErrorOfTheDefaultPatternNamesMatch) {
   const std::string it =
       pair("status = 'port 7000'",

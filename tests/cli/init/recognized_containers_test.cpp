@@ -179,7 +179,7 @@ TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneNeedsAHealt
   EXPECT_NE(verdict::why_nothing_is_checked(completed("redis-server")), "");
   const Scenario unknown = completed("mine");
   EXPECT_TRUE(verdict::judge(unknown, outcome_with(unknown)).reasons.empty());
-  EXPECT_EQ(verdict::caveats_of(unknown, {}).size(), 1U);
+  EXPECT_EQ(verdict::caveats_of_nodes(unknown).size(), 1U);
 }
 
 TEST_F(Recognition, OwnServicesThatGossipGetFaultsBesideAKnownServer) {

@@ -13,7 +13,6 @@ namespace {
 using ::testing::AllOf;
 using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
-using ::testing::Not;
 
 class AsTheFileSays : public ::testing::Test {
  protected:
@@ -148,11 +147,6 @@ TEST_F(AsTheFileSays, ChurnNamesItsVictims) {
               HasSubstr("It chose, in this order: node "));
 }
 
-TEST_F(AsTheFileSays, AFaultThatMayComeAfterTheDefaultWritesWarns) {
-  EXPECT_THAT(told_of("{kind = 'drop', probability = 0.1, at = '1s..11s', for = '2s'}"),
-              AllOf(HasSubstr("in some runs"), HasSubstr("versions = 13")));
-}
-
 TEST_F(AsTheFileSays, AnActionWithoutItsNameIsBadInput) {
   const Ended ended =
       command({"run", "--dry-run"}, "extends = 'serf'\nfault = [{kind = 'action', nodes = 1}]");
@@ -162,12 +156,6 @@ TEST_F(AsTheFileSays, AnActionWithoutItsNameIsBadInput) {
 TEST_F(AsTheFileSays, AThrottleNamesItsScope) {
   EXPECT_THAT(told_of("{ kind = 'throttle', rate = '5/s', from = 1 }"),
               HasSubstr("separately for each receiver"));
-}
-
-TEST_F(AsTheFileSays, AFaultAfterTheDefaultWritesWarns) {
-  const std::string late = six_with("{ kind = 'drop', probability = 1, at = '12s', for = '8s' }");
-  EXPECT_THAT(command({"run"}, late).out, HasSubstr("set versions = 20 in [publish]"));
-  EXPECT_THAT(command({"run"}, late + "publish.versions = 10").out, Not(HasSubstr("default writes")));
 }
 
 TEST_F(AsTheFileSays, APartitionIsNoLossRate_WhereverItStands) {

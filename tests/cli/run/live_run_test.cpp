@@ -97,7 +97,8 @@ TEST_F(LiveRun, StallsChangeNoResultAndEachFormatTellsOfThem) {
 
 TEST_F(LiveRun, TheSlackIsNoRegressionAndFailsNoBound) {
   write_scenario(
-      "gossip = { first = 'at-once', rounds = 1, fanout = 5 }\nexpect = [{ that = 'commit_latency.max <= "
+      "network.latency = '0s'\ngossip = { first = 'at-once', rounds = 1, fanout = 5 }\nexpect = [{ that = "
+      "'commit_latency.max <= "
       "100us' }]");
   const auto check = [&](const std::string& option, const std::string& tampering) {
     return command({"check", "it.toml", "--world", "live", "--repeat", "25", option}, tampering).exit_code;

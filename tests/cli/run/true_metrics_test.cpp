@@ -29,8 +29,9 @@ class Answers : public WithServers {
 };
 
 TEST_F(Answers, AKillTakesNoCommitBack) {
-  const nlohmann::json result = result_of("run.length = '20s'\n" + server("", kFromLog) +
-                                          fault("end", "kill", "nodes = 2\nat = '15s'"));
+  const nlohmann::json result =
+      result_of("run.length = '20s'\npublish.versions = 10\n" + server("", kFromLog) +
+                fault("end", "kill", "nodes = 2\nat = '15s'"));
   EXPECT_EQ(result["versions"]["committed"], 10);
 }
 
@@ -54,8 +55,8 @@ TEST_F(Answers, RecoveryWaitsForANodeThatStarts) {
 }
 
 TEST_F(Answers, ANumberThatNobodyWroteWarnsFailsOrIsAnError) {
-  const Ended any = command("run", server("stale"));
-  EXPECT_EQ(any.exit_code, 0);
+  const Ended any = command("run", "publish.versions = 3\n" + server("stale"));
+  EXPECT_EQ(any.exit_code, 0) << "7 can stand in for none of three writes";
   EXPECT_THAT(any.out, HasSubstr("showed 7, which nobody had written"));
   EXPECT_THAT(error_of(server("stale", kFromLog)),
               AllOf(HasSubstr("the value 7 before it was written"), HasSubstr("{dir}")));

@@ -23,6 +23,11 @@ class Harmless : public WithServers, public ::testing::WithParamInterface<const 
  protected:
   static constexpr const char* kAgain = "nodes = 0\nat = '1s'\nrestart_after = '1s'\n";
 
+  /// Node 0 goes down in this way, and starts again. A kill also wipes its folder.
+  static std::string down(const std::string& kind) {
+    return fault("down", kind, std::string(kAgain) + (kind == "kill" ? "state = 'wipe'" : ""));
+  }
+
   Harmless() {
     for (const char* name : {"machine/tmp", "machine/real"}) fs::create_directories(folder_.path(name));
     folder_.write("machine/real/file", "real");
@@ -43,7 +48,7 @@ class Harmless : public WithServers, public ::testing::WithParamInterface<const 
     folder_.write("script", script + "\necho up; exec sleep infinity\n");
     const std::string file = folder_.write(
         "it.toml",
-        "cluster.nodes = 2\nrun.length = '4s'\nclients.quiet = '2s'\n[nodes]\nport = 1\n"
+        "cluster.nodes = 2\nrun.length = '4s'\nclients.quiet = '2s'\n[nodes]\nport = 1\npass_env = 'M'\n"
         "ready = { log = '^up' }\ninvariants.up = { run = 'true' }\nlogs = '" +
             folder_.path("logs") + "'\ncommand = 'sh -eu " + folder_.path("script") + " {id}'\n" + more);
     return hearsay({"run", file, "--repeat=1"},
@@ -76,15 +81,14 @@ TEST_P(Harmless, NoLinkBesideTheFolderOfANodeLeadsHearsayAway) {
 for each in $TMPDIR/*; do ln -sfn $M/real $each/real; done
 rm -rf $NODE_DIR; ln -sfn $M/real $NODE_DIR.synced; ln -s $M/real $NODE_DIR)";
   for (const char* kind : {"stop", "kill", "power-off"})
-    EXPECT_THAT(log_of(script, "files.file = 'own'\n" + fault("down", kind, kAgain)), HasSubstr("up"))
-        << kind;
+    EXPECT_THAT(log_of(script, "files.file = 'own'\n" + down(kind)), HasSubstr("up")) << kind;
 }
 
 TEST_P(Harmless, AWipeAndALossOfPowerTakeReadOnlyFolders) {
   const std::string script =
       "cd $NODE_DIR; echo finds $(ls).; mkdir -p a/b; touch a/b/c; chmod 0 a/b; chmod a-w a .";
   for (const char* kind : {"kill", "power-off"})
-    EXPECT_THAT(log_of(script, fault("down", kind, kAgain)), Not(HasSubstr("finds a"))) << kind;
+    EXPECT_THAT(log_of(script, down(kind)), Not(HasSubstr("finds a"))) << kind;
 }
 
 class PrivatePath : public Harmless {
@@ -135,7 +139,7 @@ TEST_P(PrivatePath, LeavesWhatIsBesideItAsItWas) {
   folder_.write("machine/old", "");
   const std::string said =
       log_of("echo $1 >>$M/old; echo $1 >>$M/new; sleep 0.1; echo new $(sort $M/new) $(cat $M/real/file).",
-             own("data") + fault("wipe", "kill", kAgain));
+             own("data") + down("kill"));
   EXPECT_THAT(said, HasSubstr("new 0 0 1 real."));
   // These nodes never talk, so the check for islands runs both once more.
   EXPECT_EQ(lines_of(text_of(machine_ + "/old")).size(), 3 + 2);

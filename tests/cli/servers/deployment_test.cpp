@@ -232,7 +232,7 @@ TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {
       "echo {id} >>" + path + "/data/lives; echo seen $(cat " + path + "/app.conf " + path + "/data/lives).",
       "private = ['" + path + "']\nfiles.'" + path + "/app.conf' = 'of {name} '\nfiles.'" + path +
           "/data/lives' = ''\n" + fault("kept", "stop", "nodes = 1\nat = '1s'\nrestart_after = '1s'") +
-          fault("wiped", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'"));
+          fault("wiped", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'\nstate = 'wipe'"));
   if (!host::PrivatePaths::are_allowed()) {
     const Ended refused = command("run", scenario);
     EXPECT_EQ(refused.exit_code, 69);

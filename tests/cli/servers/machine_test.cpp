@@ -56,7 +56,7 @@ TEST_F(OneMachine, LacksTheFilesThatAreAbsent) {
 
 TEST_F(OneMachine, InheritsVariablesAndGetsItsOwn) {
   const std::string scenario = description("env; test $NODE_DIR = {dir} && echo its folder", "");
-  hearsay({"run", folder_.write("it.toml", scenario), "--repeat=1"},
+  hearsay({"run", folder_.write("it.toml", scenario), "--repeat=1", "--set=nodes.pass_env=INHERITED"},
           {.environment = {"INHERITED=yes", "UBSAN_OPTIONS=verbosity=0", "LSAN_OPTIONS=", "RUST_BACKTRACE="},
            .folder = folder_.path("")});
   for (const char* line : {" INHERITED=yes\n", " its folder\n", " no_proxy=*\n", " NO_PROXY=*\n",

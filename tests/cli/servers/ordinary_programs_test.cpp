@@ -80,7 +80,7 @@ TEST_F(OrdinaryProgram, AWriteThatEndsWithANodeWithoutFilesNamesDurable) {
   const std::string kill =
       "fault = [{ kind = 'kill', nodes = 2, at = '4s', restart_after = '1s', state = 'wipe' }]";
   const Ended in_memory = command("run", with_client("{address} {peer}", kill));
-  EXPECT_EQ(in_memory.exit_code, 1);
+  EXPECT_EQ(in_memory.exit_code, 2);
   EXPECT_THAT(in_memory.out, HasSubstr("set durable = false in [nodes]"));
   EXPECT_THAT(command("run", with_client("{address} {peer}", kill, "env.SAVE = 1\n")).out,
               AllOf(HasSubstr("verdict: fail"), Not(HasSubstr("durable"))));
@@ -229,12 +229,30 @@ TEST_F(OrdinaryProgram, AFailureIsToldAndRepeatedWithItsOwnMessages) {
               ::testing::ContainsRegex("run hearsay-repeat.toml [^\"]*--set publish.versions=7[0-9][0-9]"));
 }
 
-TEST_F(OrdinaryProgram, TheAdviceOnLateFaultsFollowsItsOwnPace) {
+/// The nodes send an empty datagram twice a second, so the fault hits. Their messages come every 9 s.
+TEST_F(OrdinaryProgram, AFaultBetweenTwoOfItsMessagesIsNoPass) {
+  const auto cut_for = [this](const std::string& length) {
+    return command(
+        "run",
+        with_script(
+            "for i in range(999):\n  for _ in range(18):\n    listen(0.5)\n"
+            "    for peer in peers: door.sendto(b'', (peer, 7000))\n  make(f'{name}/{i}')\n",
+            "fault = [{ kind = 'partition', between = [0, '*'], at = '11s', for = '" + length + "' }]"),
+        {"--repeat=1"});
+  };
+  const Ended brief = cut_for("3s");
+  EXPECT_EQ(brief.exit_code, 2);
+  EXPECT_THAT(brief.out, AllOf(HasSubstr("no write was under way while fault \"partition\" acted"),
+                               HasSubstr("Give it a longer \"for\"")));
+  EXPECT_EQ(cut_for("10s").exit_code, 1);
+}
+
+/// The program never repeats a message, so any cut that meets one loses it.
+TEST_F(OrdinaryProgram, TryLetsAFaultOutlastThePausesBetweenMessages) {
   const Ended ended =
-      command("run", with_script("for i in range(999):\n  listen(0.6)\n  make(f'{name}/{i}')\n",
-                                 "fault = [{ kind = 'delay', delay = '1ms', at = '12s', for = '1s' }]"));
-  EXPECT_THAT(ended.out, ::testing::ContainsRegex(
-                             "The 10 default writes end at [12]\\.[0-9]+s, .* set versions = [5-7][0-9] "));
+      command("try", with_script("for i in range(999):\n  listen(100)\n  make(f'{name}/{i}')\n"),
+              {"--only", "partition"});
+  EXPECT_EQ(ended.exit_code, 1) << ended.out;
 }
 
 /// Three messages would last as long as the test, but they come in one burst, and often before the fault.
@@ -255,13 +273,11 @@ TEST_F(OrdinaryProgram, ANewNodeMayGiveUpByAPanicButNotByAFatalSignal) {
   EXPECT_THAT(signal.out, HasSubstr("Segmentation fault"));
 }
 
-/// An old node that does not catch the error of a send panics, too.
-TEST_F(OrdinaryProgram, APanicInAJoinHidesNoFatalSignal) {
-  const std::string panic_and_then = "if name == 'n0': raise\n    if name == 'n1': listen(1); ";
-  EXPECT_THAT(isolated_join(panic_and_then + "raise").out, HasSubstr("This test only warns"));
-  const Ended signal = isolated_join(panic_and_then + "os.kill(os.getpid(), 11)");
-  EXPECT_EQ(signal.exit_code, 1);
-  EXPECT_THAT(signal.out, HasSubstr("node 1 crashes"));
+/// An old node that does not catch the error of a send panics, but it has no join to give up.
+TEST_F(OrdinaryProgram, AnOldNodeMayNotPanicInAJoin) {
+  const Ended ended = isolated_join("if name == 'n0': raise");
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("node 0 crashes"), Not(HasSubstr("This test only warns"))));
 }
 
 TEST_F(OrdinaryProgram, ASidecarIsNoPeerOnLocalhost) {

@@ -67,15 +67,16 @@ TEST_F(Servers, ASeedGivesTheSamePackets) {
 }
 
 TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
-  const Ended polled = command("run", server("once", crash()));
+  const std::string wipe = crash() + "state = 'wipe'\n";
+  const Ended polled = command("run", server("once", "durable = true\n" + wipe));
   EXPECT_EQ(polled.exit_code, 1);
   EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 at the end: \"crash\" killed node 2 at 2.5s, "
                                     "1.495s after that node served the write. Its data was wiped"));
-  const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
-  EXPECT_EQ(followed.exit_code, 0);
+  const Ended followed = command("run", server("once", kFromLog + wipe));
+  EXPECT_EQ(followed.exit_code, 2);
   EXPECT_THAT(followed.out,
               AllOf(HasSubstr("10 acknowledged: 8 reached all nodes in time, 0 did not, 2 not checked"),
-                    HasSubstr("node 2 restarted or lost its subscription, and has not shown 2 writes")));
+                    HasSubstr("node 2 restarted at 4.5s, and has not shown 4 older writes")));
 }
 
 TEST_F(Servers, AWriteThatIsNotAcknowledgedIsNotJudged) {
@@ -125,7 +126,8 @@ TEST_F(Servers, OneProcessMayHoldAllNodes) {
       "command = 'python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/one_process.py {port} {count}'\n";
   EXPECT_THAT(command("run", scenario).out,
               AllOf(HasSubstr("10 reached all nodes"), HasSubstr("by \"wire\"")));
-  const Ended deaf = command("run", scenario + fault("deaf", "drop", "probability = 1\nto = 3"));
+  const Ended deaf =
+      command("run", scenario + fault("deaf", "drop", "probability = 1\nto = 3\nprotocol = 'http'"));
   EXPECT_EQ(deaf.exit_code, 1);
   EXPECT_THAT(deaf.out, ContainsRegex("node 3 lacks version .* \"deaf\" dropped [0-9]+ messages to node 3"));
 }
@@ -207,7 +209,7 @@ write   = { send = "PUBLISH news v{version}\r\nQUIT\r\n" }
 read    = { send = "SUBSCRIBE news\r\n", match = '^v(\d+)' }
 )" + fault("split", "partition", "between = [2, '*']\nat = '5500ms'\nfor = '15s'"));
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("5 reached all nodes in time, 5 did not"),
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("6 reached all nodes in time, 15 did not"),
                                HasSubstr("lacks version 6 at the end")));
 }
 

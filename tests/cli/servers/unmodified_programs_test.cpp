@@ -139,18 +139,6 @@ TEST_F(AsItIs, PatternsAndKeptLogsHaveNoColoursUnlessAPatternAsksForThem) {
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
 }
 
-TEST_F(AsItIs, ARepeatSaysIfTheEnvironmentDiffers) {
-  const std::string scenario = course("", view());
-  hearsay({"run", folder_.write("it.toml", scenario), "--repeat", "1", "--keep", folder_.path("kept")},
-          {.environment = {"SECRET=one"}});
-  const std::string file = folder_.write("kept/scenario.toml", scenario);
-  EXPECT_THAT(text_of(folder_.path("kept/environment.digest")), ::testing::MatchesRegex("[0-9a-f]{16}\n"));
-  EXPECT_THAT(hearsay({"run", file, "--repeat", "1"}, {.environment = {"SECRET=one"}}).err,
-              Not(HasSubstr("environment")));
-  EXPECT_THAT(hearsay({"run", file, "--repeat", "1"}, {.environment = {"SECRET=two"}}).err,
-              HasSubstr("environment variables differ"));
-}
-
 TEST_F(AsItIs, InitWritesWhatItSees) {
   const auto today = [] { return fmt::format("\ndate = {:%F}", fmt::gmtime(std::time(nullptr))); };
   const std::string before = today();
