@@ -1,6 +1,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <set>
+#include <string>
+
+#include "faults/kinds.hpp"
 #include "tests/faults/nodes.hpp"
 #include "tests/faults/traffic.hpp"
 
@@ -27,6 +31,20 @@ TEST(Join, WaitsUntilItsContactIsUp) {
   nodes.has_contact = true;
   layer.observe_nodes(70, nodes);
   EXPECT_THAT(acts(layer, nodes, kHour), ElementsAre("70 join 2"));
+}
+
+TEST(Join, RandomOnesTakeNodesThatNoOtherJoinHas) {
+  scenario::Scenario scenario = testing::written(
+      "cluster.nodes = 20\nfault = [{ name = 'a', kind = 'join', nodes = { count = 6 } },"
+      "{ name = 'b', kind = 'join', nodes = { count = 6 } }, { name = 'c', kind = 'join', nodes = '1..6' }]");
+  for (scenario.seed = 1; scenario.seed <= 5; ++scenario.seed) {
+    std::set<std::string> late;
+    for (const LateNode& each : late_nodes(scenario)) late.insert("0 join " + std::to_string(each.node));
+    EXPECT_EQ(late.size(), 18U);
+    FaultLayer layer(scenario.faults, scenario.seed, kNodes);
+    Nodes nodes;
+    EXPECT_THAT(acts(layer, nodes, kHour), ::testing::UnorderedElementsAreArray(late));
+  }
 }
 
 }  // namespace

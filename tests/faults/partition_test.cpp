@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "tests/faults/stream.hpp"
 
@@ -42,6 +43,19 @@ TEST(Partition, OfSeveralPairsEachCuts) {
     const NodeId least = std::min(message.from, message.to);
     const NodeId most = std::max(message.from, message.to);
     EXPECT_EQ(message.dropped(), (least == 0 && most == 1) || (least == 2 && (most == 3 || most == 4)));
+  }
+}
+
+/// Two groups of half the nodes each would nearly always overlap.
+TEST(Partition, RandomGroupsAsSidesDoNotOverlap) {
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    FaultLayer layer = layer_of("cluster.groups = { east = { count = 10 }, west = { count = 10 } }\n" +
+                                    a_fault("partition", "between = ['east', 'west']"),
+                                seed);
+    std::vector<int> cut_links(kNodes);
+    for (const Message& message : judged(layer, traffic(0, {.fanout = 20})))
+      if (message.dropped()) ++cut_links.at(message.from);
+    EXPECT_EQ(cut_links, std::vector<int>(kNodes, 10)) << seed;
   }
 }
 

@@ -101,6 +101,9 @@ def answer(client, text):
             items = ", ".join(f'"v{each}"' for each in sorted(versions))
             body = b'{"time": 3,\n"all": {"items": [%s]}}' % items.encode()
             client.send(b"HTTP/1.0 200 OK\r\n\r\n" + body)
+        elif head.startswith("GET /rows "):
+            rows = "".join(f"{row}: {each}\n" for row, each in enumerate(sorted(versions), 1))
+            client.send(b"HTTP/1.0 200 OK\r\n\r\n" + rows.encode())
         elif head.startswith("PUT /moved "):
             client.send(b"HTTP/1.1 307 Moved\r\nLocation: /gossip\r\nContent-Length: 0\r\n\r\n")
         elif head.startswith("GET /zipped ") or "zips" in quirks and "Accept-Encoding: identity" not in head:

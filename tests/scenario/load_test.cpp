@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <string>
+#include <vector>
 
 #include "known.hpp"
 
@@ -167,6 +168,42 @@ TEST_F(Files, ExtendAnother) {
   ASSERT_EQ(scenario.expectations.size(), 1U);
   EXPECT_EQ(scenario.expectations[0].where.file, (folder_ / "base.toml").string());
   EXPECT_EQ(scenario.expectations[0].where.line, 11U);
+}
+
+class InheritedExpectations : public Files {
+ protected:
+  std::vector<std::string> with(const std::string& own, const std::vector<std::string>& settings = {}) {
+    write("base.toml",
+          "cluster.nodes = 3\nfault = [{ name = 'loss', kind = 'drop', probability = 0.1, for = '3s' }]\n"
+          "expect = [{ that = 'lost == 0' }, { that = 'commit_latency.max <= 1s' }]");
+    std::vector<std::string> all;
+    for (const Expectation& each :
+         read(write("it.toml", "extends = 'base.toml'\n" + own), known(), settings).expectations)
+      all.push_back(each.that);
+    return all;
+  }
+};
+
+TEST_F(InheritedExpectations, AddUp) {
+  EXPECT_THAT(with("expect = [{ that = 'commit_latency.p50 <= 2s' }]"),
+              ElementsAre("lost == 0", "commit_latency.max <= 1s", "commit_latency.p50 <= 2s"));
+}
+
+TEST_F(InheritedExpectations, YieldToOneOnTheSameMetricFieldAndPhase) {
+  EXPECT_THAT(with("expect = [{ that = 'commit_latency.max<5s' }]"),
+              ElementsAre("lost == 0", "commit_latency.max<5s"));
+  EXPECT_THAT(with("expect = [{ that = 'lost <= 2', during = 'loss' }]"),
+              ElementsAre("lost == 0", "commit_latency.max <= 1s", "lost <= 2"));
+}
+
+TEST_F(InheritedExpectations, CanBeLeftOut) {
+  const std::string own = "[{ that = 'messages.sent <= 9' }]";
+  EXPECT_THAT(with("inherit_expect = false"), ElementsAre());
+  EXPECT_THAT(with("expect = []"), ElementsAre());
+  EXPECT_THAT(with("inherit_expect = false\nexpect = " + own), ElementsAre("messages.sent <= 9"));
+  EXPECT_THAT(with("", {"expect=" + own}), ElementsAre("messages.sent <= 9"));
+  EXPECT_THROW(with("inherit_expect = 'no'"), InputError);
+  EXPECT_THROW(with("", {"inherit_expect=false"}), InputError);
 }
 
 TEST_F(Files, ExtendInAChainEachRelativeToItself) {

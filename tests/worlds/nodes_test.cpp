@@ -85,5 +85,16 @@ fault = [{ kind = "pause", nodes = [2, 4], at = "5ms", for = "300ms" }])");
               0.03 * simulated);
 }
 
+TEST(TheNetwork, TakesAMillisecondInBothWorlds) {
+  const scenario::Scenario scenario = testing::written(
+      "cluster.nodes = 2\ngossip = { rounds = 1, interval = '5ms' }\n"
+      "publish = { versions = 10, interval = '5ms', fanout = 2 }");
+  engine::Observer observer;
+  for (const metrics::VersionRecord& version : sim::run(scenario, observer).versions)
+    EXPECT_EQ(version.latency(), kMillisecond);
+  for (const metrics::VersionRecord& version : http_nodes::run(scenario, observer).versions)
+    EXPECT_GE(version.latency(), kMillisecond);
+}
+
 }  // namespace
 }  // namespace hearsay
