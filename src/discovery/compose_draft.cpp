@@ -30,7 +30,6 @@ extends = {2}
 # nodes = {4}
 # at = "5s"
 # restart_after = "20s"
-# state = "keep"
 )";
 
 /// The search for requests starts the first three nodes alone.

@@ -33,7 +33,6 @@ kind = "kill"
 nodes = 1
 at = "20s"
 restart_after = "1s"
-state = "keep"
 )";
 
 /// Patterns and filters are literal strings where they can be, so that they need no escapes.
