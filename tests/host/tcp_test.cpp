@@ -52,12 +52,13 @@ class TwoMachines : public ::testing::Test {
   std::vector<Tick> tries;
 };
 
-TEST_F(TwoMachines, SendASynSevenTimesAndGiveUpAfter127Seconds) {
+TEST_F(TwoMachines, SendASynElevenTimesAndGiveUpAfter131Seconds) {
   cut();
   client->connect(door->local());
   machines.run();
-  EXPECT_THAT(tries, ElementsAre(0, 1'000, 3'000, 7'000, 15'000, 31'000, 63'000));
-  EXPECT_EQ(machines.now(), 127 * kSecond);
+  EXPECT_THAT(tries,
+              ElementsAre(0, 1'000, 2'000, 3'000, 4'000, 5'000, 7'000, 11'000, 19'000, 35'000, 67'000));
+  EXPECT_EQ(machines.now(), 131 * kSecond);
   EXPECT_EQ(client->take_error(), ETIMEDOUT);
 }
 
@@ -66,8 +67,9 @@ TEST_F(TwoMachines, SendBytesAgainEverLaterAndGiveUpAfterAQuarterOfAnHour) {
   cut();
   client->send("x");
   machines.run();
-  ASSERT_EQ(tries.size(), 16);
-  EXPECT_THAT(std::vector(tries.begin(), tries.begin() + 4), ElementsAre(0, 202, 606, 1'414));
+  ASSERT_EQ(tries.size(), 17);
+  EXPECT_THAT(std::vector(tries.begin(), tries.begin() + 4),
+              ElementsAre(0, 202, 404, 808));  // The first one is a probe.
   EXPECT_EQ(machines.now() / kSecond, 926);
   EXPECT_EQ(client->send("x"), -ETIMEDOUT);
 }
@@ -90,7 +92,7 @@ TEST_F(TwoMachines, DeliverOnceIfOnlyAcknowledgementsGetLost) {
   machines.passes = [&](const net::Packet& packet) { return !packet.bytes.empty() && ++copies > 0; };
   client->send("once");
   pass(kSecond);
-  EXPECT_EQ(copies, 3);
+  EXPECT_EQ(copies, 4);
   EXPECT_EQ(server->receive(99).bytes, "once");
 }
 

@@ -125,9 +125,6 @@ void PacketNetwork::send(Packet packet, Tick now) {
     const Streams::Reading reading = streams_.read(
         packet, [&] { return is_judged ? judge_request(packet, link, now) : Streams::Verdict::goes_on; },
         now);
-    const NodeId server = link.back().to;
-    for (const std::string& body : reading.bodies)
-      if (is_judged && is_up(server)) hooks_.payload(server, body);
     if (run_log_.is_on() && (reading.is_cut || packet.vanished > 0))
       run_log_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
                          {link.from, link.to, run_time(now)});
@@ -329,6 +326,9 @@ void PacketNetwork::take_in(const Arrival& arrival, Tick now) {
   else
     machine.receive(packet);
   const bool fails = !is_up(link.to) || machine.directory().is_old(packet.to);
+  if (hooks_.payload && packet.protocol == host::net::Protocol::tcp && !packet.bytes.empty())
+    for (const std::string& body : streams_.arrived(packet, machine.received_of(packet)))
+      if (now >= began_ && !fails) hooks_.payload(link.to, body);
   if (arrival.number != 0) run_log_.arrived(arrival.number, run_time(now), fails, arrival.garbled_by);
   if (arrival.is_counted) {
     commit_counter_.record_arrival({now - began_, link.from, link.to, fails, false}, {});

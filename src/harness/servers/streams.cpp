@@ -146,12 +146,18 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
     own.note(packet);
     own.hide(packet);
     other.has_ended |= packet.acknowledged >= other.end;
-    for (auto& bodies = connection.bodies;
-         !is_up && !bodies.empty() && bodies.front().first <= packet.acknowledged; bodies.pop_front())
-      reading.bodies.push_back(std::move(bodies.front().second));
   }
   if (packet.rst || (own.has_ended && other.has_ended)) connections_.erase(found);
   return reading;
+}
+
+std::vector<std::string> Streams::arrived(const host::net::Packet& packet, std::uint64_t received) {
+  std::vector<std::string> all;
+  if (const auto found = connections_.find({packet.from, packet.to}); found != connections_.end())
+    for (auto& bodies = found->second->bodies; !bodies.empty() && bodies.front().first <= received;
+         bodies.pop_front())
+      all.push_back(std::move(bodies.front().second));
+  return all;
 }
 
 /// A connection that leaves HTTP/1, for WebSocket or HTTP/2, says nothing about the next one of its port.

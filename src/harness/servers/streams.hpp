@@ -40,8 +40,7 @@ class Streams {
     std::optional<bool> is_of_opener =
         {};  ///< whether its sender opened the connection; nothing: that is not known
     metrics::Connection connection = {};
-    bool is_cut = false;                   ///< the packet must not go on
-    std::vector<std::string> bodies = {};  ///< of the requests whose last byte this packet acknowledges
+    bool is_cut = false;  ///< the packet must not go on
   };
 
   explicit Streams(const Options& options);
@@ -52,6 +51,10 @@ class Streams {
   /// Call this for each packet of TCP, in order. Calls `judge` for each request whose head ends in the
   /// packet. Lets bytes of the packet vanish, also when it is sent again.
   Reading read(host::net::Packet& packet, const std::function<Verdict()>& judge, Tick now = 0);
+
+  /// Call this when a packet has arrived, and its receiver has all bytes before `received`. Returns the
+  /// bodies of the requests that are whole now.
+  std::vector<std::string> arrived(const host::net::Packet& packet, std::uint64_t received);
 
  private:
   struct Connection;

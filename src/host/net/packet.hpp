@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/time.hpp"
 #include "host/net/address.hpp"
 
 namespace hearsay::host::net {
@@ -27,11 +28,13 @@ struct Packet {
   bool fin = false;
   bool rst = false;
   bool is_resent = false;  ///< without it, the packets of a sender carry its stream in order, each byte once
-  bool answers_original = false;  ///< the last segment that it acknowledges has just come, and was not resent
   std::uint64_t sequence = 0;
   std::uint64_t acknowledged = 0;  ///< 0: it acknowledges nothing, like the first SYN
   std::uint32_t window = 0;
   std::vector<std::pair<std::uint64_t, std::uint64_t>> selected = {};  ///< SACK: [first, end) of early bytes
+  bool reports_duplicate = false;  ///< D-SACK: some bytes have just come for the second time
+  Tick timestamp = 0;
+  Tick echo = 0;  ///< the timestamp of the packet that it answers
 
   /// Whoever carries the packet may move bytes from the end of `bytes` to this count. The receiver
   /// acknowledges them, but its program never reads them. So a request can vanish.
@@ -46,6 +49,11 @@ struct Packet {
   bool is_on_loopback = false;  ///< a multicast on that interface
   std::uint8_t time_to_live = 64;
 };
+
+/// The sequence number after the bytes and the FIN of a TCP packet.
+inline std::uint64_t end_of(const Packet& packet) {
+  return packet.sequence + packet.bytes.size() + packet.vanished + (packet.fin ? 1 : 0);
+}
 
 /// The RST that the receiver of a TCP packet answers if it has no such connection. Give the sender's machine
 /// this, and the receiver's machine `reset_in_place_of`, to cut a connection.

@@ -43,7 +43,13 @@ void Socket::set(const Options& options) {
   const bool was_corked = std::exchange(options_, options).is_corked;
   if (was_corked && !options.is_corked && begun_) send("");
   if (!connection_) return;
-  connection_->tcp.set(options.tcp);
+  connection_->tcp.set(options.tcp, stack_.now_);
+  stack_.settle(connection_);
+}
+
+void Socket::set_quick_acknowledgements(bool are_quick) {
+  if (!connection_) return;
+  connection_->tcp.set_quick_acknowledgements(are_quick, stack_.now_);
   stack_.settle(connection_);
 }
 
@@ -196,7 +202,7 @@ int Socket::connect_stream(const Address& to) {
   local_ = *source;
   connection_ = stack_.add_connection({local_, to}, is_of_client_);
   connection_->socket = this;
-  connection_->tcp.set(options_.tcp);
+  connection_->tcp.set(options_.tcp, stack_.now_);
   connection_->tcp.connect(stack_.now_);
   stack_.settle(connection_);
   return -EINPROGRESS;
@@ -223,7 +229,7 @@ std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& 
   }
   if (!connection_ || connection_->is_over() || connection_->tcp.is_finished()) return -EPIPE;
   if (is_connecting() || space() == 0) return -EAGAIN;
-  const std::size_t count = connection_->tcp.write(bytes, stack_.now_);
+  const std::size_t count = connection_->tcp.write(bytes, more, stack_.now_);
   connection_->has_sent_last = true;
   connection_->waits_since = kNever;
   stack_.settle(connection_);
@@ -310,7 +316,7 @@ Socket::Received Socket::receive(std::size_t max, bool peeks) {
   Received received = {.bytes = std::string(tcp.unread().substr(0, max))};
   received.size = received.bytes.size();
   if (peeks) return received;
-  tcp.read(received.size);
+  tcp.read(received.size, stack_.now_);
   connection_->has_sent_last = false;
   connection_->waits_since = kNever;
   stack_.settle(connection_);

@@ -89,6 +89,11 @@ std::vector<Stack::Reader> Stack::waiting_readers() const {
   return all;
 }
 
+std::uint64_t Stack::received_of(const Packet& packet) const {
+  const auto known = connections_.find({packet.to, packet.from});
+  return known == connections_.end() ? 0 : known->second->tcp.expected();
+}
+
 void Stack::note_outside(std::string what) {
   if (outside_.size() < kMaxOutside && !what.empty()) outside_.insert(std::move(what));
 }
@@ -210,10 +215,11 @@ std::shared_ptr<Connection> Stack::add_connection(const Ends& ends, bool is_of_c
   }
   const Packet blank = {
       .protocol = Protocol::tcp, .from = ends.first, .to = ends.second, .is_of_client = is_of_client};
-  const Tcp tcp(blank, ++connections_made_ * Tcp::kApart,
-                leaves(blank) ? kSegmentOfEthernet : kSegmentOfLoopback);
+  Tcp tcp(blank, ++connections_made_ * Tcp::kApart, leaves(blank) ? kSegmentOfEthernet : kSegmentOfLoopback,
+          is_of_client || !leaves(blank));
+  tcp.recall(round_trips_[ends.second.with_port(0)]);
   return connections_[ends] =
-             std::make_shared<Connection>(Connection{tcp, ends.first, ends.second, is_of_client});
+             std::make_shared<Connection>(Connection{std::move(tcp), ends.first, ends.second, is_of_client});
 }
 
 /// Call this after each change of a connection. Wakes its socket, sets its timer, and sends its packets.
@@ -231,6 +237,10 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
       std::exchange(connection->seen,
                     {tcp.unread().size(), connection->is_writable(), tcp.peer_has_finished(), tcp.state()});
   const bool has_changed = before.state != tcp.state() || before.peer_has_finished != tcp.peer_has_finished();
+  if (has_changed && tcp.state() == Tcp::State::time_wait) {  // The time rises at once, and falls slowly.
+    Duration& kept = round_trips_[ends.second.with_port(0)];
+    kept = std::max(tcp.round_trip(), kept - (kept - tcp.round_trip()) / 8);
+  }
   if (connection->socket != nullptr)
     connection->socket->wake(has_changed || before.unread < tcp.unread().size(),
                              has_changed || (!before.is_writable && connection->is_writable()));
@@ -251,6 +261,7 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
 }
 
 void Stack::forget_connections() {
+  round_trips_.clear();
   while (!connections_.empty()) {
     const std::shared_ptr<Connection> connection = connections_.begin()->second;
     connection->tcp.end();
@@ -363,7 +374,7 @@ void Stack::take_syn(const Packet& packet) {
   const std::shared_ptr<Connection> connection =
       add_connection({packet.to, packet.from}, packet.is_of_client);
   connection->seeks_listener = true;
-  connection->tcp.set(listener->options().tcp);
+  connection->tcp.set(listener->options().tcp, now_);
   connection->tcp.answer(packet, now_);
   settle(connection);
 }

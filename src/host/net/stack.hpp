@@ -102,6 +102,9 @@ class Stack {
     bool awaits_answer;  ///< The program has opened it, and has sent last.
   };
   std::vector<Reader> waiting_readers() const;
+
+  /// The machine has all bytes of this packet's stream that come before the returned sequence number.
+  std::uint64_t received_of(const Packet& packet) const;
   bool has_connection(const Address& local, const Address& remote) const {
     return is_on_ && connections_.contains({local, remote});
   }
@@ -185,6 +188,7 @@ class Stack {
   std::size_t sockets_ = 0;
   std::multimap<std::uint16_t, Socket*> bound_;  // by port; connections are not here
   std::map<Ends, std::shared_ptr<Connection>> connections_;
+  std::map<Address, Duration> round_trips_;  // of the connections that have ended, by machine
   std::set<std::pair<Tick, Ends>> timers_;
   std::uint64_t connections_made_ = 0;
   std::uint32_t ports_given_ = 0;

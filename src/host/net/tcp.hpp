@@ -1,13 +1,11 @@
 #pragma once
 
-// One end of a TCP connection, as a state machine without I/O. It has Linux's timers, selective
-// acknowledgements and Reno's congestion window. It acknowledges each packet at once, and has no Nagle delay.
+// One end of a TCP connection, as a state machine without I/O. This file opens, probes and ends it. The
+// sender, the receiver and the recovery do the rest, as Linux does by default.
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,13 +13,16 @@
 
 #include "base/time.hpp"
 #include "host/net/packet.hpp"
+#include "host/net/tcp_receiver.hpp"
+#include "host/net/tcp_recovery.hpp"
+#include "host/net/tcp_sender.hpp"
 
 namespace hearsay::host::net {
 
 class Tcp {
  public:
-  static constexpr std::size_t kBuffer = std::size_t{1}
-                                         << 20;  ///< The receive buffer, and the largest send buffer.
+  /// The receive buffer, and the largest send buffer.
+  static constexpr std::size_t kBuffer = TcpReceiver::kBuffer;
 
   /// The sequence numbers of two connections must differ by at least this.
   static constexpr std::uint64_t kApart = std::uint64_t{1} << 40;
@@ -33,12 +34,18 @@ class Tcp {
     int probes = 9;
     Duration user_timeout = 0;    ///< TCP_USER_TIMEOUT; 0: none
     std::size_t send_buffer = 0;  ///< SO_SNDBUF; 0: it grows with the bytes in flight
+    bool has_no_delay = false;    ///< TCP_NODELAY
+    bool is_corked = false;       ///< TCP_CORK
   };
 
-  /// `blank` has the addresses of all packets that it sends. A packet carries at most `segment` bytes.
-  Tcp(Packet blank, std::uint64_t first_sequence, std::size_t segment);
+  /// `blank` has the addresses of all packets that it sends. A packet carries at most `segment` bytes. If
+  /// the connection `is_direct`, neither a short segment nor an acknowledgement waits.
+  Tcp(Packet blank, std::uint64_t first_sequence, std::size_t segment, bool is_direct);
 
   // ---- The network.
+
+  /// The round-trip time of earlier connections to that machine, which Linux keeps as tcp_metrics.
+  void recall(Duration round_trip) { recalled_ = round_trip; }
 
   /// Call one of these first.
   void connect(Tick now);
@@ -54,14 +61,14 @@ class Tcp {
 
   // ---- The program.
 
-  /// Takes at most `space` bytes, and returns how many.
-  std::size_t write(std::string_view bytes, Tick now);
+  /// Takes at most `space` bytes, and returns how many. `more` is MSG_MORE.
+  std::size_t write(std::string_view bytes, bool more, Tick now);
   std::size_t space() const { return send_buffer() - std::min(send_buffer(), unacknowledged()); }
   std::size_t send_buffer() const { return options_.send_buffer > 0 ? options_.send_buffer : grown_buffer_; }
-  std::size_t unacknowledged() const { return unsent_.size() - unsent_from_ + bytes_in_flight_; }
+  std::size_t unacknowledged() const { return sender_.unsent() + recovery_.bytes(); }
 
-  std::string_view unread() const { return std::string_view(unread_).substr(unread_from_); }
-  void read(std::size_t count);
+  std::string_view unread() const { return receiver_.unread(); }
+  void read(std::size_t count, Tick now);
 
   /// Sends FIN after the last byte.
   void finish(Tick now);
@@ -72,16 +79,20 @@ class Tcp {
   /// Sends RST.
   void abort();
 
-  void set(const Options& options) { options_ = options; }
+  void set(const Options& options, Tick now);
+  void set_quick_acknowledgements(bool are_quick, Tick now);
 
   enum class State { syn_sent, syn_received, open, time_wait, closed };
   State state() const { return state_; }
-  Duration round_trip() const { return round_trip_; }  ///< negative: it is not known yet
+  Duration round_trip() const {
+    return recovery_.round_trip().smoothed();
+  }  ///< negative: it is not known yet
   std::size_t segment() const { return segment_; }
-  double congestion_window() const { return congestion_window_; }
+  std::int64_t congestion_window() const { return recovery_.window(); }
+  std::uint64_t expected() const { return receiver_.expected(); }  ///< It has all bytes before this one.
   bool has_opened() const { return has_opened_; }
-  bool is_finished() const { return is_finished_; }
-  bool peer_has_finished() const { return peer_has_finished_; }
+  bool is_finished() const { return sender_.is_finished(); }
+  bool peer_has_finished() const { return receiver_.is_finished(); }
 
   /// The errno with which the connection broke, until somebody takes it.
   int error() const { return error_; }
@@ -94,86 +105,46 @@ class Tcp {
   bool began_with(const Packet& syn) const { return syn.sequence == peer_first_; }
 
  private:
-  /// What was sent, and is not acknowledged.
-  struct Segment {
-    std::uint64_t sequence = 0;
-    std::string bytes = {};
-    bool syn = false;
-    bool fin = false;
-    std::uint64_t order = 0;  // counts transmissions
-    Tick first_sent = 0;
-    Tick sent = 0;
-    bool is_resent = false;
-    bool is_selected = false;
-    bool is_lost = false;
-
-    std::uint64_t end() const { return sequence + bytes.size() + (syn || fin ? 1 : 0); }
-  };
-
-  Packet header() const;
-  void send_acknowledgement();
-  void send_new(Segment segment, Tick now);
-  void transmit(Segment& segment, Tick now);
-  void send_what_fits(Tick now);
+  void send(const Segment& segment, Tick now);
+  void send_acknowledgement(Tick now);
+  void send_syn(Tick now);
+  void send_what_is_due(Tick now, bool pushes = false);
   void receive_first(const Packet& packet, Tick now);
   void receive_reset(const Packet& packet);
   void receive_acknowledgement(const Packet& packet, Tick now);
-  void find_losses(const Packet& packet, std::uint64_t arrived);
-  void measure(Duration round_trip);
-  void receive_bytes(const Packet& packet);
-  void take_in_order(const Packet& packet);
   void end_if_done(Tick now);
-  void time_out(Tick now);
-  void probe(Tick now);
+  void recover(Tick now);
+  bool has_tried_enough(Tick now) const;
   Tick next_probe() const;
-  Duration timeout() const;
+  void probe(Tick now);
   void fail(int error);
 
   Packet blank_;
   std::size_t segment_;
+  bool is_direct_;
   Options options_;
   State state_ = State::closed;
   bool has_opened_ = false;
   bool is_orphan_ = false;  // the program has closed it
   int error_ = 0;
-  Tick ends_ = kNever;  // TIME_WAIT ends, or an orphan stops waiting for FIN
   std::vector<Packet> packets_;
 
-  // Sending.
   std::uint64_t first_;
-  std::uint64_t next_sequence_;
-  std::uint64_t window_end_ = 0;
-  std::string unsent_;
-  std::size_t unsent_from_ = 0;
-  std::deque<Segment> in_flight_;
-  std::size_t bytes_in_flight_ = 0;
+  std::uint64_t peer_first_ = 0;
+  TcpSender sender_;
+  TcpReceiver receiver_;
+  TcpRecovery recovery_;
+  Duration recalled_ = 0;
+  bool awaits_more_ = false;  // by MSG_MORE
   std::size_t grown_buffer_ =
       std::min(32 * segment_, kBuffer);  // Linux starts with about 45 KiB on Ethernet.
-  std::uint64_t transmissions_ = 0;
-  bool is_finished_ = false;
-  bool has_sent_fin_ = false;
-  double congestion_window_ = 10;  // segments
-  double threshold_ = 1e9;
-  std::uint64_t recovers_until_ = 0;  // a loss before this sequence number belongs to the last one
 
-  // Timers.
-  Duration round_trip_ = -1;
-  Duration variation_ = 0;
-  int timeouts_ = 0;  // in a row
-  Tick resends_ = kNever;
+  Tick ends_ = kNever;    // TIME_WAIT ends, or an orphan stops waiting for FIN
   Tick waits_since_ = 0;  // for an acknowledgement, or for room in the window
   Tick heard_ = 0;
   Tick probed_ = 0;
-  int probes_ = 0;  // without an answer
-
-  // Receiving.
-  std::uint64_t peer_first_ = 0;
-  std::uint64_t expected_ = 0;
-  std::uint64_t offered_end_ = 0;
-  std::string unread_;
-  std::size_t unread_from_ = 0;
-  std::map<std::uint64_t, Packet> early_;
-  bool peer_has_finished_ = false;
+  int probes_ = 0;         // without an answer
+  int window_probes_ = 0;  // since the last bytes have left
 };
 
 }  // namespace hearsay::host::net

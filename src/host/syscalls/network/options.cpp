@@ -82,7 +82,9 @@ net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
                   .user_timeout = option_of<int>(file, {SOL_TCP, TCP_USER_TIMEOUT}) * kMillisecond,
                   .send_buffer = file.options.contains({SOL_SOCKET, SO_SNDBUF})
                                      ? static_cast<std::size_t>(buffer_of(file, SO_SNDBUF))
-                                     : 0},
+                                     : 0,
+                  .has_no_delay = is_set(SOL_TCP, TCP_NODELAY),
+                  .is_corked = is_set(SOL_TCP, TCP_CORK)},
           .may_broadcast = is_set(SOL_SOCKET, SO_BROADCAST),
           .loops_multicast = option_of<char>(file, {SOL_IP, IP_MULTICAST_LOOP}, 1) != 0,
           .multicasts_on_loopback = interface == 0 ? std::nullopt : std::optional(interface == kLoopback),
@@ -180,6 +182,8 @@ SyscallResult set_option(Syscall& call, File& file) {
   file.options[option] = std::move(value);
   note_lacking(call, file, option);
   file.socket->set(effects_of(stack, file));
+  if (option == Option{SOL_TCP, TCP_QUICKACK})
+    file.socket->set_quick_acknowledgements(option_of<int>(file, option) != 0);
   return SyscallResult::give(0);
 }
 

@@ -1,0 +1,107 @@
+#include "host/net/tcp_receiver.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace hearsay::host::net {
+
+void TcpReceiver::begin(const Packet& syn) {
+  acknowledged_ = expected_ = syn.sequence + 1;
+  echo_ = syn.timestamp;
+}
+
+void TcpReceiver::receive(const Packet& packet, Tick now, const RoundTrip& round_trip) {
+  const std::uint64_t end = end_of(packet);
+  if (packet.sequence <= acknowledged_ && acknowledged_ <= end) echo_ = packet.timestamp;  // RFC 7323
+  if (end == packet.sequence) {
+    if (end < expected_) due_ = now;  // It is a probe.
+    return;
+  }
+  has_duplicate_ = packet.sequence < expected_ || early_.contains(packet.sequence);
+  if (end <= expected_) {  // The other side has missed an acknowledgement.
+    quick_left_ = kMaxQuick;
+    is_interactive_ = false;
+    delay_ = kMinDelay;
+    due_ = now;
+    return;
+  }
+  if (packet.sequence > expected_) {
+    early_.insert_or_assign(packet.sequence, packet);
+    due_ = now;
+    return;
+  }
+  const bool fills_gap = !early_.empty();
+  take(packet);
+  while (!early_.empty() && early_.begin()->first <= expected_) take(early_.extract(early_.begin()).mapped());
+  if (const std::size_t bytes = packet.bytes.size() + packet.vanished; bytes > 0)
+    learn_pace(bytes, now, round_trip);
+  is_interactive_ |= is_finished_;  // Its own FIN may follow.
+
+  const Duration delay = std::min({delay_, std::max(round_trip.smoothed(), kMinDelay), kMaxDelay});
+  const bool is_urgent = fills_gap || (quick_left_ > 0 && !is_interactive_) ||
+                         expected_ - acknowledged_ > full_size_ || due_ <= now + delay / 4;
+  due_ = is_urgent ? now : std::min(due_, now + delay);
+}
+
+/// A retransmission may join several segments, so its beginning may be old.
+void TcpReceiver::take(const Packet& packet) {
+  if (end_of(packet) <= expected_) return;
+  const std::string_view bytes = packet.bytes;
+  unread_.push(bytes.substr(std::min(expected_ - packet.sequence, bytes.size())));
+  expected_ = end_of(packet);
+  is_finished_ = packet.fin;
+}
+
+/// The delay follows the gaps between packets. At the start, and after a pause, the sender's window is small,
+/// so it needs quick acknowledgements.
+void TcpReceiver::learn_pace(std::size_t bytes, Tick now, const RoundTrip& round_trip) {
+  short_segments_ += bytes < full_size_ ? 1 : 0;
+  full_size_ = std::max(full_size_, bytes);
+  const Duration gap = now - std::exchange(last_bytes_, now);
+  if (delay_ == 0 || gap > round_trip.timeout()) quick_left_ = kMaxQuick;
+  if (delay_ == 0)
+    delay_ = kMinDelay;
+  else if (gap < delay_)
+    delay_ = std::min(delay_ / 2 + std::max(gap, kMinDelay / 2), round_trip.timeout());
+}
+
+void TcpReceiver::read(std::size_t count, Tick now) {
+  unread_.pop(count);
+  acknowledge_if_read(now);
+  if (expected_ + kBuffer / 2 >= offered_end_ + unread_.size()) due_ = now;  // The window has grown by half.
+}
+
+/// The sender may hold back its next short segment, while the program has nothing left to read.
+void TcpReceiver::acknowledge_if_read(Tick now) {
+  if (unread_.size() == 0 && short_segments_ > (is_interactive_ ? 1 : 0)) hurry(now);
+}
+
+void TcpReceiver::set_quick(bool is_quick, Tick now) {
+  is_interactive_ = !is_quick;
+  if (!is_quick || due_ == kNever) return;
+  ++short_segments_;
+  acknowledge_if_read(now);
+}
+
+/// No answer has come in time.
+void TcpReceiver::expire(const RoundTrip& round_trip) {
+  delay_ = std::exchange(is_interactive_, false) ? kMinDelay : std::min(2 * delay_, round_trip.timeout());
+}
+
+void TcpReceiver::acknowledge(Packet& packet, Tick now) {
+  packet.acknowledged = acknowledged_ = expected_;
+  packet.window = static_cast<std::uint32_t>(kBuffer - std::min(kBuffer, unread_.size()));
+  packet.echo = echo_;
+  packet.reports_duplicate = std::exchange(has_duplicate_, false);
+  for (const auto& [sequence, early] : early_) {
+    if (packet.selected.empty() || packet.selected.back().second < sequence)
+      packet.selected.emplace_back(sequence, sequence);
+    packet.selected.back().second = std::max(packet.selected.back().second, end_of(early));
+  }
+  offered_end_ = expected_ + packet.window;
+  short_segments_ = 0;
+  if (std::exchange(due_, kNever) != kNever && quick_left_ > 0 && --quick_left_ == 0) delay_ = kMinDelay;
+  is_interactive_ |= !packet.bytes.empty() && now - last_bytes_ < delay_;
+}
+
+}  // namespace hearsay::host::net

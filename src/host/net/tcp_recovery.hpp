@@ -1,0 +1,112 @@
+#pragma once
+
+// Keeps the segments that are not acknowledged, and decides when to send which again: by the time at which a
+// later one has arrived, by the tail loss probe (both in RFC 8985), and by the retransmission timeout.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+
+#include "base/time.hpp"
+#include "host/net/packet.hpp"
+#include "host/net/tcp_congestion.hpp"
+#include "host/net/tcp_round_trip.hpp"
+#include "host/net/tcp_segment.hpp"
+
+namespace hearsay::host::net {
+
+/// Each function that returns a segment has noted it as sent. The caller must send it.
+class TcpRecovery {
+ public:
+  explicit TcpRecovery(std::size_t max_bytes) : max_bytes_(max_bytes) {}
+
+  /// Whether the congestion window takes another segment.
+  bool has_room() const { return under_way() < window_.size(); }
+  const Segment& send_new(Segment segment, Tick now);
+
+  /// Returns the first lost segment, if it may leave.
+  const Segment* resend_lost(Tick now);
+  const Segment& resend_syn(Tick now);
+
+  /// Returns whether the packet acknowledges something new.
+  bool acknowledge(const Packet& packet, Tick now);
+
+  /// The connection has one timer for all three.
+  enum class Timer : std::uint8_t { reordering, probe, timeout };
+  Timer timer() const { return timer_; }
+  Tick next() const { return next_; }
+
+  /// Call the one that `timer` names. Then send what is lost.
+  void end_reordering(Tick now);
+  const Segment& time_out(Tick now, bool backs_off);
+
+  /// The probe is the `fresh` segment, if the program has written one. There is none while an earlier probe
+  /// is unanswered.
+  bool may_probe() const { return probe_end_ == 0; }
+  const Segment* probe(Segment* fresh, Tick now);
+
+  void recall(Duration round_trip) { round_trip_.recall(round_trip); }
+  void discard();
+
+  bool is_empty() const { return segments_.empty(); }
+  std::size_t bytes() const { return bytes_; }
+  int timeouts() const { return timeouts_; }  ///< in a row
+  const RoundTrip& round_trip() const { return round_trip_; }
+  std::int64_t window() const { return window_.size(); }
+
+ private:
+  enum class State : std::uint8_t { open, recovery, loss };
+
+  /// What one packet has told.
+  struct News {
+    bool advances = false;
+    std::int64_t delivered = 0;
+    Tick sent = kNever;  // the first transmission that can time the round trip
+  };
+
+  std::int64_t under_way() const;
+  const Segment& transmit(Segment& segment, Tick now);
+  const Segment& resend(std::size_t index, Tick now);
+  News take_acknowledged(const Packet& packet, Tick now);
+  void take_selected(const Packet& packet, Tick now, News& news);
+  void note_arrival(const Segment& segment, Tick now);
+  void judge_probe(const Packet& packet, const News& news);
+  void end_episode(const Packet& packet, const News& news);
+  bool find_losses(Tick now);
+  void begin_episode(State state);
+  void set_timer(Timer timer, Tick at);
+  void restart_timeout(Tick now);
+  bool schedule_probe(Tick now, Tick timeout);
+
+  std::size_t max_bytes_;
+  std::deque<Segment> segments_;
+  std::size_t bytes_ = 0;
+  std::uint64_t transmissions_ = 0;
+  std::uint64_t end_ = 0;  // of all that was sent
+  Tick last_sent_ = 0;
+  RoundTrip round_trip_;
+  CongestionWindow window_;
+
+  // A round ends when what was sent at its beginning is acknowledged.
+  std::uint64_t round_end_ = 0;
+  std::int64_t used_ = 0;
+  std::uint64_t used_until_ = 0;
+
+  Timer timer_ = Timer::timeout;
+  Tick next_ = kNever;
+  int timeouts_ = 0;
+  std::uint64_t probe_end_ = 0;
+  bool has_probed_by_resending_ = false;
+
+  // The last transmission that is known to have arrived, and how long that took.
+  std::uint64_t arrived_ = 0;
+  Duration time_of_arrived_ = 0;
+
+  // An episode begins with a loss, and ends when all that was sent until then is acknowledged.
+  State state_ = State::open;
+  std::uint64_t episode_end_ = 0;
+  Tick first_resent_ = kNever;
+  int needed_resends_ = 0;  // those that the other side has not reported as duplicates
+};
+
+}  // namespace hearsay::host::net

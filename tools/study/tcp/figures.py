@@ -1,0 +1,25 @@
+"""The figures of the study, from the lines of probe.py."""
+import collections
+import statistics
+from typing import Iterable
+
+LOSSES = (0, 5, 15, 25)  # in percent
+LIMITS = (100, 300, 900, 2500)  # in ms; TCP's timers make few times near these
+MEDIAN = "median ms"
+
+
+def figures_of(lines: Iterable[str], loss: int) -> dict[tuple[str, str], float]:
+    """Returns each figure by its test and its name."""
+    times = collections.defaultdict(list)
+    for line in lines:
+        if line.strip() == "done":
+            break
+        if not line.startswith("up "):
+            test, time = line.split()
+            times[test].append(float(time))
+    else:
+        raise SystemExit(f"the probe did not finish at a loss of {loss}%")
+    if loss == 0:
+        return {(test, MEDIAN): statistics.median(each) for test, each in times.items()}
+    return {(test, f"% over {limit} ms"): 100 * sum(time > limit for time in each) / len(each)
+            for test, each in times.items() for limit in LIMITS}
