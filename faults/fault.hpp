@@ -28,9 +28,8 @@ struct Context {
   RandomKey key;  ///< the key of all random draws of this fault, made from seed and name
   NodeId nodes;
   std::uint64_t seed;
-  Tick since = 0;                               ///< the fault does nothing to nodes before this instant
-  Duration longest_delay = 0;                   ///< See `longest_delay_in`.
-  std::span<const scenario::Fault> rules = {};  ///< all rules of the run; only while the fault is made
+  Tick since = 0;              ///< the fault does nothing to nodes before this instant
+  Duration longest_delay = 0;  ///< See `longest_delay_in`.
 };
 
 /// The context of a rule in the run of `seed`.

@@ -70,7 +70,7 @@ void move_rule(std::size_t index, std::vector<Rule>& from, std::vector<Rule>& to
 
 FaultLayer::FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes,
                        bool nodes_differ, Duration longest_delay)
-    : seed_(seed), nodes_(nodes), longest_delay_(longest_delay), first_rules_(faults), in_force_(faults) {
+    : seed_(seed), nodes_(nodes), longest_delay_(longest_delay), in_force_(faults) {
   std::erase_if(in_force_, scenario::is_cued);
   for (const scenario::Fault& rule : faults) add(rule, 0);
   std::vector<const scenario::Fault*> active;
@@ -86,7 +86,6 @@ FaultLayer::FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t
 void FaultLayer::add(const scenario::Fault& rule, Tick since, std::uint64_t opening) {
   Context context = context_of(rule, seed_, nodes_, since);
   context.longest_delay = longest_delay_;
-  context.rules = first_rules_;
   if (opening > 0) context.key = context.key.with(opening);
   const Kind& kind = kind_of(rule);
   const std::size_t index = index_of(rule.name);

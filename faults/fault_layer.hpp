@@ -153,7 +153,6 @@ class FaultLayer {
   std::uint64_t seed_;
   NodeId nodes_;
   Duration longest_delay_;
-  std::vector<scenario::Fault> first_rules_;  // those with which the run began
   std::vector<scenario::Fault> in_force_;
   std::vector<MessageRule> message_rules_;  // without rules that are off
   std::vector<NodeRule> node_rules_;

@@ -2,10 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
-#include <span>
 #include <vector>
 
 #include "faults/kinds.hpp"
@@ -15,27 +12,11 @@
 namespace hearsay::faults {
 namespace {
 
-/// Returns the nodes of each join among `rules`, by its name. A random one avoids the nodes of the others.
-std::map<std::string, std::vector<NodeId>> nodes_of_joins(std::span<const scenario::Fault> rules,
-                                                          std::uint64_t seed, NodeId all) {
-  std::map<std::string, std::vector<NodeId>> joins;
-  std::set<NodeId> taken;
-  const auto is_free = [&](NodeId node) { return !taken.contains(node); };
-  for (const bool is_random : {false, true})
-    for (const scenario::Fault& rule : rules) {
-      if (rule.effect != Effect::joins || rule.get<scenario::Selector>("nodes").random() != is_random)
-        continue;
-      NodeSelection selection(rule.get<scenario::Selector>("nodes"), context_of(rule, seed, all), "nodes");
-      std::vector<NodeId>& nodes = joins[rule.name] = selection.nodes(0);
-      const std::size_t count = std::min<std::uint64_t>(nodes.size(), rule.limit.value_or(all));
-      if (is_random) {
-        std::ranges::copy(selection.others(0), std::back_inserter(nodes));
-        std::ranges::stable_partition(nodes, is_free);
-      }
-      nodes.resize(count);
-      taken.insert(nodes.begin(), nodes.end());
-    }
-  return joins;
+std::vector<NodeId> nodes_that_join(const Context& context) {
+  std::vector<NodeId> nodes =
+      NodeSelection(context.rule.get<scenario::Selector>("nodes"), context, "nodes").nodes(0);
+  nodes.resize(std::min<std::uint64_t>(nodes.size(), context.rule.limit.value_or(nodes.size())));
+  return nodes;
 }
 
 /// With `every`, one node joins after the other. A node that has nobody to join waits until some node comes
@@ -43,10 +24,7 @@ std::map<std::string, std::vector<NodeId>> nodes_of_joins(std::span<const scenar
 class Join final : public NodeFault {
  public:
   explicit Join(const Context& context)
-      : window_(context.rule.window),
-        all_(context.nodes),
-        nodes_(nodes_of_joins(context.rules.empty() ? std::span(&context.rule, 1) : context.rules,
-                              context.seed, context.nodes)[context.rule.name]) {}
+      : window_(context.rule.window), all_(context.nodes), nodes_(nodes_that_join(context)) {}
 
   Tick next() const override {
     if (done_ == nodes_.size() || up_) return kNever;
@@ -107,9 +85,10 @@ scenario::FaultTraits traits_of_join(const scenario::Fault& rule) {
 
 std::vector<LateNode> late_nodes(const scenario::Scenario& scenario) {
   std::vector<LateNode> all;
-  auto joins = nodes_of_joins(scenario.faults, scenario.seed, scenario.cluster.nodes);
   for (const scenario::Fault& rule : scenario.faults)
-    for (const NodeId node : joins[rule.name]) all.push_back({node, rule.is("peers", "all")});
+    if (rule.effect == Effect::joins)
+      for (const NodeId node : nodes_that_join(context_of(rule, scenario.seed, scenario.cluster.nodes)))
+        all.push_back({node, rule.is("peers", "all")});
   return all;
 }
 

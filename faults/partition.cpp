@@ -40,7 +40,7 @@ std::vector<Pair> pairs_of(const Context& context) {
     const std::size_t number = pairs.size();
     pairs.push_back({NodeSelection(sides.a, context, fmt::format("a{}", number)),
                      NodeSelection(sides.b, context, fmt::format("b{}", number))});
-    NodeSelection::keep_sides_apart(pairs.back().b, pairs.back().a);
+    NodeSelection::keep_apart(pairs.back().b, pairs.back().a);
   }
   return pairs;
 }

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <limits>
 #include <span>
+#include <tuple>
 #include <utility>
 
 #include "base/wide.hpp"
@@ -96,21 +97,17 @@ void NodeSelection::resolve(std::uint64_t opening) {
   for (const scenario::NodeRange range : selector_.ranges)
     for (NodeId node = range.first; node <= range.last; ++node) chosen_.set(node);
   for (const scenario::RandomGroup& group : selector_.groups)
-    draw(key_of(group), size(group.count, group.share));
-  if (selector_.drawn_anew()) draw(key_.with(opening), size(selector_.count, selector_.share));
-  if (avoided_) replace_avoided(opening);
+    draw(RandomKey(seed_, "group " + group.name), size(group.count, group.share), group.avoids);
+  if (selector_.drawn_anew())
+    draw(key_.with(opening), size(selector_.count, selector_.share), selector_.avoids);
+  if (selector_.drawn_anew() && avoided_) replace_avoided(opening);
 }
 
 void NodeSelection::replace_avoided(std::uint64_t opening) {
   std::vector<NodeId> shared = avoided_->nodes(opening);
-  std::erase_if(shared, [this](NodeId node) {
-    const auto has_it = [node](scenario::NodeRange range) {
-      return range.first <= node && node <= range.last;
-    };
-    return !chosen_.test(node) || std::ranges::any_of(selector_.ranges, has_it);
-  });
+  std::erase_if(shared, [this](NodeId node) { return !chosen_.test(node); });
   if (shared.empty()) return;
-  for (const NodeId node : others(opening))
+  for (const NodeId node : substitutes(opening))
     if (!shared.empty() && !avoided_->matches(node, opening)) {
       chosen_.set(node);
       chosen_.clear(shared.back());
@@ -126,15 +123,6 @@ void NodeSelection::keep_apart(NodeSelection& yielding, NodeSelection& other) {
     other.avoided_ = std::make_shared<NodeSelection>(yielding);
 }
 
-void NodeSelection::keep_sides_apart(NodeSelection& yielding, NodeSelection& other) {
-  if (yielding.selector_.drawn_anew() || other.selector_.drawn_anew() || yielding.everyone())
-    keep_apart(yielding, other);
-  else if (yielding.selector_.random())
-    yielding.avoided_ = std::make_shared<NodeSelection>(other);
-  else if (other.selector_.random())
-    other.avoided_ = std::make_shared<NodeSelection>(yielding);
-}
-
 LinkEnds::LinkEnds(const Context& context)
     : from(context.rule.from, context, "from"), to(context.rule.to, context, "to") {
   const auto is_one_node = [](const scenario::Selector& end) {
@@ -146,16 +134,12 @@ LinkEnds::LinkEnds(const Context& context)
 }
 
 std::vector<NodeId> NodeSelection::substitutes(std::uint64_t opening) {
-  return selector_.drawn_anew() ? others(opening) : std::vector<NodeId>();
-}
-
-std::vector<NodeId> NodeSelection::others(std::uint64_t opening) {
+  if (!selector_.drawn_anew()) return {};
   resolve(opening);
   std::vector<std::pair<std::uint64_t, NodeId>> ranked;
-  rank(selector_.groups.empty() ? key_.with(opening) : key_of(selector_.groups.front()), nodes_,
-       [&](NodeId node, std::uint64_t its_rank) {
-         if (!chosen_.test(node)) ranked.emplace_back(its_rank, node);
-       });
+  rank(key_.with(opening), nodes_, [&](NodeId node, std::uint64_t its_rank) {
+    if (!chosen_.test(node)) ranked.emplace_back(its_rank, node);
+  });
   std::ranges::sort(ranked);
   std::vector<NodeId> all;
   all.reserve(ranked.size());
@@ -166,6 +150,21 @@ std::vector<NodeId> NodeSelection::others(std::uint64_t opening) {
 std::uint32_t NodeSelection::size(std::uint32_t count, double share) const {
   if (count != 0) return count;
   return static_cast<std::uint32_t>(std::max(1L, std::lround(share * nodes_)));
+}
+
+void NodeSelection::draw(const RandomKey& key, std::uint32_t count,
+                         std::span<const scenario::Avoided> avoids) {
+  if (avoids.empty()) return draw(key, count);
+  std::vector<std::tuple<bool, std::uint64_t, NodeId>> ranked;
+  rank(key, nodes_, [&](NodeId node, std::uint64_t its_rank) { ranked.emplace_back(false, its_rank, node); });
+  for (const scenario::Avoided& each : avoids) {
+    scenario::Fault owner = {};
+    owner.name = each.fault;
+    for (const NodeId node : NodeSelection(*each.nodes, context_of(owner, seed_, nodes_), "nodes").nodes(0))
+      std::get<bool>(ranked[node]) = true;
+  }
+  std::ranges::sort(ranked);
+  for (const auto& each : std::span(ranked).first(count)) chosen_.set(std::get<NodeId>(each));
 }
 
 // All ranks together would take more memory than the rest of a large cluster. So this keeps and sorts only

@@ -39,23 +39,17 @@ class NodeSelection {
   /// drawn anew has any.
   std::vector<NodeId> substitutes(std::uint64_t opening);
 
-  /// All nodes that are not selected in this opening, by their rank.
-  std::vector<NodeId> others(std::uint64_t opening);
-
   /// From now on, a drawn node that both select gives way to a substitute, as long as there is one. If both
   /// are drawn, `other` keeps its draw.
   static void keep_apart(NodeSelection& yielding, NodeSelection& other);
-
-  /// The same for the sides of a partition, where the node of a random group gives way, too.
-  static void keep_sides_apart(NodeSelection& yielding, NodeSelection& other);
 
   /// The number of nodes that a random selector with this count or share draws.
   std::uint32_t size(std::uint32_t count, double share) const;
 
  private:
-  RandomKey key_of(const scenario::RandomGroup& group) const { return {seed_, "group " + group.name}; }
   void resolve(std::uint64_t opening);
   void replace_avoided(std::uint64_t opening);
+  void draw(const RandomKey& key, std::uint32_t count, std::span<const scenario::Avoided> avoids);
   void draw(const RandomKey& key, std::uint32_t count);
   bool draw(const RandomKey& key, std::uint32_t count, double doubt);
 

@@ -26,7 +26,8 @@ bool is_name_of_variable(std::string_view text);
 
 /// The sentence for the error of a program that cannot start.
 inline constexpr std::string_view kHowToPassVariables =
-    "If it needs a variable of your shell, name that in [nodes]: pass_env = [\"NAME\"]";
+    "If it needs a variable of your shell, name that in [nodes]: pass_env = [\"NAME\"]. Without a "
+    "description, start the program by `env NAME=\"$NAME\"`";
 
 /// Returns those variables as NAME=value, in order of their names. It adds the ones in `names`, and those
 /// that `script` has as $NAME or ${NAME}.

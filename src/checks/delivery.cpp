@@ -106,8 +106,11 @@ class Delivery final : public Check {
     const metrics::Finding finding = {.at = history.phase().at,
                                       .scope = history.required_writes().scope_of(index, lack.unshown)};
     const MetricSpec& metric = *metric_named(finding.scope.is_repairable ? kMissing : kGone);
+    std::vector<history::Excuse> excuses;
+    std::ranges::remove_copy_if(history.excuses().all(), std::back_inserter(excuses),
+                                &history::Excuse::has_rejoined);
     return status_of_count(1, metric, context_.scenario) == FindingStatus::fails &&
-           excuses_for(finding, history.excuses().all()).empty();
+           excuses_for(finding, excuses).empty();
   }
 
   void note_unshown(NodeId node, std::size_t versions, metrics::ProgramResult& found) const {

@@ -51,7 +51,10 @@ class WritesUnderFaults final : public Check {
       for (NodeId node = 0; node < history.nodes(); ++node)
         if (const history::ObservedVersions::Trail& trail = observed.trail(index, node);
             observed.write(index).asked >= span.from ||
-            (history.serves_versions(node) && (trail.seen == kNever || trail.unseen >= span.from)))
+            (history.serves_versions(node) &&
+             (trail.seen == kNever ? history.lifecycles().of(node).started <= observed.write(index).asked &&
+                                         history.lifecycles().runs(node)
+                                   : trail.unseen >= span.from)))
           return true;
     return false;
   }

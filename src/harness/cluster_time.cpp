@@ -21,6 +21,7 @@
 #include "harness/cluster.hpp"
 #include "host/disk.hpp"
 #include "host/errors.hpp"
+#include "host/file_limit.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -212,6 +213,7 @@ void Cluster::tell_end(NodeId node, const std::string& hang,
 }
 
 std::uint64_t Cluster::run(Listener& listener) {
+  host::check_open_files();
   std::uint64_t steps = 0;
   for (NodeId node = 0; node < all_.size(); ++node)
     if (is_virtual() ? next(node) <= virtual_now_ : runs(node)) steps += run(node, listener);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <string>
@@ -27,6 +28,10 @@ struct OneRun {
   std::optional<history::FaultFreeWrites> writes = {};
   std::optional<history::Ambiguity> own_numbers = {};  ///< Its text is empty if the program has made none.
 };
+
+inline bool has_lost_versions(const metrics::Outcome& outcome) {
+  return std::ranges::count(outcome.versions, kNever, &metrics::VersionRecord::committed) > 0;
+}
 
 /// Runs a prepared scenario once. Throws CannotRun if its cluster does not form. Tests pass a script.
 using RunOnce = std::function<OneRun(const scenario::Scenario& scenario)>;

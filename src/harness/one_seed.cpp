@@ -81,8 +81,8 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   bool has_ends() const { return has_ends_; }
   std::optional<std::int64_t> later_date() const { return later_date_; }
   bool passes() {
-    return is_whole() && why_blind_.empty() && found().description_error.empty() &&
-           standing() != checks::FindingStatus::fails;
+    return is_whole() && !has_lost_versions(outcome_) && why_blind_.empty() &&
+           found().description_error.empty() && standing() != checks::FindingStatus::fails;
   }
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
 
@@ -205,7 +205,11 @@ class OneSeed {
     BufferedRun reported = judged_run();
     if (const auto date = reported.later_date(); date && is_virtual_ && !reported.passes())
       check_date(reported, *date);
-    if (may_be_in_memory(reported)) reported = run_as_in_memory(reported);
+    if (metrics::Finding* const loss = loss_by_restart(reported);
+        loss != nullptr && !reported.found().has_growing_files)
+      reported = run_as_in_memory(reported);
+    else if (loss != nullptr)
+      loss->text += ". If the nodes keep their data only in memory, set durable = false in [nodes]";
     if (!reported.why_blind().empty()) check_description(reported);
     if (!is_virtual_ || reported.outcome().interrupted || scenario_.programs.is_second_run ||
         checks::storm_in(reported.outcome()) != nullptr)
@@ -242,14 +246,16 @@ class OneSeed {
                       fmt::gmtime(date)));
   }
 
-  /// Whether the run may have failed only because its description lacks durable = false.
-  bool may_be_in_memory(BufferedRun& run) const {
-    const auto is_about_data = [](const checks::JudgedFinding& each) {
-      return each.status == checks::FindingStatus::fails && each.spec->may_mend;
-    };
-    return scenario_.programs.is_durable_by_default && !scenario_.programs.is_second_run && run.is_whole() &&
-           !run.found().has_growing_files && run.has_ends() &&
-           std::ranges::any_of(checks::judge(scenario_, run.outcome()).all, is_about_data);
+  /// Returns a failure that may come only from the lack of durable = false, if the run has one.
+  metrics::Finding* loss_by_restart(BufferedRun& run) const {
+    if (!scenario_.programs.is_durable_by_default || scenario_.programs.is_second_run || !run.is_whole() ||
+        !run.has_ends())
+      return nullptr;
+    for (const checks::JudgedFinding& each : checks::judge(scenario_, run.outcome()).all)
+      if (each.status == checks::FindingStatus::fails && each.spec->may_mend)
+        for (metrics::Finding& finding : run.found().findings)
+          if (finding.metric == each.spec->name) return &finding;
+    return nullptr;
   }
 
   /// Runs the seed with durable = false. What still fails needs no disk. If nothing does, only the user knows
@@ -299,17 +305,18 @@ class OneSeed {
     if (is_virtual_) plain.programs.logs.clear();
     // The timed run has judged what faults without an end do in the long run.
     const Tick open_until = scenario::last_deadline(plain) - plain.publish.deadline + kSecond;
+    Stoppable beside(observer_);
     std::future<BufferedRun> later =
         std::async(has_second_processor_ ? std::launch::async : std::launch::deferred,
-                   [&] { return quiet(plain, has_second_processor_ ? beside_ : observer_, open_until); });
-    const std::unique_ptr<Stoppable, void (*)(Stoppable*)> stops(&beside_, [](Stoppable* it) { it->stop(); });
+                   [&] { return quiet(plain, has_second_processor_ ? beside : observer_, open_until); });
+    const std::unique_ptr<Stoppable, void (*)(Stoppable*)> stops(&beside, [](Stoppable* it) { it->stop(); });
 
     BufferedRun timed = attempt(scenario_, observer_, kNever);
     if (!timed.is_whole() || timed.standing() == checks::FindingStatus::fails ||
         (!is_virtual_ && !scenario_.clients.quiet))
       return timed;
     while (later.wait_for(std::chrono::milliseconds(20)) == std::future_status::timeout)
-      if (observer_.interrupted()) beside_.stop();
+      if (observer_.interrupted()) beside.stop();
     BufferedRun second = later.get();
     timed.found().effort += second.found().effort;
     second.found().effort = timed.found().effort;
@@ -349,7 +356,6 @@ class OneSeed {
   metrics::EventSink* sink_;
   bool is_virtual_;
   bool has_second_processor_;
-  Stoppable beside_{observer_};
 };
 
 }  // namespace

@@ -54,7 +54,8 @@ class Phases : private AfterTheRead {
     second_runs_.report(found);
     if (!made.why_blind.empty()) made.why_blind = world_.transport().explained(made.why_blind);
     if (!scenario_.programs.is_second_run &&
-        (!checks::mistakes_in(found).empty() || !found.description_error.empty()))
+        (!checks::mistakes_in(found).empty() || !found.description_error.empty() ||
+         has_lost_versions(made.outcome)))
       made.later_date = world_.transport().later_date();
     return made;
   } catch (const CannotRun& error) {

@@ -10,6 +10,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/apart.hpp"
 #include "scenario/declared/faults.hpp"
 #include "scenario/fields.hpp"
 #include "scenario/parameter_reader.hpp"
@@ -252,6 +253,7 @@ std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& conte
     faults.push_back(FaultReader(table, node.where, title_of(table, index), context, problems).read());
   }
   refuse_duplicates(tables, problems);
+  keep_draws_apart(faults);
   return faults;
 }
 

@@ -9,6 +9,7 @@
 #include "scenario/fault_defaults.hpp"
 #include "scenario/load.hpp"
 #include "scenario/server_reader.hpp"
+#include "scenario/settings.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/types.hpp"
 #include "scenario/written.hpp"
@@ -26,10 +27,13 @@ bool may_be_renamed(std::string_view signature) {
 }  // namespace
 
 bool has_first_format(const std::filesystem::path& path, std::string_view text, const Table& tree) {
+  std::error_code error;
   const auto names_a_bug = [](const Node& each) { return each.table().find("absent") != nullptr; };
-  return tree.find("format") == nullptr && (text.starts_with("# A regression test") ||
-                                            std::ranges::any_of(tree["expect"].array(), names_a_bug) ||
-                                            is_own_folder(std::filesystem::absolute(path).parent_path()));
+  return tree.find("format") == nullptr &&
+         (text.starts_with("# A regression test for this bug: ") ||
+          text.starts_with("# A regression test. Its failure no longer") ||
+          std::ranges::any_of(tree["expect"].array(), names_a_bug) ||
+          is_own_folder(std::filesystem::canonical(path, error).parent_path()));
 }
 
 /// Release 0.1 had two more keys in [[expect]].
@@ -58,9 +62,14 @@ void upgrade_defaults(Table& tree) {
     tree.table_at("publish").set_missing("versions", kWrites);
 }
 
-std::string upgraded_text(const std::string& text, const std::string& file) {
+std::string upgraded_text(const std::string& text, const std::string& file,
+                          std::vector<std::string> settings) {
   Table tree = parse_toml(text, file);
   if (tree.find("format") != nullptr) return text;
+  std::erase_if(settings,
+                [](const std::string& each) { return !each.starts_with("fault.loss.probability="); });
+  std::vector<InputProblem> reported_later;
+  apply(settings, tree, reported_later);
   upgrade_own_keys(tree);
   upgrade_defaults(tree);
   tree.erase("inherit_expect");

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "scenario/scenario.hpp"
 #include "scenario/tree.hpp"
@@ -20,8 +21,10 @@ bool has_first_format(const std::filesystem::path& path, std::string_view text, 
 void upgrade_own_keys(Table& tree);
 void upgrade_defaults(Table& tree);
 
-/// Does the same for the whole scenario in a store, a part or a file of nights.
-std::string upgraded_text(const std::string& text, const std::string& file);
+/// Does the same for the whole scenario in a store, a part or a file of nights. The `settings` of a row may
+/// add the fault of --loss.
+std::string upgraded_text(const std::string& text, const std::string& file,
+                          std::vector<std::string> settings = {});
 
 /// Whether release 0.7 has kept this test. It then needs the date and the addresses of that release.
 bool is_kept_by_release_07(const Table& tree, const Scenario& read);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,12 +18,24 @@ struct NodeRange {
   friend bool operator==(const NodeRange&, const NodeRange&) = default;
 };
 
+struct Selector;
+
+/// Nodes that a random draw takes only if no others are left. See apart.hpp.
+struct Avoided {
+  std::shared_ptr<const Selector> nodes;
+  std::string fault = {};  ///< whose "nodes" these are, if that decides their draw
+
+  /// It follows from what is written, so it makes no difference of its own.
+  friend bool operator==(const Avoided&, const Avoided&) { return true; }
+};
+
 /// A named group of random nodes. It is drawn once for each run, by the key of the group, so it has the same
 /// nodes wherever it is named.
 struct RandomGroup {
   std::string name;
   std::uint32_t count = 0;  ///< 1..nodes; 0: a share
   double share = 0;         ///< within (0, 1]
+  std::vector<Avoided> avoids = {};
 
   friend bool operator==(const RandomGroup&, const RandomGroup&) = default;
 };
@@ -45,7 +58,8 @@ struct Selector {
   std::vector<RandomGroup> groups = {};  ///< for ids: the random groups; the nodes of others are in `ranges`
 
   std::string role = {};
-  std::optional<NodeId> of = {};  ///< for role: the node whose role it is; nothing: any
+  std::optional<NodeId> of = {};     ///< for role: the node whose role it is; nothing: any
+  std::vector<Avoided> avoids = {};  ///< for count and share
 
   static Selector of_nodes(const std::vector<NodeId>& ascending) {
     Selector selector = {Kind::ids};

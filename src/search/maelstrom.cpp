@@ -20,6 +20,7 @@ namespace hearsay::search {
 namespace {
 
 constexpr const char* kMaelstromScenario = R"(# A test like that of Maelstrom.
+format = 2
 name = "{workload}"
 seed = {seed}
 

@@ -135,6 +135,13 @@ TEST(Traces, OfDotnetNameAnAbortByTheInnermostExceptionAndTheWrittenMethod) {
             << fmt::format("{}", fmt::join(lines, "\n"));
 }
 
+TEST(Traces, OfDotnetSkipTheFramesOfALibrary) {
+  const Output lines = {"Unhandled exception. Json.ReaderException: bad text", "   at Json.Reader.Parse()",
+                        "   at Gossip.Store.Load(String path) in /src/Store.cs:line 7"};
+  EXPECT_EQ(signature_of(crash_after(lines, SIGABRT)),
+            "crash: Json.ReaderException: bad text in Gossip.Store.Load");
+}
+
 TEST(Traces, ThatWereCaughtAreNoPanic) {
   for (const auto& [name, status] : std::vector<std::pair<std::string, int>>{{"go-caught", 2},
                                                                              {"go-handler", 2},

@@ -3,6 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "faults/kinds.hpp"
+#include "faults/selection.hpp"
 #include "tests/faults/stream.hpp"
 
 namespace hearsay::faults {
@@ -56,6 +58,22 @@ TEST(Partition, RandomGroupsAsSidesDoNotOverlap) {
     for (const Message& message : judged(layer, traffic(0, {.fanout = 20})))
       if (message.dropped()) ++cut_links.at(message.from);
     EXPECT_EQ(cut_links, std::vector<int>(kNodes, 10)) << seed;
+  }
+}
+
+TEST(Partition, AGroupThatGivesWayHasTheSameNodesInEachFault) {
+  const scenario::Scenario scenario = testing::written(
+      "cluster = { nodes = 6, groups = { a = { count = 2 }, b = { count = 2 } } }\n"
+      "fault = [{ kind = 'partition', between = [[['a', 'b'], [0, 1]], ['b', 'a']] },"
+      "{ kind = 'pause', nodes = 'b' }]");
+  const scenario::Fault& pause = scenario.faults.at(1);
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const auto sides = sides_of(scenario.faults.at(0), seed, 6, 0);
+    EXPECT_EQ(sides.at(0)[0], (std::vector<NodeId>{2, 3, 4, 5}));
+    EXPECT_EQ(sides.at(1)[1].size(), 2U);
+    EXPECT_EQ(
+        sides.at(1)[0],
+        NodeSelection(pause.get<scenario::Selector>("nodes"), context_of(pause, seed, 6), "nodes").nodes(0));
   }
 }
 

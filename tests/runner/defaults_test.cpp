@@ -160,6 +160,21 @@ TEST_F(OldDefaults, HoldInAStore) {
   EXPECT_EQ(scenario::upgraded_text(released("failure-2.toml"), "it.db"), released("failure-2.toml"));
 }
 
+TEST_F(OldDefaults, HoldForTheLossThatTheRowsOfAStoreAdd) {
+  const std::vector<std::string> row = {"fault.loss.probability=20%"};
+  const std::string text =
+      scenario::upgraded_text(std::string("cluster.nodes = 3\n") + kServer, "it.db", row);
+  EXPECT_EQ(load_text(text, "it.db", row).faults.at(0).protocol, "any");
+}
+
+TEST_F(OldDefaults, HoldBehindALink) {
+  std::filesystem::create_directory(folder_ / "failure");
+  write("failure/.written-by-hearsay", "");
+  write("failure/scenario.toml", released("failure-1.toml"));
+  std::filesystem::create_symlink("failure/scenario.toml", folder_ / "link.toml");
+  expect_first_failure(scenario::read(folder_ / "link.toml", known()));
+}
+
 TEST_F(OldDefaults, HoldInAKeptTest_WhichIsKnownByAbsentOrByItsFirstComment) {
   const std::string whole = released("kept-1.toml");
   std::string without_absent = whole;
@@ -174,7 +189,8 @@ TEST_F(OldDefaults, HoldInAKeptTest_WhichIsKnownByAbsentOrByItsFirstComment) {
 
 TEST_F(OldDefaults, DoNotHoldInAFileOfAUser_EvenWithAnExactSeed) {
   const scenario::Scenario own = loaded(
-      "extends = 'node.toml'\nrun.exact_seed = 1\nexpect = [{ that = 'missing == 0' }]\n"
+      "# A regression test for the lost write\nextends = 'node.toml'\nrun.exact_seed = 1\nexpect = [{ that = "
+      "'missing == 0' }]\n"
       "fault = [{ kind = 'kill', nodes = 1 }]");
   EXPECT_EQ(state_in(own), "keep");
   EXPECT_TRUE(bounds_latency(own));
@@ -184,7 +200,7 @@ TEST_F(OldDefaults, DoNotHoldInAFileOfAUser_EvenWithAnExactSeed) {
 
 TEST_F(OldDefaults, LetAKnownServerBeDurable_UnlessTheTestSaysOtherwise) {
   const std::string keys = "extends = 'memory'\ncluster.nodes = 3\n";
-  const std::string comment = "# A regression test\n";
+  const std::string comment = "# A regression test for this bug: crash\n";
   EXPECT_FALSE(loaded(keys).programs.durable);
   EXPECT_TRUE(loaded(comment + keys).programs.durable);
   EXPECT_FALSE(loaded(comment + keys + "nodes.durable = false").programs.durable);

@@ -111,6 +111,11 @@ std::string_view own_function_of_dotnet(std::string_view line) {
   return runtime.is_in(line) ? "" : frame.first_in(line);
 }
 
+/// Libraries come without the files that give a frame its line.
+std::string_view function_with_line_of_dotnet(std::string_view line) {
+  return line.find(":line ") == std::string_view::npos ? "" : own_function_of_dotnet(line);
+}
+
 /// The compiler numbers lambdas, local functions and state machines, and an edit changes those numbers. So
 /// "Ring.<>c.<<Merge>b__4_2>d.MoveNext" becomes "Ring.Merge".
 std::string without_generated_names(std::string_view method) {
@@ -129,10 +134,13 @@ MaybeTrace trace_of_dotnet(Lines lines) {
   lines = lines.subspan(first);
   const Lines headings = lines.first(stack.first_line_in(lines));
   const std::size_t cause = inner.last_line_in(headings);
+  const std::string with_line = first_own_function(lines, function_with_line_of_dotnet);
   return {
       {first,
        without_data(cause < headings.size() ? inner.first_in(lines[cause]) : unhandled.first_in(lines[0])),
-       without_generated_names(first_own_function(lines, own_function_of_dotnet)), 128 + SIGABRT}};
+       without_generated_names(with_line.empty() ? first_own_function(lines, own_function_of_dotnet)
+                                                 : with_line),
+       128 + SIGABRT}};
 }
 
 /// The frames of a traceback begin where the exception was caught. So an uncaught one begins at the top of

@@ -21,12 +21,6 @@ using scenario::Scenario;
 /// Reads a scenario with the settings of a row on top of what it says.
 using ReadRow = std::function<Scenario(const Settings& row)>;
 
-/// `settings`, followed by those of a row, which override them.
-std::vector<std::string> with_row(std::vector<std::string> settings, const Settings& row) {
-  for (const Setting& setting : row) settings.push_back(setting.key + "=" + setting.value);
-  return settings;
-}
-
 std::vector<Variant> read_rows(const ReadRow& read, const std::vector<Settings>& rows) {
   constexpr std::size_t kWorthAThread = 32;
   std::vector<Variant> variants(rows.size());
@@ -96,6 +90,11 @@ std::vector<Scenario> load(const std::vector<std::string>& paths, const Override
   Settings loss;
   if (overrides.loss) loss.push_back({kLossKey, *overrides.loss});
   return load(paths, with_row(overrides.settings(), loss));
+}
+
+std::vector<std::string> with_row(std::vector<std::string> settings, const Settings& row) {
+  for (const Setting& setting : row) settings.push_back(setting.key + "=" + setting.value);
+  return settings;
 }
 
 std::vector<Variant> variants_of_text(const std::string& text, const std::string& file,

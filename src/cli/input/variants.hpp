@@ -51,6 +51,9 @@ std::vector<Variant> variants(const std::vector<std::string>& paths, const Overr
 std::vector<Variant> variants_of_text(const std::string& text, const std::string& file,
                                       const std::vector<Settings>& rows);
 
+/// `settings`, followed by those of a row, which override them.
+std::vector<std::string> with_row(std::vector<std::string> settings, const Settings& row);
+
 /// The scenarios of `paths` under `overrides`, `loss` included. Throws as `load` does.
 std::vector<scenario::Scenario> load(const std::vector<std::string>& paths, const Overrides& overrides);
 

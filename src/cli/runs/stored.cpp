@@ -109,8 +109,9 @@ int show(store::Store& store, const std::vector<Variant>& variants, std::size_t 
 int show_store(const std::string& path, const ComparisonOptions& options, const std::string& program) {
   store::Store store(path);
   std::vector<Variant> variants =
-      variants_of_text(scenario::upgraded_text(store.plan().scenario, store.plan().file), store.plan().file,
-                       store.plan().rows);
+      variants_of_text(scenario::upgraded_text(store.plan().scenario, store.plan().file,
+                                               with_row({}, store.plan().rows.at(0))),
+                       store.plan().file, store.plan().rows);
   for (const Variant& variant : variants) note_secrets(variant.scenario);
   const std::size_t reference = reference_of(variants, options.reference);
   options.outputs.say_line(headline(store.plan(), variants));

@@ -7,14 +7,15 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <mutex>
 
 namespace hearsay::harness {
 
-std::int64_t start_of_certificates(const std::string& path) {
-  constexpr std::uintmax_t kMaxBytes = 64 << 10;
-  std::error_code error;
-  if (std::filesystem::file_size(path, error) > kMaxBytes) return 0;
+namespace {
+
+std::int64_t read_start(const std::string& path) {
   const std::unique_ptr<BIO, decltype(&BIO_free)> file(BIO_new_file(path.c_str(), "rb"), BIO_free);
   std::int64_t latest = 0;
   const auto take = [&latest](X509* certificate) {
@@ -30,6 +31,21 @@ std::int64_t start_of_certificates(const std::string& path) {
     }
   ERR_clear_error();
   return latest;
+}
+
+}  // namespace
+
+/// A search asks after each failing run, and a bundle of authorities is slow to read.
+std::int64_t start_of_certificates(const std::string& path) {
+  constexpr std::uintmax_t kMaxBytes = 1 << 20;
+  static std::mutex mutex;
+  static std::map<std::string, std::pair<std::filesystem::file_time_type, std::int64_t>> known;
+  std::error_code error;
+  if (std::filesystem::file_size(path, error) > kMaxBytes) return 0;
+  const std::filesystem::file_time_type changed = std::filesystem::last_write_time(path, error);
+  const std::scoped_lock lock(mutex);
+  if (known[path].first != changed) known[path] = {changed, read_start(path)};
+  return known[path].second;
 }
 
 }  // namespace hearsay::harness

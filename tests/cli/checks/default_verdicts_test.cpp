@@ -114,6 +114,21 @@ TEST_F(DefaultVerdicts, AServerInMemoryIsToldOfDurable_AlsoWithAPidFile) {
   EXPECT_EQ(once(nodes(":", kRestart) + "durable = true").exit_code, 1);
 }
 
+TEST_F(DefaultVerdicts, AFailureNamesDurable_IfOnlyALogFileMayHaveGrown) {
+  const Ended ended = once(nodes("exec >>{dir}/log", kRestart));
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, HasSubstr("only in memory, set durable = false"));
+}
+
+TEST_F(DefaultVerdicts, AMaelstromProgramInMemoryGetsAWholeSecondRun) {
+  const Ended ended = once("cluster.nodes = 3\n" + std::string(kRestart) +
+                           "\n[nodes]\nworkload = 'broadcast'\ncommand = 'python3 -S " HEARSAY_SOURCE_DIR
+                           "/examples/broadcast.py'");
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("durable = false"), HasSubstr("4 acknowledged"),
+                               Not(HasSubstr("interrupted"))));
+}
+
 TEST_F(DefaultVerdicts, TryFailsAServerInMemoryOnlyWithCrash) {
   const Ended plain = command("try", nodes(":", ""), {"--only=quick restart"});
   EXPECT_EQ(plain.exit_code, 2);
@@ -137,6 +152,13 @@ TEST_F(DefaultVerdicts, ALogMustShowOlderWritesAgain) {
               AllOf(HasSubstr("node 1 restarted at 4.6s, and has not shown 4 older writes"),
                     HasSubstr("\"every\""), HasSubstr("log what it loads"), HasSubstr("durable = false")));
   EXPECT_EQ(once(nodes(":", kRestart, kLogged) + "durable = false").exit_code, 0);
+}
+
+TEST_F(DefaultVerdicts, ALogMustShowThemAtANewAddressToo) {
+  const std::vector<std::string> moves = {"--set=fault.kill.address=new", "--set=publish.versions=8"};
+  const Ended ended = once(nodes(kNeverLoads, kRestart, kLogged), moves);
+  EXPECT_EQ(ended.exit_code, 2) << ended.out;
+  EXPECT_THAT(ended.out, HasSubstr("older writes since"));
 }
 
 TEST_F(DefaultVerdicts, CheckPassesNoBuildThatStopsShowingOlderWrites) {
