@@ -50,14 +50,15 @@ TEST_F(PeersOnOnePort, LearnThatTheirLinkHasBecomeSlower) {
     return packet.to != address(1);
   };
   std::vector<std::size_t> transmissions;
-  for (int i = 0; i < 3; ++i) {
+  for (int i = 0; i < 4; ++i) {
     client->send("x");
     pass(400 * kMillisecond);
     transmissions.push_back(held.size());
     for (const net::Packet& packet : std::exchange(held, {})) machines[1].receive(packet);
     pass(kSecond);
   }
-  EXPECT_EQ(transmissions, (std::vector<std::size_t>{2, 1, 1}));
+  EXPECT_EQ(transmissions, (std::vector<std::size_t>{2, 2, 2, 1}))
+      << "a tail loss probe comes after 200 ms and two round trips";
 }
 
 TEST_F(PeersOnOnePort, GiveUpAfterTheUserTimeoutIfTheWindowStaysClosed) {

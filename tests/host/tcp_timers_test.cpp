@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cerrno>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -20,7 +21,7 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::Pair;
 
-constexpr std::size_t kFull = 1'460;
+constexpr std::size_t kFull = 1'448;
 
 class TcpPackets : public ::testing::Test {
  protected:
@@ -91,6 +92,7 @@ TEST_F(TcpPackets, LeaveAtOnceWithNoDelay) {
   client->send("ab");
   client->send("cd");
   client->set({.tcp = {.has_no_delay = true}});
+  client->flush();
   client->send("e");
   pass(kSecond);
   EXPECT_THAT(sent, ElementsAre(Pair(0, 2), Pair(0, 2), Pair(0, 1)));
@@ -119,6 +121,7 @@ TEST_F(TcpPackets, WaitForTheCorkOrForOneTimeout) {
   client->send("e");
   pass(50 * kMillisecond);
   client->set({});
+  client->flush();
   pass(kSecond);
   EXPECT_THAT(sent, ElementsAre(Pair(202'000, 4), Pair(1'050'000, 1)));
 }
@@ -129,6 +132,34 @@ TEST_F(TcpPackets, WaitIfMoreIsAnnounced) {
   client->send("body");
   pass(kSecond);
   EXPECT_THAT(sent, ElementsAre(Pair(10'000, 8)));
+}
+
+TEST_F(TcpPackets, LeaveInSpiteOfTheCorkIfTheBufferIsFull) {
+  client->set({.tcp = {.send_buffer = 100, .is_corked = true}});
+  EXPECT_EQ(client->send(std::string(150, 'x')), 100);
+  pass(kSecond);
+  EXPECT_THAT(sent, ElementsAre(Pair(0, 100)));
+}
+
+TEST_F(TcpPackets, LeaveWithEachFlushAndNotWithAnEmptyWrite) {
+  client->send("ab", {}, true);
+  client->send("");
+  pass(10 * kMillisecond);
+  client->flush();
+  pass(kSecond);
+  EXPECT_THAT(sent, ElementsAre(Pair(10'000, 2)));
+}
+
+TEST_F(TcpPackets, WaitForRoomOnlyUntilTheUserTimeout) {
+  client->set({.tcp = {.user_timeout = 4 * kSecond}});
+  for (int i = 0; i < 200; ++i) {
+    client->send(std::string(50'000, 'x'));
+    pass(3 * kMillisecond);
+  }
+  pass(3 * kSecond);
+  EXPECT_EQ(client->take_error(), 0);
+  pass(1'100 * kMillisecond);
+  EXPECT_EQ(client->take_error(), ETIMEDOUT);
 }
 
 // ---- Acknowledging.
@@ -216,13 +247,17 @@ TEST_F(TcpPackets, ThatOverlapGiveEachByteOnce) {
 }
 
 TEST_F(TcpPackets, TimeTheHandshakeByTheFirstSynThatArrived) {
-  passes_back = [is_first = true](const net::Packet&) mutable { return !std::exchange(is_first, false); };
+  passes_back = [is_first = true](const net::Packet& packet) mutable {
+    return !packet.syn || !std::exchange(is_first, false);
+  };
   open(2 * kSecond);
   EXPECT_EQ(client->tcp()->round_trip() / kSecond, 1);
 }
 
 TEST_F(TcpPackets, WaitLongerIfAnEarlierConnectionWasSlow) {
-  passes_back = [is_first = true](const net::Packet&) mutable { return !std::exchange(is_first, false); };
+  passes_back = [is_first = true](const net::Packet& packet) mutable {
+    return !packet.syn || !std::exchange(is_first, false);
+  };
   open(2 * kSecond);
   client.reset();
   server.reset();

@@ -326,9 +326,11 @@ void PacketNetwork::take_in(const Arrival& arrival, Tick now) {
   else
     machine.receive(packet);
   const bool fails = !is_up(link.to) || machine.directory().is_old(packet.to);
+  const bool is_for_node =
+      link.from != kInitiator || packet.to.port == scenario_.programs.server->port + link.to;
   if (hooks_.payload && packet.protocol == host::net::Protocol::tcp && !packet.bytes.empty())
     for (const std::string& body : streams_.arrived(packet, machine.received_of(packet)))
-      if (now >= began_ && !fails) hooks_.payload(link.to, body);
+      if (now >= began_ && !fails && is_for_node) hooks_.payload(link.to, body);
   if (arrival.number != 0) run_log_.arrived(arrival.number, run_time(now), fails, arrival.garbled_by);
   if (arrival.is_counted) {
     commit_counter_.record_arrival({now - began_, link.from, link.to, fails, false}, {});
@@ -337,8 +339,6 @@ void PacketNetwork::take_in(const Arrival& arrival, Tick now) {
     if (!fails && hooks_.arrived)
       hooks_.arrived(link.from, link.to, packet.bytes.empty() ? kNoFault : arrival.garbled_by);
     const bool is_datagram = packet.protocol == host::net::Protocol::udp && !packet.is_refusal;
-    const bool is_for_node =
-        link.from != kInitiator || packet.to.port == scenario_.programs.server->port + link.to;
     if (!fails && is_datagram && is_for_node && arrival.garbled_by == kNoFault && hooks_.payload)
       hooks_.payload(link.to, packet.bytes);
   }

@@ -147,7 +147,9 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
     own.hide(packet);
     other.has_ended |= packet.acknowledged >= other.end;
   }
-  if (packet.rst || (own.has_ended && other.has_ended)) connections_.erase(found);
+  // Bodies that are still on their way may arrive before the reset.
+  if ((packet.rst && connection.bodies.empty()) || (own.has_ended && other.has_ended))
+    connections_.erase(found);
   return reading;
 }
 

@@ -43,7 +43,13 @@ void Socket::set(const Options& options) {
   const bool was_corked = std::exchange(options_, options).is_corked;
   if (was_corked && !options.is_corked && begun_) send("");
   if (!connection_) return;
-  connection_->tcp.set(options.tcp, stack_.now_);
+  connection_->tcp.set(options.tcp);
+  stack_.settle(connection_);
+}
+
+void Socket::flush() {
+  if (!connection_) return;
+  connection_->tcp.flush(stack_.now_);
   stack_.settle(connection_);
 }
 
@@ -202,7 +208,7 @@ int Socket::connect_stream(const Address& to) {
   local_ = *source;
   connection_ = stack_.add_connection({local_, to}, is_of_client_);
   connection_->socket = this;
-  connection_->tcp.set(options_.tcp, stack_.now_);
+  connection_->tcp.set(options_.tcp);
   connection_->tcp.connect(stack_.now_);
   stack_.settle(connection_);
   return -EINPROGRESS;

@@ -120,6 +120,7 @@ class Socket {
 
   const Options& options() const { return options_; }
   void set(const Options& options);
+  void flush();  ///< Setting TCP_NODELAY and clearing TCP_CORK do this each time.
   void set_quick_acknowledgements(bool are_quick);  ///< TCP_QUICKACK
 
   /// How often the socket became readable or writable anew. Edge-triggered epoll needs that.

@@ -11,7 +11,7 @@ namespace hearsay::host::net {
 namespace {
 
 constexpr std::uint16_t kPortOfDns = 53;
-constexpr std::size_t kSegmentOfEthernet = 1'460;
+constexpr std::size_t kSegmentOfEthernet = 1'448;  // The timestamps take 12 bytes.
 constexpr std::size_t kSegmentOfLoopback = 65'483;
 
 std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}", port); }
@@ -374,7 +374,7 @@ void Stack::take_syn(const Packet& packet) {
   const std::shared_ptr<Connection> connection =
       add_connection({packet.to, packet.from}, packet.is_of_client);
   connection->seeks_listener = true;
-  connection->tcp.set(listener->options().tcp, now_);
+  connection->tcp.set(listener->options().tcp);
   connection->tcp.answer(packet, now_);
   settle(connection);
 }

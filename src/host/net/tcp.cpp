@@ -82,8 +82,9 @@ void Tcp::send_acknowledgement(Tick now) { send({.sequence = sender_.next()}, no
 void Tcp::send_what_is_due(Tick now, bool pushes) {
   using Waits = TcpSender::Waits;
   if (state_ != State::open && state_ != State::time_wait) return;
+  const bool is_held = (options_.is_corked || awaits_more_) && space() > 0;
   const Waits waits = pushes                                ? Waits::never
-                      : options_.is_corked || awaits_more_  ? Waits::always
+                      : is_held                             ? Waits::always
                       : options_.has_no_delay || is_direct_ ? Waits::never
                                                             : Waits::for_acknowledgement;
   while (const Segment* const lost = recovery_.resend_lost(now)) send(*lost, now);
@@ -145,7 +146,7 @@ std::size_t Tcp::write(std::string_view bytes, bool more, Tick now) {
   if (unacknowledged() == 0) waits_since_ = now;
   bytes = bytes.substr(0, space());
   sender_.write(bytes);
-  awaits_more_ = more;
+  if (!bytes.empty()) awaits_more_ = more;
   send_what_is_due(now);
   return bytes.size();
 }
@@ -155,12 +156,9 @@ void Tcp::read(std::size_t count, Tick now) {
   if (state_ == State::open && receiver_.due() <= now) send_acknowledgement(now);
 }
 
-void Tcp::set(const Options& options, Tick now) {
-  const Options before = std::exchange(options_, options);
-  const bool pushes = options.has_no_delay && !before.has_no_delay;
-  if (!pushes && options.is_corked == before.is_corked) return;
+void Tcp::flush(Tick now) {
   awaits_more_ = false;
-  send_what_is_due(now, pushes);
+  send_what_is_due(now, options_.has_no_delay);
 }
 
 void Tcp::set_quick_acknowledgements(bool are_quick, Tick now) {
@@ -204,16 +202,20 @@ void Tcp::fail(int error) {
 
 // ---- Timers.
 
+/// TCP_USER_TIMEOUT runs while bytes wait for their acknowledgement, or for room at the other side.
+Tick Tcp::user_deadline() const {
+  const bool waits = !recovery_.is_empty() || (window_probes_ > 0 && sender_.unsent() > 0);
+  return options_.user_timeout > 0 && waits ? waits_since_ + options_.user_timeout : kNever;
+}
+
 Tick Tcp::next() const {
-  const bool may_give_up = options_.user_timeout > 0 && !recovery_.is_empty();
   return std::min({recovery_.next(), state_ == State::open ? receiver_.due() : kNever, ends_, next_probe(),
-                   may_give_up ? waits_since_ + options_.user_timeout : kNever});
+                   user_deadline()});
 }
 
 void Tcp::expire(Tick now) {
   if (ends_ <= now) return fail(0);
-  if (options_.user_timeout > 0 && !recovery_.is_empty() && now >= waits_since_ + options_.user_timeout)
-    return fail(ETIMEDOUT);
+  if (user_deadline() <= now) return fail(ETIMEDOUT);
   if (receiver_.due() <= now) receiver_.expire(recovery_.round_trip());
   if (recovery_.next() <= now) recover(now);
   if (next_probe() <= now) probe(now);
@@ -257,9 +259,9 @@ void Tcp::probe(Tick now) {
   send_what_is_due(now, true);
   if (!recovery_.is_empty()) return;
   const bool lacks_room = sender_.unsent() > 0;
-  const bool is_overdue = options_.user_timeout <= 0 ? probes_ >= (lacks_room ? kRetries : options_.probes)
-                          : lacks_room               ? now - waits_since_ >= options_.user_timeout
-                                                     : probes_ > 0 && now - heard_ >= options_.user_timeout;
+  const bool is_overdue = options_.user_timeout <= 0
+                              ? probes_ >= (lacks_room ? kRetries : options_.probes)
+                              : !lacks_room && probes_ > 0 && now - heard_ >= options_.user_timeout;
   if (is_overdue) {
     abort();
     return fail(ETIMEDOUT);

@@ -79,7 +79,12 @@ class Tcp {
   /// Sends RST.
   void abort();
 
-  void set(const Options& options, Tick now);
+  void set(const Options& options) { options_ = options; }
+
+  /// Sends what a cork or MSG_MORE has held back, and with TCP_NODELAY all else.
+  void flush(Tick now);
+
+  bool has_quick_acknowledgements() const { return receiver_.is_quick(); }
   void set_quick_acknowledgements(bool are_quick, Tick now);
 
   enum class State { syn_sent, syn_received, open, time_wait, closed };
@@ -118,6 +123,7 @@ class Tcp {
   Tick next_probe() const;
   void probe(Tick now);
   void fail(int error);
+  Tick user_deadline() const;
 
   Packet blank_;
   std::size_t segment_;

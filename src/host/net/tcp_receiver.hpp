@@ -28,6 +28,7 @@ class TcpReceiver {
 
   /// TCP_QUICKACK. As in Linux, it lasts only until the traffic suggests the other mode.
   void set_quick(bool is_quick, Tick now);
+  bool is_quick() const { return !is_interactive_; }
 
   /// When an acknowledgement must leave, unless another packet has taken it along.
   Tick due() const { return due_; }

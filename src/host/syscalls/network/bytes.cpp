@@ -71,6 +71,7 @@ std::int64_t send_part(Syscall& call, File& file, const Transfer& transfer, std:
   net::Socket& socket = *file.socket;
   if ((flags_of_transfer(call) & MSG_OOB) != 0) call.machine.network->lacks("urgent data of TCP");
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
+  if (from > 0 && socket.tcp() != nullptr && socket.tcp()->error() != 0) return 0;  // The next call gets it.
   std::optional<net::Address> to;
   if (is_datagram && transfer.name != 0)
     if (const int error = read_address(call, socket, transfer.name, transfer.name_size, to.emplace()))

@@ -182,14 +182,15 @@ SyscallResult set_option(Syscall& call, File& file) {
   file.options[option] = std::move(value);
   note_lacking(call, file, option);
   file.socket->set(effects_of(stack, file));
-  if (option == Option{SOL_TCP, TCP_QUICKACK})
-    file.socket->set_quick_acknowledgements(option_of<int>(file, option) != 0);
+  const bool is_on = option_of<int>(file, option) != 0;
+  if (option == Option{SOL_TCP, is_on ? TCP_NODELAY : TCP_CORK}) file.socket->flush();
+  if (option == Option{SOL_TCP, TCP_QUICKACK}) file.socket->set_quick_acknowledgements(is_on);
   return SyscallResult::give(0);
 }
 
 /// The options that tell the state of the socket, or that are not 0 at first.
 std::optional<int> number_of_option(File& file, Option option) {
-  constexpr int kSegment = 1'460;
+  constexpr int kSegment = 1'448;
   constexpr int kBufferBeforeConnect = 16'384;
   net::Socket& socket = *file.socket;
   const bool is_tcp = socket.protocol() == net::Protocol::tcp;
@@ -206,6 +207,10 @@ std::optional<int> number_of_option(File& file, Option option) {
   if (level == SOL_TCP && name == TCP_KEEPIDLE) return static_cast<int>(tcp.idle / kSecond);
   if (level == SOL_TCP && name == TCP_KEEPINTVL) return static_cast<int>(tcp.interval / kSecond);
   if (level == SOL_TCP && name == TCP_KEEPCNT) return tcp.probes;
+  if (level == SOL_TCP && name == TCP_NODELAY) return tcp.has_no_delay ? 1 : 0;
+  if (level == SOL_TCP && name == TCP_CORK) return tcp.is_corked ? 1 : 0;
+  if (level == SOL_TCP && name == TCP_QUICKACK)
+    return socket.tcp() == nullptr || socket.tcp()->has_quick_acknowledgements() ? 1 : 0;
   if (level == SOL_TCP && name == TCP_MAXSEG) return kSegment;
   if (option == Option{SOL_IP, IP_MTU} || option == Option{SOL_IPV6, IPV6_MTU}) return kMtuOfEthernet;
   return {};
