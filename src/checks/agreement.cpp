@@ -18,6 +18,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/key_history.hpp"
+#include "checks/time_to_hold.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
@@ -48,6 +49,7 @@ class Circle {
     return are_alike_ && !are_all_empty();
   }
 
+  bool are_alike() const { return are_alike_; }
   bool has_answers() const { return !matches_.empty(); }
   bool are_all_empty() const { return has_answers() && are_alike_ && matches_.begin()->second.empty(); }
 
@@ -166,13 +168,17 @@ class Circle {
 
 class Agreement final : public Check {
  public:
-  explicit Agreement(const Context& context) : history_(context.history) {
+  explicit Agreement(const Context& context) : history_(context.history), time_(context) {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.duties(node).agrees_with == node) circles_.emplace_back(history_, node);
   }
 
   void observe(const history::HistoryEvent& record) override {
     for (Circle& circle : circles_) circle.observe(record);
+    time_.observe(record);
+    if (const auto* reply = std::get_if<history::AgreementReply>(&record))
+      time_.look(reply->at, !std::ranges::all_of(circles_, &Circle::are_alike),
+                 std::ranges::all_of(circles_, &Circle::is_right));
   }
 
   /// Nodes are asked only after the faults, or to end an excuse.
@@ -187,11 +193,13 @@ class Agreement final : public Check {
     if (std::ranges::any_of(circles_, &Circle::are_all_empty))
       found.cannot_judge(kDisagreements, "all answers to \"agree\" are empty");
     for (const Circle& circle : circles_) circle.conclude(found);
+    time_.measure(kAgreementTime, found);
   }
 
  private:
   const history::History& history_;
   std::vector<Circle> circles_;
+  TimeToHold time_;
 };
 
 }  // namespace
@@ -205,7 +213,11 @@ Kind agreement() {
                        .may_mend = true,
                        .title = "Nodes do not agree",
                        .is_symptom = true,
-                       .state = MetricSpec::State::asked}},
+                       .state = MetricSpec::State::asked},
+                      time_to_hold(kAgreementTime,
+                                   "the longest time from the end of a fault until all nodes give the same "
+                                   "answer to \"agree\" for good",
+                                   "time to agree")},
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario.programs.server && scenario.programs.server->agree;

@@ -36,6 +36,8 @@ inline constexpr std::string_view kUndelivered = "undelivered";
 inline constexpr std::string_view kForgotten = "forgotten";
 inline constexpr std::string_view kOrphans = "orphans";
 inline constexpr std::string_view kDataRecovery = "data_recovery";
+inline constexpr std::string_view kAgreementTime = "agreement_time";
+inline constexpr std::string_view kInvariantTime = "invariant_time";
 inline constexpr std::string_view kNotRefilled = "not_refilled";
 inline constexpr std::string_view kPacketsSinceFault = "packets_since_fault";
 inline constexpr std::string_view kWarning;  ///< no metric

@@ -16,6 +16,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
 #include "checks/judging/signature.hpp"
+#include "checks/time_to_hold.hpp"
 
 namespace hearsay::checks {
 
@@ -80,9 +81,11 @@ bool must_always_hold(const scenario::RequestSpec& request) {
 /// The invariants that must hold when the cluster has settled.
 class Settled final : public Check {
  public:
-  explicit Settled(const Context& context) : scenario_(context.scenario), history_(context.history) {}
+  explicit Settled(const Context& context)
+      : scenario_(context.scenario), history_(context.history), time_(context) {}
 
   void observe(const history::HistoryEvent& record) override {
+    time_.observe(record);
     const auto* round = std::get_if<history::Round>(&record);
     if (const auto* reply = std::get_if<history::InvariantReply>(&record))
       take(*reply);
@@ -92,18 +95,11 @@ class Settled final : public Check {
       last_.clear();
   }
 
-  Tick settles() const override {
-    if (!history_.needs_state()) return 0;
-    std::size_t wanted = 0;
-    for (NodeId node = 0; node < history_.nodes(); ++node)
-      for (const auto& [name, ask] : invariants_of(scenario_, node))
-        wanted += must_hold_in_the_end(ask) && history_.is_up(node) ? 1U : 0U;
-    const auto holds = [](const auto& each) { return !each.second.broken && each.second.why_not.empty(); };
-    return last_.size() == wanted && std::ranges::all_of(last_, holds) ? 0 : kNever;
-  }
+  Tick settles() const override { return !history_.needs_state() || all_hold() ? 0 : kNever; }
 
   void conclude(metrics::ProgramResult& found) const override {
     if (last_.empty()) found.cannot_judge(kBroken, "no node was up to answer the invariants");
+    time_.measure(kInvariantTime, found);
     for (const auto& [key, last] : last_) {
       if (!last.why_not.empty()) found.cannot_judge(kBroken, last.why_not);
       if (!last.broken) continue;
@@ -139,6 +135,15 @@ class Settled final : public Check {
     std::string why_not = {};  // it gave no answer
   };
 
+  bool all_hold() const {
+    std::size_t wanted = 0;
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      for (const auto& [name, ask] : invariants_of(scenario_, node))
+        wanted += must_hold_in_the_end(ask) && history_.is_up(node) ? 1U : 0U;
+    const auto holds = [](const auto& each) { return !each.second.broken && each.second.why_not.empty(); };
+    return last_.size() == wanted && std::ranges::all_of(last_, holds);
+  }
+
   void take(const history::InvariantReply& reply) {
     const auto& [name, ask] = *invariants_of(scenario_, reply.node).find(reply.invariant);
     if (!must_hold_in_the_end(ask)) return;
@@ -151,6 +156,7 @@ class Settled final : public Check {
       last.why_not = why_unanswered(reply);
     else if (!*reply.holds && (!ask.is_always || reply.is_excepted))
       last.broken = finding_of(reply, ask, "at the end");
+    time_.look(reply.at, last.broken || !reply.holds, all_hold());
   }
 
   void note_relapse(const history::InvariantReply& reply, std::string_view name,
@@ -171,6 +177,7 @@ class Settled final : public Check {
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
+  TimeToHold time_;
   std::optional<Tick> broken_at_;  // The last violation in the recovery period.
   std::map<std::string_view, Relapse> relapses_;
   std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present incarnation
@@ -282,7 +289,10 @@ Kind invariants() {
                    .gravity = 2,
                    .may_mend = true,
                    .title = "Node {node} violates an invariant",
-                   .state = MetricSpec::State::asked}},
+                   .state = MetricSpec::State::asked},
+                  time_to_hold(kInvariantTime,
+                               "the longest time from the end of a fault until all invariants hold for good",
+                               "time until invariants hold")},
       .applies =
           [](const scenario::Scenario& scenario) { return has_invariants(scenario, must_hold_in_the_end); },
       .needs = "this needs a server with [nodes.invariants]",

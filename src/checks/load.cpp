@@ -1,8 +1,9 @@
-// Counts what servers send under load. The scenario alone decides for how long, so the counts do not depend
-// on how soon a run could end.
+// Counts what servers send under load. The scenario decides for how long, so the counts do not depend on how
+// soon a run could end. If a program makes its own messages, the load lasts until it has made them.
 
 #include <algorithm>
 #include <string_view>
+#include <variant>
 
 #include "checks/check.hpp"
 #include "checks/traffic_count.hpp"
@@ -15,19 +16,29 @@ constexpr std::string_view kBytesOfLoad = "bytes";
 constexpr std::string_view kConnectionsOfLoad = "connections";
 constexpr std::string_view kTimeOfLoad = "load_time";
 
+constexpr Duration kAfterLastWrite = 5 * kSecond;
+
 /// The length of the run, or five seconds after the last write if that is later.
 /// A `settle` postpones the writes, but not this end.
 Tick end_of_load(const scenario::Scenario& scenario) {
   const auto writes = static_cast<Tick>(scenario.publish.versions);
   return std::max(scenario.run.length,
-                  writes == 0 ? 0 : (writes - 1) * scenario.publish.interval + 5 * kSecond);
+                  writes == 0 ? 0 : (writes - 1) * scenario.publish.interval + kAfterLastWrite);
 }
 
 class TrafficOfLoad final : public Check {
  public:
-  explicit TrafficOfLoad(const Context& context) : end_(end_of_load(context.scenario)), count_(context) {}
+  explicit TrafficOfLoad(const Context& context)
+      : end_(scenario::makes_messages(context.scenario) ? kNever : end_of_load(context.scenario)),
+        count_(context) {}
 
-  void observe(const history::HistoryEvent& record) override { count_.observe(record, kEver, end_); }
+  void observe(const history::HistoryEvent& record) override {
+    if (const auto* write = std::get_if<history::Operation>(&record); write != nullptr && write->writes())
+      last_write_ = write->invoked;
+    if (end_ == kNever && history::enters(record, history::Phase::wait))
+      end_ = std::max(std::get<history::PhaseChange>(record).at, last_write_ + kAfterLastWrite);
+    count_.observe(record, kEver, end_);
+  }
 
   void conclude(metrics::ProgramResult& found) const override {
     found.measure(kPacketsOfLoad).add(count_.total(TrafficCount::kPackets));
@@ -44,6 +55,7 @@ class TrafficOfLoad final : public Check {
 
  private:
   Tick end_;
+  Tick last_write_ = 0;
   TrafficCount count_;
 };
 

@@ -5,7 +5,9 @@
 #include <map>
 #include <string>
 
+#include "checks/finding_kinds.hpp"
 #include "regression/decide.hpp"
+#include "report/run/result_tables.hpp"
 #include "verdict/doubt.hpp"
 
 namespace hearsay::compare {
@@ -34,13 +36,26 @@ double error_of_row(const report::ComparisonResult& comparison, double error = r
                              (comparison.rows.front().result.outcome.programs ? 1 : comparison.looks));
 }
 
+double unchecked_share(const report::VariantResult& row) {
+  const auto unchecked = static_cast<double>(report::unchecked_writes(row.result.outcome));
+  return unchecked / std::max(unchecked + static_cast<double>(row.result.outcome.versions.size()), 1.0);
+}
+
+/// Whether the metric may improve only because more writes are left out.
+bool depends_on_writes(const regression::Change& change) {
+  return change.spec != nullptr ? change.spec->is_loss || change.spec->name == checks::kDataRecovery
+                                : change.kind != regression::Kind::messages;
+}
+
 report::RelativeResult relative_result_of(const report::VariantResult& row,
                                           const report::VariantResult& reference, double error) {
   report::RelativeResult relative = {changes_between(reference, row, error)};
   const std::string worse = regression::first_worse_in(relative.changes);
   const bool is_no_worse = std::ranges::none_of(relative.changes, regression::may_be_worse);
-  const std::string better =
-      is_no_worse ? regression::first_better_in(changes_between(row, reference, error)) : "";
+  std::vector<regression::Change> reversed;
+  if (is_no_worse) reversed = changes_between(row, reference, error);
+  if (unchecked_share(row) > unchecked_share(reference)) std::erase_if(reversed, depends_on_writes);
+  const std::string better = regression::first_better_in(std::move(reversed));
   if (!worse.empty()) relative.is = report::RelativeResult::Status::worse;
   if (!better.empty()) relative.is = report::RelativeResult::Status::better;
   relative.in = worse + better;

@@ -59,6 +59,11 @@ class History {
   /// Whether something depends on the cluster being right now. Nodes are then asked for all their state.
   bool needs_state() const { return is_waiting() || excuses_.may_end() || watches_fault_free(); }
 
+  /// Whether nodes are asked for "agree" and the invariants. Their times count from the end of the faults.
+  bool asks_for_answers() const {
+    return phase_.phase < Phase::end && (needs_state() || disturbances_.fault_free_since() != kNever);
+  }
+
   /// How many operations have been invoked.
   std::uint64_t operations() const { return operations_; }
 

@@ -125,7 +125,8 @@ void CommitCounter::record_down(NodeId node, Tick at, FaultId by) {
   downtimes_.down(node, at, by);
   if (required_ == RequiredNodes::nodes_up)
     for (const VersionIndex index : unreleased_)
-      if (entries_[index].lacked_by(node)) --entries_[index].lacking;
+      if (Entry& entry = entries_[index]; entry.lacked_by(node) && --entry.lacking == 0 && entry.settled)
+        entry.complete = std::min(entry.complete, at);
   recovery_.hold(count_lacked(node));
   down_.set(node);
   --up_;
@@ -369,6 +370,7 @@ void CommitCounter::close(Tick at, bool interrupted, Outcome& outcome) {
     if (!entry.held.empty() || !entry.last_held.empty()) count_shortfalls(entry);
     const bool may_commit = entry.record.end == VersionEnd::lost && at < entry.record.published + deadline_;
     if (interrupted && may_commit) leave_open(entry.record);
+    if (is_late(entry.record)) entry.record.arrived = std::min(entry.complete, at);
     if (entry.is_told_externally) {
       entry.record.unsure = true;
       entry.record.latest = kNever;

@@ -30,15 +30,6 @@ void count(Summary& summary, const VersionRecord& version) {
   summary.latencies.push_back(version.latency());
 }
 
-/// The place of a quantile among so many `values`, from 1 on. There must be a value.
-std::size_t nearest_rank(std::size_t values, double share) {
-  const auto count = static_cast<double>(values);
-  auto rank = static_cast<std::size_t>(std::ceil(share * count));
-  // The product may round up past a whole number: 0.07 * 100 > 7, but 7 / 100 is 0.07.
-  if (rank > 1 && static_cast<double>(rank - 1) / count >= share) --rank;
-  return std::clamp<std::size_t>(rank, 1, values);
-}
-
 Digest fold(const Digest& so_far, const Digest& next) {
   const std::uint64_t chain[] = {so_far.low, so_far.high, next.low, next.high};
   const XXH128_hash_t hash = XXH3_128bits(chain, sizeof chain);
@@ -137,9 +128,8 @@ MessageCounts& MessageCounts::operator+=(const MessageCounts& other) {
   return *this;
 }
 
-bool is_late(const VersionRecord& version, const Outcome& outcome) {
-  return version.end == VersionEnd::lost && version.required > 0 &&
-         (version.holding == version.required || (outcome.programs && share_holding(version) >= 1));
+bool is_late(const VersionRecord& version) {
+  return version.end == VersionEnd::lost && version.required > 0 && share_holding(version) >= 1;
 }
 
 Summary summarize(const Outcome& outcome) {
@@ -148,7 +138,8 @@ Summary summarize(const Outcome& outcome) {
   std::uint64_t learnings = 0;
   for (const VersionRecord& version : outcome.versions) {
     count(summary, version);
-    if (outcome.programs && is_late(version, outcome)) ++summary.late;
+    if (is_late(version))
+      summary.late.push_back(version.arrived == kNever ? kNever : version.arrived - version.published);
     told += version.sent;
     learnings += version.learnings;
   }
@@ -157,7 +148,16 @@ Summary summarize(const Outcome& outcome) {
   if (summary.published > 0) summary.per_version = ratio(outcome.messages.sent, summary.published);
   if (learnings > 0) summary.redundancy = std::max(ratio(told, learnings) - 1, 0.0);
   std::sort(summary.latencies.begin(), summary.latencies.end());
+  std::ranges::sort(summary.late);
   return summary;
+}
+
+std::size_t nearest_rank(std::size_t values, double share) {
+  const auto count = static_cast<double>(values);
+  auto rank = static_cast<std::size_t>(std::ceil(share * count));
+  // The product may round up past a whole number: 0.07 * 100 > 7, but 7 / 100 is 0.07.
+  if (rank > 1 && static_cast<double>(rank - 1) / count >= share) --rank;
+  return std::clamp<std::size_t>(rank, 1, values);
 }
 
 Duration quantile(const std::vector<Duration>& ascending, double share) {
@@ -165,8 +165,15 @@ Duration quantile(const std::vector<Duration>& ascending, double share) {
 }
 
 bool falls_on_late_write(const Summary& summary, double share) {
-  return summary.late > 0 &&
-         nearest_rank(summary.latencies.size(), share) <= summary.committed + summary.late;
+  if (summary.late.empty()) return false;
+  const std::size_t rank = nearest_rank(summary.latencies.size(), share);
+  return rank > summary.committed && rank <= summary.committed + summary.late.size();
+}
+
+std::optional<Duration> measured_latency(const Summary& summary, double share) {
+  if (!falls_on_late_write(summary, share)) return latency(summary, share);
+  const Duration time = summary.late[nearest_rank(summary.latencies.size(), share) - summary.committed - 1];
+  return time == kNever ? std::nullopt : std::optional(time);
 }
 
 std::optional<Duration> latency(const Summary& summary, double share) {

@@ -56,6 +56,9 @@ struct VersionRecord {
   /// The share of the required nodes that hold it when the run ends. Records of older releases lack it.
   std::optional<double> coverage = {};
 
+  /// If it is late: when all required nodes had it. kNever: it is not late, or the record lacks the time.
+  Tick arrived = kNever;
+
   // These fields are for worlds in which times are not exact, or external clients may tell versions:
   Tick earliest = kNever;  ///< the earliest time at which it may have committed; kNever: not in time
   Tick latest = 0;         ///< the latest such time; 0: no later than it did; kNever: maybe not at all
@@ -257,7 +260,6 @@ struct Summary {
   std::uint64_t published = 0;
   std::uint64_t committed = 0;
   std::uint64_t lost = 0;
-  std::uint64_t late = 0;  ///< So many of the lost versions are writes of a program that are late.
   std::uint64_t never_entered = 0;
   std::uint64_t open = 0;
   std::uint64_t overtaken = 0;  ///< committed, though some nodes hold only newer values of its keys
@@ -266,6 +268,9 @@ struct Summary {
   double redundancy = 0;  ///< how often versions were told for each time that a node learned one, minus 1; at
                           ///< least 0: nodes also learn what they write themselves
   std::vector<Duration> latencies;  ///< of committed and lost versions, ascending; lost: kNever
+
+  /// The times that the late ones among the lost versions took, ascending. kNever: the time is not known.
+  std::vector<Duration> late;
 };
 
 Summary summarize(const Outcome& outcome);
@@ -274,8 +279,11 @@ Summary summarize(const Outcome& outcome);
 /// when it settled.
 double share_holding(const VersionRecord& version);
 
-/// Whether every node got the version, but only after its deadline. A program may take until the run ends.
-bool is_late(const VersionRecord& version, const Outcome& outcome);
+/// Whether every node got the version, but only after its deadline.
+bool is_late(const VersionRecord& version);
+
+/// The place of a quantile among so many `values`, from 1 on. There must be a value.
+std::size_t nearest_rank(std::size_t values, double share);
 
 /// Nearest rank: the smallest value that at least `share` (0..1) of the values do not exceed; 0: the least.
 /// `ascending` must not be empty.
@@ -288,6 +296,9 @@ std::optional<Duration> latency(const Summary& summary, double share);
 /// Whether a quantile that has no latency falls on a late write. Those rank before the writes that never
 /// came.
 bool falls_on_late_write(const Summary& summary, double share);
+
+/// The quantile as it was measured, also beyond the deadline. Nothing if it has no known time.
+std::optional<Duration> measured_latency(const Summary& summary, double share);
 
 /// Appends the next run of the same scenario under another seed: sums counts, messages and hits, joins
 /// the versions, takes the worst lag, and folds the digests in order.

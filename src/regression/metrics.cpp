@@ -275,8 +275,8 @@ class MetricList {
     return 1 + (kLatencyThatMatters - 1) * whole / std::max(start, 1.0);
   }
 
-  /// A run that is longer than usual may send more, in proportion. Returns false if the scenario has changed
-  /// that time.
+  /// A run that is longer than usual may send more, in proportion. Returns false if the usual time has
+  /// clearly changed.
   bool scale_to_usual_time(ComparedMetric& metric) const {
     const PerRun* const before = row_in(before_.named, metric.of_check->per);
     const PerRun* const now = row_in(now_.named, metric.of_check->per);
@@ -289,7 +289,8 @@ class MetricList {
     metric.unscaled_old_runs = metric.old_runs;
     scale(metric.old_runs, *before);
     scale(metric.new_runs, *now);
-    return metric.of_check->grows_with_run || std::ranges::count(*before, std::ranges::max(*now)) > 0;
+    const auto [shorter, longer] = std::ranges::minmax({usual, static_cast<double>(upper_median(*now))});
+    return metric.of_check->grows_with_run || longer <= kLatencyThatMatters * shorter;
   }
 
   /// A crash changes all times and all traffic. So its run counts for those only if all runs crash.

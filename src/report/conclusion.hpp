@@ -27,19 +27,15 @@ struct Note {
   bool has_case = false;
   std::set<std::size_t> parts = {};  ///< The indices of its scenarios or rows. Empty: the whole command.
   std::vector<std::string> metrics =
-      {};                        ///< A comparison knows its expectation and its signatures by these subjects.
-  bool is_in_table = false;      ///< The table of changes says the same.
-  bool is_old = false;           ///< The baseline had this failure, too.
-  bool is_stated_bound = false;  ///< It is about an expectation that the user wrote.
+      {};                    ///< A comparison knows its expectation and its signatures by these subjects.
+  bool is_in_table = false;  ///< The table of changes says the same.
+  bool is_old = false;       ///< The baseline had this failure, too.
 
   /// Returns "subject: text".
   std::string sentence() const;
 
   friend bool operator==(const Note&, const Note&) = default;
 };
-
-/// The topic of the note that a live clock has waited for the machine.
-inline constexpr const char* kTopicOfWait = "clock wait";
 
 using Notes = std::vector<Note>;
 

@@ -9,8 +9,8 @@
 namespace hearsay::report {
 namespace {
 
-constexpr std::string_view kChart = "a picture with the result as its headline";
-constexpr std::string_view kChartPage = "the same picture as an HTML page";
+constexpr std::string_view kChart = "a chart";
+constexpr std::string_view kChartPage = "the same chart as a page, with the values of its points";
 
 template <typename Subject>
 std::string write_json(const Subject& subject, const WriteContext& context) {
@@ -26,10 +26,8 @@ std::string write_junit(const Subject& subject, const WriteContext& context) {
 }
 
 template <typename Subject, std::string (*kDraw)(const Chart&)>
-std::string write_chart(const Subject& subject, const WriteContext& context) {
-  Chart chart = chart_of(subject);
-  add_conclusion(context.conclusion, chart);
-  return kDraw(chart);
+std::string write_chart(const Subject& subject, const WriteContext& /*context*/) {
+  return kDraw(chart_of(subject));
 }
 
 }  // namespace

@@ -58,7 +58,6 @@ void add_aimed_faults(const scenario::Scenario& last, const std::vector<std::str
   for (const Fault& fault : last.faults)
     if (fault.may_drop() && std::ranges::count(keys, key_of_probability(fault)) > 0 &&
         is_aimed(fault, last)) {
-      legend.is_aimed = true;
       legend.notes.push_back(fmt::format(
           "The fault {} hits only a part of the traffic. With its last value, it acts as follows. {}",
           quote(fault.name), printable(faults::description_of(fault, last, false))));

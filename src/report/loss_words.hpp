@@ -52,9 +52,9 @@ bool is_loss_key(const std::string& key, const scenario::Scenario& scenario);
 struct LossLegend {
   std::vector<LossName> units = {};            ///< The units to show. Empty: loss plays no part.
   std::vector<std::string> other_faults = {};  ///< The dropping faults that do not vary, by name.
-  std::vector<std::string> notes = {};         ///< Sentences on what was dropped, and by which faults.
-  bool is_aimed = false;  ///< A loss varies that hits only some links, times or responses.
-                          /// How to vary another loss: a sentence, and the option that it leads to.
+  std::vector<std::string> notes =
+      {};  ///< Sentences on what was dropped, and by which faults.
+           /// How to vary another loss: a sentence, and the option that it leads to.
   std::vector<std::pair<std::string, std::string>> advice = {};
 
   /// All notes and advice, after a sentence that explains the columns.

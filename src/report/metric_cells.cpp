@@ -35,10 +35,10 @@ std::string_view to_string(metrics::SamplingUnit unit) {
 
 std::string share_cell(std::optional<double> share) { return share ? rounded_share(*share) : "-"; }
 
-std::string latency_cell(const metrics::Summary& summary, double share) {
+std::string latency_cell(const metrics::Summary& summary, double share, Duration deadline) {
   if (summary.latencies.empty()) return "-";
-  const std::optional<Duration> found = latency(summary, share);
-  return found ? rounded_duration(*found) : falls_on_late_write(summary, share) ? "late" : "lost";
+  if (const std::optional<Duration> time = measured_latency(summary, share)) return rounded_duration(*time);
+  return falls_on_late_write(summary, share) ? '>' + format_duration(deadline) : "lost";
 }
 
 std::string committed_cell(std::uint64_t committed, std::uint64_t versions, std::uint64_t never_entered) {

@@ -30,9 +30,9 @@ std::string_view to_string(metrics::SamplingUnit unit);
 /// A share as a cell of a table: "-" where there is none.
 std::string share_cell(std::optional<double> share);
 
-/// A quantile as a cell of a table: "late" or "lost" where it falls on a version that has not committed, "-"
-/// where none has settled.
-std::string latency_cell(const metrics::Summary& summary, double share);
+/// A quantile as a cell of a table: "lost" if it falls on a version that has not arrived, and "-" if none
+/// has settled. It is ">30s" for a late version whose time is not known.
+std::string latency_cell(const metrics::Summary& summary, double share, Duration deadline);
 
 /// "19/20", and how many never entered the cluster, if any did not.
 std::string committed_cell(std::uint64_t committed, std::uint64_t versions, std::uint64_t never_entered);

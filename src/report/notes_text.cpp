@@ -69,28 +69,4 @@ std::string html_of(const Notes& notes) {
   return html.empty() ? "" : "<ul class=\"notes\">\n" + html + "</ul>\n";
 }
 
-std::string brief_of(const Conclusion& conclusion) {
-  constexpr std::array kNouns = {"failure", "inconclusive result", "warning", "note"};
-  std::string text =
-      conclusion.verdict ? fmt::format("Verdict: {}. ", verdict::to_string(*conclusion.verdict)) : "";
-  Notes notes = conclusion.notes;
-  if (notes.empty()) return text;
-  text += fmt::format("{} {}", mark_of(notes.front().level), notes.front().sentence());
-  if (!text.ends_with('.')) text += '.';
-  // The wait of the clock says how to read all latencies, so no other note may hide it.
-  if (const auto wait = std::ranges::find(notes.begin() + 1, notes.end(), kTopicOfWait, &Note::topic);
-      wait != notes.end()) {
-    text += fmt::format(" {} {}.", mark_of(wait->level), wait->sentence());
-    notes.erase(wait);
-  }
-  std::vector<std::string> others;
-  for (std::size_t level = 0; level < kNouns.size(); ++level)
-    if (const auto count =
-            std::ranges::count(notes.begin() + 1, notes.end(), static_cast<Note::Level>(level), &Note::level);
-        count > 0)
-      others.push_back(format_count(static_cast<std::uint64_t>(count), kNouns.at(level)));
-  return others.empty() ? text
-                        : fmt::format("{} The full result has more: {}.", text, fmt::join(others, ", "));
-}
-
 }  // namespace hearsay::report

@@ -29,7 +29,4 @@ std::string markdown_of_notes(const Notes& notes);
 /// Returns a list for a plain page. It is empty if there is no note.
 std::string html_of(const Notes& notes);
 
-/// Returns the verdict and the worst note, and counts the other notes. It is for charts.
-std::string brief_of(const Conclusion& conclusion);
-
 }  // namespace hearsay::report

@@ -18,7 +18,16 @@
 namespace hearsay::store {
 
 /// The released schemas, by their `user_version`. Hearsay reads all of them, and writes the present one.
-enum class Schema { first = 1, second = 4, third = 5, fourth = 6, fifth = 7, sixth = 8, present = 9 };
+enum class Schema {
+  first = 1,
+  second = 4,
+  third = 5,
+  fourth = 6,
+  fifth = 7,
+  sixth = 8,
+  seventh = 9,
+  present = 10
+};
 
 /// What measured a row.
 struct Origin {

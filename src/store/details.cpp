@@ -95,10 +95,12 @@ struct Declared<metrics::ProgramResult> {
 template <>
 struct Declared<metrics::VersionRecord> {
   using T = metrics::VersionRecord;
-  static constexpr std::tuple kFields = {store::detail("sent", &T::sent), store::detail("sure", &T::sure),
+  static constexpr std::tuple kFields = {store::detail("sent", &T::sent),
+                                         store::detail("sure", &T::sure),
                                          store::detail("down_nodes", &T::down_nodes),
                                          store::detail("returned", &T::returned),
-                                         store::detail("kills", &T::kills)};
+                                         store::detail("kills", &T::kills),
+                                         store::detail("arrived_us", &T::arrived)};
 };
 
 template <>
@@ -157,7 +159,7 @@ std::string write_details(const StoredRow& measured) {
   record::Json& versions = all["versions"] = record::Json::array();
   for (std::size_t i = 0; i < outcome.versions.size(); ++i)
     if (const metrics::VersionRecord& each = outcome.versions[i];
-        !each.down_nodes.empty() || each.sure < outcome.nodes)
+        !each.down_nodes.empty() || each.sure < outcome.nodes || each.arrived != kNever)
       versions.emplace_back(record::written(each))["index"] = i;
   if (outcome.programs) {
     all["programs"] = record::written(*outcome.programs);

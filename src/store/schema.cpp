@@ -44,7 +44,7 @@ constexpr std::string_view kTables[] = {
 ) STRICT, WITHOUT ROWID)",
     // One record is a finished row, with its runs merged. `theory` is the exact probability of a commit. If
     // `by_run` is set, the statistics count runs instead of versions. `method` names the rules of
-    // measurement, and is now 7. The columns `stable_…_us` describe the worst run. `details` is JSON with all
+    // measurement. The columns `stable_…_us` describe the worst run. `details` is JSON with all
     // else that a verdict reads.
     R"(CREATE TABLE results (
   cell INTEGER PRIMARY KEY REFERENCES cells,
@@ -265,7 +265,7 @@ std::vector<std::string> tables_in(Database& database, std::string_view column) 
 Schema schema_of(Database& database) {
   const std::int64_t version = database.number("PRAGMA user_version");
   for (const Schema schema : {Schema::first, Schema::second, Schema::third, Schema::fourth, Schema::fifth,
-                              Schema::sixth, Schema::present})
+                              Schema::sixth, Schema::seventh, Schema::present})
     if (version == static_cast<std::int64_t>(schema)) return schema;
   if (version > kSchemaVersion)
     database.refuse(

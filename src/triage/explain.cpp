@@ -158,6 +158,8 @@ std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scena
     if (const auto live = runner::run_merged(runner, scenario, 1, listener)) found.lost_live = lost_in(*live);
   if (runner.interrupted()) return {};
   found.failures = failures_to_tell(scenario, before);
+  for (const metrics::VersionRecord& each : before.versions)
+    if (metrics::is_late(each)) found.late.push_back(each.version);
   if (found.lost.empty() && !found.has_real_time) {
     if (!found.failures.empty())
       found.cause = cause_of(runner, scenario, found.failures.front());

@@ -51,6 +51,7 @@ struct FailureCause {
 struct Explanation {
   std::size_t versions = 0;
   std::vector<Version> lost = {};
+  std::vector<Version> late = {};  ///< These of the lost ones reached all nodes after the deadline.
   std::optional<std::vector<Version>> lost_live = {};  ///< of a scenario in the live world: what that lost
   bool has_real_time = false;  ///< programs ran in real time, so no run reproduces exactly
 

@@ -31,10 +31,13 @@ void judge_rate(const Scenario& scenario, const Condition& condition, const Outc
   judged.verdict = judge(demanded, wrong_fail);
   if (condition.quantile > 0) {
     const Summary summary = metrics::summarize(outcome);
-    if (const auto latency = metrics::latency(summary, condition.quantile)) {
+    if (const auto latency = metrics::measured_latency(summary, condition.quantile)) {
       judged.observed = milliseconds(*latency);
       judged.why =
-          fmt::format("it is {}; ", rounded_beside(static_cast<Duration>(condition.bound), *latency));
+          fmt::format("it is {}{}; ", rounded_beside(static_cast<Duration>(condition.bound), *latency),
+                      falls_on_late_write(summary, condition.quantile)
+                          ? ", beyond the deadline of " + format_duration(scenario.publish.deadline)
+                          : "");
     } else if (demanded.rate.versions() > 0) {
       judged.is_infinite = true;
       judged.why = falls_on_late_write(summary, condition.quantile)

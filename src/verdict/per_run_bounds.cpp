@@ -43,7 +43,7 @@ std::string_view why_infinite(const Condition& condition, const Outcome& outcome
   if (condition.metric == MetricId::recovery)
     return "nodes still lacked versions when the run ended (to wait longer, raise publish.deadline)";
   if (condition.metric == MetricId::staleness) return "nodes served old values to the end";
-  return outcome.programs ? "a write did not reach all nodes before its deadline" : "a version was lost";
+  return outcome.programs ? "a write did not reach all nodes" : "a version was lost";
 }
 
 std::string in_words(const Condition& condition, double observed, const Outcome& outcome) {

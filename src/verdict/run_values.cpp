@@ -27,8 +27,8 @@ double or_infinite(Duration span) {
   return span == kNever ? std::numeric_limits<double>::infinity() : static_cast<double>(span);
 }
 
-double observed_latency(const std::string& which, const std::vector<Duration>& ascending) {
-  return or_infinite(which == "min" ? ascending.front() : ascending.back());
+double observed_latency(const std::string& which, const Summary& summary) {
+  return or_infinite(metrics::measured_latency(summary, which == "min" ? 0 : 1).value_or(kNever));
 }
 
 /// Infinite if any run never recovered. Else nothing if some run ended before its faults healed.
@@ -117,7 +117,7 @@ std::optional<double> observed_value(const Condition& condition, const Outcome& 
     case MetricId::coverage:
       return settled ? std::optional(summary.coverage) : std::nullopt;
     case MetricId::commit_latency:
-      return settled ? std::optional(observed_latency(condition.field, summary.latencies)) : std::nullopt;
+      return settled ? std::optional(observed_latency(condition.field, summary)) : std::nullopt;
     case MetricId::recovery:
       return observed_recovery(outcome);
     case MetricId::converged:

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -163,18 +164,26 @@ void say_cause(const triage::FailureCause& cause, const Outputs& outputs) {
   if (!cause.timeline.empty()) outputs.say(fmt::format("\n{}\n", fmt::join(cause.timeline, "\n")));
 }
 
-void say_failures(const triage::Explanation& found, std::string_view noun, const ExplainOptions& options) {
+void say_failures(const triage::Explanation& found, const Scenario& scenario, const ExplainOptions& options) {
+  const std::string_view noun = report::noun_for_versions(scenario);
   const Outputs& outputs = options.outputs;
   const bool all_arrive = found.lost.empty() && found.versions > 0;
-  if (!found.lost.empty() && found.versions == 1)
-    outputs.say_line(fmt::format("the only {} is lost", noun));
-  else if (!found.lost.empty())
-    outputs.say_line(fmt::format("{} of {} {} lost: {}", found.lost.size(),
-                                 format_count(found.versions, noun), found.lost.size() == 1 ? "is" : "are",
-                                 some_versions(found.lost)));
-  else if (found.other_seeds)
+  const auto say_fate = [&](const std::vector<Version>& versions, const std::string& fate) {
+    if (versions.empty()) return;
+    outputs.say_line(found.versions == 1
+                         ? fmt::format("the only {} is {}", noun, fate)
+                         : fmt::format("{} of {} {} {}: {}", versions.size(),
+                                       format_count(found.versions, noun),
+                                       versions.size() == 1 ? "is" : "are", fate, some_versions(versions)));
+  };
+  std::vector<Version> absent;
+  std::ranges::set_difference(found.lost, found.late, std::back_inserter(absent));
+  say_fate(absent, "lost");
+  say_fate(found.late,
+           "on all nodes only after the deadline of " + format_duration(scenario.publish.deadline));
+  if (found.other_seeds)
     outputs.say(where_any_fails(*found.other_seeds, all_arrive, noun, options));
-  else if (found.failures.empty())
+  else if (found.lost.empty() && found.failures.empty())
     outputs.say_line(all_arrive ? fmt::format("no {} is lost", noun) : "nothing goes wrong");
   for (const verdict::Failure& failure : found.failures)
     outputs.say_line((all_arrive ? fmt::format("no {} is lost, but ", noun) : "") + failure.text());
@@ -199,7 +208,7 @@ int explain(const ExplainOptions& options) {
   const auto found = triage::explain(local, scenario, options.version, progress_line());
   if (!found) return kInterrupted;
   if (found->lost_live) say_live(scenario, *found->lost_live, found->lost, options.outputs);
-  say_failures(*found, report::noun_for_versions(scenario), options);
+  say_failures(*found, scenario, options);
   if (found->followed) say_followed(scenario, *found->followed, options);
   say_remedies(*found, options);
   return runner::interrupted() ? kInterrupted : kPass;

@@ -120,8 +120,7 @@ bool Invariant::can_answer(NodeId node) const {
 bool Invariant::wants(NodeId node) const {
   if (!history_.has_formed() || !can_answer(node)) return false;
   if (may_relapse_ && history_.phase().phase == history::Phase::end) return true;
-  return watcher_.ask(node).is_always || (history_.phase().phase < history::Phase::end &&
-                                          (history_.needs_state() || deadline(node) <= cluster_.now()));
+  return watcher_.ask(node).is_always || history_.asks_for_answers();
 }
 
 void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {

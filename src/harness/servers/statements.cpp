@@ -12,10 +12,7 @@ Statements::Statements(const Cluster& cluster, Requests& requests, history::Hist
                       history.add(history::AgreementReply{
                           cluster.run_time(), matches.node, {matches.found.begin(), matches.found.end()}});
                     },
-                .wants =
-                    [this](NodeId) {
-                      return history_.phase().phase < history::Phase::end && history_.needs_state();
-                    }}) {}
+                .wants = [this](NodeId) { return history_.asks_for_answers(); }}) {}
 
 void Statements::went_down(NodeId node) {
   watcher_.stop(node);

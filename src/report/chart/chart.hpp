@@ -1,82 +1,77 @@
 #pragma once
 
-// A picture for a talk or a report: how metrics change along one key, with the result as its headline.
+// A picture for a talk or a report. Each comparison has the same panels, in the same order.
 
 #include <cstdint>
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/time.hpp"
-#include "report/compare/bounds.hpp"
 #include "report/compare/comparison.hpp"
 #include "report/compare/limit.hpp"
-#include "verdict/intervals.hpp"
 
 namespace hearsay::report {
 
+/// A bound or a deadline.
+struct DashedLine {
+  double value;
+  std::string label;
+
+  friend bool operator==(const DashedLine&, const DashedLine&) = default;
+};
+
+/// The share of the writes that have reached all nodes, against the time since the write.
+struct ArrivalPanel {
+  struct Curve {
+    std::string name;
+    std::vector<Duration> times;          ///< One for each write that arrived, in ascending order.
+    std::uint64_t writes;                 ///< This count includes the lost and the unchecked ones.
+    std::vector<std::string> facts = {};  ///< These short lines stand below the name.
+
+    /// Returns the time by which this share of all writes has arrived, or kNever.
+    Duration time_of(double share) const;
+  };
+
+  std::string title;
+  std::vector<Curve> curves = {};
+  std::vector<DashedLine> lines = {};
+};
+
+/// The curves have a point at each of these shares.
+inline constexpr double kSharesWithPoint[] = {0.5, 0.9, 0.99, 1};
+
+/// One bar for each row.
+struct BarPanel {
+  struct Bar {
+    std::string name;
+    std::vector<double> parts;  ///< It is empty if the row has no finite value.
+    std::string text;
+  };
+
+  std::string title;
+  std::string caption = {};
+  std::vector<std::string> legend = {};  ///< It names the parts, if a bar has several.
+  double max = 0;                        ///< The axis reaches at least this value.
+  std::vector<Bar> bars = {};
+  std::vector<DashedLine> lines = {};
+};
+
 struct Chart {
-  /// A plot of one metric.
-  struct Panel {
-    enum class Unit : std::uint8_t { share, time, count };
-
-    std::string title;
-    Unit unit;
-    std::vector<MetricBound> bounds = {};  ///< Each one gets a line.
-  };
-  struct Value {
-    double value;                                    ///< It may be infinite.
-    std::optional<verdict::Interval> interval = {};  ///< the true rate lies there in 19 of 20 cases
-  };
-  struct Point {
-    enum class Mark : std::uint8_t { plain, missed, undecided };
-
-    double x;
-    std::vector<std::optional<Value>> values = {};  ///< one for each panel; nothing: it is unknown
-    Mark mark = Mark::plain;
-    bool is_cheapest = false;
-  };
-  struct Line {
-    std::string name;  ///< "gossip.fanout 4"; empty: there is only one line
-    std::vector<Point> points = {};
-  };
-  struct Tick {
-    double x;
-    std::string text;
-  };
-  /// Where a condition breaks.
-  struct Break {
-    double holds;
-    double fails;
-    std::string text;
-  };
-
-  std::string headline;
-  std::string below;  ///< a sentence or two
-  std::string axis;   ///< what changes
-  std::vector<Line> lines = {};
-  std::vector<Tick> ticks = {};
-  std::optional<Break> breaking = {};
-  std::string scenario = {};  ///< "loss-30, 50 nodes"; empty: not shown
-  std::vector<Panel> panels = {};
-  bool has_bounds = false;    ///< The marks of the points say whether they meet the bounds.
-  std::string footnote = {};  ///< It says what was dropped, and by which faults.
-  std::string alert = {};     ///< A failure or an inconclusive result. It is one line below the headline.
-  std::map<std::string, std::string> measured_losses = {};  ///< by setting: "68.0%" for "loss=60%"
+  std::string title;
+  std::string subtitle;
+  std::string of_arrivals = {};             ///< This sentence says what the curves show.
+  std::vector<ArrivalPanel> arrivals = {};  ///< These small multiples share their axes.
+  std::vector<BarPanel> panels = {};
+  std::vector<std::string> marks = {};  ///< Each one says why a row has a mark, or has no result.
 };
 
 Chart chart_of(const ComparisonResult& comparison);
 Chart chart_of(const LimitResult& limit);
 
-/// Adds the verdict and the worst note: as an alert, or to the footnote if it is no worse than a warning.
-/// Without a verdict, the marks of the points stand for the notes on bounds.
-void add_conclusion(Conclusion conclusion, Chart& chart);
-
-/// An SVG that is 1600 wide. It is light, or dark in a browser with a dark theme.
+/// The picture is light, or dark in a browser with a dark theme.
 std::string to_svg(const Chart& chart);
 
-/// An HTML page with only that picture.
+/// A page with the picture, laid out for the width of the screen, and with the values of its points.
 std::string to_html(const Chart& chart);
 
 }  // namespace hearsay::report

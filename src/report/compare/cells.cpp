@@ -51,6 +51,28 @@ std::vector<const checks::MetricSpec*> metrics_in(const ComparisonResult& compar
   return all;
 }
 
+std::string per_run(std::uint64_t count, const VariantResult& row) {
+  return rounded_number(static_cast<double>(count) / row.result.outcome.runs);
+}
+
+/// Shows one digit more than a rate of a thousand versions needs.
+std::string interval_cell(const verdict::Interval& interval) {
+  const std::string low = short_share(interval.low);
+  return low.substr(0, low.find('%')) + ".." + short_share(interval.high);
+}
+
+std::string metric_cell(const checks::MetricSpec& metric, const VariantResult& row) {
+  const std::optional<metrics::MetricStats> stats = stats_of(metric, row);
+  if (!stats) return "-";
+  const std::int64_t value = checks::value_of(metric, *stats);
+  if (metric.unit == checks::MetricSpec::Unit::count)
+    return metric.total == checks::MetricSpec::Total::sum ? per_run(static_cast<std::uint64_t>(value), row)
+                                                          : fmt::to_string(value);
+  if (stats->max_censored > value) return "> " + rounded_duration(stats->max_censored);
+  if (stats->count == 0) return "-";
+  return value == kNever ? "never" : rounded_duration(value);
+}
+
 bool is_blank(const checks::MetricSpec& metric, const ComparisonResult& comparison) {
   return std::ranges::all_of(comparison.rows, [&metric](const VariantResult& row) {
     const std::optional<metrics::MetricStats> stats = stats_of(metric, row);

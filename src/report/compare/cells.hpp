@@ -47,6 +47,14 @@ bool has_versions(const ComparisonResult& comparison);
 /// The metrics of checks that some row has, and that tables show.
 std::vector<const checks::MetricSpec*> metrics_in(const ComparisonResult& comparison);
 
+/// Returns the longest time of all runs, or the mean count of a run.
+std::string metric_cell(const checks::MetricSpec& metric, const VariantResult& row);
+
+std::string per_run(std::uint64_t count, const VariantResult& row);
+
+/// Returns "99.91..99.98%".
+std::string interval_cell(const verdict::Interval& interval);
+
 /// Whether the metric is empty or zero in each row.
 bool is_blank(const checks::MetricSpec& metric, const ComparisonResult& comparison);
 

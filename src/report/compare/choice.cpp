@@ -204,9 +204,7 @@ class Chooser {
       text += fmt::format(" A cheaper one that likely meets them is {}.", with_cost(likely));
     if (!likely.empty()) text += ' ' + advice_on_runs(likely.front());
     for (const std::size_t row : best) choice_.rows[row].is_cheapest = true;
-    choice_.headline = fmt::format("Cheapest that {}meets the bounds{}: {}", proven.empty() ? "likely " : "",
-                                   location, setting_of(best.front()));
-    choice_.of_headline = choice_.sentences.emplace_back(std::move(text));
+    choice_.sentences.push_back(std::move(text));
   }
 
   /// Returns the condition along which a setting may cease to meet the bounds: the loss, or the only one.

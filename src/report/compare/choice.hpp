@@ -27,8 +27,6 @@ struct RowChoice {
 
 struct Choice {
   std::vector<RowChoice> rows = {};         ///< It is empty if no scenario states a bound.
-  std::string headline = {};                ///< It is empty if no setting is the cheapest.
-  std::string of_headline = {};             ///< This one of the sentences explains the headline.
   std::vector<std::string> sentences = {};  ///< They name the cheapest setting.
   std::vector<std::string> reaches =
       {};  ///< One for each setting: under which conditions it meets the bounds.

@@ -13,16 +13,11 @@
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"
 #include "report/metric_cells.hpp"
+#include "report/run/result_tables.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {
 namespace {
-
-/// Shows one digit more than a rate of a thousand versions needs.
-std::string interval_cell(const verdict::Interval& interval) {
-  const std::string low = short_share(interval.low);
-  return low.substr(0, low.find('%')) + ".." + short_share(interval.high);
-}
 
 /// Never "-0.0".
 std::string points(double difference) {
@@ -66,10 +61,6 @@ bool any_never_entered(const ComparisonResult& comparison) {
   });
 }
 
-std::string per_run(std::uint64_t count, const VariantResult& row) {
-  return rounded_number(static_cast<double>(count) / row.result.outcome.runs);
-}
-
 std::string heading_of_metric(const checks::MetricSpec& metric) {
   const bool is_greatest =
       metric.unit == checks::MetricSpec::Unit::count && metric.total == checks::MetricSpec::Total::max;
@@ -77,21 +68,10 @@ std::string heading_of_metric(const checks::MetricSpec& metric) {
                      is_greatest ? " (max)" : "");
 }
 
-std::string metric_cell(const checks::MetricSpec& metric, const VariantResult& row) {
-  const std::optional<metrics::MetricStats> stats = stats_of(metric, row);
-  if (!stats) return "-";
-  const std::int64_t value = checks::value_of(metric, *stats);
-  if (metric.unit == checks::MetricSpec::Unit::count)
-    return metric.total == checks::MetricSpec::Total::sum ? per_run(static_cast<std::uint64_t>(value), row)
-                                                          : fmt::to_string(value);
-  if (stats->max_censored > value) return "> " + rounded_duration(stats->max_censored);
-  if (stats->count == 0) return "-";
-  return value == kNever ? "never" : rounded_duration(value);
-}
-
 /// Returns the time of a metric, or the median latency if that is null. It is 0 if it is unknown or infinite.
 Duration time_in(const VariantResult& row, const checks::MetricSpec* metric) {
-  if (metric == nullptr) return metrics::latency(metrics::summarize(row.result.outcome), 0.5).value_or(0);
+  if (metric == nullptr)
+    return metrics::measured_latency(metrics::summarize(row.result.outcome), 0.5).value_or(0);
   const std::optional<metrics::MetricStats> stats = stats_of(*metric, row);
   return !stats || stats->max == kNever || stats->max_censored > stats->max ? 0 : stats->max;
 }
@@ -149,12 +129,19 @@ class ColumnList {
     const auto add_latency = [&](const std::string& field, double share, int rank) {
       add(
           {field, Align::right, rank},
-          [&](const VariantResult& row) { return latency_cell(summary(row), share); },
+          [&](const VariantResult& row) {
+            return latency_cell(summary(row), share, row.result.scenario.publish.deadline);
+          },
           "commit_latency." + field);
     };
     add(
         {"commit rate", Align::right},
         [&](const VariantResult& row) { return share_cell(rate(row).value()); }, "commit_rate");
+    const auto unchecked = [](const VariantResult& row) { return unchecked_writes(row.result.outcome); };
+    if (std::ranges::any_of(comparison_.rows, unchecked))
+      add({"unchecked writes", Align::right}, [&](const VariantResult& row) {
+        return fmt::format("{}/{}", unchecked(row), unchecked(row) + summary(row).published);
+      });
     if (differ_in_writes(comparison_))
       add(
           {"acknowledged", Align::right},
@@ -223,6 +210,9 @@ class ColumnList {
     add(
         {metric.heading(), Align::right},
         [&](const VariantResult& row) {
+          if (metric.condition.quantile > 0 && metric.during.empty())
+            return latency_cell(metrics::summarize(row.result.outcome), metric.condition.quantile,
+                                row.result.scenario.publish.deadline);
           const std::optional<double> value = metric.values[index_of(row)];
           return value ? metric.format(*value) : "-";
         },

@@ -76,7 +76,7 @@ std::vector<std::string> values(const ComparisonResult& comparison,
   all.insert(all.end(),
              {outcome.world, fmt::to_string(outcome.runs), fmt::to_string(rate.versions()),
               or_empty(rate.value()), fmt::format("{}", interval.low), fmt::format("{}", interval.high)});
-  for (const double share : {0.5, 0.9, 0.99}) all.push_back(in_ms(latency(summary, share)));
+  for (const double share : {0.5, 0.9, 0.99}) all.push_back(in_ms(measured_latency(summary, share)));
   all.push_back(summary.latencies.empty() ? "" : fmt::format("{}", summary.coverage));
   all.push_back(fmt::format("{}", summary.per_version));
   all.push_back(or_empty(row.theory));

@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <cmath>
 #include <ranges>
+#include <set>
 
 #include "base/formatting.hpp"
+#include "base/units.hpp"
 #include "regression/samples.hpp"
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"
@@ -13,6 +15,7 @@
 #include "report/compare/comparison.hpp"
 #include "report/markdown.hpp"
 #include "report/notes_text.hpp"
+#include "report/run/result_tables.hpp"
 #include "report/table.hpp"
 #include "verdict/rates.hpp"
 
@@ -81,6 +84,22 @@ std::vector<std::string> sentences_of(const Choice& choice) {
   return all;
 }
 
+/// Says what the commit rate counts. It is empty if there is none.
+std::string legend_of_rate(const ComparisonResult& comparison) {
+  if (comparison.rows.empty() || !has_versions(comparison)) return "";
+  std::set<Duration> deadlines;
+  bool has_unchecked = false;
+  for (const VariantResult& row : comparison.rows) {
+    deadlines.insert(row.result.scenario.publish.deadline);
+    has_unchecked |= unchecked_writes(row.result.outcome) > 0;
+  }
+  return fmt::format(
+      "A {} commits if it reaches all nodes within the deadline of {}.\n{}",
+      noun_for_versions(comparison.rows.front().result.scenario),
+      fmt::join(deadlines | std::views::transform(format_duration), " or "),
+      has_unchecked ? "The rate leaves out unchecked writes, which some node need not have or show.\n" : "");
+}
+
 std::string legend_of_table(const ComparisonResult& comparison, bool has_details, bool has_intervals) {
   const bool has_metrics = !metrics_in(comparison).empty();
   if (!has_details)
@@ -113,7 +132,8 @@ std::string to_text(const ComparisonResult& comparison, const WriteContext& cont
   std::string answer;
   for (const std::string& sentence : sentences_of(choice)) answer += wrapped(sentence, 2, style.width) + '\n';
   return '\n' + table + '\n' + (answer.empty() ? "" : answer + '\n') +
-         (notes.empty() ? "" : text_of_notes(notes, style) + '\n') + loss.text(style) +
+         (notes.empty() ? "" : text_of_notes(notes, style) + '\n') + legend_of_rate(comparison) +
+         loss.text(style) +
          legend_of_table(comparison, style.has_details, table.find("  interval") != std::string::npos) +
          steps_for_notes(notes, style);
 }
@@ -170,7 +190,7 @@ std::string to_markdown(const ComparisonResult& comparison, const WriteContext& 
   const Table table = table_of(columns);
   return markdown_of(context.conclusion) + '\n' + answer +
          table.markdown(table.columns_within(std::string::npos)) + loss.markdown() + '\n' +
-         legend_of_table(comparison, has_details, has_details);
+         legend_of_rate(comparison) + legend_of_table(comparison, has_details, has_details);
 }
 
 }  // namespace hearsay::report

@@ -77,7 +77,7 @@ Json latency_object(const metrics::Summary& summary) {
   Json all;
   if (summary.latencies.empty()) return all;
   for (const auto& [name, share] : metrics::kLatencyQuantiles) {
-    const std::optional<Duration> time = metrics::latency(summary, share);
+    const std::optional<Duration> time = metrics::measured_latency(summary, share);
     all[std::string(name)] = time ? Json(*time) : Json();
   }
   return all;

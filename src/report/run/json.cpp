@@ -27,6 +27,8 @@ Json versions_object(const Outcome& outcome, const Summary& summary) {
   return {{"published", summary.published},
           {"committed", summary.committed},
           {"lost", summary.lost},
+          {"late", summary.late.size()},
+          {"unchecked", unchecked_writes(outcome)},
           {"never_entered", summary.never_entered},
           {"open", summary.open},
           {"overtaken", summary.overtaken},
@@ -45,7 +47,7 @@ Json commit_rate_object(const Result& result) {
 Json commit_latency_object(const Summary& summary) {
   Json latencies;
   for (const auto& [name, share] : kLatencyQuantiles) {
-    latencies[std::string(name)] = milliseconds_or_null(latency(summary, share));
+    latencies[std::string(name)] = milliseconds_or_null(measured_latency(summary, share));
   }
   return latencies;
 }

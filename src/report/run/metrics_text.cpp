@@ -24,23 +24,25 @@ namespace {
 using metrics::Outcome;
 using metrics::Summary;
 
-std::string versions(const Outcome& outcome, const Summary& summary) {
+std::string versions(const Outcome& outcome, const Summary& summary, Duration deadline) {
   if (summary.published == 0 && outcome.programs && outcome.programs->cut_short) return "not checked";
   const std::uint64_t unchecked = unchecked_writes(outcome);
-  std::string text = outcome.programs
-                         ? fmt::format("{} acknowledged: {} reached all nodes in time, {} did not",
-                                       summary.published + unchecked, summary.committed, summary.lost)
-                         : fmt::format("{} published: {} committed, {} lost", summary.published,
-                                       summary.committed, summary.lost);
+  std::string text =
+      outcome.programs
+          ? fmt::format("{} acknowledged: {} reached all nodes in time, {} did not",
+                        summary.published + unchecked, summary.committed, summary.lost)
+          : fmt::format("{} published: {} committed, {} {}", summary.published, summary.committed,
+                        summary.lost, summary.late.empty() ? "lost" : "did not");
   std::vector<std::string> notes;
   std::uint64_t late = 0;
   std::uint64_t read_late = 0;
   for (const metrics::VersionRecord& version : outcome.versions)
-    if (metrics::is_late(version, outcome))
-      ++(outcome.programs && version.earliest != kNever ? read_late : late);
-  if (late > 0) notes.push_back(fmt::format("{} too late", late));
+    if (metrics::is_late(version)) ++(outcome.programs && version.earliest != kNever ? read_late : late);
+  if (late > 0)
+    notes.push_back(fmt::format("{} arrived after the deadline of {}", late, format_duration(deadline)));
   if (read_late > 0)
-    notes.push_back(fmt::format("{} on all nodes, but read only after the deadline", read_late));
+    notes.push_back(fmt::format("{} on all nodes, but read only after the deadline of {}", read_late,
+                                format_duration(deadline)));
   if (summary.never_entered > 0) notes.push_back(fmt::format("{} reached no node", summary.never_entered));
   if (!notes.empty()) text += fmt::format(" ({})", fmt::join(notes, ", "));
   if (outcome.programs) {
@@ -74,11 +76,11 @@ std::string commit_rate(const Result& result) {
                      rounded_share(limits.high));
 }
 
-std::string latencies(const Summary& summary) {
+std::string latencies(const Summary& summary, Duration deadline) {
   if (summary.latencies.empty()) return std::string(kNothingSettled);
   std::string text;
   for (const auto& [name, share] : kLatencyQuantiles)
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, latency_cell(summary, share));
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, latency_cell(summary, share, deadline));
   return text;
 }
 
@@ -235,10 +237,11 @@ Table metrics_of(const Result& result, bool has_details) {
   const Summary summary = metrics::summarize(outcome);
   Table table({{"", Align::left}, {"", Align::left}});
   if (result.scenario.publish.versions > 0) {
-    table.add({outcome.programs ? "Writes" : "Versions", versions(outcome, summary)});
+    table.add({outcome.programs ? "Writes" : "Versions",
+               versions(outcome, summary, result.scenario.publish.deadline)});
     if (has_details || !outcome.programs || summary.lost > 0 || verdict::count_rates(result.scenario) > 0)
       table.add({"Commit rate", commit_rate(result)});
-    table.add({"Commit latency", latencies(summary) + precision(outcome)});
+    table.add({"Commit latency", latencies(summary, result.scenario.publish.deadline) + precision(outcome)});
     if (!result.spread.empty()) table.add({"Spread", curve(result.spread)});
     if (has_details || ((summary.lost > 0 || !outcome.programs) && summary.coverage < 1))
       table.add({"Nodes reached", coverage(summary)});

@@ -14,7 +14,6 @@
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
 #include "regression/samples.hpp"
-#include "report/compare/bounds.hpp"
 #include "report/report.hpp"
 #include "report/run/result_tables.hpp"
 #include "verdict/caveats.hpp"
@@ -60,9 +59,7 @@ Notes notes_of_expectations(const Result& result) {
                    .topic = in_full(judged) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
                    .gravity = metric != nullptr ? metric->gravity : 0,
                    .has_case = true,
-                   .metrics = metrics,
-                   .is_stated_bound = i < result.scenario.expectations.size() &&
-                                      is_stated_bound(result.scenario.expectations[i])});
+                   .metrics = metrics});
   }
   for (const auto& [why, unchecked] : by_obstacle)
     all.push_back({.level = why.first,
@@ -122,7 +119,7 @@ void add_clock_wait(const metrics::Outcome& outcome, Notes& all) {
                  .text = fmt::format("the clock waited {} for the busy machine, beside {} of scenario time. "
                                      "Latencies leave that wait out",
                                      rounded_duration(outcome.waited()), rounded_duration(outcome.duration)),
-                 .topic = kTopicOfWait,
+                 .topic = "clock wait",
                  .gravity = -1});
 }
 

@@ -90,8 +90,8 @@ std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
 
 std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
   const std::string run = outcome.runs == 1 ? "" : fmt::format(" of seed {}", outcome.seed + version.run);
-  return fmt::format("lost version {}{}: {}{}", version.version, run, reach(outcome, version),
-                     obstacles(outcome, version));
+  return fmt::format("{} version {}{}: {}{}", metrics::is_late(version) ? "late" : "lost", version.version,
+                     run, reach(outcome, version), obstacles(outcome, version));
 }
 
 }  // namespace

@@ -24,8 +24,8 @@ std::vector<std::string> row(const Result& result, const std::string& name, cons
           fmt::to_string(outcome.runs),
           committed_cell(summary.committed, summary.published, summary.never_entered),
           share_cell(verdict::CommitRate(outcome).value()),
-          latency_cell(summary, 0.5),
-          latency_cell(summary, 0.99),
+          latency_cell(summary, 0.5, result.scenario.publish.deadline),
+          latency_cell(summary, 0.99, result.scenario.publish.deadline),
           fmt::to_string(outcome.messages.sent)};
 }
 

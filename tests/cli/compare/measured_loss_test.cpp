@@ -2,8 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include <regex>
-
 #include "tests/cli/servers.hpp"
 
 namespace hearsay::cli {
@@ -38,22 +36,18 @@ TEST_F(MeasuredLoss, AChartSaysWhatTheLossOfAllMessagesHides) {
                    {"--loss", "0,100%", "--repeat", "2", "--svg", "-"})
         .out;
   };
-  const std::string aimed = chart(fault("loss", "drop", "probability = 0\nto = 2"));
-  EXPECT_THAT(aimed, HasSubstr("at a targeted loss of 0; 0% do at 100%"));
-  EXPECT_THAT(aimed, HasSubstr("node 2"));
-  EXPECT_THAT(chart(fault("death", "kill", "nodes = 3\nat = '0s'")), HasSubstr("Nodes that are down count"));
-  EXPECT_THAT(chart(fault("echo", "duplicate", "probability = 1")), HasSubstr("adds duplicates"));
-  EXPECT_THAT(chart(fault("noise", "corrupt", "probability = 0.5")), HasSubstr("corrupts messages"));
+  EXPECT_THAT(chart(fault("loss", "drop", "probability = 0\nto = 2")),
+              ContainsRegex(R"(loss 100% \(measured: [23])"));
+  EXPECT_THAT(chart(fault("death", "kill", "nodes = 3\nat = '0s'")),
+              HasSubstr("Faults: death (kill), loss (drop)."));
 }
 
-TEST_F(MeasuredLoss, AChartRelatesTheSettingOfARowToItsAxis) {
-  const std::string svg = command("compare", "extends = '" HEARSAY_SCENARIOS "/quickstart.toml'\n",
-                                  {"--loss", "0,0.8", "--repeat", "20", "--svg", "-"})
-                              .out;
-  const std::string text = std::regex_replace(svg, std::regex("</text> <text[^>]*>"), " ");
-  EXPECT_THAT(text, ContainsRegex(R"(8[34]\..% measured loss of messages)"));
-  EXPECT_THAT(text, ContainsRegex(R"(With loss=0\.8 \(8[34]\..% measured\), restarted)"));
-  EXPECT_THAT(text, ContainsRegex("summed over 20 runs: node 5 lacks [0-9]+ versions"));
+TEST_F(MeasuredLoss, AChartNamesARowByItsSettingAndByTheLossOfAllFaults) {
+  const std::string svg =
+      command("compare", "cluster.nodes = 9\n" + fault("radio", "drop", "probability = 0.5"),
+              {"--loss", "0,0.5", "--repeat", "50", "--svg", "-"})
+          .out;
+  EXPECT_THAT(svg, ContainsRegex(R"(loss 50% \(measured: 7[45]\..% of messages\))"));
 }
 
 TEST_F(MeasuredLoss, ADeadNodeIsNotTheOnlyCauseBesideAPartition) {

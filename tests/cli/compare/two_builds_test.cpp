@@ -49,12 +49,9 @@ TEST_F(TwoBuilds, TheTableAndTheChartGiveTheRatio) {
   EXPECT_THAT(ended.out,
               AllOf(HasSubstr(" p50 "), HasSubstr("3.5×"), HasSubstr("slower"), HasSubstr("likely"),
                     Not(HasSubstr("connections")), Not(HasSubstr("Better, worse"))));
-  EXPECT_THAT(
-      text_of(folder_.path("it.svg")),
-      AllOf(ContainsRegex(
-                "<title>At .*, the median latency is 3.5× as high with the new build as with the old"),
-            HasSubstr(">cost: bytes per write<"), Not(HasSubstr("connections")),
-            Not(HasSubstr("packets per run"))));
+  EXPECT_THAT(text_of(folder_.path("it.svg")),
+              AllOf(HasSubstr(">old build, network.latency 1ms<"), HasSubstr(">Cost: bytes per write<"),
+                    Not(HasSubstr("connections"))));
 }
 
 TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
@@ -68,17 +65,10 @@ TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
   EXPECT_EQ(rows[1]["bounds"], "met");
 }
 
-TEST_F(TwoBuilds, TheHeadlineComparesNoTwoSettings) {
-  compare({"--against=./beacon", "--vary=nodes.values.resend=200,700", "--vary=network.latency=1ms,2ms,3ms",
-           "--repeat=1", "--svg=it.svg"});
-  EXPECT_THAT(text_of(folder_.path("it.svg")), HasSubstr("<title>The two builds hardly differ"));
-}
-
 TEST_F(TwoBuilds, TheChartSaysWhichBuildFails) {
   compare({"--against=./beacon 0 4000 1 200 {address} {peer}", "--repeat=2", "--svg=it.svg", "--gate",
            "--set=expect.that=missing == 0"});
-  EXPECT_THAT(text_of(folder_.path("it.svg")),
-              AllOf(HasSubstr("fails for build=old"), HasSubstr(">runs that pass<")));
+  EXPECT_THAT(text_of(folder_.path("it.svg")), HasSubstr("✗ old build: fails"));
 }
 
 TEST_F(TwoBuilds, BuiltInNodesHaveNoOlderBuild) {

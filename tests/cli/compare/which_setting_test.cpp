@@ -44,9 +44,8 @@ TEST_F(WhichSetting, EachFileNamesTheCheapestThatMeetsTheBounds) {
   const std::string cheapest = "gossip.fanout=3 gossip.interval=100ms";
   EXPECT_THAT(file("it.md"), AllOf(HasSubstr(cheapest), HasSubstr("| p99 | msgs/version |"),
                                    HasSubstr("| met, cheapest |")));
-  EXPECT_THAT(file("it.svg"), AllOf(HasSubstr("<title>Cheapest that meets the bounds: " + cheapest),
-                                    HasSubstr("≤700ms)"), HasSubstr("cost: messages per version"),
-                                    HasSubstr("#2f6fdb"), HasSubstr("#e0700b"), Not(HasSubstr("var("))));
+  EXPECT_THAT(file("it.svg"), AllOf(HasSubstr(", cheapest<"), HasSubstr(">commit_latency.p99 &lt;= 700ms<"),
+                                    HasSubstr("Cost: messages per version"), Not(HasSubstr("var("))));
   std::vector<std::string> fits;
   for (const auto& row : nlohmann::json::parse(file("it.json")))
     fits.push_back(row["bounds"].get<std::string>() + (row["cheapest"] == true ? "!" : ""));
@@ -65,7 +64,7 @@ TEST_F(WhichSetting, LimitNamesTheTimeThatItCounts) {
   const Ended ended = here({"limit", "it.toml", "--vary", "gossip.interval=10ms..200ms", "--until",
                             "commit_latency.p90 <= 150ms", "--svg", "it.svg"});
   EXPECT_THAT(ended.out, HasSubstr("committed within"));
-  EXPECT_THAT(file("it.svg"), HasSubstr(">versions that commit within 150ms (bound ≥90%)<"));
+  EXPECT_THAT(file("it.svg"), HasSubstr(">Versions that commit within 150ms"));
 }
 
 TEST_F(WhichSetting, AListOfValuesNeedsVary) {
@@ -122,16 +121,13 @@ TEST_F(RowsAndBounds, AMissedBoundShowsItsOwnWorstRun) {
   EXPECT_THAT(table, HasSubstr("| 345 |"));
 }
 
-TEST_F(RowsAndBounds, AChartNamesALossAndTheLineOfAGain) {
-  EXPECT_THAT(
-      command("compare", kTenNodes,
-              {"--set=publish.deadline=4s", "--vary=gossip.interval=100ms,3s", "--repeat=20", "--svg=-"})
-          .out,
-      HasSubstr("lower"));
-  EXPECT_THAT(
-      command("compare", kTenNodes, {"--vary=gossip.fanout=3,4,5", "--loss=0,70%", "--repeat=20", "--svg=-"})
-          .out,
-      ::testing::ContainsRegex("higher.*with.*70%"));
+TEST_F(RowsAndBounds, AVersionBeyondItsDeadlineHasItsTime) {
+  const std::string late =
+      "cluster.nodes = 2\nnetwork.latency = '1s'\ngossip.rounds = 1\n"
+      "publish = { versions = 100, interval = '100ms', deadline = '1500ms' }\n";
+  EXPECT_THAT(command("compare", late, {"--loss=0", "--repeat=1"}).out,
+              AllOf(HasSubstr(" 2s "), HasSubstr("the deadline of 1500ms")));
+  EXPECT_THAT(command("explain", late, {}).out, HasSubstr("on all nodes only after the deadline"));
 }
 
 TEST_F(RowsAndBounds, FilesWithOtherNetworksDoNotCompete) {

@@ -1,0 +1,59 @@
+#pragma once
+
+// Measures how long after the faults something holds for good. A steady fault is part of the network. If
+// there is no other fault, the time begins when Hearsay ends that one.
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "checks/check.hpp"
+
+namespace hearsay::checks {
+
+class TimeToHold {
+ public:
+  explicit TimeToHold(const Context& context)
+      : history_(context.history), has_faults_(!context.scenario.faults.empty()) {}
+
+  void observe(const history::HistoryEvent& record) {
+    if (history::enters(record, history::Phase::wait)) healed_ = std::min(healed_, history_.phase().at);
+  }
+
+  /// A node has answered. `is_right` needs the answers of all nodes, and `is_wrong` does not.
+  void look(Tick at, bool is_wrong, bool is_right) {
+    const Tick fault_free = history_.disturbances().fault_free_since();
+    const Tick start = fault_free != kNever ? fault_free : healed_;
+    if (start == kNever) return;
+    if (is_right && std::exchange(is_wrong_, false)) longest_ = std::max(longest_, at - start);
+    is_wrong_ |= is_wrong;
+    has_looked_ |= is_wrong || is_right;
+  }
+
+  void measure(std::string_view metric, metrics::ProgramResult& found) const {
+    if (has_faults_ && has_looked_) found.measure(metric).add(is_wrong_ ? kNever : longest_);
+  }
+
+ private:
+  const history::History& history_;
+  bool has_faults_;
+  Tick healed_ = kNever;
+  bool has_looked_ = false;
+  bool is_wrong_ = false;
+  Duration longest_ = 0;
+};
+
+inline MetricSpec time_to_hold(std::string_view name, std::string_view meaning, std::string_view plain) {
+  return {.name = name,
+          .meaning = meaning,
+          .plain = plain,
+          .unit = MetricSpec::Unit::time,
+          .total = MetricSpec::Total::max,
+          .zero = MetricSpec::Zero::never,
+          .label = plain,
+          .each = "fault",
+          .none = "this needs a fault, and answers after it",
+          .rank = 1};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,46 @@
+#include "report/chart/drawing.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+
+#include "report/characters.hpp"
+#include "report/xml_text.hpp"
+
+namespace hearsay::report {
+
+std::string_view colour_of(std::size_t index) {
+  constexpr std::array kColours = {"#3b7be0", "#d9730d", "#169c6b", "#cc3f9e", "#8a63d2", "#8c8a00"};
+  return kColours.at(index % kColours.size());
+}
+
+std::vector<std::string> lines_within(const std::string& text, double room, double size) {
+  constexpr double kWidthOfLetter = 0.6;
+  const auto columns = static_cast<std::size_t>(room / (kWidthOfLetter * size));
+  std::vector<std::string> lines;
+  std::istringstream words(text);
+  for (std::string word; words >> word;)
+    if (lines.empty() || width(lines.back()) + width(word) >= columns)
+      lines.push_back(word);
+    else
+      lines.back() += ' ' + word;
+  return lines;
+}
+
+void Drawing::add_text(double x, double y, std::string_view text, std::string_view attributes) {
+  svg += fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" {}>{}</text>\n", x, y, attributes, markup(text));
+}
+
+void Drawing::add_paragraph(const std::string& text, std::string_view attributes, double size) {
+  for (const std::string& line : lines_within(text, width, size))
+    add_text(0, (height += kLineHeight * size / 15) - 4, line, attributes);
+}
+
+void Drawing::add_drawing(const Drawing& other, double x, double y) {
+  svg += fmt::format("<g transform=\"translate({:.1f} {:.1f})\">\n{}</g>\n", x, y, other.svg);
+  height = std::max(height, y + other.height);
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,99 @@
+#include "report/chart/row_names.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <set>
+
+#include "base/formatting.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "regression/samples.hpp"
+#include "report/compare/bounds.hpp"
+#include "report/compare/cells.hpp"
+
+namespace hearsay::report {
+namespace {
+
+/// Returns the key that tells the curves of a panel apart. It is empty if no key has several values.
+std::string key_of_curves(const ComparisonResult& comparison) {
+  std::map<std::string, std::set<std::string>> values;
+  for (const VariantResult& row : comparison.rows)
+    for (const Setting& setting : row.settings) values[setting.key].insert(setting.value);
+  std::erase_if(values, [](const auto& each) { return each.second.size() < 2; });
+  const auto best = std::ranges::max_element(values, {}, [&](const auto& each) {
+    return std::pair(is_loss_key(each.first, comparison.rows.front().result.scenario), each.second.size());
+  });
+  return best == values.end() ? "" : best->first;
+}
+
+/// Adds the mark of a row that fails, or that lacks the evidence for a pass.
+void add_mark(const ComparisonResult& comparison, const VariantResult& row, RowName& name) {
+  const verdict::ScenarioResult& judgement = row.result.judgement;
+  std::vector<std::string> failures;
+  std::vector<std::string> doubts = judgement.bugs;
+  doubts.insert(doubts.end(), judgement.reasons.begin(), judgement.reasons.end());
+  for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
+    const verdict::ExpectationResult& judged = judgement.expectations[i];
+    if (judged.severity != scenario::Severity::fail || judged.verdict == verdict::Verdict::pass ||
+        judged.is_waived)
+      continue;
+    const scenario::Condition& condition = row.result.scenario.expectations[i].condition;
+    std::string text = regression::text_of(judged.that, judged.during);
+    if (condition.spec != nullptr && judged.that == condition.spec->expectation())
+      text = quote(condition.spec->plain);
+    const std::optional<double> value = judged_value(row.result, i);
+    if (judged.verdict == verdict::Verdict::fail)
+      failures.push_back("fails " + text);
+    else if (!value || !condition.holds(*value))
+      doubts.push_back(value ? "likely fails " + text : text + " was not checked");
+  }
+  if ((comparison.has_gate || has_builds(comparison)) && row.relative &&
+      row.relative->is == RelativeResult::Status::worse)
+    failures.push_back(fmt::format("worse than the {} in {}",
+                                   has_builds(comparison) ? "old build" : "reference", row.relative->in));
+  name.mark = !failures.empty() ? "✗ " : !doubts.empty() ? "? " : "";
+  name.why = printable(fmt::format("{}", fmt::join(failures.empty() ? doubts : failures, "; ")));
+}
+
+}  // namespace
+
+std::string name_of_setting(const Setting& setting, const metrics::Losses& losses,
+                            const std::vector<LossName>& units) {
+  if (setting.key == kBuildKey) return setting.value + " build";
+  const std::optional<double> set = number_of(setting.value);
+  if (units.empty() || !set) return short_key(setting.key) + ' ' + printable(setting.value);
+  constexpr double kTolerance = 0.05;
+  const bool is_as_set = std::ranges::any_of(units, [&](const LossName& unit) {
+    return std::abs(loss_rate(losses, unit).value_or(*set) - *set) <= kTolerance * *set;
+  });
+  return fmt::format(
+      "{} {}{}", short_key(setting.key), format_share(*set),
+      is_as_set && units.size() == 1 ? "" : " (measured: " + loss_in_words(losses, units) + ')');
+}
+
+std::vector<RowName> names_of_rows(const ComparisonResult& comparison, const LossLegend& loss) {
+  const std::string key = key_of_curves(comparison);
+  std::vector<RowName> names;
+  for (const VariantResult& row : comparison.rows) {
+    RowName& name = names.emplace_back();
+    std::vector<std::string> others;
+    if (comparison.by_scenario || row.settings.empty())
+      others.push_back(printable(scenario_of(comparison, row)));
+    for (const Setting& setting : row.settings) {
+      const bool is_measured =
+          is_loss_key(setting.key, row.result.scenario) && (key.empty() || setting.key == key);
+      std::string text = name_of_setting(setting, losses_without_cuts(row.result),
+                                         is_measured ? loss.units : std::vector<LossName>());
+      (setting.key == key ? name.own : others.emplace_back()) = std::move(text);
+    }
+    (key.empty() ? name.own : name.group) = fmt::format("{}", fmt::join(others, ", "));
+    add_mark(comparison, row, name);
+  }
+  return names;
+}
+
+}  // namespace hearsay::report
