@@ -26,5 +26,3 @@ hearsay:
     paths: [hearsay.xml, hearsay.json, hearsay-failure, hearsay-logs]
     reports:
       junit: hearsay.xml
-  allow_failure:
-    exit_codes: [75]               # inconclusive: orange, not red

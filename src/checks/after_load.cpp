@@ -17,7 +17,7 @@ constexpr std::string_view kBytesAfterLoad = "bytes_after";
 
 class TrafficAfterLoad final : public Check {
  public:
-  explicit TrafficAfterLoad(const Context& context) : history_(context.history), count_(context) {}
+  explicit TrafficAfterLoad(const Context& context) : history_(context.history) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (history::enters(record, history::Phase::wait) && end_ == kNever)
@@ -30,10 +30,8 @@ class TrafficAfterLoad final : public Check {
 
   void finish(metrics::ProgramResult& found) const override {
     if (!is_whole_) return;
-    found.measure(kPacketsAfterLoad).add(count_.total(TrafficCount::kPackets));
-    found.measure(kBytesAfterLoad).add(count_.total(TrafficCount::kBytes));
-    count_.measure_bursts(kPacketsAfterLoad, TrafficCount::kPackets, found);
-    count_.measure_bursts(kBytesAfterLoad, TrafficCount::kBytes, found);
+    found.measure(kPacketsAfterLoad).add(count_.packets);
+    found.measure(kBytesAfterLoad).add(count_.bytes);
   }
 
  private:

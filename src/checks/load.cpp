@@ -29,8 +29,7 @@ Tick end_of_load(const scenario::Scenario& scenario) {
 class TrafficOfLoad final : public Check {
  public:
   explicit TrafficOfLoad(const Context& context)
-      : end_(scenario::makes_messages(context.scenario) ? kNever : end_of_load(context.scenario)),
-        count_(context) {}
+      : end_(scenario::makes_messages(context.scenario) ? kNever : end_of_load(context.scenario)) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* write = std::get_if<history::Operation>(&record); write != nullptr && write->writes())
@@ -41,16 +40,10 @@ class TrafficOfLoad final : public Check {
   }
 
   void conclude(metrics::ProgramResult& found) const override {
-    found.measure(kPacketsOfLoad).add(count_.total(TrafficCount::kPackets));
-    found.measure(kBytesOfLoad).add(count_.total(TrafficCount::kBytes));
-    found.measure(kConnectionsOfLoad).add(count_.total(TrafficCount::kConnections));
+    found.measure(kPacketsOfLoad).add(count_.packets);
+    found.measure(kBytesOfLoad).add(count_.bytes);
+    found.measure(kConnectionsOfLoad).add(count_.connections);
     found.measure(kTimeOfLoad).add(end_);
-  }
-
-  void finish(metrics::ProgramResult& found) const override {
-    count_.measure_bursts(kPacketsOfLoad, TrafficCount::kPackets, found);
-    count_.measure_bursts(kBytesOfLoad, TrafficCount::kBytes, found);
-    count_.measure_bursts(kConnectionsOfLoad, TrafficCount::kConnections, found);
   }
 
  private:

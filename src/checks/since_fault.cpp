@@ -15,7 +15,7 @@ constexpr std::string_view kTimeSinceFault = "time_since_fault";
 
 class TrafficSinceFault final : public Check {
  public:
-  explicit TrafficSinceFault(const Context& context) : history_(context.history), count_(context) {
+  explicit TrafficSinceFault(const Context& context) : history_(context.history) {
     for (const scenario::Fault& fault : context.scenario.faults)
       if (!fault.when) begin_ = std::min(begin_, fault.window.at);
     if (context.scenario.faults.empty()) begin_ = 0;
@@ -32,11 +32,9 @@ class TrafficSinceFault final : public Check {
 
   void finish(metrics::ProgramResult& found) const override {
     if (history_.phase().phase < history::Phase::end || end_ <= begin_) return;
-    found.measure(kPacketsSinceFault).add(count_.total(TrafficCount::kPackets));
-    found.measure(kBytesSinceFault).add(count_.total(TrafficCount::kBytes));
+    found.measure(kPacketsSinceFault).add(count_.packets);
+    found.measure(kBytesSinceFault).add(count_.bytes);
     found.measure(kTimeSinceFault).add(end_ - begin_);
-    count_.measure_bursts(kPacketsSinceFault, TrafficCount::kPackets, found);
-    count_.measure_bursts(kBytesSinceFault, TrafficCount::kBytes, found);
   }
 
  private:

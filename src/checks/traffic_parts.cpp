@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "checks/check.hpp"
+#include "checks/traffic_count.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -28,10 +29,7 @@ class TrafficParts final : public Check {
     constexpr std::size_t kMaxParts = 60;
     std::pair<TrafficTime, std::string> part = {present_time(), kind_of_message(*message)};
     if (part.second.empty() || (counts_.size() == kMaxParts && !counts_.contains(part))) return;
-    Counts& counts = counts_[std::move(part)];
-    ++counts.packets;
-    counts.bytes += static_cast<std::int64_t>(message->bytes);
-    counts.connections += message->opens ? 1 : 0;
+    counts_[std::move(part)].add(*message);
   }
 
   void finish(metrics::ProgramResult& found) const override {
@@ -44,12 +42,6 @@ class TrafficParts final : public Check {
   }
 
  private:
-  struct Counts {
-    std::int64_t packets = 0;
-    std::int64_t bytes = 0;
-    std::int64_t connections = 0;
-  };
-
   TrafficTime present_time() const {
     const history::Disturbances& steps = history_.disturbances();
     if (!steps.has_any()) return TrafficTime::before_faults;
@@ -75,7 +67,7 @@ class TrafficParts final : public Check {
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
-  std::map<std::pair<TrafficTime, std::string>, Counts> counts_;
+  std::map<std::pair<TrafficTime, std::string>, TrafficCount> counts_;
   std::map<TrafficTime, Duration> lengths_;
   TrafficTime time_ = TrafficTime::before_faults;  // It has lasted since `now_`.
   Tick now_ = 0;

@@ -9,7 +9,6 @@
 #include "compare/check_sides.hpp"
 #include "compare/checked_runs.hpp"
 #include "compare/runs_ahead.hpp"
-#include "regression/amounts.hpp"
 #include "regression/decide.hpp"
 
 namespace hearsay::compare {
@@ -17,19 +16,8 @@ namespace {
 
 using regression::Change;
 
-/// A few runs may understate a gain by this factor.
-constexpr double kMarginOfGain = 2;
-
-/// How soon a scenario gets more runs. Traffic comes late if a gain in some scenario may pay for it.
-enum class Suspicion : std::uint8_t {
-  hint,
-  undecided,
-  lacks_runs,
-  hint_in_few_runs,
-  clearly_worse,
-  may_pay_for_much_traffic,
-  excessive_traffic
-};
+/// How soon a scenario gets more runs.
+enum class Suspicion : std::uint8_t { hint, undecided, lacks_runs, hint_in_few_runs, clearly_worse };
 
 /// Gives each scenario a few runs. Then the one that looks worst gets more, until one fails or all are
 /// decided.
@@ -43,7 +31,7 @@ class SuiteCheck {
     plan_first_runs();
     begin();
     for (const auto& [i, runs] : begun_) judge(i);
-    share_gains();
+    pool_failures();
     for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());)
       if (!complete_together(*next)) extend(*next, {});
     for (const auto& [i, runs] : begun_)
@@ -151,94 +139,48 @@ class SuiteCheck {
       checked_[i] = {.thrown = std::current_exception()};
       begun_.erase(i);
     }
-    share_gains();
+    pool_failures();
   }
 
   void judge(std::size_t i, const std::string& why_cut_short = "") {
     const CheckedRuns& runs = begun_.at(i);
-    report::CheckResult& check =
-        checked_[i].check.emplace(judged_check(runs.work(), runs.outcome(), terms_,
-                                               {regression::kFalseAlarm / static_cast<double>(parts_),
-                                                runs.max_runs(all_.size()), why_cut_short, paid_[i]}));
+    report::CheckResult& check = checked_[i].check.emplace(
+        judged_check(runs.work(), runs.outcome(), terms_,
+                     {regression::kFalseAlarm / static_cast<double>(parts_), runs.max_runs(all_.size()),
+                      why_cut_short, new_in_suite_[i]}));
     check.result.spent = runs.spent();
     if (!is_open(i)) plan_.finish(i);
   }
 
-  /// Judges the traffic of a scenario again if the others now pay for more of it, or for less.
-  void share_gains() {
-    const auto has_more_traffic = [](const Change& each) {
-      return each.is_any_traffic() &&
-             (each.statistics.loss > regression::Strength::none || !each.excused_in.empty());
-    };
+  /// Judges a scenario again if all scenarios of its program together prove a new failure.
+  void pool_failures() {
     for (const auto& [i, runs] : begun_) {
-      if (!has_change(i, has_more_traffic)) continue;
-      regression::PaidTraffic paid;
+      if (!has_change(i, [](const Change& each) { return each.reason == regression::Reason::new_failure; }))
+        continue;
+      std::vector<const std::vector<Change>*> suite;
       for (const auto& [other, its_runs] : begun_)
-        if (other != i && program_of(other) == program_of(i) && all_[other].against == all_[i].against)
-          regression::add_paid_traffic(check_of(other).changes, all_[other].scenario.name, paid);
-      if (std::exchange(paid_[i], paid) != paid) judge(i);
+        if (program_of(other) == program_of(i) && all_[other].against == all_[i].against)
+          suite.push_back(&check_of(other).changes);
+      const std::set<std::string> proved = regression::new_failures_of_suite(suite);
+      if (std::exchange(new_in_suite_[i], proved) != proved) judge(i);
     }
   }
 
-  static double growth_of_traffic(const Change& change) {
-    const bool has_grown = change.is_any_traffic() && change.statistics.loss > regression::Strength::none;
-    return has_grown ? change.now / regression::at_least_small(change.before) : 0;
-  }
-
-  /// Returns the greatest growth of traffic, if no usual gain could pay for it. Otherwise returns 0.
-  double unusual_growth() const {
-    double growth = 0;
-    for (const auto& [i, runs] : begun_)
-      for (const Change& each : check_of(i).changes) growth = std::max(growth, growth_of_traffic(each));
-    return growth > kMarginOfGain * regression::kSeveralTimes ? growth : 0;
-  }
-
-  /// So great a gain would show in the first few runs of a scenario.
-  bool may_pay_for(std::size_t i, double growth) const {
-    return has_change(i, [&](const Change& each) {
-      return kMarginOfGain * each.pays_for >= growth &&
-             (begun_.at(i).lacks_first_runs() || each.statistics.gain > regression::Strength::none);
-    });
-  }
-
-  bool is_excessive(const Change& change) const {
-    const double growth = growth_of_traffic(change);
-    return growth > kMarginOfGain * regression::kSeveralTimes &&
-           std::ranges::none_of(begun_, [&](const auto& each) { return may_pay_for(each.first, growth); });
-  }
-
-  bool has_excessive_traffic(std::size_t i) const {
-    return has_change(i, [this](const Change& each) { return is_excessive(each); });
-  }
-
-  /// Traffic alone decides nothing while some scenario may still show a gain that pays for it.
   bool is_red() const {
-    const bool may_gain =
-        std::ranges::any_of(begun_, [](const auto& each) { return each.second.lacks_first_runs(); });
     return std::ranges::any_of(begun_, [&](const auto& each) {
-      return !is_open(each.first) && has_change(each.first, [&](const Change& change) {
-        return change.is_worse() && (!change.is_any_traffic() || !may_gain || is_excessive(change));
-      });
+      return !is_open(each.first) && has_change(each.first, &Change::is_worse);
     });
   }
 
   Suspicion suspicion_of(std::size_t i) const {
     const auto loses = [](regression::Strength min) {
-      return [min](const Change& each) { return !each.is_any_traffic() && each.statistics.loss >= min; };
+      return [min](const Change& each) { return each.statistics.loss >= min; };
     };
-    if (has_excessive_traffic(i)) return Suspicion::excessive_traffic;
-    if (const double growth = unusual_growth();
-        growth > 0 && begun_.at(i).lacks_first_runs() && may_pay_for(i, growth))
-      return Suspicion::may_pay_for_much_traffic;
     if (has_change(i, loses(regression::Strength::likely))) return Suspicion::clearly_worse;
     const bool is_undecided = regression::verdict_of(check_of(i).changes) != verdict::Verdict::pass;
     if (!begun_.at(i).lacks_first_runs()) return is_undecided ? Suspicion::undecided : Suspicion::hint;
-    const auto has_alarm = [](const Change& each) {
-      return !each.is_any_traffic() && each.status >= regression::Status::undecided;
-    };
-    return has_change(i, loses(regression::Strength::hint)) || has_change(i, has_alarm)
-               ? Suspicion::hint_in_few_runs
-               : Suspicion::lacks_runs;
+    return is_undecided || has_change(i, loses(regression::Strength::hint)) ? Suspicion::hint_in_few_runs
+                                                                            : Suspicion::lacks_runs;
   }
 
   /// Of scenarios that look alike, the one with the cheapest runs comes first.
@@ -251,7 +193,7 @@ class SuiteCheck {
   /// Once the job is red, more runs only serve to explain it. A frequent new failure may be the cause, unless
   /// one is proved already.
   bool may_explain(std::size_t i) const {
-    if (unusual_growth() > 0) return false;  // The runs are slow, and the traffic explains enough.
+    if (costly_.contains(program_of(i))) return false;  // The runs are slow, and the traffic explains enough.
     if (begun_.at(i).lacks_first_runs())
       return suspects_left_ > 0 && suspicion_of(i) >= Suspicion::hint_in_few_runs;
     const auto has_proved_failure = [this](const auto& each) {
@@ -283,7 +225,7 @@ class SuiteCheck {
   std::set<std::string> storming_;  // These three have the commands of programs.
   std::set<std::string> costly_;    // Their later scenarios begin with one run.
   std::map<std::string, LastingFindings> lasting_;
-  std::map<std::size_t, regression::PaidTraffic> paid_;
+  std::map<std::size_t, std::set<std::string>> new_in_suite_;
   std::size_t parts_ = 0;  // They share the chance of a false alarm.
   int suspects_left_ = 2;  // So many suspicious scenarios still get their first runs in a red job.
 };

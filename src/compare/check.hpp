@@ -7,10 +7,6 @@
 // suspicious ones get their first runs. A frequent failure that is new, or that seems to be fixed, is still
 // decided.
 //
-// Traffic fails only from 16 runs on, so that a gain can show. It also waits until each scenario has had its
-// first runs, unless it has grown twice as much as any gain could pay for. For that gain, the time of a check
-// counts as at least 100 ms. Other scenarios get a margin of at least 5% on top of it.
-//
 // A new failure or warning must outlast the full recovery period in one run. Later runs that have only such
 // findings stop waiting after twice the baseline's longest time, but at least 40 s. Their times are lower
 // bounds. A baseline always waits in full, and so do the runs that have one of its findings.

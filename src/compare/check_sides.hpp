@@ -27,7 +27,7 @@ struct PlaceInSuite {
   double error;            ///< It is one part of the command's error.
   std::uint32_t max_runs;  ///< The check may make so many, unless `why_cut_short` has a reason.
   std::string why_cut_short = {};
-  regression::PaidTraffic paid = {};
+  std::set<std::string> new_in_suite = {};
 };
 
 /// Judges the runs so far.

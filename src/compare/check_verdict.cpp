@@ -70,7 +70,7 @@ void add_doubts(const CheckJob& work, std::uint64_t min, std::uint32_t max, repo
 
 report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
                                  const PlaceInSuite& place) {
-  const auto& [error, max, why_cut_short, paid] = place;
+  const auto& [error, max, why_cut_short, new_in_suite] = place;
   const bool is_cut_short = !why_cut_short.empty();
   report::CheckResult check{.result = {work.scenario, std::move(outcome), {}, ""},
                             .against = work.against ? terms.against : terms.baseline,
@@ -89,7 +89,7 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
       now.runs >= work.runs && regression::asks_the_same(work.before->keys, work.keys);
   check.changes = regression::compare(before, {work.scenario, now, check.result.judgement},
                                       {error, work.before->keys, needs_all_metrics, is_cut_short,
-                                       work.unchanged_nodes, paid, work.before->has_other_method});
+                                       work.unchanged_nodes, new_in_suite, work.before->has_other_method});
   if (!work.against && std::ranges::any_of(check.changes, [&](const regression::Change& each) {
         return each.reason == regression::Reason::no_baseline_value && work.before->program != terms.program;
       }))

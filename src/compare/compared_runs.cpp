@@ -12,4 +12,13 @@ std::vector<std::string> watch_traffic(scenario::Scenario& scenario) {
   return {"clients.watch=" + format_duration(checks::kTimeAfterLoad)};
 }
 
+void vary_ages(scenario::Scenario& scenario, std::vector<std::string>& settings) {
+  constexpr Duration kOldest = 2 * kMinute;
+  if (!scenario.programs.server || scenario.programs.time == "real" || scenario.run.age ||
+      scenario.run.exact_seed || scenario::makes_messages(scenario))
+    return;
+  scenario.run.age = DurationModel{.low = 0, .high = kOldest};
+  settings.push_back("run.age=0s.." + format_duration(kOldest));
+}
+
 }  // namespace hearsay::compare

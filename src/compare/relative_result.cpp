@@ -52,13 +52,17 @@ report::RelativeResult relative_result_of(const report::VariantResult& row,
   report::RelativeResult relative = {changes_between(reference, row, error)};
   const std::string worse = regression::first_worse_in(relative.changes);
   const bool is_no_worse = std::ranges::none_of(relative.changes, regression::may_be_worse);
+  const bool costs_only_traffic = std::ranges::all_of(relative.changes, [](const regression::Change& each) {
+    return each.is_any_traffic() || !regression::may_be_worse(each);
+  });
   std::vector<regression::Change> reversed;
-  if (is_no_worse) reversed = changes_between(row, reference, error);
+  if (costs_only_traffic) reversed = changes_between(row, reference, error);
   if (unchecked_share(row) > unchecked_share(reference)) std::erase_if(reversed, depends_on_writes);
   const std::string better = regression::first_better_in(std::move(reversed));
   if (!worse.empty()) relative.is = report::RelativeResult::Status::worse;
-  if (!better.empty()) relative.is = report::RelativeResult::Status::better;
-  relative.in = worse + better;
+  if (is_no_worse && !better.empty()) relative.is = report::RelativeResult::Status::better;
+  relative.in = is_no_worse ? better : worse;
+  if (!worse.empty()) relative.gain = better;
   return relative;
 }
 

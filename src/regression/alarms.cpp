@@ -84,7 +84,8 @@ class Alarms {
       if (is_new && needs_no_statistics(finding))
         metric->alarm = Reason::new_bug;
       else if (is_new && !metric->gap && !metric->alarm)
-        metric->alarm = Reason::new_failure;
+        metric->alarm =
+            terms_.new_in_suite.contains(metric->name) ? Reason::new_in_suite : Reason::new_failure;
       else if (!metric->alarm && judged_finding.status == checks::FindingStatus::fails &&
                terms_.unchanged_nodes.contains(finding.node))
         metric->alarm = Reason::same_program;

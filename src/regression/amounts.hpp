@@ -9,7 +9,7 @@
 
 namespace hearsay::regression {
 
-/// An amount that is this many times greater is outsized. A gain excuses that much traffic.
+/// An amount that is this many times greater is outsized.
 inline constexpr int kSeveralTimes = 3;
 
 template <typename Value>

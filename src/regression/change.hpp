@@ -29,7 +29,6 @@ enum class Reason : std::uint8_t {
   significant,
 
   // Excused.
-  gain,         ///< Another metric has improved enough for this traffic.
   timer_phase,  ///< A slow timer may fire in a short window, or beside it.
   short_pause,
   slower_start,
@@ -55,15 +54,16 @@ enum class Reason : std::uint8_t {
 
   // Worse without statistics.
   new_bug,
+  new_in_suite,  ///< The statistics of all scenarios together prove a new failure.
   storm,
   new_expectation,
   no_longer_measured,
 };
 
-/// Whether one run proves a regression.
+/// Whether a regression needs no further statistics of its scenario.
 inline bool is_proof(Reason reason) {
-  return reason == Reason::new_bug || reason == Reason::storm || reason == Reason::new_expectation ||
-         reason == Reason::no_longer_measured;
+  return reason == Reason::new_bug || reason == Reason::new_in_suite || reason == Reason::storm ||
+         reason == Reason::new_expectation || reason == Reason::no_longer_measured;
 }
 
 enum class Kind : std::uint8_t {
@@ -114,7 +114,6 @@ struct Change {
   double now = NAN;
   Status status = Status::same;
   Reason reason = Reason::no_evidence;
-  std::string excused_by = {};  ///< The metric that has gained.
   TestStatistics statistics = {};
   std::vector<std::uint64_t> seeds = {};  ///< Up to three runs that show it. The worst one comes first.
   Statistic statistic = Statistic::usual;
@@ -125,9 +124,7 @@ struct Change {
   bool is_lower_bound = false;           ///< The true value is greater than `now`.
   std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
   double bound = NAN;  ///< With the first of `seeds`, the baseline meets this, and the new run does not.
-  double in_worst_run = NAN;    ///< For an amount: the new value with that seed.
-  double pays_for = 0;          ///< If it is a gain, it excuses so many times the traffic.
-  std::string excused_in = {};  ///< The scenario of `excused_by`, if that is another one.
+  double in_worst_run = NAN;  ///< For an amount: the new value with that seed.
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }

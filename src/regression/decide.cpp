@@ -1,6 +1,7 @@
 #include "regression/decide.hpp"
 
 #include <algorithm>
+#include <map>
 #include <ranges>
 #include <tuple>
 
@@ -24,8 +25,6 @@ struct Weighed {
   ComparedMetric metric;
   TestStatistics statistics = {};  ///< It has the loss that is left after the excuse.
   std::optional<Reason> excuse = {};
-  std::string excused_by = {};
-  std::string excused_in = {};
 };
 
 /// If the times of the new runs are inexact, the true loss lies between those of the best and the worst case.
@@ -62,33 +61,12 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Comp
   return {Status::same, Reason::no_evidence};
 }
 
-/// Returns how many times the traffic may grow if a metric has gained, or 0. A bound, a signature and the
-/// slowest commit only restate other metrics. No traffic speeds up a start, and a refill is no steady
-/// traffic.
-double traffic_excused_by(const ComparedMetric& metric) {
-  const bool counts =
-      metric.kind == Kind::rate || metric.percentile ||
-      (metric.kind == Kind::time && metric.name != checks::kStartup) ||
-      (metric.kind == Kind::count && !metric.is_traffic() && metric.name != checks::kNotRefilled);
-  if (!counts) return 0;
-  return std::max<double>(
-      kSeveralTimes,
-      metric.is_fraction()
-          ? metric.now / std::max(metric.before, kShareThatMatters)
-          : metric.before / std::max(metric.now, metric.kind == Kind::time ? kShortestWait : 1.0));
-}
-
-double traffic_paid_by(const Weighed& weighed) {
-  return weighed.statistics.gain == Strength::none ? 0 : traffic_excused_by(weighed.metric);
-}
-
 /// Runs the test that fits the nodes.
 class Scales {
  public:
   Scales(const Samples& before, const Samples& now, NodeKind nodes, const ComparisonTerms& terms)
       : nodes_(nodes),
         error_(terms.error),
-        paid_(terms.paid),
         repeats_latencies_(!now.slowest.empty() &&
                            std::ranges::mismatch(now.slowest, before.slowest).in1 == now.slowest.end()),
         unpaired_(terms.error, std::min(before.runs(), now.runs())) {}
@@ -98,61 +76,37 @@ class Scales {
     all.reserve(metrics.size());
     for (ComparedMetric& metric : metrics) {
       const TestStatistics statistics = test(metric);
-      all.push_back({std::move(metric), statistics});
+      apply_excuse(all.emplace_back(Weighed{std::move(metric), statistics}));
     }
-    const auto best = std::ranges::max_element(all, {}, traffic_paid_by);
-    for (Weighed& each : all) apply_excuses(each, *best);
     return all;
   }
 
  private:
-  TestStatistics test(const ComparedMetric& metric, double excused = 0) const {
+  TestStatistics test(const ComparedMetric& metric) const {
     if (metric.gap || metric.old_runs.empty()) return {};
-    TestStatistics statistics = nodes_ == NodeKind::built_in ? paired_test(metric, error_, excused)
-                                                             : unpaired_.weigh(metric, excused);
+    TestStatistics statistics =
+        nodes_ == NodeKind::built_in ? paired_test(metric, error_) : unpaired_.weigh(metric);
     if (metric.holds) statistics.loss = Strength::none;
     if (metric.is_lower_bound || (metric.percentile && repeats_latencies_)) statistics.gain = Strength::none;
     return statistics;
   }
 
-  /// A cluster that never merged may have sent nothing at rest. Its fix excuses any traffic there, but not in
-  /// the whole run.
-  void apply_excuses(Weighed& own, const Weighed& best_gain) const {
-    constexpr double kMaxOfWholeRun = 30;
-    const ComparedMetric& metric = own.metric;
-    const auto keep_weaker = [&own](const TestStatistics& rest, Reason excuse) {
-      if (rest.loss >= own.statistics.loss) return;
+  /// Tests a metric again without its harmless cause.
+  void apply_excuse(Weighed& own) const {
+    if (!own.metric.net) return;
+    ComparedMetric net = own.metric;
+    net.old_runs = own.metric.net->old_runs;
+    net.new_runs = own.metric.net->new_runs;
+    const TestStatistics rest = test(net);
+    if (rest.loss < own.statistics.loss) {
       own.statistics = rest;
-      own.excuse = excuse;
-    };
-    if (metric.net) {
-      ComparedMetric net = metric;
-      net.old_runs = metric.net->old_runs;
-      net.new_runs = metric.net->new_runs;
-      const TestStatistics rest = test(net);
-      keep_weaker(rest, metric.net->cause);
-      if (metric.is_traffic()) own.statistics.gain = std::min(own.statistics.gain, rest.gain);
+      own.excuse = own.metric.net->cause;
     }
-    if (double growth = traffic_paid_by(best_gain); metric.is_traffic() && growth > 0) {
-      if (metric.of_check != nullptr && metric.of_check->grows_with_run)
-        growth = std::min(growth, kMaxOfWholeRun);
-      keep_weaker(test(metric, growth), Reason::gain);
-      own.excused_by = best_gain.metric.name;
-    }
-    // The same change moves the traffic of two scenarios by slightly different factors.
-    constexpr double kSameGrowth = 1.05;
-    if (const auto paid = paid_.find(metric.name); paid != paid_.end() && metric.is_traffic()) {
-      const TestStatistics rest = test(metric, paid->second.factor * std::max(kSameGrowth, metric.margin));
-      if (rest.loss >= own.statistics.loss) return;
-      keep_weaker(rest, Reason::gain);
-      own.excused_by = paid->second.gain;
-      own.excused_in = paid->second.scenario;
-    }
+    if (own.metric.is_traffic()) own.statistics.gain = std::min(own.statistics.gain, rest.gain);
   }
 
   NodeKind nodes_;
   double error_;
-  const PaidTraffic& paid_;
   bool repeats_latencies_;  // The new runs are the first old ones, which may be faster than all by chance.
   UnpairedTest unpaired_;
 };
@@ -226,15 +180,12 @@ Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& ter
                    .now = metric.now,
                    .status = status,
                    .reason = reason,
-                   .excused_by = reason == Reason::gain ? weighed.excused_by : "",
                    .statistics = weighed.statistics,
                    .runs_before = metric.old_runs.size(),
                    .runs_now = metric.new_runs.size(),
                    .spec = metric.of_check,
                    .is_lower_bound = metric.is_lower_bound,
-                   .part = metric.part,
-                   .pays_for = traffic_excused_by(metric),
-                   .excused_in = reason == Reason::gain ? weighed.excused_in : ""};
+                   .part = metric.part};
   change.statistics.runs_to_decide =
       status == Status::undecided ? runs_to_decide(metric, reason, range.at_best) : 0;
   if (status >= Status::undecided) change.seeds = worst_seeds(weighed, first_seed);
@@ -301,18 +252,24 @@ std::vector<Change> compare_samples(const Samples& before, const Samples& now, d
   return all;
 }
 
-void add_paid_traffic(const std::vector<Change>& changes, const std::string& scenario, PaidTraffic& paid) {
-  const auto payment = [](const Change& each) { return each.status == Status::better ? each.pays_for : 0; };
-  const auto gain = std::ranges::max_element(changes, {}, payment);
-  if (gain == changes.end() || payment(*gain) == 0) return;
-  for (const Change& change : changes) {
-    if (!change.is_any_traffic() || change.status == Status::not_compared || !(change.now > change.before))
-      continue;
-    const PaidGrowth growth = {std::min(change.now / at_least_small(change.before), gain->pays_for),
-                               gain->name, scenario};
-    if (PaidGrowth& known = paid.try_emplace(change.name, growth).first->second; known.factor < growth.factor)
-      known = growth;
-  }
+/// The runs of different scenarios are independent, so their p-values multiply.
+std::set<std::string> new_failures_of_suite(const std::vector<const std::vector<Change>*>& all) {
+  std::map<std::string, double> p_values;
+  std::set<std::string> old;
+  for (const std::vector<Change>* changes : all)
+    for (const Change& each : *changes) {
+      if (each.kind != Kind::signature) continue;
+      if (each.before != 0) old.insert(each.name);
+      const auto failing =
+          static_cast<std::size_t>(std::llround(each.now * static_cast<double>(each.runs_now)));
+      if (each.before == 0 && each.status >= Status::undecided)
+        p_values.try_emplace(each.name, 1).first->second *=
+            p_value(0, each.runs_before, failing, each.runs_now);
+    }
+  std::set<std::string> proved;
+  for (const auto& [signature, p] : p_values)
+    if (!old.contains(signature) && p <= kFalseAlarm / kPartsOfProgram) proved.insert(signature);
+  return proved;
 }
 
 verdict::Verdict verdict_of(const std::vector<Change>& changes) {

@@ -3,7 +3,6 @@
 // Gives each metric its status. `check`, `compare` and `sweep` all ask here. docs/contributing/comparisons.md
 // shows the way.
 
-#include <map>
 #include <set>
 #include <vector>
 
@@ -20,29 +19,14 @@ struct NewRuns {
   const verdict::ScenarioResult& judgement;
 };
 
-/// A gain in one scenario has come with this growth of a metric of traffic.
-struct PaidGrowth {
-  double factor;
-  std::string gain;  ///< The metric that has gained.
-  std::string scenario;
-
-  friend bool operator==(const PaidGrowth&, const PaidGrowth&) = default;
-};
-
-/// The key is the name of the metric of traffic.
-using PaidTraffic = std::map<std::string, PaidGrowth>;
-
-/// Adds the growth for which the significant gains of a scenario pay. The greatest one stays.
-void add_paid_traffic(const std::vector<Change>& changes, const std::string& scenario, PaidTraffic& paid);
-
 struct ComparisonTerms {
   double error;  ///< One part of the command's chance of a false alarm. See `parts_of_error`.
   Keys old_keys = {};
   bool asks_the_same = false;  ///< The new runs must yield each metric of the old ones.
   bool is_cut_short = false;   ///< The runs end before their budget, so a hint of a loss is no pass.
   std::set<NodeId> unchanged_nodes =
-      {};                 ///< These run the new program on both sides, so their failures may be new.
-  PaidTraffic paid = {};  ///< The other scenarios of the suite pay for this.
+      {};  ///< These run the new program on both sides, so their failures may be new.
+  std::set<std::string> new_in_suite = {};  ///< All scenarios together have proved these failures new.
   bool has_other_method =
       false;  ///< Other rules measured the old runs, so any change may be Hearsay's doing.
 };
@@ -52,6 +36,10 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Com
 
 /// Applies only the statistics, to exact samples of servers. The study of their error rates uses this.
 std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error);
+
+/// Returns the signatures that no scenario had before, and that are now too frequent for chance. `all` has
+/// the changes of each scenario of one program.
+std::set<std::string> new_failures_of_suite(const std::vector<const std::vector<Change>*>& all);
 
 /// Fails if a change is worse, and is inconclusive if one is undecided.
 verdict::Verdict verdict_of(const std::vector<Change>& changes);

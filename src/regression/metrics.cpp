@@ -9,7 +9,6 @@
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
-#include "checks/traffic_count.hpp"
 #include "regression/amounts.hpp"
 #include "regression/moved_traffic.hpp"
 
@@ -212,51 +211,14 @@ class MetricList {
       for (std::size_t run = 0; run < net.size(); ++run) gross[run] = std::min(gross[run], net[run]);
       return gross;
     };
-    const bool is_any_phase = spec.is_traffic && samples_phases(spec);
-    if (!spec.net.empty() && !is_any_phase)
+    if (!spec.net.empty())
       metric.net = {
           spec.harmless == checks::MetricSpec::Cause::timer_phase ? Reason::timer_phase : Reason::short_pause,
           net_of(metric.old_runs, before_), net_of(metric.new_runs, now_)};
-    const auto subtract = [&metric](double amount, Reason cause) {
-      ComparedMetric::Net& net =
-          metric.net.emplace(ComparedMetric::Net{cause, metric.old_runs, metric.new_runs});
-      for (double& each : net.new_runs) each = std::max(each - amount, 0.0);
-    };
     const double delay = usual_value(checks::kStartup, now_) - usual_value(checks::kStartup, before_);
-    if (spec.includes_start && delay > 0) subtract(delay, Reason::slower_start);
-    if (const double moved = spec.is_traffic && !is_any_phase ? traffic_of_moved_bursts(spec) : 0; moved != 0)
-      subtract(moved, Reason::timer_phase);
-  }
-
-  /// Whether a slow timer fires at many different times in the runs of the baseline. Its mean traffic then
-  /// depends on no phase. The idle window has no bursts of its own. No age shifts the timers of a node that
-  /// starts during the run, so such runs never sample all phases.
-  bool samples_phases(const checks::MetricSpec& spec) const {
-    constexpr std::size_t kMinPhases = 8;
-    if (row_in(now_.named, checks::kStartup) != nullptr) return false;
-    const checks::BurstMetricNames names(spec.net.empty() ? spec.name : checks::kPacketsSinceFault);
-    RunValues phases = measured(values_in(row_in(before_.named, names.phase)));
-    if (std::set(phases.begin(), phases.end()).size() < kMinPhases) return false;
-    std::ranges::sort(phases);
-    return 3 * (p90_of_runs(phases) - phases[phases.size() / 10]) >= usual_value(names.pause, before_);
-  }
-
-  /// Returns what another phase of a slow timer has moved into the window of a metric, or out of it. A timer
-  /// that now fires more often has no such excuse.
-  double traffic_of_moved_bursts(const checks::MetricSpec& spec) const {
-    const checks::BurstMetricNames names(spec.name);
-    const RunValues before = measured(values_in(row_in(before_.named, names.count)));
-    const RunValues now = measured(values_in(row_in(now_.named, names.count)));
-    const double nodes = usual_value(names.nodes, now_);
-    const auto has_shrunk = [&](const std::string& is, const std::string& was) {
-      return kLatencyThatMatters * usual_value(is, now_) + 1 < usual_value(was, before_);
-    };
-    if (2 * before.size() <= before_.runs() || 2 * now.size() <= now_.runs() ||
-        has_shrunk(names.period, names.pause) ||
-        has_shrunk(names.gap, before_.named.contains(names.gap) ? names.gap : names.pause))
-      return 0;
-    return std::clamp(mean_of_runs(now) - mean_of_runs(before), -nodes, nodes) *
-           std::min(usual_value(names.size, now_), usual_value(names.size, before_));
+    if (!spec.includes_start || !(delay > 0)) return;
+    metric.net = {Reason::slower_start, metric.old_runs, metric.new_runs};
+    for (double& each : metric.net->new_runs) each = std::max(each - delay, 0.0);
   }
 
   static double usual_value(std::string_view metric_name, const Samples& side) {

@@ -68,17 +68,14 @@ class PairedTest {
     return statistics_;
   }
 
-  /// Counts the runs that send more than the margin, or than a gain excuses.
-  TestStatistics of_amount(double excused) {
-    const auto allowed = [&](double was) {
-      return excused > 0 ? excused * at_least_small(was) / metric_.margin : was;
-    };
+  /// Counts the runs that send more than the margin.
+  TestStatistics of_amount() {
     const auto sign = [&](std::size_t run) {
-      return by_factor(allowed(metric_.old_runs[run]), metric_.new_runs[run], metric_.margin);
+      return by_factor(metric_.old_runs[run], metric_.new_runs[run], metric_.margin);
     };
-    weigh_loss(sign, metric_.now > metric_.margin * allowed(metric_.before));
+    weigh_loss(sign, metric_.now > metric_.margin * metric_.before);
     statistics_.interval.reset();
-    weigh_sizes(std::max<double>(excused, kSeveralTimes));
+    weigh_sizes(kSeveralTimes);
     if (metric_.before > metric_.margin * metric_.now) weigh_gain(sign);
     return statistics_;
   }
@@ -146,10 +143,10 @@ class PairedTest {
 
 }  // namespace
 
-TestStatistics paired_test(const ComparedMetric& metric, double error, double excused) {
+TestStatistics paired_test(const ComparedMetric& metric, double error) {
   PairedTest test(metric, error);
   if (metric.percentile) return test.of_percentile(*metric.percentile);
-  return metric.is_amount() ? test.of_amount(excused) : test.of_fraction();
+  return metric.is_amount() ? test.of_amount() : test.of_fraction();
 }
 
 }  // namespace hearsay::regression

@@ -7,7 +7,7 @@
 namespace hearsay::regression {
 
 /// If nothing changed, a loss is significant with a probability of at most `error`. It is likely with at most
-/// 100 times that, unless it is outsized. Traffic may grow by the factor `excused`, unless that is 0.
-TestStatistics paired_test(const ComparedMetric& metric, double error, double excused);
+/// 100 times that, unless it is outsized.
+TestStatistics paired_test(const ComparedMetric& metric, double error);
 
 }  // namespace hearsay::regression

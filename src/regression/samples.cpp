@@ -10,7 +10,6 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/traffic_count.hpp"
 #include "checks/traffic_parts.hpp"
 #include "metrics/loss.hpp"
 #include "regression/amounts.hpp"
@@ -121,9 +120,6 @@ void add_results(const metrics::Outcome& outcome, Samples& samples) {
   for (const checks::MetricSpec* metric : checks::metric_specs()) {
     add_row_of(*metric, *outcome.programs, samples);
     if (metric->is_traffic) add_row_of({.name = metric->per, .meaning = ""}, *outcome.programs, samples);
-    if (metric->is_traffic)
-      for (const std::string& name : checks::BurstMetricNames(metric->name).all())
-        add_row_of({.name = name, .meaning = ""}, *outcome.programs, samples);
     add_row_of({.name = metric->net, .meaning = "", .total = metric->total}, *outcome.programs, samples);
   }
   add_traffic_parts(*outcome.programs, samples);

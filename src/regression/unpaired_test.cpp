@@ -17,20 +17,6 @@ double log_of_choices(std::size_t all, std::size_t chosen) {
   return factorials[all] - factorials[chosen] - factorials[all - chosen];
 }
 
-/// Fisher's exact test, one-sided: the probability that so many of all bad runs are new ones.
-double p_value(std::size_t bad_before, std::size_t before, std::size_t bad_now, std::size_t now) {
-  if (bad_now * before <= bad_before * now) return 1;
-  const double all = log_of_choices(before + now, bad_before + bad_now);
-  double sum = 0;
-  for (std::size_t moved = 0; moved <= std::min(bad_before, now - bad_now); ++moved) {
-    const double term =
-        std::exp(log_of_choices(before, bad_before - moved) + log_of_choices(now, bad_now + moved) - all);
-    sum += term;
-    if (term <= 1e-6 * sum) break;
-  }
-  return sum;
-}
-
 std::size_t count_above(const std::vector<double>& ascending, double threshold) {
   return static_cast<std::size_t>(ascending.end() - std::ranges::upper_bound(ascending, threshold));
 }
@@ -57,13 +43,10 @@ double variance_of_mean(const RunValues& values) {
 }
 
 /// Traffic counts if its mean has grown by the margin. For another amount, its median or its p90 will do.
-bool exceeds_margin(const ComparedMetric& metric, const RunValues& before, const RunValues& now,
-                    double excused) {
+bool exceeds_margin(const ComparedMetric& metric, const RunValues& before, const RunValues& now) {
   if (metric.is_fraction()) return metric.now - metric.before <= -kShareThatMatters;
   if (metric.percentile) return metric.now > kLatencyThatMatters * metric.before;
-  const auto has_grown = [&](auto of) {
-    return of(now) > (excused > 0 ? excused * at_least_small(of(before)) : metric.margin * of(before));
-  };
+  const auto has_grown = [&](auto of) { return of(now) > metric.margin * of(before); };
   if (metric.is_traffic()) return has_grown(mean_of_runs<double>);
   const auto median = [](const RunValues& runs) { return upper_median(runs); };
   return !metric.is_amount() || has_grown(median) || has_grown(p90_of_runs) ||
@@ -93,6 +76,19 @@ double score_of_gain(const ComparedMetric& metric, const RunValues& before, cons
 }
 
 }  // namespace
+
+double p_value(std::size_t bad_before, std::size_t before, std::size_t bad_now, std::size_t now) {
+  if (bad_now * before <= bad_before * now) return 1;
+  const double all = log_of_choices(before + now, bad_before + bad_now);
+  double sum = 0;
+  for (std::size_t moved = 0; moved <= std::min(bad_before, now - bad_now); ++moved) {
+    const double term =
+        std::exp(log_of_choices(before, bad_before - moved) + log_of_choices(now, bad_now + moved) - all);
+    sum += term;
+    if (term <= 1e-6 * sum) break;
+  }
+  return sum;
+}
 
 double score_of(RunValues before, RunValues now, double margin) {
   std::ranges::sort(before);
@@ -145,11 +141,10 @@ bool UnpairedTest::lacks_old_runs(const RunValues& before, const RunValues& now,
 }
 
 /// Runs that are no worse than the old runs of the same seeds show no loss. So an unchanged build passes.
-TestStatistics UnpairedTest::weigh(const ComparedMetric& metric, double excused) const {
+TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
   constexpr double kScoreOfGain = 0.005;
   constexpr std::size_t kMaxPerOldRun = 4;  // Beyond so many new runs, a score hardly moves.
-  constexpr std::size_t kRunsToSeeGain = 16;
-  const double margin = std::max(metric.margin, excused);
+  const double margin = metric.margin;
   const std::size_t runs = std::min(metric.old_runs.size(), metric.new_runs.size());
   TestStatistics statistics = {.runs_to_decide = more_runs_than(runs), .pairs = runs};
   bool is_no_worse = statistics.pairs == metric.new_runs.size();
@@ -162,12 +157,9 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric, double excused)
   }
   const RunValues before = measured(metric.old_runs);
   const RunValues now = measured(metric.new_runs);
-  if (!is_no_worse && exceeds_margin(metric, before, now, excused))
-    statistics.loss = loss_in(before, now, margin);
+  if (!is_no_worse && exceeds_margin(metric, before, now)) statistics.loss = loss_in(before, now, margin);
   if (metric.is_traffic() && statistics.loss > Strength::hint)
-    statistics.loss =
-        std::min({statistics.loss, growth_of_mean(before, now),
-                  metric.new_runs.size() < kRunsToSeeGain ? Strength::likely : Strength::significant});
+    statistics.loss = std::min(statistics.loss, growth_of_mean(before, now));
   if (statistics.loss != Strength::significant && (statistics.loss > Strength::none || metric.alarm))
     statistics.lacks_old_runs = (!before.empty() && now.size() >= kMaxPerOldRun * before.size()) ||
                                 // A stop at a mere hint would be a pass.

@@ -14,6 +14,9 @@
 
 namespace hearsay::regression {
 
+/// Fisher's exact test, one-sided: the probability that so many of all bad runs are new ones.
+double p_value(std::size_t bad_before, std::size_t before, std::size_t bad_now, std::size_t now);
+
 /// A scenario of programs takes so many parts of the error of a command, however many metrics it has.
 inline constexpr std::size_t kPartsOfProgram = 10;
 
@@ -29,9 +32,8 @@ class UnpairedTest {
   /// `error` is one part of the command's error. Both sides have at least `runs`.
   UnpairedTest(double error, std::size_t runs);
 
-  /// Traffic may grow by the factor `excused`, unless that is 0. An unchanged program
-  /// repeats the old runs.
-  TestStatistics weigh(const ComparedMetric& metric, double excused) const;
+  /// An unchanged program repeats the old runs.
+  TestStatistics weigh(const ComparedMetric& metric) const;
 
   /// A change that makes this share of the runs worse than all earlier ones is no pass in 19 of 20 commands.
   /// The pairs have the runs of both sides at the first look, and at the last one.

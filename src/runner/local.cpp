@@ -179,6 +179,22 @@ Run LocalRunner::advising(Run run) {
   };
 }
 
+/// What the guard finds may also be why the run has failed.
+Run LocalRunner::guarded(Run run) {
+  return
+      [this, run = advising(std::move(run))](const scenario::Scenario& scenario, engine::Observer& observer) {
+        guard_();
+        try {
+          metrics::Outcome outcome = run(scenario, observer);
+          guard_();
+          return outcome;
+        } catch (const CannotRun&) {
+          guard_();
+          throw;
+        }
+      };
+}
+
 Runs LocalRunner::run(const Job& job, RunWatcher& watch) {
   std::uint32_t threads = 1;
   try {
@@ -190,13 +206,13 @@ Runs LocalRunner::run(const Job& job, RunWatcher& watch) {
   const Run world = noting_run_values(world_named(job.scenario.world).run);
   SignalWatch with_signals(watch);
   return run_all(job.scenario, job.enough ? job.max_runs : job.runs, threads,
-                 advising(job.wrap ? job.wrap(world) : world), with_signals, job.enough, job.step);
+                 guarded(job.wrap ? job.wrap(world) : world), with_signals, job.enough, job.step);
 }
 
 void LocalRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,
                            RunWatcher& watch) {
   SignalWatch with_signals(watch);
-  Batch(scenarios, advising(run_in_its_world), take, with_signals).run(threads_, listener_);
+  Batch(scenarios, guarded(run_in_its_world), take, with_signals).run(threads_, listener_);
 }
 
 void LocalRunner::run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
@@ -206,7 +222,7 @@ void LocalRunner::run_grid(const std::vector<const scenario::Scenario*>& rows, s
     threads = jobs_for(*row, threads, {.runs = runs, .listener = &listener_});
   SignalRowWatch with_signals(watch);
   if (const std::exception_ptr thrown =
-          run_rows(rows, runs, threads, advising(run_in_its_world), keep, with_signals))
+          run_rows(rows, runs, threads, guarded(run_in_its_world), keep, with_signals))
     std::rethrow_exception(thrown);
 }
 

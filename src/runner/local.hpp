@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <utility>
 #include <vector>
 
 #include "runner/at_once.hpp"
@@ -13,8 +15,11 @@ namespace hearsay::runner {
 class LocalRunner final : public Runner {
  public:
   /// `threads`: the most runs at once. `listener` hears when the runner measures memory, and must outlive it.
-  explicit LocalRunner(std::uint32_t threads = processors(), Listener& listener = nobody())
-      : threads_(threads), listener_(listener) {}
+  /// `guard` is called before and after each run, and refuses it by throwing.
+  explicit LocalRunner(
+      std::uint32_t threads = processors(), Listener& listener = nobody(),
+      std::function<void()> guard = [] {})
+      : threads_(threads), listener_(listener), guard_(std::move(guard)) {}
 
   Runs run(const Job& job, RunWatcher& watch) override;
   void run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,
@@ -26,9 +31,11 @@ class LocalRunner final : public Runner {
 
  private:
   Run advising(Run run);
+  Run guarded(Run run);
 
   std::uint32_t threads_;
   Listener& listener_;
+  std::function<void()> guard_;
   bool has_advised_ = false;
 };
 

@@ -61,7 +61,7 @@ struct MetricSpec {
   Duration (*precision)(const Scenario& scenario) = nullptr;  ///< by how much a time may be too long
 
   std::string_view word = {};            ///< an expectation that says alone that it is 0: "converged"
-  bool is_traffic = false;               ///< more of it is not worse if that brings a gain
+  bool is_traffic = false;               ///< A comparison takes its mean.
   bool grows_with_run = false;           ///< A count of traffic whose time `per` depends on the program.
   std::string_view counted = "packets";  ///< What a metric of traffic counts: also "bytes" or "connections".
   int rank = 0;                          ///< a narrow table leaves out the highest rank first; 0: never

@@ -42,7 +42,8 @@ std::string why_left_out(const Test& test, const scenario::Scenario& file) {
 std::vector<Test> tests_without(UsedBy other, const ProgramUnderTest& program, std::uint64_t seed) {
   std::vector<Test> tests = program.profile().fixed_tests(program, seed);
   std::erase_if(tests, [&](const Test& test) {
-    return (program.server() ? entry_of(test.name).servers : entry_of(test.name).maelstrom) == other;
+    const UsedBy use = program.server() ? entry_of(test.name).servers : entry_of(test.name).maelstrom;
+    return (use == UsedBy::on_request ? UsedBy::standard : use) == other;
   });
   if (!program.from.empty()) add_both_releases(tests, program);
   for (Test& test : tests) {

@@ -17,9 +17,14 @@ MessagePace::MessagePace(const scenario::Scenario& scenario, const metrics::Outc
     longest_pause_ = std::max(longest_pause_, each.published - std::exchange(before, each.published));
 }
 
+Duration MessagePace::shortest_fault(const testgen::TestCase& test) const {
+  if (test.versions == 0) return 100 * kMillisecond;
+  return period_ == 0 ? test.interval : (longest_pause_ * 3 / 2 / kSecond + 1) * kSecond;
+}
+
 testgen::TestCase& MessagePace::lengthen_faults(testgen::TestCase& test) const {
   if (period_ == 0 || test.versions == 0) return test;
-  const Duration needed = (longest_pause_ * 3 / 2 / kSecond + 1) * kSecond;
+  const Duration needed = shortest_fault(test);
   Duration span = test.writes_end();
   for (testgen::TestStep& step : test.steps)
     if (checks::must_meet_a_write(step) && step.window.every == 0 && step.length().value_or(needed) < needed)

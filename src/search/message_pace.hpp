@@ -24,6 +24,9 @@ class MessagePace {
   /// Sets the number of writes, so that they span the time for which the test has planned them.
   void fit(testgen::TestCase& test) const;
 
+  /// Returns the least length of a fault that is sure to meet a write.
+  Duration shortest_fault(const testgen::TestCase& test) const;
+
  private:
   Duration period_ = 0;
   Duration longest_pause_ = 0;

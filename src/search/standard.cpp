@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
 
 #include "base/errors.hpp"
 #include "base/median.hpp"
@@ -18,6 +19,11 @@ namespace {
 
 constexpr std::int64_t kFirstRunsOfSuite = 6;
 
+Duration scaled_interval(const testgen::TestCase& test, double factor) {
+  return std::max<Duration>(std::llround(factor * static_cast<double>(test.interval) / kMillisecond), 1) *
+         kMillisecond;
+}
+
 void scale_times(testgen::TestCase& test, double factor) {
   const auto scaled = [factor](Duration time) {
     const Duration unit = (factor < 0.5 ? 10 : 100) * kMillisecond;
@@ -33,6 +39,7 @@ void scale_times(testgen::TestCase& test, double factor) {
     }
   }
   if (test.length) test.length = scaled(*test.length);
+  test.interval = scaled_interval(test, factor);
 }
 
 void spread_writes(testgen::TestCase& test) {
@@ -42,10 +49,38 @@ void spread_writes(testgen::TestCase& test) {
                              std::min(end, kMillisecond));
 }
 
+/// Lets each run draw when a fault begins, and for how long it lasts. A fixed length would lock to the timers
+/// of the program. A fault of the network may begin earlier, and one of a node later, so a cut that surrounds
+/// a start still does. No fault gets shorter than `min`.
+void draw_phases(Test& entry, Duration min) {
+  constexpr Duration kUnit = 10 * kMillisecond;
+  testgen::TestCase& test = entry.test;
+  const Duration fixed_end = test.steps_end();
+  Duration usual_end = 0;
+  for (testgen::TestStep& step : std::span(test.steps).subspan(entry.meets_a_write ? 1 : 0)) {
+    step.later_by = std::min(kSecond, step.at());
+    if (step.declaration->on_nodes == nullptr) step.set_at(step.at() - step.later_by);
+    if (const Duration length = step.length().value_or(0); length > min) {
+      const Duration longest = entry.precedes_detection || step.window.every > 0 ? length : 5 * length / 4;
+      step.set_length(std::max(min, length / 8 / kUnit * kUnit));
+      step.longer_by = (longest - step.length().value()) / kUnit * kUnit;
+    }
+    usual_end = std::max(usual_end, step.end(test.nodes) + step.longer_by / 2);
+  }
+  if (!test.length || entry.meets_a_write || usual_end >= fixed_end || *test.length < fixed_end - kSecond)
+    return;
+  const Duration length = (*test.length - fixed_end + usual_end) / kSecond * kSecond + kSecond;
+  test.interval = scaled_interval(test, static_cast<double>(length) / static_cast<double>(*test.length));
+  test.length = length;
+}
+
 class SuiteFitter {
  public:
-  SuiteFitter(runner::Runner& runner, const ProgramUnderTest& program, runner::Listener& listener)
-      : runner_(runner),
+  /// Only tests that get many runs should have `random_phases`.
+  SuiteFitter(runner::Runner& runner, const ProgramUnderTest& program, runner::Listener& listener,
+              bool random_phases)
+      : random_phases_(random_phases),
+        runner_(runner),
         program_(program),
         plan_(listener, kParts),
         confirmer_(runner, program, listener, false) {}
@@ -55,7 +90,8 @@ class SuiteFitter {
     std::vector<Test> entries = standard_tests(program_, seed);
     for (const std::string& name : only) test_among(entries, name);
     const auto is_left_out = [&only](const Test& test) {
-      return !only.empty() && std::ranges::count(only, test.name) == 0;
+      return only.empty() ? entry_of(test.name).servers == UsedBy::on_request
+                          : std::ranges::count(only, test.name) == 0;
     };
     const auto applies = [&](const Test& test) { return test.why_not.empty() && !is_left_out(test); };
     auto tests = static_cast<std::size_t>(std::ranges::count_if(entries, applies));
@@ -80,16 +116,20 @@ class SuiteFitter {
     std::erase_if(entries, is_left_out);
     for (Test& entry : entries) {
       if (program_.server()) fit_to_server(entry);
-      spread_writes(pace.lengthen_faults(entry.test));
+      pace.lengthen_faults(entry.test);
+      if (!program_.server()) spread_writes(entry.test);
       pace.fit(entry.test);
       if (entry.meets_a_write) aim_at_write(entry.test);
-      if (entry.ends_at_any_phase) entry.test.steps.back().longer_by = period_of_ages();
       entry.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
       if (entry.test.nodes == 1) entry.why_not = "it needs at least 2 nodes";
       StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(entry)});
       if (!test.test.why_not.empty()) continue;
       runner::Progress progress(plan_, kTrying, 1, "trying " + test.test.name);
       try_out(test);
+      if (random_phases_ && program_.server()) {
+        draw_phases(test.test, pace.shortest_fault(test.test.test));
+        pace.fit(test.test.test);
+      }
       if (!test.test.why_not.empty())
         --tests;
       else if (take)
@@ -125,14 +165,9 @@ class SuiteFitter {
       suite_.oldest = period_of_timers(run.programs->run_log->messages);
   }
 
-  /// The ages of a description cover its timers, too.
-  Duration period_of_ages() const {
-    const std::optional<DurationModel>& ages = program_.file.run.age;
-    return suite_.oldest.value_or(ages && ages->high > ages->low ? ages->high - ages->low : 30 * kSecond);
-  }
-
   /// Takes the median of a few runs.
   void measure_detection(Test entry) {
+    entry.test.length.reset();
     std::vector<Duration> times;
     for (int turn = 0; turn < kRunsOfDetection; ++turn, ++entry.test.seed) {
       runner::Progress progress(plan_, kMeasuring, 1, "timing the failure detection");
@@ -149,7 +184,7 @@ class SuiteFitter {
   void fit_to_server(Test& entry) const {
     const Duration detection = suite_.detection.value_or(kUsualDetection);
     const double factor = static_cast<double>(detection) / kUsualDetection;
-    if (factor > 1 || entry.precedes_detection) scale_times(entry.test, factor);
+    if ((factor > 1 && !entry.ignores_detection) || entry.precedes_detection) scale_times(entry.test, factor);
     entry.test.quiet = std::max(entry.quiet(), 3 * detection / kSecond * kSecond);
   }
 
@@ -173,6 +208,7 @@ class SuiteFitter {
     entry.test.quiet = (ends_early ? 4 : 1) * made->test.quiet();
   }
 
+  bool random_phases_;
   runner::Runner& runner_;
   const ProgramUnderTest& program_;
   runner::WorkPlan plan_;
@@ -184,17 +220,17 @@ class SuiteFitter {
 
 StandardSuite standard_suite(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                              runner::Listener& listener, const TakeFitted& take) {
-  return SuiteFitter(runner, program, listener).fit(seed, {}, take);
+  return SuiteFitter(runner, program, listener, true).fit(seed, {}, take);
 }
 
 std::vector<Test> chosen_standard_tests(runner::Runner& runner, const ProgramUnderTest& program,
                                         std::uint64_t seed, std::vector<std::string> names,
                                         runner::Listener& listener) {
   std::erase_if(names, [&](const std::string& name) {
-    return !program.server() || entry_of(name).servers != UsedBy::standard;
+    return !program.server() || !is_fitted(entry_of(name).servers);
   });
   if (names.empty()) return {};
-  StandardSuite suite = SuiteFitter(runner, program, listener).fit(seed, names, {});
+  StandardSuite suite = SuiteFitter(runner, program, listener, false).fit(seed, names, {});
   std::vector<Test> tests;
   tests.reserve(suite.tests.size());
   for (StandardTest& each : suite.tests) tests.push_back(std::move(each.test));
@@ -204,7 +240,7 @@ std::vector<Test> chosen_standard_tests(runner::Runner& runner, const ProgramUnd
 Test standard_test(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                    std::string_view name, runner::Listener& listener) {
   const StandardTest test =
-      SuiteFitter(runner, program, listener).fit(seed, {std::string(name)}, {}).tests.front();
+      SuiteFitter(runner, program, listener, true).fit(seed, {std::string(name)}, {}).tests.front();
   if (!test.test.why_not.empty() && !runner.interrupted())
     throw InputError("the test " + quote(name) + " does not apply: " + test.test.why_not +
                      (test.error.empty() ? "" : ": " + test.error));

@@ -67,11 +67,12 @@ TestStep& TestStep::set(std::string_view parameter, scenario::Value value) {
 
 scenario::Table TestStep::table(Tick opens) const {
   scenario::Table table = scenario::table_of(*this, declaration->known, opens);
-  if (longer_by > 0)
-    table.put({"for",
-               {},
-               scenario::node_of(format_duration(window.length) + ".." +
-                                 format_duration(window.length + longer_by))});
+  const auto put_range = [&table](std::string_view key, Duration min, Duration more) {
+    table.put(
+        {std::string(key), {}, scenario::node_of(format_duration(min) + ".." + format_duration(min + more))});
+  };
+  if (later_by > 0) put_range("at", at(), later_by);
+  if (longer_by > 0) put_range(declaration->length_key, length().value(), longer_by);
   return table;
 }
 

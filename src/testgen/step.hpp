@@ -17,6 +17,7 @@ struct TestStep : scenario::Fault {
   const faults::FaultGenerator* generator =
       nullptr;  ///< the way in which a search draws such a step; null: it draws none
 
+  Duration later_by = 0;   ///< Each run draws a start that is up to so much later.
   Duration longer_by = 0;  ///< Each run draws a length that is up to so much longer.
 
   /// A fault of a scenario. Its generator is the one that its name begins with, or else the first of its

@@ -72,10 +72,10 @@ TEST(Decide, TrafficBesideABaselineThatAlwaysCrashedIsNotCompared) {
             std::pair(Status::not_compared, Reason::crashes));
 }
 
-TEST(Decide, AGainIsBetterAndExcusesTraffic) {
+TEST(Decide, AGainIsBetterAndPaysForNoTraffic) {
   const Tallied before = {{"detection", 4 * kSecond}, {"bytes", 100}};
   const Tallied now = {{"detection", 3 * kSecond}, {"bytes", 290}};
-  EXPECT_EQ(decision_on("bytes", before, now), std::pair(Status::excused, Reason::gain));
+  EXPECT_EQ(decision_on("bytes", before, now), std::pair(Status::worse, Reason::significant));
   EXPECT_EQ(decision_on("detection", before, now).first, Status::better);
 }
 
@@ -142,75 +142,6 @@ TEST(Decide, AFewMillisecondsExcuseNoFlood) {
     EXPECT_EQ(
         decision_on("bytes", {{time, 5 * kMillisecond}, {"bytes", 100}}, {{time, 1}, {"bytes", 400}}).first,
         Status::worse);
-}
-
-struct SlowTimer {
-  int first = 25;
-  int period = 30;
-  int burst = 40;
-  int beat = 2;
-  int seconds = 1;  ///< The length of a burst.
-  int extra = -1;   ///< The second of a burst that no timer sends.
-  NodeId senders = 3;
-};
-
-/// Returns the metrics of three nodes that run for 70 s. The load takes 40 s.
-Tallied figures_with(SlowTimer timer, bool has_ages = false, bool restarts = false) {
-  scenario::Scenario it = checks::written_server();
-  it.publish.versions = 0;
-  it.run.length = 40 * kSecond;
-  it.faults.resize(1);
-  if (has_ages) it.run.age = DurationModel{.high = kMinute};
-  checks::Written run(it);
-  using What = history::NodeChange::Type;
-  for (NodeId node = 0; restarts && node < 3; ++node)
-    for (const What what : {What::killed, What::starts, What::ready})
-      run.add(history::NodeChange{0, node, what, 1});
-  for (int second = 0; second < 70; ++second) {
-    const bool bursts = (second >= timer.first && (second - timer.first) % timer.period < timer.seconds) ||
-                        second == timer.extra;
-    for (NodeId node = 0; node < 3; ++node)
-      for (int each = 0; each < timer.beat + (bursts && node < timer.senders ? timer.burst : 0); ++each)
-        run.add(history::Message{second * kSecond, node, 0, history::Message::Type::sent});
-  }
-  Tallied all;
-  const metrics::ProgramResult found = run.end(70 * kSecond);
-  for (const auto& [name, tally] : found.stats.front()) all[name] = tally.sum;
-  return all;
-}
-
-TEST(Decide, OnlyThePhaseOfASlowTimerIsExcused) {
-  const Tallied before = figures_with({});
-  EXPECT_EQ(decision_on("packets", before, figures_with({.first = 5})),
-            std::pair(Status::excused, Reason::timer_phase));
-  EXPECT_EQ(decision_on("packets", figures_with({.first = 5}), before).first, Status::same);
-  for (const SlowTimer now : {SlowTimer{.first = 5, .period = 20}, SlowTimer{.burst = 60},
-                              SlowTimer{.beat = 3}, SlowTimer{.first = 5, .burst = 60}})
-    EXPECT_EQ(decision_on("packets", before, figures_with(now)).first, Status::worse);
-}
-
-TEST(Decide, WithAgesOnlyARestartedNodeHasOnePhase) {
-  for (const bool restarts : {false, true})
-    EXPECT_EQ(
-        decision_on("packets", figures_with({}, true, restarts), figures_with({.first = 5}, true, restarts))
-            .first,
-        restarts ? Status::excused : Status::worse);
-}
-
-TEST(Decide, ALongBurstOrThatOfOneNodeMayMoveToo) {
-  for (SlowTimer timer : {SlowTimer{.seconds = 3}, SlowTimer{.senders = 1}}) {
-    const Tallied before = figures_with(timer);
-    timer.first = 5;
-    EXPECT_EQ(decision_on("packets", before, figures_with(timer)).first, Status::excused);
-  }
-}
-
-TEST(Decide, ABurstAtAStartOrBetweenThoseOfTheTimerIsWorse) {
-  for (const int second : {0, 15})
-    EXPECT_EQ(decision_on("packets", figures_with({.first = 29}, true, true),
-                          figures_with({.first = 29, .extra = second}, true, true))
-                  .first,
-              Status::worse);
 }
 
 }  // namespace

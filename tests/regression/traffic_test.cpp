@@ -1,4 +1,4 @@
-// Traffic is compared by its mean, and only a phase that the baseline has not sampled excuses it.
+// Traffic is compared by its mean, and nothing pays for it.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -27,29 +27,17 @@ class MeanTraffic : public ::testing::Test {
     return all;
   }
 
-  static Change change_of_packets(const MeasureRun& before, const MeasureRun& now, PaidTraffic paid = {}) {
+  static Change change_of_packets(const MeasureRun& before, const MeasureRun& now) {
     const scenario::Scenario scenario = expecting({});
     const metrics::Outcome outcome = runs_of(now);
     const std::vector<Change> all =
         compare(samples_of(scenario, runs_of(before)), {scenario, outcome, verdict::judge(scenario, outcome)},
-                {.error = 1e-5, .paid = std::move(paid)});
+                {.error = 1e-5});
     return *std::ranges::find(all, "packets", &Change::name);
   }
 
   static MeasureRun steady(std::int64_t packets) {
     return [packets](metrics::ProgramResult& found, int) { found.measure("packets").add(packets); };
-  }
-
-  /// Five nodes send 100 packets, and 40 more in each burst.
-  static MeasureRun with_bursts(std::int64_t bursts, bool is_staggered) {
-    return [=](metrics::ProgramResult& found, int run) {
-      found.measure("packets").add(100 + 40 * bursts);
-      found.measure("packets.bursts").add(bursts);
-      found.measure("packets.burst_nodes").add(5);
-      found.measure("packets.burst_size").add(40);
-      found.measure("packets.burst_pause").add(45);
-      found.measure("packets.burst_phase").add(is_staggered ? 30 + run % 35 : 30 + run % 2);
-    };
   }
 };
 
@@ -61,62 +49,6 @@ TEST_F(MeanTraffic, AHigherMedianIsNoRegression) {
   EXPECT_EQ(change.status, Status::same);
   EXPECT_EQ(change.before, 140);
   EXPECT_EQ(change_of_packets(in_some_runs, steady(240)).status, Status::worse);
-}
-
-TEST_F(MeanTraffic, OnlyAPhaseThatTheBaselineHasNotSampledIsAnExcuse) {
-  EXPECT_EQ(change_of_packets(with_bursts(2, false), with_bursts(4, false)).reason, Reason::timer_phase);
-  EXPECT_EQ(change_of_packets(with_bursts(2, true), with_bursts(4, true)).status, Status::worse);
-}
-
-TEST_F(MeanTraffic, AGainElsewherePaysForNoMoreThanItsOwnGrowth) {
-  const PaidTraffic paid = {{"packets", {1.5, "commit_latency.p99", "loss"}}};
-  const Change same = change_of_packets(steady(100), steady(150), paid);
-  EXPECT_EQ(same.status, Status::excused);
-  EXPECT_EQ(same.excused_in, "loss");
-  EXPECT_EQ(change_of_packets(steady(100), steady(200), paid).status, Status::worse);
-}
-
-TEST_F(MeanTraffic, OnlyASignificantGainPays) {
-  const Change traffic = {.name = "messages.sent", .kind = Kind::messages, .before = 100, .now = 500};
-  PaidTraffic paid;
-  Change gain = {.name = "commit_rate", .pays_for = 3};
-  add_paid_traffic({gain, traffic}, "loss", paid);
-  EXPECT_THAT(paid, ::testing::IsEmpty());
-  gain.status = Status::better;
-  add_paid_traffic({gain, traffic}, "loss", paid);
-  EXPECT_EQ(paid.at("messages.sent").factor, 3);
-}
-
-TEST_F(MeanTraffic, NoRunsSampleThePhasesOfARestartedNode) {
-  const auto with_restart = [](std::int64_t bursts) {
-    return [=](metrics::ProgramResult& found, int run) {
-      with_bursts(bursts, true)(found, run);
-      found.measure("startup").add(kMillisecond);
-    };
-  };
-  EXPECT_EQ(change_of_packets(with_restart(2), with_restart(4)).reason, Reason::timer_phase);
-}
-
-TEST_F(MeanTraffic, ARefillPaysForNoTraffic) {
-  const auto with = [](std::int64_t packets, std::int64_t not_refilled) {
-    return [=](metrics::ProgramResult& found, int) {
-      found.measure("packets").add(packets);
-      found.measure("not_refilled").add(not_refilled);
-    };
-  };
-  EXPECT_EQ(change_of_packets(with(100, 1), with(200, 0)).status, Status::worse);
-}
-
-TEST_F(MeanTraffic, ARepairThatNoLogShowsPaysForNoTraffic) {
-  const auto with = [](std::int64_t packets, Duration repair) {
-    return [=](metrics::ProgramResult& found, int) {
-      found.measure("packets").add(packets);
-      found.measure("startup").add(kMillisecond);
-      found.measure("data_recovery").add(repair);
-    };
-  };
-  EXPECT_EQ(change_of_packets(with(100, 2 * kSecond), with(200, 0)).status, Status::worse);
-  EXPECT_NE(change_of_packets(with(100, 2 * kSecond), with(200, kSecond / 2)).status, Status::worse);
 }
 
 TEST_F(MeanTraffic, TheBoundOfTheWorstRunHoldsForItsSeedOfTheBaseline) {
@@ -137,12 +69,31 @@ TEST(SmallBaseline, GetsMoreRunsOnlyIfTheyCanDecide) {
     ComparedMetric metric = {.name = "failure", .kind = Kind::signature, .old_runs = RunValues(24)};
     metric.alarm = Reason::new_failure;
     for (std::size_t run = 0; run < runs; ++run) metric.new_runs.push_back(run % period == 0 ? 1 : 0);
-    return !UnpairedTest(kFalseAlarm / kPartsOfProgram, 24).weigh(metric, 0).lacks_old_runs;
+    return !UnpairedTest(kFalseAlarm / kPartsOfProgram, 24).weigh(metric).lacks_old_runs;
   };
   EXPECT_TRUE(wants_more_runs(24, 12));
   EXPECT_FALSE(wants_more_runs(48, 12));
   EXPECT_TRUE(wants_more_runs(48, 2));
   for (std::size_t period = 3; period < 12; ++period) EXPECT_FALSE(wants_more_runs(96, period));
+}
+
+TEST(NewFailures, AreProvedByAllScenariosTogether) {
+  const auto failing = [](double before, double now) {
+    return std::vector<Change>{{.name = "missing",
+                                .kind = Kind::signature,
+                                .before = before,
+                                .now = now,
+                                .status = Status::undecided,
+                                .runs_before = 24,
+                                .runs_now = 24}};
+  };
+  const std::vector<Change> third = failing(0, 1.0 / 3);
+  const std::vector<Change> rare = failing(0, 1.0 / 12);
+  const std::vector<Change> old = failing(1.0 / 24, 0);
+  EXPECT_THAT(new_failures_of_suite({&third}), ::testing::IsEmpty());
+  EXPECT_THAT(new_failures_of_suite({&third, &third, &third}), ::testing::ElementsAre("missing"));
+  EXPECT_THAT(new_failures_of_suite({&rare, &rare, &rare}), ::testing::IsEmpty());
+  EXPECT_THAT(new_failures_of_suite({&third, &third, &third, &old}), ::testing::IsEmpty());
 }
 
 }  // namespace

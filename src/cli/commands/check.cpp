@@ -97,6 +97,7 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
     all.back().adds_runs = !options.repeat && !all.back().scenario.programs.command.empty();
     all.back().scenario.programs.is_checked = true;
     all.back().set = compare::watch_traffic(all.back().scenario);
+    compare::vary_ages(all.back().scenario, all.back().set);
   }
   if (!problems.empty()) throw InputError(std::move(problems));
   return all;

@@ -18,6 +18,7 @@
 #include "cli/input/older_program.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
+#include "cli/runs/one_build.hpp"
 #include "cli/runs/rows.hpp"
 #include "compare/compare.hpp"
 #include "compare/compared_runs.hpp"
@@ -105,7 +106,10 @@ std::uint32_t runs_for(const std::vector<runner::Runs>& first) {
 std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std::size_t reference,
                                        const CompareOptions& options) {
   runner::Listener& listener = progress_line(options.quiet);
-  runner::LocalRunner local(options.jobs, listener);
+  std::vector<const scenario::Scenario*> scenarios;
+  scenarios.reserve(variants.size());
+  for (const Variant& each : variants) scenarios.push_back(&each.scenario);
+  runner::LocalRunner local(options.jobs, listener, guard_of_build(scenarios));
   const auto goes_on = [&](std::uint32_t made, std::uint32_t next) {
     if (!options.quiet)
       options.rows.outputs.say_line(fmt::format("undecided after {} runs; going on to {}", made, next));
@@ -126,8 +130,10 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
 int measure_rows(std::vector<Variant> variants, std::size_t reference, const CompareOptions& options) {
   const runner::Stopwatch stopwatch;
   std::vector<std::vector<std::string>> added(variants.size());
-  for (std::size_t i = 0; options.rows.gate && i < variants.size(); ++i)
-    added[i] = compare::watch_traffic(variants[i].scenario);
+  for (std::size_t i = 0; i < variants.size(); ++i) {
+    if (options.rows.gate) added[i] = compare::watch_traffic(variants[i].scenario);
+    if (!options.against.empty()) compare::vary_ages(variants[i].scenario, added[i]);
+  }
   std::vector<runner::Runs> all = run_variants(variants, reference, options);
 
   report::ComparisonResult comparison = {.rows = {},

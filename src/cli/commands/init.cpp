@@ -165,7 +165,7 @@ DescriptionDraft text_for_program(const InitOptions& options) {
     const std::string row = options.row.empty() ? "loss" : options.row;
     const std::uint64_t seed = options.seed.value_or(1);
     runner::LocalRunner runner(1);
-    search::Test written = search::entry_of(row).servers == search::UsedBy::standard
+    search::Test written = search::is_fitted(search::entry_of(row).servers)
                                ? search::standard_test(runner, probed->program, seed, row, progress_line())
                                : search::test_named(row, probed->program, seed);
     if (runner::interrupted()) throw runner::Interrupted();

@@ -193,7 +193,7 @@ void list_tests() {
     std::string name = test.name;
     const search::TestEntry& entry = search::entry_of(test.name);
     const auto add = [&](const char* programs, search::UsedBy use, const std::string& about) {
-      constexpr std::array kUses = {"", "try", "standard", "try, standard"};
+      constexpr std::array kUses = {"", "try", "standard", "try, standard", "on request"};
       if (!about.empty())
         table.add({std::exchange(name, ""), programs, kUses.at(static_cast<std::size_t>(use)),
                    plain.empty() ? about : fmt::format("({}) {}", plain, about)});

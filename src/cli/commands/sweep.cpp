@@ -26,6 +26,7 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
+#include "cli/runs/one_build.hpp"
 #include "cli/runs/rows.hpp"
 #include "cli/runs/stored.hpp"
 #include "cli/shards/shards.hpp"
@@ -165,7 +166,8 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& va
     keep(missing[i],
          {std::move(outcome), theory::commit_chance(*scenarios[i]), {program}, scenarios[i]->caveats});
   };
-  runner::LocalRunner(options.jobs, listener).run_grid(scenarios, runs, keep_outcome, watch);
+  runner::LocalRunner(options.jobs, listener, guard_of_build(scenarios))
+      .run_grid(scenarios, runs, keep_outcome, watch);
 }
 
 /// If `fill` throws, says why: the rows that are finished are still of use.

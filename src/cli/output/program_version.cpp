@@ -43,19 +43,6 @@ std::string version_in(const std::filesystem::path& file) {
   return known[file];
 }
 
-/// The hash tells two builds apart that have the same version, or none.
-std::string size_and_hash(const std::filesystem::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  const std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> state(XXH3_createState(), XXH3_freeState);
-  if (!in || !state) return "it cannot be read";
-  XXH3_64bits_reset(state.get());
-  std::string block(std::size_t{1} << 16, '\0');
-  std::streamsize size = 0;
-  for (; in.read(block.data(), std::ssize(block)).gcount() > 0; size += in.gcount())
-    XXH3_64bits_update(state.get(), block.data(), static_cast<std::size_t>(in.gcount()));
-  return fmt::format("{} bytes, XXH3 {:016x}", size, XXH3_64bits_digest(state.get()));
-}
-
 /// A link keeps its name, since one file may hold several programs that differ by it.
 std::string file_in_words(const NamedFile& file, const std::string& version = "") {
   if (file.path.empty()) return file.name;
@@ -109,6 +96,30 @@ std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, No
 }
 
 }  // namespace
+
+std::string size_and_hash(const std::filesystem::path& file) {
+  std::ifstream in(file, std::ios::binary);
+  const std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> state(XXH3_createState(), XXH3_freeState);
+  if (!in || !state) return "it cannot be read";
+  XXH3_64bits_reset(state.get());
+  std::string block(std::size_t{1} << 16, '\0');
+  std::streamsize size = 0;
+  for (; in.read(block.data(), std::ssize(block)).gcount() > 0; size += in.gcount())
+    XXH3_64bits_update(state.get(), block.data(), static_cast<std::size_t>(in.gcount()));
+  return fmt::format("{} bytes, XXH3 {:016x}", size, XXH3_64bits_digest(state.get()));
+}
+
+std::set<std::filesystem::path> files_of_programs(const scenario::Scenario& scenario) {
+  std::set<std::filesystem::path> files;
+  if (scenario.programs.command.empty() || scenario::has_containers(scenario.programs)) return files;
+  for (NodeId node = 0; node < scenario.cluster.nodes; ++node)
+    for (const std::string& command : commands_of_node(scenario, node)) {
+      const StartedProgram started = started_on(scenario, node, command);
+      files.insert({started.program.path, started.script.path});
+    }
+  files.erase("");
+  return files;
+}
 
 std::string name_and_version(const scenario::Scenario& scenario, const std::string& command) {
   if (const std::string image = image_in_words(

@@ -2,11 +2,19 @@
 
 // Names the programs of the nodes, for reports.
 
+#include <filesystem>
+#include <set>
 #include <string>
 
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {
+
+/// The hash tells two builds apart that have the same version, or none.
+std::string size_and_hash(const std::filesystem::path& file);
+
+/// Returns the programs and scripts that the nodes start. Those in images are pinned, and do not count.
+std::set<std::filesystem::path> files_of_programs(const scenario::Scenario& scenario);
 
 /// Returns the program that this command of [nodes] starts, and what it prints for --version on a virtual
 /// machine: "redis-server (Redis server v=7.2.4)". The result is empty if the program prints no version.

@@ -68,17 +68,10 @@ std::string command_to_add(const CheckJob& work, CheckOptions options) {
 /// Keeps the scenarios that are undecided, and those whose gain may pay for their traffic. Alone, a scenario
 /// would lose the folder that tells it from its namesakes.
 CheckOptions only_undecided(CheckOptions options, const report::CheckResults& checks) {
-  const auto has_open_traffic = [](const report::CheckResult& check) {
-    return std::ranges::any_of(check.changes, [](const regression::Change& each) {
-      return each.is_any_traffic() && each.is_open();
-    });
-  };
-  const bool needs_gains = std::ranges::any_of(checks.all, has_open_traffic);
   std::vector<std::string> files;
   for (const report::CheckResult& check : checks.all) {
     const scenario::Scenario& scenario = check.result.scenario;
-    const bool pays = std::ranges::any_of(check.changes, [](const auto& each) { return each.pays_for > 0; });
-    if (check.verdict == verdict::Verdict::pass && !(needs_gains && pays)) continue;
+    if (check.verdict == verdict::Verdict::pass) continue;
     if (options.is_recursive && scenario.name.find('/') != std::string::npos) return options;
     if (std::ranges::count(files, scenario.file) == 0) files.push_back(scenario.file);
   }

@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/kinds.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
+#include "cli/runs/one_build.hpp"
 #include "report/notes_text.hpp"
 #include "runner/interrupt.hpp"
 
@@ -56,6 +58,15 @@ void say_checks(const report::CheckResults& checks, const report::Conclusion& co
   outputs.say(report::to_text(checks, {conclusion, outputs.style()}));
 }
 
+std::function<void()> guard_of_jobs(const std::vector<CheckJob>& all) {
+  std::vector<const scenario::Scenario*> scenarios;
+  for (const CheckJob& work : all) {
+    scenarios.push_back(&work.scenario);
+    if (work.older) scenarios.push_back(&*work.older);
+  }
+  return guard_of_build(scenarios);
+}
+
 }  // namespace
 
 std::string why_not_in_baseline(const CheckJob& work, const CheckOptions& options) {
@@ -65,7 +76,7 @@ std::string why_not_in_baseline(const CheckJob& work, const CheckOptions& option
 
 int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
   const runner::Stopwatch stopwatch;
-  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
+  runner::LocalRunner local(options.jobs, progress_line(options.quiet), guard_of_jobs(all));
   std::vector<compare::CheckJobResult> checked =
       compare::check(local, all, options, progress_line(options.quiet));
   report::CheckResults checks;
@@ -84,7 +95,7 @@ int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
 
 int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
   const bool exists = std::filesystem::exists(options.baseline);
-  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
+  runner::LocalRunner local(options.jobs, progress_line(options.quiet), guard_of_jobs(all));
   std::vector<compare::NewBaseline> made =
       compare::measure_baseline(local, all, exists ? baseline::read(options.baseline) : baseline::Baseline(),
                                 options, progress_line(options.quiet));

@@ -195,9 +195,12 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
 }
 
 std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows) {
-  std::erase_if(rows, [](const ChangeRow& row) {
+  const bool may_be_a_trade = std::ranges::any_of(
+      rows, [](const ChangeRow& row) { return row.change->is_worse() && row.change->is_any_traffic(); });
+  std::erase_if(rows, [&](const ChangeRow& row) {
     const Change& change = *row.change;
-    return !change.is_worse() && !is_clue(row) && !(change.status == Status::better && is_signature(change));
+    return !change.is_worse() && !is_clue(row) &&
+           !(change.status == Status::better && (may_be_a_trade || is_signature(change)));
   });
   fold_traffic(Status::worse, rows);
   return rows;

@@ -59,8 +59,8 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
       return {"bound_holds", "the bound holds"};
     case Reason::significant:
       return {"significant", "the change is statistically significant"};
-    case Reason::gain:
-      return {"gain", "there is a gain in "};
+    case Reason::new_in_suite:
+      return {"new_in_suite", "no scenario of the baseline has it, and several now do"};
     case Reason::no_baseline_value:
       return {"no_baseline_value", "the baseline has no such value"};
     case Reason::no_value_now:
@@ -227,8 +227,7 @@ std::string_view to_string(Status status) {
 std::string_view to_string(Reason reason) { return words_of_reason(reason).first; }
 
 std::string explanation_of(const Change& change) {
-  return std::string(words_of_reason(change.reason).second) + plain_subject(change.excused_by) +
-         (change.excused_in.empty() ? "" : " in " + quote(change.excused_in));
+  return std::string(words_of_reason(change.reason).second);
 }
 
 std::string worst_runs(const Change& change) {

@@ -101,8 +101,8 @@ std::string ratio_in_words(double ratio) {
 }
 
 std::string legend_of_servers() {
-  return "For servers, 10 % of a time or a count matter, and a gain also justifies more\n"
-         "traffic. Their messages are not compared, since runs differ in length.\n";
+  return "For servers, 10 % of a time or a count matter. Their messages are not compared,\n"
+         "since runs differ in length.\n";
 }
 
 std::string note_on_lag(const ComparisonResult& comparison) {
@@ -252,7 +252,7 @@ std::string legend(bool intervals) {
   return std::string(intervals ? "Each interval contains the true rate with 95 % confidence.\n" : "") +
          "Better, worse: compared with the reference or the old build. A difference counts\n"
          "if it is statistically significant and large enough: 0.1 points of commit rate\n"
-         "or nodes reached, 10 % of latency, or 1 % more messages for no gain.\n";
+         "or nodes reached, 10 % of latency, or 1 % more messages.\n";
 }
 
 }  // namespace hearsay::report

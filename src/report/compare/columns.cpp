@@ -51,8 +51,9 @@ std::string remark(const std::optional<RelativeResult>& relative) {
   if (!relative || relative->is == RelativeResult::Status::alike) return "";
   if (std::ranges::count(relative->changes, regression::Reason::new_bug, &regression::Change::reason) > 0)
     return "worse: a new failure";
-  return fmt::format("{}{}{}", to_string(relative->is), relative->in.empty() ? "" : ": ",
-                     short_name_of(relative->in));
+  return fmt::format("{}{}{}{}", to_string(relative->is), relative->in.empty() ? "" : ": ",
+                     short_name_of(relative->in),
+                     relative->gain.empty() ? "" : "; better: " + short_name_of(relative->gain));
 }
 
 bool any_never_entered(const ComparisonResult& comparison) {

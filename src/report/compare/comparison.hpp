@@ -17,13 +17,10 @@ namespace hearsay::report {
 
 /// How a row compares with the reference.
 struct RelativeResult {
-  std::vector<regression::Change> changes;  ///< from the reference to the row
-  enum class Status {
-    better,
-    worse,
-    alike
-  } is = Status::alike;  ///< alike: no sure difference, or a trade-off
-  std::string in = {};   ///< the subject of the first change that decides it
+  std::vector<regression::Change> changes;                        ///< from the reference to the row
+  enum class Status { better, worse, alike } is = Status::alike;  ///< alike: no sure difference
+  std::string in = {};    ///< the subject of the first change that decides it
+  std::string gain = {};  ///< If only the traffic is worse, this metric may be better in return.
 };
 
 std::string_view to_string(RelativeResult::Status is);

@@ -47,6 +47,13 @@ class MechanismTests {
   }
 
   void add_tests_of_news() {
+    add("return and death",
+        "One node is cut off, comes back, and then dies for good. The others must notice that as soon as "
+        "ever.",
+        2,
+        {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", mortal_.back()), kSecond,
+                          4 * kDetect),
+         testgen::step_of("death", "power-off", fmt::format("nodes = {}", mortal_.back()), 7 * kDetect)});
     // Even a correct node would revive the dead one if old packets of it came late. A pause would keep those
     // in a socket, and the machine of a killed process would retransmit them.
     add("missed death", "A machine dies while another node is cut off. That one must catch up afterwards.", 4,
@@ -83,8 +90,7 @@ class MechanismTests {
         "One node restarts behind a partition, and takes writes. It has only what it has saved.", 2,
         {restart(last_, 2 * kDetect, kSecond),
          testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), 2 * kDetect,
-                          3 * kDetect)})
-        .ends_at_any_phase = true;
+                          3 * kDetect)});
     const testgen::TestStep ageing = pauses(8);
     add("aged restart",
         "One node refutes several suspicions, and then restarts. It must overrule what the others remember "

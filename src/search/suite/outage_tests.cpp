@@ -164,6 +164,8 @@ struct OutageTests {
   Test row_of(const OutageTest& test) const {
     Test entry = server_test(program, blank, test.name, test.about, test.during, steps_of(test),
                              test.at == kLate && test.seconds_down > 0 ? 60 : 20);
+    // Nodes may forget a dead one after a minute or two, and then learn it again from each other.
+    if (test.name == kDeadMachine && program.has_members()) entry.test.length = 5 * kMinute;
     entry.may_not_apply = true;
     entry.is_extra = test.back != Back::as_before;
     entry.races_detection = test.then != Then::nothing;

@@ -231,6 +231,7 @@ class ServerTests {
     change("late join", "The last node starts late, and joins.", step_of("join", "join", last, kEarly))
         .why_not = why_no_join;
     add_isolated_join().why_not = why_no_join;
+    add_large_join().why_not = why_no_join;
     change("rolling restart", "One node after the other is stopped, and starts again.",
            drawn_step("rolling restart", blank_, program_, kEarly, 0),
            kEarly + 7 * kSecond * blank_.nodes + 20 * kSecond);
@@ -250,7 +251,21 @@ class ServerTests {
     test.test.steps.push_back(step_of(
         "join", "join", fmt::format("nodes = {}\n{}", last, is_listed ? "peers = \"all\"" : ""), kEarly));
     test.warns = Warns::always;
-    test.may_go_unnoticed = true;
+    test.may_go_unnoticed = test.ignores_detection = true;
+    return test;
+  }
+
+  /// The state is far larger than one packet, both for the exchanges of the old nodes and for the new one.
+  Test& add_large_join() {
+    constexpr Duration kWrites = 1'000;
+    constexpr Duration kWriting = 10 * kSecond;
+    Test& test = add(
+        "large join", "The last node joins a cluster that has taken a thousand writes.", kWriting,
+        {step_of("join", "join", fmt::format("nodes = {}", members_.back()), kWriting + kSecond)}, kWrites);
+    if (program_.is_map() && blank_.find("publish", "keys") == nullptr &&
+        !program_.server().value().read.value().asks_each_key)
+      test.test.set("publish", "keys", std::int64_t{kWrites});
+    test.may_not_apply = test.ignores_detection = true;
     return test;
   }
 

@@ -10,7 +10,10 @@
 namespace hearsay::search {
 
 /// Whether a plain `try` runs a test, the standard suite has it, or both. Users may name any test.
-enum class UsedBy : std::uint8_t { none, of_try, standard, both };
+enum class UsedBy : std::uint8_t { none, of_try, standard, both, on_request };
+
+/// Whether such a test needs times that are fitted to the server.
+inline bool is_fitted(UsedBy use) { return use == UsedBy::standard || use == UsedBy::on_request; }
 
 struct TestEntry {
   std::string_view name;

@@ -27,7 +27,9 @@ std::string Test::comment() const {
   const std::size_t begin = about.find('{');
   if (begin == std::string::npos) return about;
   const Duration length = test.steps.empty() ? 0 : test.steps.front().length().value_or(0);
-  return about.substr(0, begin) + format_duration(length) + about.substr(about.find('}') + 1);
+  const Duration more = test.steps.empty() ? 0 : test.steps.front().longer_by;
+  return about.substr(0, begin) + format_duration(length) +
+         (more > 0 ? " to " + format_duration(length + more) : "") + about.substr(about.find('}') + 1);
 }
 
 std::uint64_t Test::size() const {

@@ -63,7 +63,7 @@ struct Test {
 
   bool precedes_detection = false;  ///< Its faults must end before the nodes detect them.
   bool meets_a_write = false;       ///< A write must fall into its first step.
-  bool ends_at_any_phase = false;  ///< Its last step must end at any phase of the timers of a restarted node.
+  bool ignores_detection = false;   ///< Its times have nothing to do with the failure detector.
 
   /// Returns `about` with the true length of that step.
   std::string comment() const;

@@ -128,7 +128,7 @@ BaselineEntry read_entry(const Object& object, int schema, std::uint64_t& number
     object.allow({"schema",     "program",  "world",     "commit",  "nodes",   "versions", "runs",
                   "seed",       "keys",     "committed", "learned", "reached", "sent",     "acknowledged",
                   "latency",    "within",   "expected",  "sum",     "time",    "members",  "figures",
-                  "signatures", "findings", "slowest",   "clock",   "rates"});
+                  "signatures", "findings", "slowest",   "clock",   "rates",   "about"});
   constexpr std::uint64_t kAny = ~std::uint64_t{0};
   BaselineEntry entry{.program = object.text("program"),
                       .world = object.text("world"),

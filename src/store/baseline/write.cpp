@@ -10,6 +10,7 @@
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "regression/summary.hpp"
 #include "store/baseline/baseline.hpp"
 #include "store/baseline/rows.hpp"
 
@@ -29,7 +30,8 @@ Json object(const BaselineEntry& entry) {
   for (const auto& [time, row] : samples.within) within[format_duration(time)] = coded(row);
   Json expected = Json::object();
   for (const auto& [that, row] : samples.held_bounds) expected[that] = coded(row);
-  Json all = {{"program", entry.program},
+  Json all = {{"about", regression::summary_of(samples)},  // The keys are sorted, so this one comes first.
+              {"program", entry.program},
               {"world", entry.world},
               {"commit", entry.commit},
               {"nodes", samples.nodes},

@@ -37,6 +37,8 @@ fault = [{ name = "early", kind = "delay", delay = "500ms", for = "1s" },
 expect = [{ that = "commit_latency.p50 <= 150ms", during = "late" }])";
   ASSERT_EQ(command("check", it, {"--update", "--repeat=40"}).exit_code, 0);
   EXPECT_THAT(text_of(folder_.path("baseline.json")), HasSubstr("hearsay/baseline/11"));
+  EXPECT_THAT(text_of(folder_.path("baseline.json")),
+              HasSubstr("\"it\": {\n   \"about\": [\n    \"commit rate: 100%\",\n"));
   EXPECT_EQ(command("check", it).exit_code, 0);
   const Ended traded = command("check", it, {"--set=fault.late.delay=150ms", "--set=fault.early.delay=1ms"});
   EXPECT_EQ(traded.exit_code, 1);
