@@ -37,17 +37,23 @@ class Duplicates final : public Check {
     const auto* sample = std::get_if<history::Sample>(&record);
     if (sample == nullptr || sample->is_implied) return;
     if (sample->is_whole) takes_any_number_ ? shown_[sample->node].clear() : forget(sample->node);
+    std::map<VersionIndex, Shown>& all = shown_[sample->node];
+    Instant& instant = instants_[sample->node];
+    if (instant.at != sample->at) instant = {sample->at};
     for (const VersionIndex index : sample->versions) {
-      Shown& own =
-          shown_[sample->node].try_emplace(index, Shown{sample->node, index, sample->at}).first->second;
-      ++own.times;
+      Shown& own = all.try_emplace(index, Shown{sample->node, index, sample->at}).first->second;
+      const bool is_repeated = ++own.times > 1 && own.last != sample->at;
       own.last = sample->at;
+      if (is_repeated && ++instant.repeated == all.size() && all.size() > 1) ++whole_states_;
     }
   }
 
   /// A pattern may fit each delivery in several lines. So only a version counts that shows more often than
   /// others.
   void conclude(metrics::ProgramResult& found) const override {
+    constexpr std::uint64_t kOften = 3;
+    if (whole_states_ >= kOften)
+      return found.cannot_judge(kDuplicates, "\"read\" shows all writes of a node again and again");
     std::array<Range, 2> ranges = ranges_;
     for (const auto& of_node : shown_) add(of_node, ranges);
     if (takes_any_number_ && has_strays_)
@@ -82,6 +88,11 @@ class Duplicates final : public Check {
     std::uint32_t times = 0;
   };
 
+  struct Instant {
+    Tick at = kNever;
+    std::size_t repeated = 0;  // the versions that the node had shown before, and has shown again
+  };
+
   struct Range {
     std::uint32_t min = std::numeric_limits<std::uint32_t>::max();
     Shown max = {};
@@ -111,6 +122,8 @@ class Duplicates final : public Check {
   const history::ObservedVersions& observed_;
   std::vector<std::map<VersionIndex, Shown>>
       shown_;  // by node: in its last whole read, or since it is followed
+  std::vector<Instant> instants_{shown_.size()};  // by node: when it last showed a version
+  std::uint64_t whole_states_ = 0;  // how often a node has repeated all its versions at once
   std::array<Range, 2> ranges_;
   bool takes_any_number_ = context_.scenario.programs.server.value().read.value().takes_any_number;
   bool has_strays_ = false;

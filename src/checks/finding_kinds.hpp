@@ -190,6 +190,7 @@ inline const metrics::FindingKind kCommandFails = {"command-fails",
 inline const metrics::FindingKind kStrayNumber = {"stray-number", "a pattern should match only writes"};
 inline const metrics::FindingKind kNotFormed = {"not-formed",
                                                 "clients should begin only when the cluster has formed"};
+inline const metrics::FindingKind kBusyLoop = {"busy-loop", "a node should wait while it has nothing to do"};
 inline const metrics::FindingKind kUnreadAssertion = {
     "unread-assertion", "each line of the assertion file should be a short JSON object"};
 inline const metrics::FindingKind kUnseenDeath = {"unseen-death",

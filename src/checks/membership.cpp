@@ -168,7 +168,7 @@ Kind membership() {
                  .title = "The slowest failure detection",
                  .in_test_row = "failure detected",
                  .each = "death",
-                 .none = "no node was killed",
+                 .none = "no live node had a death to notice",
                  .censored = "the node restarted before all had marked it as dead"}),
            wait({.name = kMerge,
                  .meaning = "the longest time from the end of a partition or a restart until all live nodes "

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
@@ -11,6 +12,7 @@
 #include "compare/checked_runs.hpp"
 #include "regression/unpaired_test.hpp"
 #include "verdict/doubt.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::compare {
 
@@ -24,6 +26,13 @@ std::vector<std::string> why_no_baseline(const report::Result& result) {
   const auto learned = [](const metrics::VersionRecord& version) { return version.learnings > 0; };
   if (result.scenario.publish.versions > 0 && std::ranges::none_of(outcome.versions, learned))
     why.emplace_back("no node learned anything");
+  if (why.empty() || !outcome.programs) return why;
+  const std::vector<metrics::Finding> crashes = outcome.programs->findings_of(checks::kCrashes);
+  std::set<std::uint32_t> runs;
+  for (const metrics::Finding& crash : crashes) runs.insert(crash.run);
+  if (!crashes.empty())
+    why.insert(why.begin(), fmt::format("nodes crashed in {} of {}. With seed {}, {}", runs.size(), format_count(outcome.runs, "run"),
+                                        outcome.seed + crashes.front().run, crashes.front().text));
   return why;
 }
 

@@ -83,6 +83,9 @@ class Cluster {
     /// It has worked without having got a line. In real time that is known only if it wrote something.
     virtual void woke(NodeId /*node*/) {}
 
+    /// One of its threads never waits.
+    virtual void looped(NodeId /*node*/, const host::BusyLoop& /*loop*/) {}
+
     /// Its program has ended by itself, or was killed since it never paused.
     virtual void ended(NodeId /*node*/, const ProcessExit& /*ending*/) {}
 

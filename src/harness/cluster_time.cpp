@@ -138,6 +138,7 @@ void Cluster::tell_assertions(NodeId node, bool is_over, Listener& listener) {
 
 std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   constexpr std::size_t kBytesOfStep = 1'000;
+  constexpr std::uint64_t kCallsOfStep = 4;
   Machine& machine = all_[node];
   host::Node& program = *machine.program;
   const std::string hang = let_work(node);
@@ -158,6 +159,10 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
     options_.has_network ? tell(*line) : listener.wrote(node, *std::move(line));
   }
   if (!machine.runs) return steps;  // the listener has killed it
+  if (const host::BusyLoop loop = program.take_busy_loop(); loop.calls > 0) {
+    steps += loop.calls / kCallsOfStep;
+    listener.looped(node, loop);
+  }
   for (host::TraceLine& each : program.take_trace_lines()) {
     make_plain(each.text);
     listener.printed(node, each);

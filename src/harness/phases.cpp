@@ -18,6 +18,7 @@
 #include "harness/purpose.hpp"
 #include "host/errors.hpp"
 #include "host/file_limit.hpp"
+#include "base/unicode.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -52,7 +53,7 @@ class Phases : private AfterTheRead {
     metrics::ProgramResult& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(name_of(purpose), {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
     second_runs_.report(found);
-    if (!made.why_blind.empty()) made.why_blind = world_.transport().explained(made.why_blind);
+    if (!made.why_blind.empty()) made.why_blind = with_complaint(world_.transport().explained(made.why_blind));
     if (!scenario_.programs.is_second_run &&
         (!checks::mistakes_in(found).empty() || !found.description_error.empty() ||
          has_lost_versions(made.outcome)))
@@ -69,6 +70,15 @@ class Phases : private AfterTheRead {
   }
 
  private:
+  /// The program's own error is a likelier cause than the description, so it comes first.
+  std::string with_complaint(const std::string& why) const {
+    const std::optional<checks::Complaints::Quote> quote = world_.complaints().until(kNever, kInitiator);
+    if (!quote) return why;
+    std::string text = lower_case(quote->heading) + ':';
+    for (const std::string& line : checks::gist_of(quote->lines)) text += quoted_line(line);
+    return text + "\nIn that run, " + why;
+  }
+
   /// How many nodes take a write. It returns nothing if the run is interrupted.
   std::optional<NodeId> count_writers() {
     constexpr std::uint32_t kTries = 3;

@@ -353,6 +353,7 @@ void ProgramRun::finish(const std::string& why_broken_off, const checks::RunWith
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
     checks::name_deadlocks(scenario_, silent_, found_);
     name_stuck_reads(stuck, found_.findings);
+    complaints_.add_to(found_.findings);
   }
   checks_.count();
   transport_->conclude(found_);

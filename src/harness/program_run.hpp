@@ -23,6 +23,7 @@
 #include "harness/usage_meter.hpp"
 #include "history/json_lines.hpp"
 #include "workload/last_writes.hpp"
+#include "checks/complaints.hpp"
 
 namespace hearsay::harness {
 
@@ -92,6 +93,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   /// Since when all has been well; kNever: it is not.
   Tick right_since() const { return std::max(checks_.right_since(), last_absence_); }
   const checks::Checks& checks() const { return checks_; }
+  const checks::Complaints& complaints() const { return complaints_; }
 
   history::History& history() { return history_; }
   Transport& transport() { return *transport_; }
@@ -143,6 +145,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   }
   void asserted_too_much(NodeId node, const std::string& limit) override;
   void woke(NodeId node) override { transport_->woke(node); }
+  void looped(NodeId node, const host::BusyLoop& loop) override;
   void ended(NodeId node, const ProcessExit& exit) override;
   void crashed_inside(NodeId node, const ProcessExit& exit) override;
   bool is_panic(NodeId node, const ProcessExit& exit, bool is_inside) const override;
@@ -157,6 +160,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   history::History history_;
   metrics::ProgramResult found_;
   checks::Checks checks_;
+  checks::Complaints complaints_{history_};
   workload::Generator generator_;
   workload::LastWrites last_writes_;
   Timeline timeline_;
@@ -184,6 +188,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
   bool is_in_stretch_ = false;
   bool has_unread_assertions_ = false;
+  bool has_busy_loop_ = false;
   std::map<NodeId, int> crashes_inside_;  // how many each node has had
   std::set<std::string> programs_;        // the paths of those that got ready
   bool has_lost_a_node_ = false;          // by a crash

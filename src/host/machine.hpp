@@ -22,6 +22,7 @@
 #include "host/process.hpp"
 #include "host/thread.hpp"
 #include "host/traces.hpp"
+#include "host/busy_loop.hpp"
 
 namespace hearsay::host {
 
@@ -88,6 +89,7 @@ struct Machine {
   /// How processes have ended since the node was last asked. A child that exits with 0 is not among them.
   std::vector<ProcessExit> ends = {};
   Traces traces = {};
+  BusyLoop busy_loop = {};
 
   std::set<std::string> own_sockets =
       {};  ///< the abstract names and the files of the sockets that the node bound

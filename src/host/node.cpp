@@ -285,6 +285,10 @@ std::vector<TraceLine> Node::take_trace_lines() {
   return supervisor_ ? std::exchange(supervisor_->machine().traces.lines, {}) : std::vector<TraceLine>();
 }
 
+BusyLoop Node::take_busy_loop() {
+  return supervisor_ ? std::exchange(supervisor_->machine().busy_loop, {}) : BusyLoop();
+}
+
 void Node::trace() {
   if (std::exchange(is_traced_, true) || !supervisor_) return;
   std::vector<pid_t> threads;

@@ -21,6 +21,7 @@
 #include "host/end.hpp"
 #include "host/errors.hpp"
 #include "host/traces.hpp"
+#include "host/busy_loop.hpp"
 
 namespace hearsay::host {
 
@@ -118,6 +119,9 @@ class Node {
 
   /// The lines of traces since the last call. See NodeSetup::begins_trace.
   std::vector<TraceLine> take_trace_lines();
+
+  /// In virtual time: what it has called in a busy loop since the last call.
+  BusyLoop take_busy_loop();
 
   /// In virtual time: from now on, or from its start, a tracer waits for the program to crash. That may
   /// change the order of its threads.

@@ -208,6 +208,7 @@ void Supervisor::handle(Thread& thread) {
   Syscall call(machine_, thread);
   const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
   thread.process->last_caller = thread.id;
+  mind_busy_loop(thread, row);
   note_synced_write(machine_);
   note_bound_socket(machine_);
   take_passed_files(machine_);
@@ -229,6 +230,7 @@ void Supervisor::settle(Thread& thread, const SyscallResult& answer) {
     thread.state = Thread::State::waiting;
     thread.wait = answer.waits;
     thread.waits_since = machine_.calls;
+    thread.busy_waits = thread.polls > std::exchange(thread.polls_at_wait, thread.polls) ? thread.busy_waits + 1 : 0;
     thread.attempted = events_;
     return;
   }

@@ -132,6 +132,7 @@ class Supervisor {
   void bear_silence();
   bool lets_time_pass();
   void mind_loops();
+  void mind_busy_loop(const Thread& thread, const TrappedCall& row);
   void mind_work();
   void end_instant();
   void mind_memory() const;

@@ -76,6 +76,8 @@ struct Thread {
   std::uint64_t moved = 0;        ///< bytes that its call on a virtual socket has sent or received so far
   std::uint64_t calls = 0;        ///< that it has made in this instant
   int polls = 0;                  ///< how often it had to wait because it polled, since its last real wait
+  int polls_at_wait = 0;          ///< It is that count when the thread last began to wait.
+  int busy_waits = 0;             ///< So many of its waits in a row came only from polling.
   std::uint64_t clock_reads = 0;  ///< It has read the clock so often in a row, up to this call.
   std::uint64_t earlier_clock_reads = 0;  ///< It is that count up to the call before.
   bool has_signal = false;                ///< a signal handler runs when its call ends

@@ -18,6 +18,7 @@
 #include "host/go_runtime.hpp"
 #include "host/net/stack.hpp"
 #include "host/supervisor.hpp"
+#include "host/syscalls/table.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -110,6 +111,14 @@ void Supervisor::mind_loops() {
   if (calls % kManyCalls != 0) return;
   if (calls == kManyCalls) instant_.computed_in_calls = computed();
   if (computed() - instant_.computed_in_calls > machine_.hangs_after) throw NeverPauses();
+}
+
+/// Each wait of a polling thread is a little longer than the last, so these add up to about a second.
+void Supervisor::mind_busy_loop(const Thread& thread, const TrappedCall& row) {
+  constexpr int kManyWaits = 450;
+  if (thread.busy_waits < kManyWaits) return;
+  ++machine_.busy_loop.calls;
+  machine_.busy_loop.names.insert(thread.process->is_in_vdso(thread.call.data.instruction_pointer) ? "clock_gettime" : row.name);
 }
 
 /// Call this when the node rests. A thread has to wait a moment once it has read the clock often. A runtime

@@ -73,7 +73,7 @@ struct ProgramResult {
   std::uint64_t lacking =
       0;                   ///< versions that last reads lack; for counters, by how much their sums are wrong
   bool cut_short = false;  ///< the budget of work ended a run, so its versions are not judged
-  std::uint64_t work = 0;  ///< steps: a node woke, wrote a line, or wrote 1000 bytes
+  std::uint64_t work = 0;  ///< steps: a node woke, wrote a line or 1000 bytes, or polled in a loop
   std::uint64_t service_messages = 0;  ///< to and from services; `Outcome::messages` does not count them
   Duration precision = 0;              ///< the most by which a latency may be too long
   MaelstromMetrics maelstrom = {};

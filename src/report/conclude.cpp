@@ -14,6 +14,7 @@
 #include "report/compare/limit.hpp"
 #include "report/run/result_tables.hpp"
 #include "verdict/unchecked.hpp"
+#include "scenario/pattern.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -31,11 +32,12 @@ class Concluding {
   }
 
   Conclusion finish(const std::vector<MissingResult>& missing, std::string counts, Notes whole = {}) {
+    static const scenario::Pattern line_break(R"(\n *)");
     for (const MissingResult& each : missing) {
       verdict_ = std::min(verdict_, Verdict::inconclusive);
       parts_.push_back({each.name.empty() ? each.scenario.file : each.name,
                         {{.level = Level::inconclusive,
-                          .text = each.why.empty() ? "not run" : "no result: " + each.why,
+                          .text = each.why.empty() ? "not run" : "no result: " + line_break.replaced(each.why, " "),
                           .gravity = each.why.empty() ? 0 : 1,
                           .has_case = true}}});
     }

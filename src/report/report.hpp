@@ -118,8 +118,8 @@ std::string counts_in_words(const Result& result);
 /// Returns "1 of 3 scenarios failed".
 std::string counts_in_words(const Results& results);
 
-/// The end of the log of a node that crashed, after an empty line. Empty if the finding has none.
-std::string end_of_log(const metrics::Finding& crash);
+/// What the program said about a failure, after an empty line. Empty if the finding has no log.
+std::string end_of_log(const metrics::Finding& failure, bool is_whole, std::optional<std::uint64_t> seed = {});
 
 /// The table that ends a command: one line for each scenario, also for those without a result.
 std::string summary_table(const std::vector<Result>& results, const TextStyle& style,

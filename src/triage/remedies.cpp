@@ -56,10 +56,16 @@ Changed without(const std::vector<std::string_view>& names, const Scenario& scen
   return changed;
 }
 
-std::vector<Changed> without_each_fault(const Scenario& scenario) {
+/// Of more than `max` faults, it takes those that hit most.
+std::vector<Changed> without_each_fault(const Scenario& scenario, const Outcome& before, std::size_t max) {
+  std::vector<metrics::FaultHits> faults = before.faults;
+  if (faults.size() > max) {
+    std::ranges::stable_sort(faults, std::greater(), &metrics::FaultHits::hit);
+    faults.resize(max);
+  }
   std::vector<Changed> all;
-  all.reserve(scenario.faults.size());
-  for (const scenario::Fault& fault : scenario.faults) all.push_back(without({fault.name}, scenario));
+  all.reserve(faults.size());
+  for (const metrics::FaultHits& fault : faults) all.push_back(without({fault.name}, scenario));
   return all;
 }
 
@@ -161,7 +167,7 @@ std::optional<Outcome> run_if_possible(Runner& runner, const Scenario& scenario)
 
 /// Runs each changed scenario that fits in memory.
 std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed, const Outcome& before,
-                             runner::ProgressLine& line) {
+                             bool has_other_seeds, runner::ProgressLine& line) {
   std::vector<Scenario> scenarios;
   scenarios.reserve(changed.size());
   for (const Changed& each : changed) scenarios.push_back(repeatable(each.scenario));
@@ -187,7 +193,7 @@ std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed
   runner.run_each(scenarios, take, watch);
   std::vector<Remedy> all;
   for (auto& [change, remedy] : found) {
-    remedy.usual = usual_rate(runner, change->scenario);
+    if (has_other_seeds) remedy.usual = usual_rate(runner, change->scenario);
     all.push_back(std::move(remedy));
   }
   return all;
@@ -226,7 +232,7 @@ std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scen
 /// Finds the least value of the parameter with which no version is lost. Nothing if one more is enough, or if
 /// even some more are not.
 std::optional<Remedy> enough_of(Runner& runner, const char* parameter, const Scenario& scenario,
-                                const Outcome& before) {
+                                const Outcome& before, bool has_other_seeds) {
   constexpr int kMaxSteps = 8;
   constexpr std::uint64_t kMaxMessages = 10'000'000;
   if (!scenario.programs.command.empty() || before.messages.sent > kMaxMessages) return {};
@@ -239,7 +245,7 @@ std::optional<Remedy> enough_of(Runner& runner, const char* parameter, const Sce
     if (step == 1) return {};
     const std::string with = fmt::format("{} {}", parameter, more->gossip.get<std::uint64_t>(parameter));
     Remedy remedy = remedy_of({with, *more}, before, *after);
-    remedy.usual = usual_rate(runner, *more);
+    if (has_other_seeds) remedy.usual = usual_rate(runner, *more);
     return remedy;
   }
   return {};
@@ -290,21 +296,24 @@ std::optional<double> usual_rate(Runner& runner, Scenario scenario) {
 }
 
 std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Outcome& before,
-                             runner::Listener& listener) {
+                             runner::Listener& listener, std::optional<std::size_t> max_faults) {
+  const bool has_other_seeds = !max_faults;
+  const std::size_t tried = max_faults.value_or(scenario.faults.size());
   Scenario bare = scenario;
   bare.expectations.clear();   // one may name a fault that is left out
   bare.programs.logs.clear();  // they belong to the run as it is
   runner::ProgressLine line(listener);
-  std::vector<Remedy> all = try_each(runner, without_each_fault(bare), before, line);
+  std::vector<Remedy> all = try_each(runner, without_each_fault(bare, before, tried), before, has_other_seeds, line);
   line.say("trying without several faults");
-  std::vector<Changed> changed = without_several_faults(runner, bare, before, all);
+  std::vector<Changed> changed;
+  if (tried >= scenario.faults.size()) changed = without_several_faults(runner, bare, before, all);
   std::ranges::move(other_changes(bare, before), std::back_inserter(changed));
   if (runner.interrupted()) return {};
-  std::ranges::move(try_each(runner, changed, before, line), std::back_inserter(all));
+  std::ranges::move(try_each(runner, changed, before, has_other_seeds, line), std::back_inserter(all));
   if (runner.interrupted()) return {};
   for (const char* parameter : {"fanout", "rounds"}) {
     line.say(fmt::format("raising {} until nothing is lost", parameter));
-    if (const auto enough = enough_of(runner, parameter, bare, before)) all.push_back(*enough);
+    if (const auto enough = enough_of(runner, parameter, bare, before, has_other_seeds)) all.push_back(*enough);
   }
   std::ranges::stable_sort(all, {}, [](const Remedy& remedy) {
     const auto gain =

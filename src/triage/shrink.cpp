@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
+#include <map>
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
@@ -154,10 +155,26 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
       return results[indices[i]] != Result::fails && !is_spent();
     };
     runner_.run_each(scenarios, take, *this);
+    for (std::size_t i = 0; i < tests.size(); ++i)
+      if (results[i] == Result::fails && is_too_small(tests[i])) results[i] = Result::unknown;
     return results;
   }
 
  private:
+  /// Whether a cluster of this size shows the target without faults, although the original needs one.
+  bool is_too_small(const testgen::TestCase& test) {
+    if (!needs_a_fault_ || test.nodes >= original_.cluster.nodes) return false;
+    const auto [answer, is_new] = too_small_.try_emplace(test.nodes, false);
+    if (!is_new) return answer->second;
+    testgen::TestCase calm = test;
+    calm.length = std::max(test.length.value_or(0), test.steps_end());
+    calm.steps.clear();
+    const verdict::Failure target = target_;
+    const bool fails = calm == test || run({calm}).front() == Result::fails;
+    target_ = target;
+    return answer->second = fails;
+  }
+
   std::optional<Duration> recall(const metrics::SearchHint& hint) override {
     if (hint.of != metrics::SearchHint::Category::failure) return {};
     if (hint.signature == request_.wanted) return plan_.hints.to_show;
@@ -201,6 +218,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
       .purpose = scenario::Purpose::candidate,
       .wanted = target_.signature(),
       .has_short_hangs = plan_.hints.has_short_hangs || (target_.is_hang() && !plan_.hints.computes_long)};
+  bool needs_a_fault_ = target_.finding.needs_a_fault == true;
+  std::map<NodeId, bool> too_small_;  // by the number of nodes
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;

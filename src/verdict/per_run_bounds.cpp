@@ -370,7 +370,10 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
   std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
     which.push_back(fmt::format("seed {}", outcome.seed + worst.run));
-  if (runs.size() > 1) which.push_back(fmt::format("the worst of {} runs", runs.size()));
+  const auto failed = std::ranges::count(runs, Verdict::fail, [&](const RunValue& each) { return judge(condition, each); });
+  if (runs.size() > 1)
+    which.push_back(failed > 0 ? fmt::format("the worst; {} of {} runs failed", failed, runs.size())
+                               : fmt::format("the worst of {} runs", runs.size()));
   if (!which.empty()) judged.why += fmt::format(" ({})", fmt::join(which, ", "));
   if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(scenario, outcome);
   if (condition.metric == MetricId::lost && judged.verdict == Verdict::pass)

@@ -52,7 +52,11 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
     return finding(fmt::format("the program made {} at {}, and it reached no node", name_of(index),
                                format_time(write.asked)),
                    {"", kNotReached, write.node, write.asked, write.asked}, index, write.node);
-  Seen seen = what_was_seen(index, write.node);
+  // Nobody reads a gateway, so a node that should have got the write tells more.
+  const std::vector<NodeId> witnesses = history_.witnesses();
+  const NodeId node = history_.duties(write.node).holds_versions || witnesses.empty() ? write.node : first_to_lack(index, witnesses);
+  Seen seen = what_was_seen(index, node);
+  if (node != write.node) seen.text = fmt::format("as for node {}, {}", node, seen.text);
   if (observed_.trail(index, write.node).lacked != kNever && has_spread(index) && !expires_)
     seen.text += ". If writes expire by design, set \"expires\" in [nodes]";
   if (may_be_owned(index))

@@ -40,6 +40,7 @@
 #include "scenario/keys.hpp"
 #include "scenario/mount_date.hpp"
 #include "store/baseline/baseline.hpp"
+#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -220,6 +221,7 @@ int check(const CheckOptions& options) {
   if (!options.update) report_or_refuse_added(all, options);
   for (const std::string& file : {options.baseline, options.against})
     if (!file.empty()) files.push_back(file);
+  for (const CheckJob& work : all) std::ranges::move(files_needed_by(work.scenario), std::back_inserter(files));
   options.outputs.check(files);
   runner::catch_interrupts();
   print_heading_of_check(all, options);

@@ -33,6 +33,7 @@
 #include "scenario/written.hpp"
 #include "sim/theory/commit_chance.hpp"
 #include "verdict/verdict.hpp"
+#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -196,7 +197,7 @@ void check(const std::vector<Variant>& variants, const CompareOptions& options) 
     throw InputError("there is nothing to compare; give several files, --vary, --loss or --against");
   std::vector<std::string> files;
   for (const Variant& variant : variants)
-    files.insert(files.end(), variant.scenario.files.begin(), variant.scenario.files.end());
+    std::ranges::move(files_needed_by(variant.scenario), std::back_inserter(files));
   options.rows.outputs.check(files);
 }
 

@@ -28,6 +28,7 @@
 #include "triage/remedies.hpp"
 #include "verdict/verdict.hpp"
 #include "workload/kinds.hpp"
+#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -199,7 +200,7 @@ int explain(const ExplainOptions& options) {
   if (options.version && static_cast<std::uint64_t>(*options.version) > scenario.publish.versions)
     throw InputError(fmt::format("--version {}: the scenario publishes versions 1 to {}", *options.version,
                                  scenario.publish.versions));
-  options.outputs.check(scenario.files);
+  options.outputs.check(files_needed_by(scenario));
   runner::catch_interrupts();
   options.outputs.say_line(
       fmt::format("{}: seed {}, {} nodes, {}", options.path, scenario.seed, scenario.cluster.nodes,

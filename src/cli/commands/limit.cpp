@@ -22,6 +22,7 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
+#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -81,7 +82,7 @@ int search(const LimitOptions& options) {
       parse_search_axis(options.vary, [&](const Setting& setting) { return takes(options, setting); });
   const std::vector<Variant> rows = variants({options.path}, options.overrides, grid({axis}));
   if (rows.size() != axis.values.size()) throw InputError(options.path + ": limit takes one scenario");
-  options.outputs.check(rows.front().scenario.files);
+  options.outputs.check(files_needed_by(rows.front().scenario));
   compare::validate_search(rows, options.search);
   print_notices(rows.front().scenario);
   if (rows.front().scenario.run.judges_measured)

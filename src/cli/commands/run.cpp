@@ -23,6 +23,7 @@
 #include "report/report.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/worlds.hpp"
+#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -56,7 +57,7 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
       throw InputError(fmt::format("{}: --page only shows runs of world live; {}use --html FILE",
                                    scenario.file,
                                    scenario.programs.command.empty() ? "add --world live, or " : ""));
-    files.insert(files.end(), scenario.files.begin(), scenario.files.end());
+    std::ranges::move(files_needed_by(scenario), std::back_inserter(files));
   }
   for (const std::string& file : files)
     if (scenarios.size() > 1 && !options.keep.empty() && lies_in(file, options.keep))

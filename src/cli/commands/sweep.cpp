@@ -45,6 +45,7 @@
 #include "store/checksum.hpp"
 #include "store/part.hpp"
 #include "store/store.hpp"
+#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -242,8 +243,8 @@ std::vector<Variant> read_rows(const SweepOptions& options) {
   const auto settings = options.grid.rows();
   std::vector<Variant> rows = variants({options.path}, options.overrides, settings);
   if (rows.size() != settings.size()) throw InputError(options.path + ": sweep takes one scenario");
-  std::vector<std::string> files = rows.front().scenario.files;
-  for (std::string& file : files_of_store(options.store)) files.push_back(std::move(file));
+  std::vector<std::string> files = files_of_store(options.store);
+  for (const Variant& row : rows) std::ranges::move(files_needed_by(row.scenario), std::back_inserter(files));
   options.rows.outputs.check(files);
   return rows;
 }

@@ -31,6 +31,7 @@
 #include "search/suite/profile.hpp"
 #include "search/suite/table.hpp"
 #include "search/try.hpp"
+#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -113,6 +114,8 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   const std::optional<ProbeResult> probed = probe_program(command, options.program);
   if (!probed) return kInterrupted;
   const search::ProgramUnderTest& program = probed->program;
+  options.outputs.check(probed->files);
+  options.outputs.check(files_needed_by(program.file));
   print_heading(command, *probed, options);
   const search::TryPlan plan = {program,
                                 options.seed,

@@ -220,7 +220,7 @@ metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, tri
     const metrics::Finding& finding = kept->failures.front().finding;
     if (failure.kind.empty()) failure.kind = finding.kind.name;
     failure.log = finding.log;
-    say(report::end_of_log(finding));
+    say(report::end_of_log(finding, style().has_details));
   }
   if (kept->has_real_time) say("\nIn real time no run reproduces exactly, so the saved run may differ.\n");
   return kept->effort;

@@ -121,6 +121,12 @@ std::set<std::filesystem::path> files_of_programs(const scenario::Scenario& scen
   return files;
 }
 
+std::vector<std::string> files_needed_by(const scenario::Scenario& scenario) {
+  std::vector<std::string> files = scenario.files;
+  for (const std::filesystem::path& file : files_of_programs(scenario)) files.push_back(file);
+  return files;
+}
+
 std::string name_and_version(const scenario::Scenario& scenario, const std::string& command) {
   if (const std::string image = image_in_words(
           scenario,

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "scenario/scenario.hpp"
 
@@ -15,6 +16,9 @@ std::string size_and_hash(const std::filesystem::path& file);
 
 /// Returns the programs and scripts that the nodes start. Those in images are pinned, and do not count.
 std::set<std::filesystem::path> files_of_programs(const scenario::Scenario& scenario);
+
+/// Returns those, and the files that the scenario was read from. No output may replace them.
+std::vector<std::string> files_needed_by(const scenario::Scenario& scenario);
 
 /// Returns the program that this command of [nodes] starts, and what it prints for --version on a virtual
 /// machine: "redis-server (Redis server v=7.2.4)". The result is empty if the program prints no version.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <mutex>
 
 #include "cli/output/kept_run.hpp"
 #include "cli/output/own_folder.hpp"
@@ -12,6 +13,10 @@
 #include "scenario/fault_defaults.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
+#include "base/read_file.hpp"
+#include "host/folder.hpp"
+#include "metrics/run_log.hpp"
+#include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -28,6 +33,25 @@ report::Result result_of_one(const report::Result& all, const metrics::Outcome& 
   one.scenario.written = std::make_shared<const scenario::Table>(std::move(tree));
   one.judgement = verdict::judge(one.scenario, run);
   return one;
+}
+
+/// Returns the logs of a run that throws, by the names of their files.
+std::map<std::string, std::string> logs_of(const runner::Run& run, scenario::Scenario scenario) {
+  struct Quiet final : engine::Observer {
+    bool interrupted() override { return runner::interrupted(); }
+  } quiet;
+  const host::Folder folder;
+  scenario.programs.logs = folder.path();
+  scenario.programs.stop.reset();
+  std::map<std::string, std::string> logs;
+  try {
+    run(scenario, quiet);
+  } catch (const CannotRun&) {
+    for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(folder.path()))
+      logs[file.path().filename()] =
+          masked_for(report::Audience::people, read_file(file.path(), metrics::RunLog::kMaxBytes));
+  }
+  return logs;
 }
 
 }  // namespace
@@ -52,9 +76,24 @@ SuiteEvidence::SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, c
 
 runner::Run SuiteEvidence::recording(runner::Run run, const scenario::Scenario& scenario) {
   recorded_ = {};
+  logs_of_error_.clear();
+  if (runs_programs(scenario) && !options_.keep.empty()) run = keeping_logs_of_error(std::move(run));
   if (runs_programs(scenario) && (options_.wants_page() || !options_.keep.empty()))
     return triage::recording_worst(std::move(run), recorded_);
   return options_.wants_page() ? triage::recording(std::move(run), scenario.seed, recorded_) : run;
+}
+
+/// A run that throws has no result. So it comes again, and writes its logs to files.
+runner::Run SuiteEvidence::keeping_logs_of_error(runner::Run run) {
+  return [this, run = std::move(run), once = std::make_shared<std::once_flag>()](
+             const scenario::Scenario& scenario, engine::Observer& observer) {
+    try {
+      return run(scenario, observer);
+    } catch (const CannotRun&) {
+      std::call_once(*once, [&] { logs_of_error_ = logs_of(run, scenario); });
+      throw;
+    }
+  };
 }
 
 std::string SuiteEvidence::unique_name(const scenario::Scenario& scenario) {
@@ -102,8 +141,11 @@ void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::str
   if (options_.keep.empty() || !runs_programs(scenario) || lies_in(scenario.file, options_.keep) ||
       (!is_suite_ && !kept_files_.empty()))
     return;
-  fill_own_folder(is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep,
-                  {{"error.txt", masked_for(report::Audience::people, why) + '\n'}});
+  const std::string folder = is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep;
+  std::map<std::string, std::string> files = std::exchange(logs_of_error_, {});
+  if (!files.empty()) next_steps_ += report::next_step("Logs", folder, {});
+  files["error.txt"] = masked_for(report::Audience::people, why) + '\n';
+  fill_own_folder(folder, std::move(files));
 } catch (const CannotRun& error) {
   complain(fmt::format("{}\n", error.what()));
 }

@@ -22,7 +22,7 @@ class SuiteEvidence {
 
   /// Takes the recorded run of the result with this index. Throws CannotRun.
   void add(std::size_t index, const report::Result& result);
-  /// Keeps the error of a scenario that could not run, in the place of older logs.
+  /// Keeps the error and the logs of a scenario that could not run, in the place of older logs.
   void add_error(const scenario::Scenario& scenario, const std::string& why);
 
   /// Writes the pages of a suite, and returns the text for --html.
@@ -32,6 +32,7 @@ class SuiteEvidence {
   const std::string& next_steps() const { return next_steps_; }
 
  private:
+  runner::Run keeping_logs_of_error(runner::Run run);
   std::string unique_name(const scenario::Scenario& scenario);
   std::string folder_of_pages() const;
 
@@ -39,6 +40,7 @@ class SuiteEvidence {
   bool is_suite_;
   bool has_programs_;
   triage::RecordedRun recorded_;
+  std::map<std::string, std::string> logs_of_error_;  // by the names of their files
   std::set<std::string> names_;
   std::map<std::string, std::string> pages_;  // by the names of their files
   std::multimap<std::size_t, std::string> linked_pages_;

@@ -201,10 +201,11 @@ Tick ServerClient::forms() const {
 
 std::string ServerClient::why_not_formed() const {
   const std::string within = format_duration(programs_.start_within) + outside();
+  constexpr std::string_view kAdvice = "\nIf nodes need longer, raise \"start_within\" in [nodes]";
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (startup_.is_awaited(node) && history_.lifecycles().of(node).has_joined)  // others may wait for it
-      return fmt::format("node {} was not ready within {}: {}{}{}", node, within,
-                         startup_.why_not_ready(node), startup_.lines_of(node), command_of(node));
+      return fmt::format("node {} was not ready within {}: {}{}{}{}", node, within,
+                         startup_.why_not_ready(node), startup_.lines_of(node), command_of(node), kAdvice);
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<NodeId> other = cluster_.awaited_identity(node);
         other && startup_.is_awaited(node))
@@ -217,8 +218,8 @@ std::string ServerClient::why_not_formed() const {
         "\"match\", or until the server closes the connection{}",
         within, cluster_.log(cluster_.first()).tail());
   if (members_ && !members_->has_formed())
-    return fmt::format("the cluster did not form within {}: {}{}", within, members_->why_apart(),
-                       command_of(cluster_.nodes() - 1));
+    return fmt::format("the cluster did not form within {}: {}{}{}", within, members_->why_apart(),
+                       command_of(cluster_.nodes() - 1), kAdvice);
   return versions_.value().watcher().why_nothing("a write");
 }
 

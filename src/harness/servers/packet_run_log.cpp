@@ -11,11 +11,9 @@
 namespace hearsay::harness {
 namespace {
 
-/// "PUT /gossip", "HTTP 200", "UDP 7946" or "TCP 7946". It is only a label. The port is the lower one, since
-/// clients have high ones.
-std::string label_of(const host::net::Packet& packet) {
+/// "PUT /gossip", "HTTP 200", "UDP 7946" or "TCP 7946". It is only a label.
+std::string label_of(const host::net::Packet& packet, std::uint16_t port) {
   constexpr std::size_t kMax = 40;
-  const std::uint16_t port = std::min(packet.from.port, packet.to.port);
   if (packet.protocol == host::net::Protocol::udp) return fmt::format("UDP {}", port);
   const std::string_view line = std::string_view(packet.bytes).substr(0, packet.bytes.find("\r\n"));
   if (line.starts_with("HTTP/1.") && line.size() >= 12) return fmt::format("HTTP {}", line.substr(9, 3));
@@ -42,19 +40,20 @@ void PacketRunLog::capture(const Packet& packet, Tick date) {
 
 std::uint64_t PacketRunLog::add(const Packet& packet, const Sending& sending, bool is_copy, FaultId fault,
                                 const metrics::Connection& connection) {
+  const host::net::Address server = servers_.try_emplace(std::minmax(packet.from, packet.to), packet.to).first->second;
   const bool is_datagram = packet.protocol == host::net::Protocol::udp && !packet.is_refusal;
   if (!is_datagram && packet.bytes.empty() && !packet.rst && !connection.is_event() &&
       !(packet.syn && packet.acknowledged == 0))
     return 0;
   std::string from = sending.from == kInitiator ? "program" : scenario::name_of_node(sending.from);
   std::string to = scenario::name_of_node(sending.to);
-  if (sending.from == kInitiator && packet.from.port < packet.to.port)
+  if (sending.from == kInitiator && packet.from == server)
     std::swap(from, to);  // the node answers
   const std::uint64_t number = inspector_->add({.from = std::move(from),
                                                 .to = std::move(to),
                                                 .sent = sending.at,
                                                 .is_copy = is_copy,
-                                                .type = label_of(packet),
+                                                .type = label_of(packet, server.port),
                                                 .body = packet.bytes,
                                                 .connection = connection});
   if (fault != kNoFault) inspector_->ended(number, sending.at, Inspector::Message::End::dropped, fault);

@@ -47,7 +47,9 @@ class PacketRunLog {
 
  private:
   Inspector* inspector_;
-  std::map<std::pair<host::net::Address, host::net::Address>, FaultId> takers_;  // by the two ends, ascending
+  using Ends = std::pair<host::net::Address, host::net::Address>;  // ascending
+  std::map<Ends, FaultId> takers_;
+  std::map<Ends, host::net::Address> servers_;  // The first packet between them went there.
 };
 
 }  // namespace hearsay::harness

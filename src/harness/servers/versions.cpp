@@ -290,7 +290,8 @@ std::string Versions::why_nothing() const {
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return "";
   return "nothing was delivered, or no read showed any write: " +
-         watcher_.why_nothing(own_ ? "a name that \"write\" has found" : "a value that was written");
+         watcher_.why_nothing(own_ ? "a name that \"write\" has found" : "a value that was written") +
+         "\nIf nodes accept gossip only some time after their start, run.age makes clients wait";
 }
 
 }  // namespace hearsay::harness

@@ -131,7 +131,7 @@ void mask_secrets(Json& value, const std::vector<std::string>& secrets) {
 }  // namespace
 
 std::string recording_of(const report::Result& judged, const Outcome& run, const Recorder& recorder,
-                         const std::vector<Remedy>& remedies) {
+                         const Remedies& remedies) {
   const scenario::Scenario& scenario = judged.scenario;
   const Scale scale = scale_of(run, recorder);
   std::vector<ShownFault> faults;
@@ -144,8 +144,10 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["interrupted"] = run.interrupted;
   recording["expectations"] = report::array_of(judged.judgement.expectations, judged_object);
   recording["reasons"] = judged.judgement.reasons;
+  report::Notes notes = report::notes_of(judged);
+  notes.push_back({report::Note::Level::not_checked, remedies.left_out});
   recording["notes"] =
-      report::array_of(report::merge_notes({}, report::notes_of(judged)), [](const report::Note& note) {
+      report::array_of(report::merge_notes({}, std::move(notes)), [](const report::Note& note) {
         return Json::array({report::mark_of(note.level), note.sentence()});
       });
   recording["messages"] = account(run.messages);
@@ -153,7 +155,7 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   const metrics::RunLog* const run_log = run.programs ? run.programs->run_log.get() : nullptr;
   recording["node_events"] = report::array_of(
       run_log != nullptr ? node_events_in(*run_log, run.nodes) : recorder.node_events(), node_event_row);
-  recording["remedies"] = report::array_of(remedies, remedy_object);
+  recording["remedies"] = report::array_of(remedies.all, remedy_object);
   recording["controls"] = false;
   recording["virtual"] = run.programs && !run.lag;
   recording["traffic"] = nullptr;

@@ -23,9 +23,14 @@ struct Remedy {
       {};  ///< the share of versions that commit with this change under other seeds, if known
 };
 
+struct Remedies {
+  std::vector<Remedy> all = {};
+  std::string left_out = {};  ///< It says what was too much work to try. It may be empty.
+};
+
 /// The recording of one finished run. `judged` has the verdict and the latency to show, which may be of more
 /// runs.
 std::string recording_of(const report::Result& judged, const metrics::Outcome& run, const Recorder& recorder,
-                         const std::vector<Remedy>& remedies);
+                         const Remedies& remedies);
 
 }  // namespace hearsay::page

@@ -167,9 +167,10 @@ std::string description_of(const FaultHits& fault, const Result& result) {
              : text;
 }
 
-Table faults_with_hits(const Result& result) {
+Table faults_with_hits(const Result& result, std::size_t max) {
   Table table({{"", Align::left}, {"", Align::left}});
-  for (const FaultHits& fault : result.outcome.faults) {
+  const std::span<const FaultHits> all = result.outcome.faults;
+  for (const FaultHits& fault : all.first(std::min(max, all.size()))) {
     const std::string description = printable(description_of(fault, result));
     table.add({printable(fault.name), description.empty() ? fault.kind : description});
     table.add({"", hits_in_words(fault, result.outcome.runs) + early_end(fault, result)});

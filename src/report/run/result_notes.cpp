@@ -35,12 +35,10 @@ std::vector<std::string> signatures_of(const scenario::MetricSpec* metric, const
 
 Notes notes_of_expectations(const Result& result) {
   Notes all;
-  std::vector<std::string> skipped;
   std::map<std::pair<Level, std::string>, std::vector<std::string>> by_obstacle;
   for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
     const verdict::ExpectationResult& judged = result.judgement.expectations[i];
     const scenario::MetricSpec* const metric = metric_of(result, i);
-    if (judged.is_waived) skipped.push_back(metric != nullptr ? quote(metric->plain) : judged.that);
     if (judged.verdict == verdict::Verdict::pass) continue;
     const bool fails = judged.verdict == verdict::Verdict::fail;
     const Level level = judged.severity == scenario::Severity::warn ? Level::warning
@@ -66,13 +64,6 @@ Notes notes_of_expectations(const Result& result) {
                    .text = fmt::format("{} {} not checked: {}", fmt::join(unchecked, " and "),
                                        unchecked.size() == 1 ? "was" : "were", why.second),
                    .has_case = true});
-  if (!skipped.empty())
-    all.push_back(
-        {.level = Level::not_checked,
-         .text = fmt::format("{} {} skipped in these runs: {}", format_count(skipped.size(), "check"),
-                             skipped.size() == 1 ? "was" : "were", fmt::join(skipped, ", ")),
-         .gravity = -1,
-         .has_case = true});
   return all;
 }
 

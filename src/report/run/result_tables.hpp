@@ -23,7 +23,7 @@ Table faults_of(const metrics::Outcome& outcome);
 std::string description_of(const metrics::FaultHits& fault, const Result& result);
 
 /// For each fault: how it was understood, and what it hit.
-Table faults_with_hits(const Result& result);
+Table faults_with_hits(const Result& result, std::size_t max = SIZE_MAX);
 
 /// One line per metric. Without details, it leaves out the rare ones that decide nothing.
 Table metrics_of(const Result& result, bool has_details);

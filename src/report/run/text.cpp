@@ -20,6 +20,7 @@
 #include "report/notes_text.hpp"
 #include "report/report.hpp"
 #include "report/run/result_tables.hpp"
+#include "checks/complaints.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -39,9 +40,22 @@ bool spares_initiator(const scenario::Fault& fault, const scenario::Scenario& sc
   });
 }
 
+/// A failure must fit on one screen.
+bool is_brief(const Result& result, const TextStyle& style) {
+  return result.judgement.verdict == Verdict::fail && !style.has_details;
+}
+
+std::string more_in_details(std::size_t count, std::string_view noun) {
+  return count == 0 ? "" : fmt::format("  --details shows {}\n", format_count(count, noun));
+}
+
 std::string faults_in(const Result& result, const TextStyle& style) {
-  if (result.outcome.faults.empty()) return "";
-  std::string text = "\nFaults\n" + faults_with_hits(result).text("  ", style.width);
+  constexpr std::size_t kFew = 3;
+  const std::size_t all = result.outcome.faults.size();
+  if (all == 0) return "";
+  const std::size_t shown = is_brief(result, style) ? std::min(all, kFew) : all;
+  std::string text = "\nFaults\n" + faults_with_hits(result, shown).text("  ", style.width) +
+                     more_in_details(all - shown, "more fault");
   if (style.has_details) text += '\n' + faults_of(result.outcome).text("  ", style.width);
   const bool has_initiator = result.scenario.programs.command.empty() && result.scenario.publish.entries == 0;
   const auto spared = std::ranges::find_if(result.scenario.faults, [&](const scenario::Fault& each) {
@@ -70,10 +84,17 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
                      wrapped(printable("The run " + outcome.programs->repeats + '.'), 0, style.width));
 }
 
-std::string first_crash(const Outcome& outcome) {
-  if (!outcome.programs) return "";
-  const std::vector<metrics::Finding> failures = checks::mistakes_in(*outcome.programs);
-  return failures.empty() ? "" : end_of_log(failures.front());
+/// The log of a crash says more than a hint does.
+std::string what_the_program_said(const Result& result, const TextStyle& style) {
+  if (!result.outcome.programs) return "";
+  const std::vector<metrics::Finding> failures = checks::mistakes_in(*result.outcome.programs);
+  const auto best = std::ranges::min_element(failures, {}, [](const metrics::Finding& each) {
+    return std::pair(each.log.empty(), !each.heading_of_log.empty());
+  });
+  if (best == failures.end() || (!best->heading_of_log.empty() && result.judgement.verdict == Verdict::pass))
+    return "";
+  return end_of_log(*best, style.has_details,
+                    result.outcome.runs > 1 ? std::optional(result.outcome.seed + best->run) : std::nullopt);
 }
 
 /// An expectation that only counts findings needs no value while it holds.
@@ -89,15 +110,12 @@ bool is_plain_pass(const Result& result, std::size_t index) {
 std::string expectations(const Result& result, const TextStyle& style) {
   const std::vector<verdict::ExpectationResult>& all = result.judgement.expectations;
   std::vector<std::size_t> listed;
-  std::size_t skipped = 0;
   std::size_t width_of_names = 0;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (all[i].is_waived && metric_of(result, i) != nullptr && !style.has_details) {
-      ++skipped;
-    } else {
-      listed.push_back(i);
-      width_of_names = std::max(width_of_names, width(plain_name_of(result, i)));
-    }
+    const bool is_skipped = all[i].is_waived && metric_of(result, i) != nullptr;
+    if ((is_skipped && !style.has_details) || (is_brief(result, style) && is_plain_pass(result, i))) continue;
+    listed.push_back(i);
+    width_of_names = std::max(width_of_names, width(plain_name_of(result, i)));
   }
   const auto head_of = [&](std::size_t i) {
     const std::string_view name = plain_name_of(result, i);
@@ -118,36 +136,51 @@ std::string expectations(const Result& result, const TextStyle& style) {
                   : "\n       " + wrapped(why, 7, style.width);
     text += '\n';
   }
-  if (skipped == 0) return text;
-  return text + marked_line(Verdict::pass, "–",
-                            fmt::format("{} {} skipped; --details says why",
-                                        format_count(skipped, "more check"), skipped == 1 ? "was" : "were"),
-                            style);
+  return text;
 }
 
 std::string checks_in(const Result& result, const TextStyle& style, bool has_notes) {
+  constexpr std::ptrdiff_t kFewWarnings = 2;
   Notes notes = has_notes ? notes_of(result) : Notes();
   std::erase_if(notes, std::mem_fn(&Note::has_case));
-  const std::string text = expectations(result, style) + text_of_notes(notes, style);
+  std::ptrdiff_t warnings = 0;
+  std::size_t hidden = 0;
+  if (is_brief(result, style))
+    std::erase_if(notes, [&](const Note& note) {
+      const bool is_too_many = note.level == Note::Level::warning && ++warnings > kFewWarnings;
+      hidden += is_too_many ? 1 : 0;
+      return is_too_many || note.level == Note::Level::not_checked;
+    });
+  const std::string text =
+      expectations(result, style) + text_of_notes(notes, style) + more_in_details(hidden, "more warning");
   return text.empty() ? "" : "\nExpectations\n" + text;
 }
 
 }  // namespace
 
-std::string end_of_log(const metrics::Finding& crash) {
-  std::string text = crash.log.empty() ? ""
-                                       : fmt::format("\nThe log of node {} {}:\n", crash.node,
-                                                     crash.metric == checks::kReports ? "has" : "ends");
-  for (const std::string& line : crash.log)
+std::string end_of_log(const metrics::Finding& failure, bool is_whole, std::optional<std::uint64_t> seed) {
+  if (failure.log.empty()) return "";
+  std::string text = fmt::format(
+      "\n{}{}:\n",
+      failure.heading_of_log.empty()
+          ? fmt::format("The log of node {} {}", failure.node, failure.metric == checks::kReports ? "has" : "ends")
+          : failure.heading_of_log,
+      seed ? fmt::format(" (seed {})", *seed) : "");
+  // A detector's report needs all its stacks.
+  for (const std::string& line :
+       is_whole || failure.metric == checks::kReports ? failure.log : checks::gist_of(failure.log))
     text += "  | " + printable(history::readable_line(line), "\t") + '\n';
   return text;
 }
 
 std::string to_text(const Result& result, const TextStyle& style, bool has_notes) {
-  return (result.program.empty() ? ""
-                                 : wrapped("program: " + printable(result.program), 2, style.width) + '\n') +
-         faults_in(result, style) + checks_in(result, style, has_notes) + first_crash(result.outcome) + '\n' +
-         metrics_of(result, style.has_details).text("", style.width) + lost(result.outcome, style) +
+  const std::string program =
+      result.program.empty() ? "" : wrapped("program: " + printable(result.program), 2, style.width) + '\n';
+  const std::string faults = faults_in(result, style);
+  const std::string checks = checks_in(result, style, has_notes);
+  return what_the_program_said(result, style) +
+         (result.judgement.verdict == Verdict::fail ? checks + faults : faults + checks) + '\n' +
+         metrics_of(result, style.has_details).text("", style.width) + program + lost(result.outcome, style) +
          repeats(result.outcome, style);
 }
 

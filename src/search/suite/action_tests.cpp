@@ -167,6 +167,8 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
 
 std::vector<Test> action_tests(const ProgramUnderTest& program, const testgen::TestCase& blank) {
   constexpr std::size_t kEnoughSteps = scenario::kMaxFaults - 20;
+  // Each run needs something to check.
+  const Duration writes = program.has_members() || program.has_agree() || program.has_invariants() ? 0 : 1;
   std::vector<Test> tests;
   for (const ActionTest& test : kActionTests) {
     std::vector<std::string> names;
@@ -177,7 +179,7 @@ std::vector<Test> action_tests(const ProgramUnderTest& program, const testgen::T
       (script.*test.plays)(names[i], names[(i + 1) % names.size()]);
     if (script.steps.empty()) continue;
     Test& entry = tests.emplace_back(
-        server_test(program, blank, test.name, test.about, kSecond, std::move(script.steps), 0));
+        server_test(program, blank, test.name, test.about, kSecond, std::move(script.steps), writes));
     entry.test.set_text("clients", "recheck", "500ms");
     entry.test.nodes = script.nodes();
     entry.is_extra = test.is_expensive;
