@@ -103,6 +103,9 @@ class NodeFault {
   /// Lets the fault see what it waits for: that a node has left, or is up. This may change `next`.
   virtual void observe_nodes(Tick /*now*/, const NodeControl& /*control*/) {}
 
+  /// Lets a node go on early, if the fault has paused it.
+  virtual void end_pause(NodeId /*node*/, NodeControl& /*control*/) {}
+
   /// How many nodes the fault affects now.
   virtual std::uint64_t count_affected() const { return 0; }
 

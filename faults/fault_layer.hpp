@@ -106,6 +106,11 @@ class FaultLayer {
   /// a hit if some version is `unsettled`.
   void act(Tick now, NodeControl& control, bool unsettled);
 
+  /// Takes the node out of each fault that pauses it now.
+  void end_pauses(NodeId node, NodeControl& control) {
+    for (const NodeRule& rule : node_rules_) rule.fault->end_pause(node, control);
+  }
+
   /// Call this when nodes may have changed by themselves. See NodeFault::observe_nodes.
   void observe_nodes(Tick now, const NodeControl& control);
 

@@ -22,6 +22,12 @@ class LastingFault : public NodeFault {
   std::uint64_t act(Tick now, NodeControl& control) final;
   std::uint64_t count_affected() const final { return acted_; }
 
+ protected:
+  /// Ends the effect on one node before the window closes.
+  void let_go(NodeId node, NodeControl& control) {
+    if (std::erase(affected_, node) > 0) end(node, control);
+  }
+
  private:
   virtual void begin(NodeId node, NodeControl& control) = 0;
   virtual void end(NodeId node, NodeControl& control) = 0;

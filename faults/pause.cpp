@@ -8,6 +8,8 @@ class Pause final : public LastingFault {
  public:
   using LastingFault::LastingFault;
 
+  void end_pause(NodeId node, NodeControl& control) override { let_go(node, control); }
+
  private:
   void begin(NodeId node, NodeControl& control) override { control.pause(node); }
   void end(NodeId node, NodeControl& control) override { control.resume(node); }

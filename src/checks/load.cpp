@@ -29,11 +29,15 @@ Tick end_of_load(const scenario::Scenario& scenario) {
 class TrafficOfLoad final : public Check {
  public:
   explicit TrafficOfLoad(const Context& context)
-      : end_(scenario::makes_messages(context.scenario) ? kNever : end_of_load(context.scenario)) {}
+      : scenario_(context.scenario),
+        end_(scenario::makes_messages(context.scenario) ? kNever : end_of_load(context.scenario)) {}
 
   void observe(const history::HistoryEvent& record) override {
-    if (const auto* write = std::get_if<history::Operation>(&record); write != nullptr && write->writes())
+    if (const auto* write = std::get_if<history::Operation>(&record); write != nullptr && write->writes()) {
       last_write_ = write->invoked;
+      if (end_ == kNever && static_cast<std::uint64_t>(write->version) >= scenario_.publish.versions)
+        end_ = std::max(scenario_.run.length, last_write_ + kAfterLastWrite);
+    }
     if (end_ == kNever && history::enters(record, history::Phase::wait))
       end_ = std::max(std::get<history::PhaseChange>(record).at, last_write_ + kAfterLastWrite);
     count_.observe(record, kEver, end_);
@@ -47,6 +51,7 @@ class TrafficOfLoad final : public Check {
   }
 
  private:
+  const scenario::Scenario& scenario_;
   Tick end_;
   Tick last_write_ = 0;
   TrafficCount count_;

@@ -105,6 +105,7 @@ class Cluster {
   /// The time since construction. Virtual time advances only in `wait`.
   Tick now() const;
   bool is_virtual() const { return options_.randomness.has_value(); }
+  const RandomKey& randomness() const { return options_.randomness.value(); }  ///< only in virtual time
 
   /// Lets time pass until a program has something to do, but not beyond `until`. In real time it may return
   /// earlier.

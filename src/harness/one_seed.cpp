@@ -279,7 +279,7 @@ class OneSeed {
     constexpr std::uint64_t kMaxWork = 50'000;
     const auto is_hang = [](const metrics::Finding& each) { return each.kind.name == checks::kHang.name; };
     return failed.found().work <= kMaxWork && !scenario_.clients.budget &&
-           !scenario_.programs.shortcuts.is_in_search &&
+           !scenario_.programs.shortcuts.is_in_search && scenario_.programs.purpose != Purpose::row &&
            (!scenario_.programs.server || std::ranges::none_of(failed.found().findings, is_hang));
   }
 

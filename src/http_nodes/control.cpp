@@ -27,12 +27,21 @@ ClusterControl::ClusterControl(const ControlOptions& options, const scenario::Sc
 
 void ClusterControl::update_viewers() {
   if (!feed_) return;
+  if (feed_->have_nodes_news() && !viewers_.empty()) viewers_.tell("nodes", feed_->node_events());
+  const metrics::CommitCounter& counter = engine_.commit_counter();
   std::vector<VersionIndex> spreading;
   for (const auto& [version, spread] : recorder_->spreads())
-    if (const auto index = engine_.commit_counter().find(version)) spreading.push_back(*index);
+    if (const auto index = counter.find(version)) spreading.push_back(*index);
   for (const VersionIndex index : spreading) {
-    const metrics::VersionRecord& record = engine_.commit_counter().record(index);
-    if (feed_->has_news(record, engine_.commit_counter().is_settled(index), now_()) && !viewers_.empty())
+    metrics::VersionRecord record = counter.record(index);
+    // A version is lost at its deadline, although its messages may still be on their way.
+    if (!counter.is_settled(index) && !counter.is_committed(index) &&
+        engine_.progress().now > counter.deadline(index)) {
+      record.end = metrics::VersionEnd::lost;
+      record.required = nodes_;
+      record.holding = counter.holders(index);
+    }
+    if (feed_->has_news(record, counter.is_settled(index), now_()) && !viewers_.empty())
       viewers_.tell("version", feed_->version(record));
   }
   if (viewers_.empty() || now_() < next_status_) return;
@@ -46,7 +55,6 @@ page::Feed::Now ClusterControl::state() {
           .published = now.published,
           .committed = now.committed,
           .down = now.down,
-          .paused = now.paused,
           .messages = now.messages,
           .hits = fault_hits(),
           .latencies = &latencies()};
@@ -101,13 +109,13 @@ bool ClusterControl::restart(NodeId node) {
 bool ClusterControl::pause(NodeId node) {
   if (!engine_.nodes().is_up(node) || engine_.nodes().is_paused(node)) return false;
   act([&](faults::NodeControl& nodes) { nodes.pause(node); });
-  paused_.insert(node);
   return true;
 }
 
 bool ClusterControl::resume(NodeId node) {
-  if (paused_.erase(node) == 0) return false;
-  act([&](faults::NodeControl& nodes) { nodes.resume(node); });
+  if (!engine_.nodes().is_paused(node)) return false;
+  engine_.end_pauses(now_(), node);
+  changed_();
   return true;
 }
 

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "gossip/engine/engine.hpp"
@@ -58,7 +57,6 @@ class ClusterControl final : private control::ControlledCluster {
   NodeId nodes_;
   std::function<Tick()> now_;
   std::function<void()> changed_;
-  std::set<NodeId> paused_;  // by the control interface, not by a fault
   metrics::CommitLatencies& latencies_;
   control::Api api_;
   page::Recorder* recorder_;

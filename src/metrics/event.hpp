@@ -32,7 +32,7 @@ struct Event {
     believes_alive,  ///< node `from` now believes that node `to` is alive
     believes_dead,   ///< or that it is dead
 
-    change,  ///< a fault or an operator did to the program of node `to` what `type` says
+    change,  ///< a fault or an operator did to node `to` what `type` says
   };
 
   Tick at = 0;
@@ -59,6 +59,10 @@ struct Event {
 
   friend auto operator<=>(const Event&, const Event&) = default;
 };
+
+/// The `type` of a change of a built-in node.
+inline constexpr const char* kIsPaused = "is paused";
+inline constexpr const char* kGoesOn = "goes on";
 
 /// Receives all events of a run, on the thread of the run.
 class EventSink {

@@ -143,6 +143,21 @@ ValueType<Duration> duration(Duration minimum, std::string_view example) {
                            });
 }
 
+ValueType<std::vector<Tick>> times() {
+  const std::string allowed = R"(a list of times, such as ["1.5s", "20s"])";
+  return {allowed, [allowed](const Node& node) -> ParsedValue<std::vector<Tick>> {
+            if (!node.is<Array>()) return {{}, mismatch(allowed, node)};
+            std::vector<Tick> all;
+            for (const Node& each : node.array()) {
+              ParsedValue<Duration> one = duration(1, "1.5s").read(each);
+              if (!one.value) return {{}, std::move(one.why)};
+              all.push_back(*one.value);
+            }
+            std::ranges::sort(all);
+            return {std::move(all), {}};
+          }};
+}
+
 ValueType<Duration> signed_duration() {
   return span_of<Duration>(
       fmt::format(R"(a duration that may have a sign, such as "90s" or "-90s" ({}))", kDurations),

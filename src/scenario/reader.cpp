@@ -206,6 +206,9 @@ class ScenarioReader {
       fields.read(keys.versions, publish.versions);
     publish.has_default_versions = fields.find("versions") == nullptr && !known_.endless;
     fields.read(keys.interval, publish.interval, context_);
+    if (fields.read(keys.extra, publish.extra) && !scenario_.programs.command.empty())
+      problems_.push_back(
+          {fields.find("extra")->node.where, R"("extra" in [publish] needs built-in nodes; remove it)"});
     fields.read(keys.deadline, publish.deadline);
     fields.read(keys.retry, publish.retry);
     if (known_.endless)

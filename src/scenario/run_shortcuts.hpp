@@ -14,6 +14,7 @@ namespace hearsay::scenario {
 /// Why a run is made. harness/purpose.cpp has a row for each purpose, in this order.
 enum class Purpose : std::uint8_t {
   plain,  ///< It runs as `hearsay run` would run it.
+  row,    ///< `compare` only counts it, so a failure needs no story.
 
   // The runs of a search.
   calm_test,

@@ -207,10 +207,19 @@ std::vector<std::string> names(const std::vector<Fault>& faults) {
   return all;
 }
 
+Tick PublishConfig::time_of(std::uint64_t number) const {
+  const auto on_schedule = [&](std::uint64_t extras) {
+    return static_cast<Tick>(number - extras) * interval;
+  };
+  std::uint64_t taken = 0;  // of the extra times, by the versions up to this one
+  while (taken < std::min<std::uint64_t>(extra.size(), number) && extra[taken] < on_schedule(taken)) ++taken;
+  return std::max(on_schedule(taken), taken == 0 ? 0 : extra[taken - 1]);
+}
+
 Tick last_deadline(const Scenario& scenario) {
   const PublishConfig& publish = scenario.publish;
   if (publish.versions == kEndless) return kNever;
-  Tick last = static_cast<Tick>(publish.versions) * publish.interval;
+  Tick last = publish.time_of(publish.versions);
   if (scenario.programs.server)
     for (const Fault& fault : scenario.faults)
       last = std::max(last, latest_end(fault, scenario.cluster.nodes, scenario.programs.start_within));
@@ -219,8 +228,7 @@ Tick last_deadline(const Scenario& scenario) {
 
 Tick settles_from(const Scenario& scenario) {
   const PublishConfig& publish = scenario.publish;
-  return std::max(static_cast<Tick>(publish.versions + 1) * publish.interval, scenario.run.length) -
-         scenario.run.settle;
+  return std::max(publish.time_of(publish.versions + 1), scenario.run.length) - scenario.run.settle;
 }
 
 bool same_rule(const Fault& a, const Fault& b) {

@@ -74,7 +74,8 @@ inline constexpr std::uint64_t kEndless = std::numeric_limits<std::uint64_t>::ma
 struct PublishConfig {
   std::uint64_t versions = 10;
   Duration interval = kSecond;
-  std::uint32_t fanout = 3;  ///< default: that of the protocol, if it has one
+  std::vector<Tick> extra = {};  ///< Versions also come at these times, which ascend.
+  std::uint32_t fanout = 3;      ///< default: that of the protocol, if it has one
   Duration deadline = 30 * kSecond;
   bool retry = true;  ///< the initiator sends a version again if nobody answers
   bool has_default_versions = false;
@@ -83,6 +84,9 @@ struct PublishConfig {
   std::uint32_t entries = 0;  ///< how many keys each version writes; 0: it carries nothing
   std::uint32_t keys = 10;    ///< how many keys there are
   Selector writers = {};      ///< nodes that write
+
+  /// When the version with this number is published. The first has 1.
+  Tick time_of(std::uint64_t number) const;
 };
 
 struct Scenario;

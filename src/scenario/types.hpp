@@ -63,6 +63,9 @@ ValueType<std::int64_t> whole_number(std::int64_t min, std::int64_t max, std::in
 ValueType<Duration> duration(Duration min, std::string_view example);
 ValueType<Duration> signed_duration();
 
+/// A list of times of a run. The result ascends.
+ValueType<std::vector<Tick>> times();
+
 /// A constant or a range.
 ValueType<DurationModel> duration_range();
 

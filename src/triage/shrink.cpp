@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <utility>
-#include <map>
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
@@ -163,14 +163,20 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
  private:
   /// Whether a cluster of this size shows the target without faults, although the original needs one.
   bool is_too_small(const testgen::TestCase& test) {
-    if (!needs_a_fault_ || test.nodes >= original_.cluster.nodes) return false;
-    const auto [answer, is_new] = too_small_.try_emplace(test.nodes, false);
+    const NodeId all = original_.cluster.nodes;
+    return test.nodes < all && !original_.faults.empty() && target_.may_mend() && !target_.is_loss &&
+           fails_without_faults(test, test.nodes) && !fails_without_faults(test, all);
+  }
+
+  bool fails_without_faults(testgen::TestCase calm, NodeId nodes) {
+    // Until the answer is there, the run below must not count as too small.
+    const auto [answer, is_new] = calm_failures_.try_emplace(nodes, false);
     if (!is_new) return answer->second;
-    testgen::TestCase calm = test;
-    calm.length = std::max(test.length.value_or(0), test.steps_end());
+    calm.nodes = nodes;
+    calm.length = std::max(calm.length.value_or(0), calm.steps_end());
     calm.steps.clear();
     const verdict::Failure target = target_;
-    const bool fails = calm == test || run({calm}).front() == Result::fails;
+    const bool fails = run({calm}).front() == Result::fails;
     target_ = target;
     return answer->second = fails;
   }
@@ -218,8 +224,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
       .purpose = scenario::Purpose::candidate,
       .wanted = target_.signature(),
       .has_short_hangs = plan_.hints.has_short_hangs || (target_.is_hang() && !plan_.hints.computes_long)};
-  bool needs_a_fault_ = target_.finding.needs_a_fault == true;
-  std::map<NodeId, bool> too_small_;  // by the number of nodes
+  std::map<NodeId, bool> calm_failures_;  // by the number of nodes
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;

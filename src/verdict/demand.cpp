@@ -115,7 +115,7 @@ std::string explain(const RateEvidence& demand, double wrong_fail, const scenari
   });
   if (demand.goal.is_measured) seen += ", as measured";
   if (demand.goal.within != kNever - 1 && demand.goal.within > scenario.publish.deadline &&
-      rate.committed() < rate.versions())
+      rate.committed() < rate.versions() && !outcome.programs)
     seen +=
         fmt::format("; publish.deadline ends the wait after {}", format_duration(scenario.publish.deadline));
   if (lost > 0) seen += fmt::format("; {} reached no node", lost);

@@ -54,7 +54,7 @@ void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::O
     if (fault.off || scenario.faults[i].is_optional || fault.hit > 0) continue;
     judgement.missed_faults[judgement.reasons.size()] = fault.name;
     judgement.reasons.push_back(fmt::format("fault {} never hit: {}", quote(fault.name),
-                                            cause(fault, scenario.faults[i], scenario.publish.interval)));
+                                            cause(fault, scenario.faults[i], scenario.publish.time_of(1))));
   }
   if (std::string why = outcome.programs ? checks::why_no_write_met(*outcome.programs, scenario) : "";
       !why.empty() && judgement.missed_faults.empty())

@@ -25,7 +25,10 @@ CommitRate::CommitRate(const metrics::Outcome& outcome, Duration within)
       continue;
     }
     ++runs.at(version.run).versions;
-    if (version.latency() <= within) ++runs[version.run].committed;
+    // A time beyond the deadline takes in the late versions.
+    const bool is_late_but_within =
+        within < kNever - 1 && version.arrived != kNever && version.arrived - version.published <= within;
+    if (version.latency() <= within || is_late_but_within) ++runs[version.run].committed;
   }
   for (const Stats& run : runs) {
     versions_ += run.versions;

@@ -12,6 +12,11 @@ namespace {
 constexpr const char* kText = R"text({
  "scenarios": {
   "lossy": {
+   "about": [
+    "commit rate: 83.33%",
+    "latency p50: 3.02s",
+    "messages per run: 29.3"
+   ],
    "commit": "all",
    "committed": "2 1 2",
    "expected": {

@@ -71,7 +71,9 @@ TEST(ReleasedBaseline, OfSimulatedBuiltInNodesOnlyGetsThePresentSchema) {
   for (const char* name : {"baseline-3.json", "during-8.json"}) {
     nlohmann::json expected = nlohmann::json::parse(released_text(name));
     expected["schema"] = "hearsay/baseline/11";
-    EXPECT_EQ(nlohmann::json::parse(to_text(read_text(released_text(name), name))), expected) << name;
+    nlohmann::json written = nlohmann::json::parse(to_text(read_text(released_text(name), name)));
+    EXPECT_EQ(written["scenarios"].front().erase("about"), 1U);
+    EXPECT_EQ(written, expected) << name;
   }
 }
 

@@ -131,7 +131,7 @@ TEST_F(Check, OneThatCommitsLaterIsFound) {
 
 TEST_F(Check, OnlyWhatIsWorseIsARegression) {
   update();
-  const Ended ended = check({"--set", "fault.wifi.probability=10%"});
+  const Ended ended = check({"--set", "gossip.interval=50ms"});
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.out, HasSubstr("pass"));
 }

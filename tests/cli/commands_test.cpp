@@ -35,7 +35,7 @@ TEST(List, HasTheTestsOfBothKindsOfProgram) {
   for (const char* name :
        {"calm", "backlog", "lost name", "empty founder", "rollback", "many writes", "search"})
     EXPECT_THAT(out, HasSubstr(std::string("\n") + name + "  "));
-  EXPECT_THAT(out, ::testing::ContainsRegex("\nshort pauses +servers +standard "));
+  EXPECT_THAT(out, ::testing::ContainsRegex("\nlarge join +servers +[a-z, ]*standard "));
   EXPECT_THAT(out, ::testing::ContainsRegex("\ndead machine +servers +try, standard "));
 }
 

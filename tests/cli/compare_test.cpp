@@ -144,9 +144,9 @@ TEST_F(Compare, CsvAndMarkdownHaveTheSameRows) {
 TEST_F(Compare, MeasuresAndJudgesOnlyAsAGate) {
   EXPECT_EQ(compare({"--loss", "0,70%", "--repeat", "20"}).exit_code, 0);
   EXPECT_EQ(compare({"--loss", "0,70%", "--repeat", "100", "--gate"}).exit_code, 1);
-  EXPECT_EQ(compare({"--vary", "gossip.fanout=3,4", "--repeat", "100", "--gate"}).exit_code, 0);
+  EXPECT_EQ(compare({"--loss", "0,0.01%", "--repeat", "100", "--gate"}).exit_code, 0);
   const std::string demanding = std::string(kFifty) + "[[expect]]\nthat = \"commit_rate >= 99%\"\n";
-  EXPECT_EQ(compare({"--vary", "gossip.fanout=3,4", "--repeat", "1", "--gate"}, demanding).exit_code, 2);
+  EXPECT_EQ(compare({"--loss", "0,0.01%", "--repeat", "1", "--gate"}, demanding).exit_code, 2);
 }
 
 TEST_F(Compare, AGateHoldsRowsToNewExpectationsToo) {
@@ -180,7 +180,7 @@ TEST_F(Compare, TheWinnerIsBetterThanEveryOtherRow) {
       all.push_back(row["winner"].get<bool>());
     return all;
   };
-  EXPECT_EQ(winners("60%,0,70%"), std::vector({false, true, false}));
+  EXPECT_EQ(winners("20%,0,25%"), std::vector({false, true, false}));
   EXPECT_EQ(winners("70%,0,0.01%"), std::vector({false, false, false})) << "two rows are as good";
 }
 

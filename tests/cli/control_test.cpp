@@ -78,6 +78,15 @@ TEST_F(Control, NodesArePausedAndResumed) {
   up_.wait_for("Committed version 1 → count = 6\n");
 }
 
+TEST_F(Control, ANodeThatAFaultHasPausedIsResumed) {
+  ask("POST", "/faults", R"({"name": "nap", "kind": "pause", "nodes": "1..2"})");
+  while (status()["nodes"]["paused"] != Json::parse("[1, 2]")) continue;
+  EXPECT_EQ(ask("POST", "/nodes/1/resume").status, 200);
+  EXPECT_EQ(status()["nodes"]["paused"], Json::parse("[2]"));
+  EXPECT_EQ(ask("DELETE", "/faults/nap").status, 200);
+  EXPECT_EQ(status()["nodes"]["paused"], Json::array());
+}
+
 /// Deleting a kill restarts the nodes that it took down.
 TEST_F(Control, DeletingAFaultUndoesWhatItDidToNodes) {
   EXPECT_EQ(ask("POST", "/faults", R"({"name": "crash", "kind": "kill", "nodes": [3]})").status, 201);

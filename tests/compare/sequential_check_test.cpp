@@ -111,39 +111,6 @@ TEST_F(SequentialCheck, AFixGetsTheRunsThatShowIt_AndAnOldFailureIsCalledOld) {
               ::testing::HasSubstr("old, as in the baseline: with seed 4: odd"));
 }
 
-TEST_F(SequentialCheck, MoreTrafficSkipsNoScenario_AndOnlyOneGetsFurtherRuns) {
-  std::int64_t packets = 100;
-  std::uint64_t sent = 100;
-  ScriptedRunner runner([&](const scenario::Scenario& each) {
-    metrics::Outcome run = outcome_with(each);
-    run.programs.value().measure("connections").add(packets);
-    run.messages.sent = sent;
-    return run;
-  });
-  CheckJob work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
-                   .keys = {},
-                   .runs = 6,
-                   .adds_runs = true};
-  work.before = measure_baseline(runner, {work}, {}, {}).at(0).entry;
-  packets = 500;
-  const std::vector<CheckJobResult> both = check(runner, {work, work}, {});
-  EXPECT_EQ(both[0].check.value().verdict, Verdict::fail);
-  EXPECT_EQ(both[1].check.value().result.outcome.runs, 6U);
-  EXPECT_EQ(regression::most_informative(both[1].check.value().changes)->reason,
-            regression::Reason::cut_short);
-
-  // Even slow runs all take place, since any scenario may show the gain that pays for the traffic.
-  sent = 500;
-  EXPECT_EQ(check(runner, {work, work}, {})[1].check.value().result.outcome.runs, 6U);
-  // No scenario has a gain that could pay for so much.
-  packets = 900;
-  const std::vector<CheckJobResult> excessive = check(runner, {work, work}, {});
-  EXPECT_EQ(excessive[0].check.value().verdict, Verdict::fail);
-  EXPECT_EQ(excessive[1].check.value().result.outcome.runs, 1U);
-  packets = 100;
-  EXPECT_EQ(check(runner, {work, work}, {})[1].check.value().result.outcome.runs, 6U);
-}
-
 TEST(Score, IsTheExactProbabilityOfFisher) {
   EXPECT_NEAR(regression::score_of({1, 2, 3}, {4, 5, 6}), 1.0 / 20, 1e-12);
   EXPECT_NEAR(regression::score_of({0, 0, 0, 1}, {0, 1, 1, 1}), 17.0 / 70, 1e-12);

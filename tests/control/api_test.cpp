@@ -103,8 +103,9 @@ TEST_F(ApiTest, WritesWhatWasDoneAsAScenario) {
   cluster_.on_schedule = 6;
   ask("POST", "/publish");
   const std::string text = ask("GET", "/scenario").body;
-  EXPECT_THAT(text, HasSubstr("versions = 6\n")) << "without the one that was published by hand";
+  EXPECT_THAT(text, HasSubstr("versions = 7\n")) << "with the one that was published by hand";
   const scenario::Scenario again = scenario::read_text(text, "again.toml", known());
+  EXPECT_THAT(again.publish.extra, ElementsAre(6 * kSecond));
   ASSERT_THAT(scenario::names(again.faults), ElementsAre("bad wifi", "bad wifi 2", "kill node 3"));
   EXPECT_EQ(again.faults[0].window, (scenario::Window{0, 2 * kSecond}));
   EXPECT_EQ(again.faults[0].get<double>("probability"), 0.1);
@@ -141,6 +142,33 @@ TEST_F(ApiTest, WritesTheOpeningsThatThereWere) {
                                    Pair("often 5", Window{40 * kSecond, 2 * kSecond, 10 * kSecond}),
                                    Pair("once", Window{5 * kSecond, 26 * kSecond}),
                                    Pair("once 2", Window{31 * kSecond, 34 * kSecond})));
+}
+
+TEST_F(ApiTest, WritesTheRestartAndTheResumeOfANodeThatAFaultHasHit) {
+  using scenario::Window;
+  ask("DELETE", "/faults/bad wifi");
+  ask("POST", "/faults", R"({"name": "crash", "kind": "kill", "nodes": "1..2", "at": "1s"})");
+  ask("POST", "/faults",
+      R"({"name": "nap", "kind": "pause", "nodes": 3, "at": "2s", "for": "5s", "every": "10s"})");
+  cluster_.down = {1, 2};
+  cluster_.paused = {3};
+  cluster_.now = 4 * kSecond;
+  ask("POST", "/nodes/2/restart");
+  ask("POST", "/nodes/3/resume");
+  cluster_.on_schedule = 20;
+  const scenario::Scenario again = scenario::read_text(ask("GET", "/scenario").body, "again.toml", known());
+  ASSERT_THAT(scenario::names(again.faults), ElementsAre("crash", "crash 2", "nap", "nap 2"));
+  EXPECT_FALSE(again.faults[0].has("restart_after"));
+  EXPECT_EQ(scenario::longest_downtime(again.faults[1]), 3 * kSecond);
+  EXPECT_EQ(again.faults[2].window, (Window{2 * kSecond, 2 * kSecond}));
+  EXPECT_EQ(again.faults[3].window, (Window{12 * kSecond, 5 * kSecond, 10 * kSecond}));
+}
+
+TEST(ExtraVersions, ComeBetweenThoseOnSchedule) {
+  const scenario::PublishConfig publish = {.interval = 10, .extra = {3, 10, 25}};
+  std::vector<Tick> times;
+  for (std::uint64_t number = 1; number <= 7; ++number) times.push_back(publish.time_of(number));
+  EXPECT_THAT(times, ElementsAre(3, 10, 10, 20, 25, 30, 40));
 }
 
 TEST_F(ApiTest, AScenarioWithTooManyFaultsIsRefused) {

@@ -46,7 +46,7 @@ export async function open(address, options = {}) {
   const page = await context.newPage();
   page.setDefaultTimeout(60_000); // a busy machine is slow
   page.on('console', (message) => {
-    const refused = message.text().includes('status of 401'); // the browser notes each refusal of a server
+    const refused = /status of (401|507)/.test(message.text()); // the browser notes each refusal of a server
     if (!refused) complaints.push(message.text());
   });
   page.on('pageerror', (error) => complaints.push(String(error)));

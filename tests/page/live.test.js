@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { barriers, open, says } from './browser.js';
 import { QUIET, startCluster, until } from './cluster.js';
 
@@ -172,4 +173,101 @@ test('a committed version is not on its way, although nodes still forward it', a
   await press(page, 'Publish now');
   await says(page, '#story', /^Version 1 reached everyone in .*Nodes may still forward it/);
   await says(page, 'h1', 'One version reached all 12 nodes');
+});
+
+const HASTY = ['up', '--start-port', '0', '--interval', '1h', '--set', 'publish.deadline=1s'];
+
+/** Asks the cluster as a script would. @param {string} address @param {string} method @param {string} path @param {object} [body] */
+async function control(address, method, path, body) {
+  const headers = { Authorization: `Bearer ${address.split('token=')[1]}` };
+  const response = await fetch(new URL(path, address), {
+    method,
+    headers,
+    body: body && JSON.stringify(body),
+  });
+  assert.ok(response.ok, await response.text());
+}
+
+/** How many versions the headline counts as committed, and as lost. @param {Page} page */
+async function countsOn(page) {
+  const text = `${await page.locator('h1').textContent()} ${await page.locator('#summary').textContent()}`;
+  const [, some, all] = /(All|None|\d+) of the last (\d+) versions/.exec(text) ?? [];
+  const committed = some === 'All' ? Number(all) : some === 'None' ? 0 : Number(some);
+  return { committed, lost: Number(all) - committed };
+}
+
+test('each form works as it opens, and the page then counts as the cluster does', async (t) => {
+  const { address, read } = await startCluster(t, HASTY);
+  const page = await openLive(address);
+  for (const { name } of JSON.parse(await read('/kinds'))) {
+    await page.getByRole('combobox', { name: 'Add a fault' }).selectOption(name);
+    await press(page, 'Add');
+    await page.locator('#form form').waitFor({ state: 'detached' });
+    for (let i = 0; i < 3; ++i) await control(address, 'POST', '/publish');
+    await until(async () => {
+      const { published, committed, lost } = JSON.parse(await read('/status')).versions;
+      return published === committed + lost && isDeepStrictEqual(await countsOn(page), { committed, lost });
+    });
+    await control(address, 'DELETE', `/faults/${name}`);
+  }
+});
+
+test('a paused node loses versions, says why, and a new page has the same history', async (t) => {
+  const { address, read } = await startCluster(t, HASTY);
+  const page = await openLive(address);
+  await control(address, 'POST', '/faults', { name: 'nap', kind: 'pause', nodes: '1..2' });
+  for (let i = 0; i < 3; ++i) await press(page, 'Publish now');
+  await says(page, 'h1', 'None of the last 3 versions reached all 6 nodes');
+  await says(page, '#story', 'Before the deadline, two nodes were paused.');
+  await page.getByRole('spinbutton', { name: 'Node' }).fill('2');
+  await press(page, 'Resume node 2');
+  await page.getByRole('button', { name: 'Kill node 2' }).waitFor();
+  assert.deepEqual(JSON.parse(await read('/status')).nodes.paused, [1]);
+  await page.reload();
+  await says(page, 'h1', 'None of the last 3 versions reached all 6 nodes');
+  await says(page, '#story', 'Before the deadline, two nodes were paused.');
+});
+
+test('a click right after typing a node is not lost', async (t) => {
+  const { address, read } = await startCluster(t);
+  const page = await openLive(address);
+  const field = page.getByRole('spinbutton', { name: 'Node' });
+  await field.fill('3');
+  await page.keyboard.press('Enter');
+  await field.fill('7');
+  await page.locator('#kill').click();
+  await until(async () => String(JSON.parse(await read('/status')).nodes.down) === '7');
+});
+
+test('arrow keys on the slider make one fault', async (t) => {
+  const { address, read } = await startCluster(t);
+  const page = await openLive(address);
+  await page.getByRole('slider', { name: 'Probability of loss' }).focus();
+  await Promise.all(Array.from({ length: 20 }, () => page.keyboard.press('ArrowRight')));
+  await until(async () => JSON.parse(await read('/faults')).faults[0]?.probability === '20%');
+  assert.equal((await read('/scenario')).split('[[fault]]').length, 2);
+});
+
+test('a refused value leaves the slider, and a new token works at once', async (t) => {
+  const { address, read } = await startCluster(t);
+  const page = await openLive(address.replace(/token=.*/, 'token=wrong'));
+  const slider = page.getByRole('slider', { name: 'Probability of loss' });
+  await slider.fill('40');
+  await says(page, '#refusal', 'token');
+  await says(page, '#rules', 'Message loss0%');
+  await page.goto(address);
+  await slider.fill('30');
+  await until(async () => JSON.parse(await read('/faults')).faults[0]?.probability === '30%');
+});
+
+test('saving gives a file, or says why it cannot', async (t) => {
+  const { address } = await startCluster(t);
+  const page = await openLive(address);
+  const save = () => page.getByRole('link', { name: 'Save all this' }).click();
+  const [download] = await Promise.all([page.waitForEvent('download'), save()]);
+  assert.equal(download.suggestedFilename(), 'scenario.toml');
+  await control(address, 'POST', '/faults', { name: 'loss', kind: 'drop', probability: 0.5 });
+  for (let i = 1; i <= 251; ++i) await control(address, 'PATCH', '/faults/loss', { probability: i / 1000 });
+  await save();
+  await says(page, '#refusal', 'the faults changed too often');
 });

@@ -229,11 +229,11 @@ restart_after = "100ms"
   Recorder recorder(nobody, 5);
   const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
-  feed.has_news(outcome.versions[0], true, kMinute);
-  metrics::FaultHits evidence;
-  const Feed::Now now = {.at = kMinute, .hits = {evidence}};
-  EXPECT_EQ(Json::parse(feed.status(now))["wiped"], Json::parse("[[1500000, 2]]"));
-  EXPECT_EQ(Json::parse(feed.recording(now))["node_events"], Json::parse(R"([[1500000, 2, "wiped"]])"));
+  EXPECT_TRUE(feed.have_nodes_news());
+  EXPECT_FALSE(feed.have_nodes_news());
+  const Json events = Json::parse(R"([[1500000, 2, "down"], [1500000, 2, "wiped"], [1600000, 2, "up"]])");
+  EXPECT_EQ(Json::parse(feed.node_events()), events);
+  EXPECT_EQ(Json::parse(feed.recording({.at = kMinute, .hits = {{}}}))["node_events"], events);
 }
 
 /// A version that will be lost settles only at its deadline. The page must not wait for that.
@@ -247,8 +247,11 @@ TEST(Feed, ShowsAVersionBeforeItSettles) {
   const Json open = Json::parse(feed.status({}))["open"];
   EXPECT_EQ(open["version"], 5);
   EXPECT_EQ(open["published_us"], outcome.versions[4].published);
-  EXPECT_FALSE(feed.has_news(outcome.versions[4], false, 0));
-  EXPECT_EQ(Json::parse(feed.status({}))["open"]["committed_us"], outcome.versions[4].committed);
+  metrics::VersionRecord last = {.version = 5, .published = outcome.versions[4].published};
+  EXPECT_FALSE(feed.has_news(last, false, 0));
+  last.end = metrics::VersionEnd::lost;
+  EXPECT_TRUE(feed.has_news(last, false, 0)) << "its deadline has passed";
+  EXPECT_FALSE(feed.has_news(last, false, kMinute));
   for (const metrics::VersionRecord& record : outcome.versions) feed.has_news(record, true, kMinute);
   EXPECT_TRUE(Json::parse(feed.status({}))["open"].is_null());
 }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fate, headline } from '../../src/report/page/sentences.js';
 import { storyOf } from '../../src/report/page/story.js';
-import { run, version } from './made.js';
+import { fault, run, version } from './made.js';
 
 const WRITE = { time: 0, count: 0, entries: { key1: '6' } };
 
@@ -40,4 +40,14 @@ test('no message brings a version to its writer', () => {
   const shown = run({ versions: [version(1, [0, 2, 3, 4], { write: WRITE })] });
   assert.doesNotMatch(storyIn(shown, 0).text.join(''), /message/);
   assert.match(storyIn(shown, 1).text.join(''), /The first message to it arrived/);
+});
+
+test('a lost version names the pause, the delay and the damage that held it up', () => {
+  const faults = [fault('lag', 'delay'), fault('noise', 'corrupt'), fault('copy', 'duplicate')];
+  const shown = run({ faults, node_events: [[0, 3, 'paused']], versions: [version(1, [1, 2, 3, -1])] });
+  const text = storyIn(shown).text.map((part) => (typeof part === 'string' ? part : part.name));
+  assert.match(
+    text.join(''),
+    /Before the deadline, node 3 was paused, lag delayed messages,? and noise damaged messages\.$/,
+  );
 });

@@ -30,7 +30,7 @@ interface Recording {
   controls: boolean;
   versions: Version[];
 }
-type NodeEvent = 'down' | 'up' | 'wiped'; // wiped: it went down, or came back, without its memory
+type NodeEvent = 'down' | 'up' | 'wiped' | 'paused' | 'resumed'; // wiped: it went down, or came back, without its memory
 interface Messages { sent: number; delivered: number; dropped: number; failed: number; in_flight: number }
 interface Recipe {
   program: string;
@@ -77,9 +77,7 @@ interface Status {
   published: number;
   committed: number;
   down: number[];
-  paused: number[];
   open?: Version | null; // a recent version that has not settled
-  wiped?: [at_us: number, node: number][]; // when nodes last lost their memory; only if versions write keys
   messages: Messages;
   faults: Fault[];
 }

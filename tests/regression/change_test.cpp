@@ -126,21 +126,14 @@ TEST(Change, ATailOfFewRunsIsNoPass) {
   EXPECT_FALSE(change_of("commit_latency.p50", runs({}, 50), slow).is_undecided());
 }
 
-TEST(Change, AGainExcusesThreeTimesTheTraffic_AndMoreOnlyInProportion) {
-  const auto is_worse = [](double latency, std::uint64_t messages) {
-    return change_of("messages.sent", runs(), runs([=](std::uint32_t run, metrics::Outcome& one) {
-                       slower_by(latency)(run, one);
-                       sends(messages)(run, one);
-                     }))
-        .is_worse();
-  };
-  EXPECT_FALSE(is_worse(0.5, 290));
-  EXPECT_TRUE(is_worse(0.5, 310));
-  EXPECT_FALSE(is_worse(0.1, 900));
-  EXPECT_TRUE(is_worse(0.1, 1'100));
+TEST(Change, NoGainExcusesTraffic) {
+  EXPECT_THAT(worse(runs(), runs([](std::uint32_t run, metrics::Outcome& one) {
+                      slower_by(0.1)(run, one);
+                      sends(150)(run, one);
+                    })),
+              ElementsAre("messages.sent"));
 }
 
-// In each second run, no node acknowledged one of the versions. So there is no record of that version.
 TEST(Change, VersionsWithoutARecordAreNoLosses) {
   const auto some = [](std::uint32_t run, metrics::Outcome& one) {
     if (run % 2 == 0) one.versions.pop_back();
@@ -172,37 +165,12 @@ TEST(Change, AnExpectationHeldWhereItsBoundWasMet) {
   EXPECT_FALSE(held_before("commit_rate >= 91%"));
 }
 
-TEST(Change, MoreMessagesAreWorseOnlyIfTheyReachNoMore) {
+TEST(Change, MoreMessagesAreWorse) {
   EXPECT_THAT(worse(runs(), runs(sends(110))), ElementsAre("messages.sent"));
   EXPECT_THAT(worse(runs(), runs(sends(101))), IsEmpty()) << "one in a hundred does not matter";
   EXPECT_THAT(worse(runs(sends(110)), runs()), IsEmpty());
   const metrics::Outcome lossy = runs([](std::uint32_t, metrics::Outcome& one) { lose(one.versions[3]); });
-  EXPECT_THAT(worse(lossy, runs(sends(200))), IsEmpty()) << "they led to more commits";
-}
-
-// Most runs commit everything before and after.
-TEST(Change, MoreMessagesThatSaveAFewVersionsAreATrade) {
-  const auto losing_in_one_of = [](std::uint32_t some) {
-    return runs([some](std::uint32_t run, metrics::Outcome& one) {
-      if (run % some == 0) lose(one.versions.back());
-    });
-  };
-  EXPECT_THAT(worse(losing_in_one_of(20), runs(sends(120))), IsEmpty());
-  EXPECT_THAT(worse(losing_in_one_of(150), runs(sends(120))), ElementsAre("messages.sent"))
-      << "two versions more may be chance";
-}
-
-TEST(Change, MoreMessagesThatSpeedUpTheSlowestAreATradeIfThatMatters) {
-  const auto none_slower_than = [](std::size_t slowest) {
-    return runs([slowest](std::uint32_t, metrics::Outcome& one) {
-      for (metrics::VersionRecord& version : one.versions) {
-        version.committed = std::min(version.committed, one.versions[slowest].committed);
-        version.sent = 120;
-      }
-    });
-  };
-  EXPECT_THAT(worse(runs(), none_slower_than(7)), IsEmpty()) << "p99 falls from 1.9 s to 1.7 s";
-  EXPECT_THAT(worse(runs(), none_slower_than(8)), ElementsAre("messages.sent")) << "only to 1.8 s";
+  EXPECT_THAT(worse(lossy, runs(sends(200))), ElementsAre("messages.sent")) << "although more commit";
 }
 
 // Forty versions in 80,000 are a sure gain, but only 0.05 points.

@@ -119,7 +119,7 @@ TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
                                                    ::testing::Field(&Change::status, Status::not_compared))));
 }
 
-TEST(AllResults, AFixIsNotWorse_ButExcusesNoStorm) {
+TEST(AllResults, AFixIsNotWorse_ButExcusesNoTraffic) {
   const auto with = [](std::int64_t crashes, Duration merge, std::int64_t bytes) {
     return [=](std::uint32_t, metrics::ProgramResult& found) {
       found.measure("crashes").add(crashes);
@@ -128,8 +128,8 @@ TEST(AllResults, AFixIsNotWorse_ButExcusesNoStorm) {
     };
   };
   EXPECT_EQ(not_passing(with(1, kSecond, 100), with(0, 2 * kSecond, 900)), Subjects());
-  EXPECT_EQ(not_passing(with(0, kNever, 100), with(0, kSecond, 900)), Subjects());
-  EXPECT_EQ(not_passing(with(0, kNever, 100), with(0, kSecond, 50'000)),
+  EXPECT_EQ(not_passing(with(0, kNever, 100), with(0, kSecond, 100)), Subjects());
+  EXPECT_EQ(not_passing(with(0, kNever, 100), with(0, kSecond, 900)),
             (Subjects{{"bytes_since_fault", Verdict::fail}}));
 }
 

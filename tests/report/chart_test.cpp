@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "report/chart/drawing.hpp"
 #include "report/metric_cells.hpp"
 #include "tests/report/results.hpp"
 
@@ -20,12 +21,12 @@ using ::testing::DoubleEq;
 using ::testing::ElementsAre;
 using ::testing::Field;
 using ::testing::HasSubstr;
-using ::testing::IsEmpty;
 using ::testing::Not;
 
 /// Of ten versions, the first ones commit after 1 ms, 2 ms and so on. The late ones arrive after 40 s.
 VariantResult row_of_ten(std::vector<Setting> settings, std::size_t in_time, std::size_t late = 0) {
   VariantResult row{.settings = std::move(settings), .result = lossy()};
+  row.result.judgement = {};
   row.result.scenario.publish.deadline = 30 * kSecond;
   std::vector<metrics::VersionRecord>& versions = row.result.outcome.versions;
   versions.assign(10, {.end = metrics::VersionEnd::lost, .required = 2, .holding = 1});
@@ -53,8 +54,8 @@ TEST(Charts, HaveAPlainTitleAndTheSamePanels) {
 TEST(Charts, ShowLateVersionsAtTheirTimeAndEndBelowAllIfSomeAreLost) {
   const ArrivalPanel panel = chart_of(with_fanouts(4, 3)).arrivals.at(0);
   EXPECT_EQ(panel.lines.at(0), (DashedLine{30e6, "deadline 30s"}));
-  EXPECT_THAT(panel.curves.at(0).facts, ElementsAre("100% arrive", "half by 5ms"));
-  EXPECT_THAT(panel.curves.at(1).facts, ElementsAre("70% arrive", "half by 40s"));
+  EXPECT_THAT(panel.curves.at(0).facts, ElementsAre("100% in time", "half by 5ms"));
+  EXPECT_THAT(panel.curves.at(1).facts, ElementsAre("40% in time", "30% late"));
   EXPECT_EQ(panel.curves.at(1).time_of(0.4), 4 * kMillisecond);
   EXPECT_EQ(panel.curves.at(1).time_of(0.9), kNever);
 }
@@ -67,12 +68,12 @@ TEST(Charts, HaveBarsWhosePartsAddUpToAllVersions) {
   EXPECT_EQ(bar.text, "4 of 10 in time: 40%; 3 late; 2 lost; 1 not checked");
 }
 
-TEST(Charts, LeaveOutTheCurvesIfAStoreLacksTheLateTimes) {
+TEST(Charts, DrawNoLateVersionWhoseTimeIsNotKnown) {
   ComparisonResult comparison = with_fanouts(4, 3);
   metrics::Outcome& outcome = comparison.rows[1].result.outcome;
   EXPECT_EQ(latency_cell(metrics::summarize(outcome), 0.5, 30 * kSecond), "40s");
   for (metrics::VersionRecord& version : outcome.versions) version.arrived = kNever;
-  EXPECT_THAT(chart_of(comparison).arrivals, IsEmpty());
+  EXPECT_EQ(chart_of(comparison).arrivals.at(0).curves.at(1).times.size(), 4U);
   EXPECT_EQ(latency_cell(metrics::summarize(outcome), 0.5, 30 * kSecond), ">30s");
   EXPECT_EQ(latency_cell(metrics::summarize(outcome), 0.9, 30 * kSecond), "lost");
 }
@@ -98,6 +99,11 @@ TEST(Charts, SplitManyRowsAndDrawNoValueThatIsNotFinite) {
   EXPECT_THAT(to_svg(chart_of(ComparisonResult{})), HasSubstr("Nothing was measured"));
 }
 
+TEST(Charts, BreakALongWord) {
+  EXPECT_THAT(lines_within("a ABCDEFGHIJKLMNOPQRSTUVWX", 100),
+              ElementsAre("a", "ABCDEFGHIJ", "KLMNOPQRST", "UVWX"));
+}
+
 TEST(Charts, OnAPageHaveTheValuesOfTheirPoints) {
   EXPECT_THAT(
       to_html(chart_of(with_fanouts(4, 3))),
@@ -105,12 +111,17 @@ TEST(Charts, OnAPageHaveTheValuesOfTheirPoints) {
 }
 
 TEST(Charts, OfASearchMarkTheValuesThatFail) {
-  LimitResult limit = {.scenario = "it", .nodes = 5, .key = "gossip.rounds", .until = "commit_rate >= 90%"};
+  LimitResult limit = {.scenario = "it",
+                       .file = "it.toml",
+                       .world = "sim",
+                       .nodes = 5,
+                       .key = "gossip.rounds",
+                       .until = "commit_rate >= 90%"};
   limit.rows = {{"1", 1, 100, 50, verdict::Verdict::fail}, {"2", 1, 100, 100, verdict::Verdict::pass}};
   const BarPanel panel = chart_of(limit).panels.at(0);
   EXPECT_EQ(panel.bars.at(0).name, "✗ gossip.rounds 1");
   EXPECT_THAT(panel.bars.at(0).parts, ElementsAre(0.5));
-  EXPECT_EQ(panel.bars.at(1).text, "100% (96.38..100%)");
+  EXPECT_EQ(panel.bars.at(1).text, "100 of 100: 100%");
 }
 
 }  // namespace

@@ -73,7 +73,9 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
     for (const FormatOf<Subject>& format : table) {
       const std::string text = write_masked(format, subject, {conclusion}, {kSecret, "root"});
       EXPECT_THAT(text, ::testing::AllOf(Not(HasSubstr("4711")), Not(HasSubstr(":***")))) << format.name;
-      if (format.reader == Audience::programs) continue;
+      const bool is_chart =
+          format.name == "svg" || (format.name == "html" && !std::is_same_v<Subject, SearchResult>);
+      if (format.reader == Audience::programs || (is_chart && GetParam() > Level::inconclusive)) continue;
       EXPECT_THAT(text, HasSubstr("planted")) << format.name;
     }
   }

@@ -24,8 +24,8 @@ auto parts(const metrics::DroppedMessages& taken) {
 
 auto parts(const metrics::VersionRecord& record) {
   const auto& [run, version, end, published, committed, required, holding, learnings, sent, last_learned,
-               taken, refused, foreign, down, overtaken, write, coverage, earliest, latest, unsure, sure,
-               down_nodes, returned, kills] = record;
+               taken, refused, foreign, down, overtaken, write, coverage, arrived, earliest, latest, unsure,
+               sure, down_nodes, returned, kills] = record;
   static_cast<void>(write);
   static_cast<void>(foreign);
   static_cast<void>(sure);
@@ -33,7 +33,8 @@ auto parts(const metrics::VersionRecord& record) {
   std::vector<decltype(parts(taken[0]))> by_fault;
   for (const metrics::DroppedMessages& each : taken) by_fault.push_back(parts(each));
   return std::tuple(run, version, end, published, committed, required, holding, learnings, sent, last_learned,
-                    by_fault, refused, down, overtaken, earliest, latest, unsure, coverage, returned, kills);
+                    by_fault, refused, down, overtaken, earliest, latest, unsure, coverage, arrived, returned,
+                    kills);
 }
 
 auto parts(const metrics::MessageCounts& messages) {

@@ -116,9 +116,9 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
        R"("merge", "false_deaths", "mistaken", "returns", "joining", "unnoticed_pause", "forbidden", "refused", "read_only", )"
        R"("fewer_writers", "overdue", "behind", "outside", "unsynced", "damaged", "unrelayed", )"
        R"("diverged", "undone", )"
-       R"("misordered", "disagreements", )"
+       R"("misordered", "disagreements", "agreement_time", )"
        R"("violations", "objections", "traffic", "restless", "leaks", "bloat", "duplicates", "stalled", )"
-       R"("broken", "breaches", "bystanders", "reports", "orphans", "late_actions", "slow_actions", )"
+       R"("broken", "invariant_time", "breaches", "bystanders", "reports", "orphans", "late_actions", "slow_actions", )"
        R"("packets", "bytes", "connections", "panics", "undelivered", "islands", "data_recovery", )"
        R"("slow_data", "not_refilled", "forgotten", "late_invariants", "slow_invariants", "lapses", "packets_after", )"
        R"("bytes_after", "packets_since_fault", "bytes_since_fault", "startup" or "waived")"},

@@ -54,9 +54,14 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
                    {"", kNotReached, write.node, write.asked, write.asked}, index, write.node);
   // Nobody reads a gateway, so a node that should have got the write tells more.
   const std::vector<NodeId> witnesses = history_.witnesses();
-  const NodeId node = history_.duties(write.node).holds_versions || witnesses.empty() ? write.node : first_to_lack(index, witnesses);
+  const NodeId node = history_.duties(write.node).holds_versions || witnesses.empty()
+                          ? write.node
+                          : first_to_lack(index, witnesses);
   Seen seen = what_was_seen(index, node);
-  if (node != write.node) seen.text = fmt::format("as for node {}, {}", node, seen.text);
+  if (node != write.node)
+    return finding(
+        fmt::format("at the end no node has {}. Node {} lacks it: {}", name_of(index), node, seen.text), seen,
+        index, write.node);
   if (observed_.trail(index, write.node).lacked != kNever && has_spread(index) && !expires_)
     seen.text += ". If writes expire by design, set \"expires\" in [nodes]";
   if (may_be_owned(index))

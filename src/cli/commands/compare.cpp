@@ -17,11 +17,13 @@
 #include "cli/input/notices.hpp"
 #include "cli/input/older_program.hpp"
 #include "cli/input/variants.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/one_build.hpp"
 #include "cli/runs/rows.hpp"
 #include "compare/compare.hpp"
 #include "compare/compared_runs.hpp"
+#include "harness/purpose.hpp"
 #include "regression/unpaired_test.hpp"
 #include "report/compare/comparison.hpp"
 #include "runner/interrupt.hpp"
@@ -33,7 +35,6 @@
 #include "scenario/written.hpp"
 #include "sim/theory/commit_chance.hpp"
 #include "verdict/verdict.hpp"
-#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -132,7 +133,10 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
   const runner::Stopwatch stopwatch;
   std::vector<std::vector<std::string>> added(variants.size());
   for (std::size_t i = 0; i < variants.size(); ++i) {
-    if (options.rows.gate) added[i] = compare::watch_traffic(variants[i].scenario);
+    if (options.rows.gate)
+      added[i] = compare::watch_traffic(variants[i].scenario);
+    else
+      variants[i].scenario = harness::prepare(std::move(variants[i].scenario), {scenario::Purpose::row});
     if (!options.against.empty()) compare::vary_ages(variants[i].scenario, added[i]);
   }
   std::vector<runner::Runs> all = run_variants(variants, reference, options);

@@ -19,6 +19,7 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "report/layout.hpp"
 #include "report/table.hpp"
@@ -28,7 +29,6 @@
 #include "triage/remedies.hpp"
 #include "verdict/verdict.hpp"
 #include "workload/kinds.hpp"
-#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -94,7 +94,7 @@ void say_followed(const Scenario& scenario, const triage::VersionSpread& followe
       fmt::format("{} {}{} reached {} of {} nodes", report::noun_for_versions(scenario), version,
                   record->write ? ", or a newer value of its key," : "", record->holding, record->required);
   if (last && record->holding < record->required && last->at > record->published + scenario.publish.deadline)
-    text += " before it counted as lost";
+    text += " by its deadline";
   if (last && (record->holding > 0 || !has_programs(scenario)))
     text += fmt::format("; {} learned it last,{} at {}", node(last->to, scenario),
                         last->from == last->to ? "" : " from " + node(last->from, scenario),

@@ -41,7 +41,7 @@ Engine::Engine(const scenario::Scenario& scenario, const WorldTraits& world, Obs
       [this](VersionIndex version, NodeId node) { return commit_counter_.holds(version, node); });
   for (NodeId node = 0; node < scenario.cluster.nodes; ++node) start(node);
   for (const Event& timer : std::exchange(due_timers_, {})) queue_.push(timer);  // they fire at time 0
-  queue_.push({.at = scenario.publish.interval, .kind = Event::Kind::publish});
+  queue_.push({.at = scenario.publish.time_of(1), .kind = Event::Kind::publish});
   schedule_faults();
 }
 

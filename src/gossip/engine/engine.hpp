@@ -152,6 +152,9 @@ class Engine final : private faults::NodeControl {
   /// Lets a user act on nodes: calls `act` at `now`.
   void control(Tick now, const std::function<void(faults::NodeControl&)>& act);
 
+  /// A user lets a node go on, whoever has paused it.
+  void end_pauses(Tick now, NodeId node);
+
   /// A user replaces the faults: see faults::FaultLayer::replace.
   void replace_faults(Tick now, const std::vector<scenario::Fault>& faults, Tick since);
 

@@ -25,6 +25,13 @@ void Engine::replace_faults(Tick now, const std::vector<scenario::Fault>& faults
   });
 }
 
+void Engine::end_pauses(Tick now, NodeId node) {
+  control(now, [&](faults::NodeControl& nodes) {
+    network_.faults().end_pauses(node, nodes);
+    while (nodes_.is_paused(node)) nodes.resume(node);
+  });
+}
+
 /// The node loses its timers, its notes and the messages that wait at it; with `wipe`, also its versions. Its
 /// timers stay in the queue, but `fire_timer` ignores them because `downs_` has changed.
 bool Engine::kill(NodeId node, bool wipe) {
@@ -75,6 +82,8 @@ void Engine::update_serving(NodeId node) {
 }
 
 void Engine::pause(NodeId node) {
+  if (!nodes_.is_paused(node))
+    emit({.at = now_, .kind = metrics::Event::Kind::change, .to = node, .type = metrics::kIsPaused});
   nodes_.pause(node);
   on_attention_changed(node);
 }
@@ -85,6 +94,7 @@ void Engine::pause(NodeId node) {
 void Engine::resume(NodeId node) {
   nodes_.resume(node);
   if (nodes_.is_paused(node)) return;
+  emit({.at = now_, .kind = metrics::Event::Kind::change, .to = node, .type = metrics::kGoesOn});
   on_attention_changed(node);
   if (has_sockets_) open_until_ = now_ + 1;
   for (const Event& timer : std::exchange(paused_timers_[node], {})) due_timers_.push_back(timer);

@@ -27,7 +27,7 @@ void Engine::publish(const Event& due) {
   if (commit_counter_.count_opened() == kMaxVersions) return;
   publish_next(due.at);
   if (++published_ < scenario_.publish.versions)
-    queue_.push({.at = due.at + scenario_.publish.interval, .kind = Event::Kind::publish});
+    queue_.push({.at = scenario_.publish.time_of(published_ + 1), .kind = Event::Kind::publish});
 }
 
 /// Outside clients may have taken numbers that the initiator must skip.

@@ -150,6 +150,10 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
       .has_filter_error = history_.filter_errors().has(key_, node),
       .why_waived = why_waived});
   if (is_excepted(node)) follow_exception(node, is == Status::yes);
+  if (is != Status::no || !history_.asks_for_answers())
+    wrong_since_.erase(node);
+  else
+    watcher_.hurry(node, wrong_since_.try_emplace(node, cluster_.now()).first->second);
 }
 
 }  // namespace hearsay::harness

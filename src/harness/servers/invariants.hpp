@@ -4,6 +4,7 @@
 // excuse may end. One with `within` is also asked from the moment at which that bound runs out.
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -58,6 +59,7 @@ class Invariant {
   Tick broken_at_ = kEver;                   // An answer last broke the suspended invariant at this time.
   Tick right_again_ = kEver;                 // The steps up to this time no longer suspend the invariant.
   Tick acted_ = kEver;                       // A node was last told an action at this time.
+  std::map<NodeId, Tick> wrong_since_;       // It has the nodes that violate it after the faults.
   Watcher watcher_;
 };
 

@@ -1,5 +1,7 @@
 #include "harness/servers/statements.hpp"
 
+#include <algorithm>
+
 namespace hearsay::harness {
 
 Statements::Statements(const Cluster& cluster, Requests& requests, history::History& history)
@@ -7,29 +9,38 @@ Statements::Statements(const Cluster& cluster, Requests& requests, history::Hist
       watcher_("agree", Watcher::single(&scenario::Server::agree), cluster, requests,
                {.saw =
                     [this, &cluster, &history](const Matches& matches) {
-                      have_answered_.insert(matches.node);
+                      answers_[matches.node] = {matches.found.begin(), matches.found.end()};
+                      hurry_while_apart(cluster.now());
                       has_found_ |= !matches.found.empty();
                       history.add(history::AgreementReply{
                           cluster.run_time(), matches.node, {matches.found.begin(), matches.found.end()}});
                     },
                 .wants = [this](NodeId) { return history_.asks_for_answers(); }}) {}
 
+void Statements::hurry_while_apart(Tick now) {
+  const bool agree = std::ranges::all_of(
+      answers_, [this](const auto& each) { return each.second == answers_.begin()->second; });
+  apart_since_ = agree || !history_.asks_for_answers() ? kNever : std::min(apart_since_, now);
+  if (apart_since_ == kNever) return;
+  for (const auto& [node, answer] : answers_) watcher_.hurry(node, apart_since_);
+}
+
 void Statements::went_down(NodeId node) {
   watcher_.stop(node);
-  have_answered_.erase(node);
+  answers_.erase(node);
 }
 
 std::vector<NodeId> Statements::mute() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < history_.nodes(); ++node)
     if (history_.is_up(node) && watcher_.watches(node) &&
-        (!have_answered_.contains(node) || !watcher_.failure(node).empty()))
+        (!answers_.contains(node) || !watcher_.failure(node).empty()))
       nodes.push_back(node);
   return nodes;
 }
 
 std::string Statements::why_nothing() const {
-  return has_found_ || mute().size() + have_answered_.size() == 0
+  return has_found_ || mute().size() + answers_.size() == 0
              ? ""
              : "nodes have nothing to agree on: " + watcher_.why_nothing("anything");
 }

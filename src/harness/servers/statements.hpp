@@ -2,6 +2,7 @@
 
 // Asks servers for `agree`. Only the end counts, so it begins when the faults are over, or an excuse may end.
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -27,9 +28,12 @@ class Statements {
   std::string why_nothing() const;
 
  private:
+  void hurry_while_apart(Tick now);
+
   const history::History& history_;
   Watcher watcher_;
-  std::set<NodeId> have_answered_;
+  std::map<NodeId, std::set<std::string>> answers_;  // the last one of each node that is up
+  Tick apart_since_ = kNever;
   bool has_found_ = false;
 };
 

@@ -116,6 +116,12 @@ void Watcher::stir(NodeId node, Duration gap) {
   watched.sooner = std::min(watched.sooner, std::max(cluster_.now(), last_asked(node) + gap));
 }
 
+void Watcher::hurry(NodeId node, Tick since) {
+  constexpr Duration kMin = 400 * kMillisecond;
+  const std::uint32_t drawn = cluster_.randomness().with("polls").block(0, 0, 0, 0)[0];
+  stir(node, std::max(kMin, cluster_.now() - since) / 800 * (100 + drawn % 200));
+}
+
 Tick Watcher::due(NodeId node) const {
   const Tick due = nodes_[node].due == kNever ? kNever : std::min(nodes_[node].due, nodes_[node].sooner);
   return due == kNever || follows(node) || nodes_[node].is_stale || !hooks_.wants || hooks_.wants(node)

@@ -70,6 +70,11 @@ class Watcher {
 
   /// What the node shows may have changed. So it is asked again, at least `gap` after the last time.
   void stir(NodeId node, Duration gap);
+  /// Something has been wrong since this time, and a metric says for how long. So the node is asked again
+  /// after about a quarter of that time. The seed varies the share, so that the errors of many runs average
+  /// out.
+  void hurry(NodeId node, Tick since);
+
   bool is_stirred(NodeId node) const { return nodes_[node].stirred != kNever; }
   Tick last_asked(NodeId node) const { return nodes_[node].answer.asked; }
 

@@ -148,18 +148,14 @@ constexpr Verb kVerbs[] = {
      }},
     {"restart", "is up already", without_parameters<&ControlledCluster::restart>},
     {"pause", "is paused or down already", without_parameters<&ControlledCluster::pause>},
-    {"resume", "was not paused by a request", without_parameters<&ControlledCluster::resume>},
+    {"resume", "is not paused", without_parameters<&ControlledCluster::resume>},
 };
 
 }  // namespace
 
 Api::Api(const scenario::Scenario& scenario, const scenario::Registry& known, std::string token,
          ControlledCluster& cluster)
-    : scenario_(scenario),
-      known_(known),
-      token_(std::move(token)),
-      cluster_(cluster),
-      history_(scenario.written) {
+    : scenario_(scenario), known_(known), token_(std::move(token)), cluster_(cluster), history_(scenario) {
   for (const scenario::Fault& fault : scenario.faults) rules_.push_back({fault.where, fault.written});
   history_.replace_faults(rules_, scenario.faults, 0);
 }
@@ -364,6 +360,7 @@ Response Api::publish(std::string_view body) {
   if (!version)
     return error(507, "this cluster can take no more versions", "/publish",
                  fmt::format("{} versions", kMaxVersions));
+  history_.publish(cluster_.status().now);
   return ok({{"version", *version}});
 }
 

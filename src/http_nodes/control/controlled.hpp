@@ -43,7 +43,7 @@ class ControlledCluster {
   /// undone. A new fault skips what it would have done to nodes before `since`.
   virtual void replace_faults(const std::vector<scenario::Fault>& faults, Tick since) = 0;
 
-  /// These four return false if they change nothing. `resume` does not end the pause of a fault.
+  /// These four return false if they change nothing. `resume` also ends the pause of a fault.
   virtual bool kill(NodeId node, bool wipe) = 0;
   virtual bool restart(NodeId node) = 0;
   virtual bool pause(NodeId node) = 0;

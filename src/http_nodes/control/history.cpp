@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <set>
 #include <utility>
 
 #include "base/units.hpp"
 #include "faults/kinds.hpp"
 #include "faults/restarts.hpp"
+#include "faults/selection.hpp"
 #include "faults/window.hpp"
 #include "scenario/fault_times.hpp"
 #include "scenario/written.hpp"
@@ -91,34 +93,61 @@ void ControlHistory::replace_faults(const Array& rules, const std::vector<scenar
                                     Tick now) {
   std::set<std::string> in_force;
   for (const Node& rule : rules) in_force.insert(scenario::to_toml(rule.table()));
-  for (Done& done : done_)
-    if (done.until == kNever && done.written.find('=') != std::string::npos &&
-        in_force.erase(done.written) == 0)
-      done.until = now;
+  std::set<std::string> old;
+  for (Done& done : done_) {
+    if (done.until != kNever || !done.fault) continue;
+    old.insert(done.written);
+    if (!in_force.contains(done.written)) done.until = now;
+  }
   for (std::size_t i = 0; i < rules.size(); ++i)
-    if (std::string written = scenario::to_toml(rules[i].table()); in_force.erase(written) > 0)
+    if (std::string written = scenario::to_toml(rules[i].table()); !old.contains(written))
       done_.push_back({rules[i].table(), std::move(written), faults.at(i).window,
-                       faults::is_lasting(faults[i]), now, kNever,
-                       scenario::longest_downtime(faults[i]).value_or(kNever), faults[i].ramp});
+                       faults::is_lasting(faults[i]), now, kNever, faults[i]});
 }
 
 void ControlHistory::act_on_node(NodeId node, std::string_view verb, bool wipes, Tick now) {
-  if (verb == "restart") return end(fmt::format("kill {}", node), now);
-  if (verb == "resume") return end(fmt::format("pause {}", node), now);
+  if (verb == "restart") return end("kill", node, now);
+  if (verb == "resume") return end("pause", node, now);
   Table rule;
   put(rule, "name", Text{fmt::format("{} node {}", verb, node), {}});
   put(rule, "kind", Text{std::string(verb), {}});
   put(rule, "nodes", std::int64_t{node});
   if (verb == "kill" && !wipes) put(rule, "state", Text{"keep", {}});
-  done_.push_back({std::move(rule), fmt::format("{} {}", verb, node), {.at = now}, verb != "kill", now});
+  done_.push_back({std::move(rule), "", {.at = now}, verb != "kill", now, kNever, {}, node});
 }
 
-/// Ends the last action on the node.
-void ControlHistory::end(const std::string& written, Tick now) {
-  const auto last = std::find_if(done_.rbegin(), done_.rend(), [&](const Done& done) {
-    return done.until == kNever && done.written == written;
-  });
-  if (last != done_.rend()) last->until = now;
+/// If the last opening of a fault has hit the node, each of its nodes gets an entry. So one can end alone.
+void ControlHistory::split(std::string_view kind, NodeId node, Tick now) {
+  std::vector<Done> parts;
+  for (Done& whole : done_) {
+    if (whole.until != kNever || !whole.fault || whole.node || whole.fault->kind != kind) continue;
+    const faults::Window window(whole.window);
+    const std::uint64_t next = window.first_from(now + 1);
+    if (next == 0 || (whole.lasts ? !window.opening(now) : window.begin(next - 1) < whole.from)) continue;
+    const std::vector<NodeId> victims =
+        faults::NodeSelection(whole.fault->get<scenario::Selector>("nodes"),
+                              faults::context_of(*whole.fault, seed_, nodes_), "nodes")
+            .nodes(next - 1);
+    if (std::ranges::count(victims, node) == 0) continue;
+    const Tick begin = std::max(window.begin(next - 1), whole.from);
+    for (const NodeId victim : victims) {
+      Done& part = parts.emplace_back(whole);
+      put(part.rule, "nodes", std::int64_t{victim});
+      part.window = {.at = window.begin(next - 1), .length = whole.window.length};
+      part.from = begin;
+      part.node = victim;
+    }
+    parts.emplace_back(whole).from = window.begin(next);  // the later openings
+    whole.until = begin;
+  }
+  std::ranges::move(parts, std::back_inserter(done_));
+}
+
+/// Ends all that keeps the node down, or paused.
+void ControlHistory::end(std::string_view kind, NodeId node, Tick now) {
+  split(kind, node, now);
+  for (Done& done : done_)
+    if (done.until == kNever && done.node == node && done.rule["kind"].text() == kind) done.until = now;
 }
 
 std::optional<std::string> ControlHistory::to_toml(std::uint64_t versions) const {
@@ -131,9 +160,12 @@ std::optional<std::string> ControlHistory::to_toml(std::uint64_t versions) const
       Table rule = done.rule;
       rename(rule, names);
       if (begin > 0) put_span(rule, "at", begin);
-      if (done.ramp && begin > opened) advance_ramp(rule, *done.ramp, begin - opened);
+      if (done.fault && done.fault->ramp && begin > opened)
+        advance_ramp(rule, *done.fault->ramp, begin - opened);
       if (!repeats) rule.erase("every");
-      if (end != kNever) end_after(rule, end - begin, done.lasts, done.longest_downtime);
+      if (end != kNever)
+        end_after(rule, end - begin, done.lasts,
+                  done.fault ? scenario::longest_downtime(*done.fault).value_or(kNever) : kNever);
       rules.push_back({{}, std::move(rule)});
     }
   if (rules.size() > scenario::kMaxFaults) return {};
@@ -143,7 +175,10 @@ std::optional<std::string> ControlHistory::to_toml(std::uint64_t versions) const
   else
     put(tree, "fault", std::move(rules));
   Table publish;
-  put(publish, "versions", static_cast<std::int64_t>(std::max<std::uint64_t>(versions, 1)));
+  put(publish, "versions", static_cast<std::int64_t>(std::max<std::uint64_t>(versions + published_, 1)));
+  Array extra;
+  for (const Tick at : extra_) extra.push_back({{}, Text{format_duration(at), {}}});
+  if (!extra.empty()) put(publish, "extra", std::move(extra));
   Table more;
   put(more, "publish", std::move(publish));
   merge(tree, std::move(more));

@@ -108,12 +108,18 @@ class ArrivalPainter {
     const auto column = [&](std::size_t write) {
       return std::lround(x_of(static_cast<double>(curve.times[write])));
     };
-    std::string path = fmt::format("M{} {:.1f}", kLeft, bottom_);
-    for (std::size_t write = 0; write < curve.times.size(); ++write)
-      if (write + 1 == curve.times.size() || column(write + 1) > column(write))
-        path += fmt::format("H{}V{:.1f}", column(write), y_of(share_of(write + 1, curve)));
-    drawing_.svg += fmt::format("<path class=\"curve\" style=\"stroke: {}\" d=\"{}H{:.1f}\"/>\n",
-                                colour_of(index), path, right_);
+    const auto add_steps = [&](std::size_t first, std::size_t end, std::string_view look) {
+      std::string path = fmt::format("M{} {:.1f}", first == 0 ? std::lround(kLeft) : column(first - 1),
+                                     y_of(share_of(first, curve)));
+      for (std::size_t write = first; write < end; ++write)
+        if (write + 1 == end || column(write + 1) > column(write))
+          path += fmt::format("H{}V{:.1f}", column(write), y_of(share_of(write + 1, curve)));
+      drawing_.svg +=
+          fmt::format("<path class=\"{}\" style=\"stroke: {}\" d=\"{}H{:.0f}\"/>\n", look, colour_of(index),
+                      path, end == curve.times.size() ? right_ : static_cast<double>(column(end)));
+    };
+    add_steps(0, curve.in_time, "curve");
+    if (curve.in_time < curve.times.size()) add_steps(curve.in_time, curve.times.size(), "late curve");
     for (const double share : kSharesWithPoint)
       if (const Duration time = curve.time_of(share); time != kNever)
         drawing_.svg += fmt::format(

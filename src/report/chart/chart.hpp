@@ -26,6 +26,7 @@ struct ArrivalPanel {
     std::string name;
     std::vector<Duration> times;          ///< One for each write that arrived, in ascending order.
     std::uint64_t writes;                 ///< This count includes the lost and the unchecked ones.
+    std::size_t in_time = 0;              ///< The first so many have met their deadline.
     std::vector<std::string> facts = {};  ///< These short lines stand below the name.
 
     /// Returns the time by which this share of all writes has arrived, or kNever.

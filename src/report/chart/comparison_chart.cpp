@@ -126,11 +126,14 @@ class ChartMaker {
     const Fates& fates = fates_[row];
     ArrivalPanel::Curve curve = {names_[row].mark + names_[row].own, fates.summary.latencies, fates.all};
     curve.times.resize(fates.summary.committed);
-    curve.times.insert(curve.times.end(), fates.summary.late.begin(), fates.summary.late.end());
+    std::ranges::remove_copy(fates.summary.late, std::back_inserter(curve.times),
+                             kNever);  // Some have no time.
     std::ranges::sort(curve.times);
-    curve.facts = {rounded_share(fates.share(curve.times.size())) + " arrive"};
-    if (const Duration median = curve.time_of(0.5); median != kNever)
-      curve.facts.push_back("half by " + rounded_duration(median));
+    curve.in_time = fates.summary.committed;
+    curve.facts = {rounded_share(fates.share(curve.in_time)) + " in time"};
+    if (2 * curve.in_time >= fates.all)
+      curve.facts.push_back("half by " + rounded_duration(curve.time_of(0.5)));
+    if (fates.late > 0) curve.facts.push_back(rounded_share(fates.share(fates.late)) + " late");
     if (fates.unchecked > 0)
       curve.facts.push_back(rounded_share(fates.share(fates.unchecked)) + " unchecked");
     return curve;
@@ -138,9 +141,6 @@ class ChartMaker {
 
   void add_arrivals() {
     constexpr std::size_t kMaxCurves = 6;
-    if (std::ranges::any_of(
-            fates_, [](const Fates& each) { return std::ranges::count(each.summary.late, kNever) > 0; }))
-      return;
     Duration precision = 0;
     for (std::size_t row = 0; row < rows_.size(); ++row) {
       if (fates_[row].all == 0) continue;
@@ -162,6 +162,10 @@ class ChartMaker {
     }
     chart_.of_arrivals = fmt::format("The share of all {}s that have reached all nodes.",
                                      noun_ == "write" ? "acknowledged write" : noun_);
+    if (noun_ == "write" && std::ranges::any_of(fates_, &Fates::late))
+      chart_.of_arrivals +=
+          " Late ones are dotted. They may have needed the end of the faults, which comes after the last "
+          "deadline.";
     if (precision > 0)
       chart_.of_arrivals += fmt::format(" Times may be up to {} too long.", rounded_duration(precision));
   }
@@ -181,14 +185,17 @@ class ChartMaker {
           {fates.unchecked, "not checked"},
           {outcome.programs ? outcome.programs->unanswered : 0, "more were not acknowledged"}})
       if (count > 0) text += fmt::format("; {} {}", count, fate);
+    if (const std::uint64_t count = count_lost_to_down_nodes(outcome); count > 0)
+      text += fmt::format("; {} missed only nodes that were down", count);
     return text;
   }
 
   void add_fates() {
-    BarPanel& panel = chart_.panels.emplace_back(BarPanel{"What became of the " + noun_ + 's',
-                                                          "In parentheses: the 95% confidence interval.",
-                                                          {"in time", "late", "lost", "not checked"},
-                                                          1});
+    BarPanel& panel = chart_.panels.emplace_back(
+        BarPanel{"What became of the " + noun_ + 's',
+                 "Lost: some node lacked it when the run ended. In parentheses: the 95% confidence interval.",
+                 {"in time", "late", "lost", "not checked"},
+                 1});
     for (std::size_t row = 0; row < rows_.size(); ++row) {
       const Fates& fates = fates_[row];
       BarPanel::Bar& bar =
@@ -202,6 +209,8 @@ class ChartMaker {
                    : std::nullopt;
       });
     }
+    // A bound on the commit rate is not about the writes that were not checked.
+    if (std::ranges::any_of(fates_, &Fates::unchecked)) panel.lines.clear();
   }
 
   void add_cost() {
@@ -218,17 +227,21 @@ class ChartMaker {
       if (title != panel.title) bar.text += fmt::format(" {}", cost->unit);
       if (!choice.rows.empty() && choice.rows[row].is_cheapest) bar.text += ", cheapest";
     }
+    if (rows_.front().result.scenario.programs.server)
+      panel.caption = "What nodes send under load, without later repairs. ";
     if (std::ranges::any_of(choice.rows, &RowChoice::is_cheapest))
-      panel.caption = "Only settings that meet the bounds can be the cheapest.";
+      panel.caption += "Only settings that meet the bounds can be the cheapest.";
     if (!panel.title.empty()) chart_.panels.push_back(std::move(panel));
   }
 
   /// Adds the longest time of all runs, or the mean count of a run.
   void add_metric(const checks::MetricSpec& metric) {
     const bool is_time = metric.unit == checks::MetricSpec::Unit::time;
-    BarPanel panel = {
-        capitalized(std::string(metric.plain)),
-        is_time ? fmt::format("After a {}, in the slowest run.", metric.each) : "The mean of a run."};
+    BarPanel panel = {capitalized(std::string(metric.plain)),
+                      !is_time ? "The mean of a run."
+                      : metric.name == checks::kDetection
+                          ? "After a death, in the slowest run."
+                          : "From the end of the faults, in the slowest run. A steady loss ends last."};
     bool has_data = false;
     for (std::size_t row = 0; row < rows_.size(); ++row) {
       BarPanel::Bar& bar =

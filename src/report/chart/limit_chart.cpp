@@ -25,12 +25,11 @@ BarPanel panel_of_search(const LimitResult& limit, const std::vector<LimitRow>& 
         limit.of_runs ? std::pair(row.held, row.runs) : std::pair(row.committed, row.versions);
     if (all == 0) continue;
     const double share = static_cast<double>(good) / static_cast<double>(all);
-    panel.bars.push_back(
-        {std::string(verdict::word_for(row.verdict, "", "✗ ", "? ")) +
-             name_of_setting({limit.key, row.value}, row.losses,
-                             limit.varies_loss ? limit.loss.units : std::vector<LossName>()),
-         {share},
-         fmt::format("{} ({})", rounded_share(share), interval_cell(verdict::two_sided(good, all, 0.95)))});
+    panel.bars.push_back({std::string(verdict::word_for(row.verdict, "", "✗ ", "? ")) +
+                              name_of_setting({limit.key, row.value}, row.losses,
+                                              limit.varies_loss ? limit.loss.units : std::vector<LossName>()),
+                          {share},
+                          fmt::format("{} of {}: {}", good, all, rounded_share(share))});
   }
   return panel;
 }
@@ -43,7 +42,7 @@ Chart chart_of(const LimitResult& limit) {
                   limit.key == "cluster.nodes" ? "" : ", " + format_count(limit.nodes, "node"),
                   limit.varies_loss && !limit.loss.units.empty() ? std::string(limit.loss.units.back().header)
                                                                  : short_key(limit.key)),
-      fmt::format("{} {} Each share has its 95% confidence interval.", answer(limit), next_answer(limit))};
+      fmt::format("{} {}", answer(limit), next_answer(limit))};
   const auto with_fanout = [](std::uint64_t fanout) { return fmt::format(", with fanout {}", fanout); };
   chart.panels.push_back(
       panel_of_search(limit, limit.rows, limit.next ? with_fanout(limit.next->fanout - 1) : ""));
@@ -51,7 +50,7 @@ Chart chart_of(const LimitResult& limit) {
     chart.panels.push_back(panel_of_search(limit, limit.next->rows, with_fanout(limit.next->fanout)));
   chart.marks = {"✗ marks a value at which the condition fails, and ? one that is too close to tell."};
   for (const Note& note : conclude(limit).notes)
-    if (note.level <= Note::Level::inconclusive) chart.marks.push_back(note.sentence() + '.');
+    if (note.level <= Note::Level::warning) chart.marks.push_back(note.sentence() + '.');
   return chart;
 }
 

@@ -27,6 +27,7 @@ constexpr std::string_view kStyle = R"(<style>
   .chart .grid { stroke: #dce0e7; }
   .chart .bound { stroke: #151922; stroke-width: 1.5; stroke-dasharray: 5 3; }
   .chart .curve { fill: none; stroke-width: 2.5; stroke-linejoin: round; }
+  .chart .late { stroke-dasharray: 2 3; }
   @media (prefers-color-scheme: dark) {
     .chart text { fill: #a9b2c0; }
     .chart .headline, .chart .title, .chart .name { fill: #e8ebf1; }

@@ -14,6 +14,7 @@
 #include "regression/samples.hpp"
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"
+#include "report/run/result_tables.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -41,14 +42,14 @@ void add_mark(const ComparisonResult& comparison, const VariantResult& row, RowN
     if (judged.severity != scenario::Severity::fail || judged.verdict == verdict::Verdict::pass ||
         judged.is_waived)
       continue;
-    const scenario::Condition& condition = row.result.scenario.expectations[i].condition;
-    std::string text = regression::text_of(judged.that, judged.during);
-    if (condition.spec != nullptr && judged.that == condition.spec->expectation())
-      text = quote(condition.spec->plain);
-    const std::optional<double> value = judged_value(row.result, i);
+    const scenario::MetricSpec* const metric = metric_of(row.result, i);
+    const std::string text = metric != nullptr && judged.that == metric->expectation()
+                                 ? quote(metric->plain)
+                                 : regression::text_of(judged.that, judged.during);
     if (judged.verdict == verdict::Verdict::fail)
       failures.push_back("fails " + text);
-    else if (!value || !condition.holds(*value))
+    else if (const std::optional<double> value = judged_value(row.result, i);
+             !value || !row.result.scenario.expectations[i].condition.holds(*value))
       doubts.push_back(value ? "likely fails " + text : text + " was not checked");
   }
   if ((comparison.has_gate || has_builds(comparison)) && row.relative &&

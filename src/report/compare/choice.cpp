@@ -15,6 +15,7 @@
 #include "regression/scenario_keys.hpp"
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"
+#include "report/run/result_tables.hpp"
 #include "scenario/key_role.hpp"
 
 namespace hearsay::report {
@@ -66,9 +67,11 @@ std::optional<RowCost> cost_of_bytes(const metrics::MetricStats& bytes, const Re
     return RowCost{std::round(sum / static_cast<double>(bytes.count)), "bytes per run"};
   const std::optional<metrics::MetricStats> load =
       result.outcome.programs.value().stats_of(checks::metric_named(kCostOfServers)->per);
-  const auto writes = std::ranges::count_if(
-      result.outcome.versions,
-      [&load](const metrics::VersionRecord& each) { return !load || each.published <= load->max; });
+  const auto writes = std::ranges::count_if(result.outcome.versions,
+                                            [&load](const metrics::VersionRecord& each) {
+                                              return !load || each.published <= load->max;
+                                            }) +
+                      static_cast<std::int64_t>(unchecked_writes(result.outcome));
   if (writes == 0) return {};
   return RowCost{std::round(sum / static_cast<double>(writes)), "bytes per write"};
 }

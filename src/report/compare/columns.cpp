@@ -24,9 +24,13 @@ std::string points(double difference) {
   return fmt::format("{:+.1f}", std::round(1'000 * difference) / 10 + 0.0);
 }
 
-std::string difference_cell(const VariantResult& row) {
+/// The comparison counts unchecked writes, too. Its difference is then not that of the commit rates.
+std::string difference_cell(const ComparisonResult& comparison, const VariantResult& row) {
   if (row.reference) return "reference";
-  if (commits_of(row) == nullptr) return "-";
+  const VariantResult* const reference = reference_for(comparison, row);
+  if (commits_of(row) == nullptr || unchecked_writes(row.result.outcome) > 0 ||
+      (reference != nullptr && unchecked_writes(reference->result.outcome) > 0))
+    return "-";
   const regression::Change& commits = *commits_of(row);
   std::string text = points(commits.now - commits.before);
   if (commits.statistics.interval)
@@ -170,7 +174,8 @@ class ColumnList {
     add(
         {has_writes ? "msgs/write" : "msgs/version", Align::right, is_cost ? 0 : 9},
         [&](const VariantResult& row) { return rounded_number(summary(row).per_version); }, "messages.sent");
-    add({"difference", Align::right, has_metrics || has_bounds ? 7 : 5}, difference_cell);
+    add({"difference", Align::right, has_metrics || has_bounds ? 7 : 5},
+        [&](const VariantResult& row) { return difference_cell(comparison_, row); });
   }
 
   /// The cost takes the place of the bytes of a run.

@@ -8,7 +8,10 @@ import { chooseNode, stage } from './stage.js';
 import { capital } from './text.js';
 import { faultName } from './words.js';
 
-let inHand = ''; // what the controls were made from
+const RESTS = 600; // in ms: a slider has come to rest
+
+let inHand = ''; // what the rows of faults were made from
+let ofNode = ''; // the same for the buttons of the node
 
 /** A slider has moved to this probability, and the cluster has not taken it yet. @type {Map<string, string>} */
 const wanted = new Map();
@@ -17,19 +20,16 @@ export function showControls() {
   const { run } = stage;
   byId('controls').hidden = !run.live || !run.controls;
   if (!run.live || !run.controls) return;
+  showNode(run);
   const rules = run.faults.filter((fault) => fault.in_force);
-  const state = JSON.stringify([
-    rules.map(({ name, parameters }) => [name, parameters]),
-    stage.chosen,
-    nodesOff(run, END).get(stage.chosen),
-  ]);
+  const state = JSON.stringify(rules.map(({ name, parameters }) => [name, parameters]));
   if (state === inHand || wanted.size > 0) return;
   inHand = state;
   const cut = rules.some((fault) => fault.kind === 'partition') ? [] : [cutRow(run)];
   const loss = rules.some(({ kind, parameters }) => kind === 'drop' && 'probability' in parameters)
     ? []
     : [lossRow(run)];
-  refill(byId('rules'), ...loss, ...rules.map((fault) => ruleRow(run, fault)), ...cut, nodeRow(run));
+  refill(byId('faults'), ...loss, ...rules.map((fault) => ruleRow(run, fault)), ...cut);
 }
 
 /** @param {Run} run @param {Fault} fault */
@@ -57,8 +57,9 @@ function lossRow(run) {
   let isAdded = false;
   /** @param {string} probability */
   const add = async (probability) => {
-    if (isAdded) await ask('PATCH', `/faults/${encodeURIComponent(name)}`, { probability });
-    else isAdded = await ask('POST', '/faults', { name, kind: 'drop', probability });
+    if (isAdded) return ask('PATCH', `/faults/${encodeURIComponent(name)}`, { probability });
+    isAdded = await ask('POST', '/faults', { name, kind: 'drop', probability });
+    return isAdded;
   };
   return make(
     'div',
@@ -69,19 +70,25 @@ function lossRow(run) {
 }
 
 /**
- * Sends the moves of a slider one after the other, so that the last one wins. It skips those that are outdated.
- * @param {string} name @param {string} probability @param {(probability: string) => Promise<unknown>} set
+ * Sends the value at which a slider comes to rest. If the cluster refuses it, the slider goes back.
+ * @param {string} name @param {string} probability @param {(probability: string) => Promise<boolean>} set
  */
-async function sendInOrder(name, probability, set) {
+async function sendAtRest(name, probability, set) {
   const isSending = wanted.has(name);
   wanted.set(name, probability);
   if (isSending) return;
-  for (let sent = ''; sent !== wanted.get(name); await set(sent)) sent = wanted.get(name) ?? probability;
+  for (let sent = ''; sent !== wanted.get(name);) {
+    const value = wanted.get(name) ?? probability;
+    await new Promise((done) => setTimeout(done, RESTS));
+    if (value !== wanted.get(name)) continue;
+    if (!(await set(value))) inHand = '';
+    sent = value;
+  }
   wanted.delete(name);
   showControls();
 }
 
-/** @param {number} place of the fault @param {string} name @param {number} percent @param {(probability: string) => Promise<unknown>} set */
+/** @param {number} place of the fault @param {string} name @param {number} percent @param {(probability: string) => Promise<boolean>} set */
 function chanceSlider(place, name, percent, set) {
   const output = make('output', {}, `${percent}%`);
   const slider = make('input', {
@@ -92,7 +99,7 @@ function chanceSlider(place, name, percent, set) {
     value: percent,
     'aria-label': `Probability of ${name}, in percent`,
     oninput: (event) => (output.textContent = `${event.target.value}%`),
-    onchange: (event) => sendInOrder(name, `${event.target.value}%`, set),
+    onchange: (event) => sendAtRest(name, `${event.target.value}%`, set),
   });
   return [output, slider];
 }
@@ -114,18 +121,16 @@ function cutRow(run) {
 
 const initiatorNote = () => make('small', {}, 'The initiator stays connected to both sides.');
 
-/** @param {Run} run */
-function nodeRow(run) {
+const nodeField = () => /** @type {HTMLInputElement} */ (byId('node'));
+
+/** Replaces the buttons only if they differ, since a click on a replaced button is lost. @param {Run} run */
+function showNode(run) {
   const node = stage.chosen;
   const state = nodesOff(run, END).get(node);
-  const field = make('input', {
-    id: 'node',
-    type: 'number',
-    min: 0,
-    max: run.nodes - 1,
-    value: node < 0 ? '' : node,
-    onchange: (event) => chooseTyped(event.target.value),
-  });
+  if (ofNode === `${node} ${state}`) return;
+  ofNode = `${node} ${state}`;
+  if (document.activeElement !== nodeField()) nodeField().value = node < 0 ? '' : String(node);
+  byId('state').textContent = state ? `is ${state}` : '';
   /** @param {string} verb */
   const act = (verb) => () => ask('POST', `/nodes/${node}/${verb}`);
   const verbs = state === 'down' ? ['restart'] : state === 'paused' ? ['resume'] : ['kill', 'pause'];
@@ -133,13 +138,7 @@ function nodeRow(run) {
     node < 0
       ? [make('span', { class: 'note' }, 'click one to stop it')]
       : verbs.map((verb) => button(verb, capital(verb), act(verb), `${capital(verb)} node ${node}`));
-  return make(
-    'div',
-    { class: 'control' },
-    make('label', {}, 'Node ', field),
-    state ? `is ${state}` : '',
-    make('span', { class: 'buttons' }, ...buttons),
-  );
+  refill(byId('verbs'), ...buttons);
 }
 
 /** @param {string} typed */
@@ -152,6 +151,12 @@ function chooseTyped(typed) {
 export async function listenToControls() {
   if (!stage.run.live || !stage.run.controls) return;
   byId('publish').onclick = () => ask('POST', '/publish');
+  nodeField().max = String(stage.run.nodes - 1);
+  nodeField().oninput = () => chooseTyped(nodeField().value);
+  byId('save').onclick = async (event) => {
+    event.preventDefault(); // a browser does not say why a download fails
+    if (await ask('GET', '/scenario')) make('a', { href: '/scenario', download: 'scenario.toml' }).click();
+  };
   /** @type {Kind[]} */
   const kinds = await (await fetch('/kinds')).json();
   const select = /** @type {HTMLSelectElement} */ (byId('kind'));

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "report/page/objects.hpp"
+#include "report/result_object.hpp"
 
 namespace hearsay::page {
 
@@ -46,15 +48,41 @@ void Feed::replace_faults(const std::vector<scenario::Fault>& faults, Tick now) 
 
 bool Feed::has_news(const VersionRecord& record, bool settled, Tick now) {
   if (record.write != nullptr) return writes_have_news(record, now);
-  if (!settled) {
-    commits_[record.version] = record.committed;
+  const auto spread = recorder_.spreads().find(record.version);
+  const bool is_decided = settled || record.committed != kNever || record.end == metrics::VersionEnd::lost;
+  if (!is_decided || spread == recorder_.spreads().end()) return false;
+  const Order order(record.published, record.version);
+  if (const auto known = decided_.find(order);
+      !settled && known != decided_.end() &&
+      (known->second.spread.learned == spread->second.learned || now - known->second.told < kSecond))
     return false;
+  decided_[order] = {record, settled ? recorder_.take(record.version) : spread->second, now};
+  if (decided_.size() > kMaxDecided) recorder_.take(decided_.extract(decided_.begin()).key().second);
+  return decided_.contains(order);
+}
+
+/// Of the older events, only those stay that say why a node is still off.
+bool Feed::have_nodes_news() {
+  constexpr std::size_t kMax = 500;
+  using Type = NodeEvent::Type;
+  const std::vector<NodeEvent> news = recorder_.take_node_events();
+  if (news.empty()) return false;
+  node_events_.insert(node_events_.end(), news.begin(), news.end());
+  std::set<std::pair<NodeId, bool>> has_later;  // a node, and whether that is about a pause
+  std::vector<NodeEvent> kept;
+  for (auto event = node_events_.rbegin(); event != node_events_.rend(); ++event) {
+    const bool is_last =
+        event->what != Type::wiped &&
+        has_later.emplace(event->node, event->what == Type::paused || event->what == Type::resumed).second;
+    if (kept.size() < kMax || (is_last && (event->what == Type::down || event->what == Type::paused)))
+      kept.push_back(*event);
+    if (kept.size() == kMax && event->what == Type::wiped) kept.pop_back();  // It needs the event before it.
   }
-  commits_.erase(record.version);
-  finished_.emplace_back(record, recorder_.take(record.version));
-  if (finished_.size() > kMaxVersions) finished_.pop_front();
+  node_events_.assign(kept.rbegin(), kept.rend());
   return true;
 }
+
+std::string Feed::node_events() const { return text_of(report::array_of(node_events_, node_event_row)); }
 
 /// What nodes learn is sent at most once a second, so that a page with many nodes costs little.
 bool Feed::writes_have_news(const VersionRecord& record, Tick now) {
@@ -65,7 +93,7 @@ bool Feed::writes_have_news(const VersionRecord& record, Tick now) {
   const auto known = std::ranges::find_if(written_, same);
   if (known == written_.end()) {
     written_.push_back({record, learned, now});
-    if (written_.size() > kMaxVersions) forget_written();
+    if (written_.size() > kMaxWritten) forget_written();
     return recorder_.spreads().contains(record.version);
   }
   const bool learned_more = known->learned != learned && now - known->told >= kSecond;
@@ -94,9 +122,9 @@ void Feed::forget_written() {
 }
 
 std::string Feed::version(const VersionRecord& record) const {
-  const auto written = recorder_.spreads().find(record.version);
-  const VersionSpread& spread =
-      written == recorder_.spreads().end() ? finished_.back().second : written->second;
+  const VersionSpread& spread = record.write != nullptr
+                                    ? recorder_.spreads().at(record.version)
+                                    : decided_.at({record.published, record.version}).spread;
   return text_of(version_object(record, spread, {kTick}));
 }
 
@@ -106,7 +134,8 @@ const VersionSpread* Feed::watch(Tick now) {
   const std::map<Version, VersionSpread>& open = recorder_.spreads();
   if (open.empty() || !written_.empty()) return nullptr;  // versions with entries are sent at once
   auto watched = open.find(watched_);
-  if (watched == open.end() || now - watched->second.published > kLongestWatch)
+  if (watched == open.end() || now - watched->second.published > kLongestWatch ||
+      decided_.contains({watched->second.published, watched_}))
     watched = std::prev(open.end());
   watched_ = watched->first;
   return watched->second.version == 0 ? nullptr : &watched->second;  // shares have no time of publishing
@@ -114,23 +143,14 @@ const VersionSpread* Feed::watch(Tick now) {
 
 std::string Feed::status(const Now& now) {
   Json open;
-  if (const VersionSpread* spread = watch(now.at)) {
-    VersionRecord record = {.version = spread->version, .published = spread->published};
-    if (const auto commit = commits_.find(record.version); commit != commits_.end())
-      record.committed = commit->second;
-    open = version_object(record, *spread, {kTick});
-  }
-  Json wiped = Json::array();
-  for (const auto& [node, wipe] : recorder_.wipes())
-    if (wipe.at != kNever) wiped.push_back({wipe.at, node});
+  if (const VersionSpread* spread = watch(now.at))
+    open = version_object({.version = spread->version, .published = spread->published}, *spread, {kTick});
   return text_of(
       {{"now_us", now.at},
        {"published", now.published},
        {"committed", now.committed},
        {"commit_latency_us", quantiles_in_us(now.latencies)},
        {"down", now.down},
-       {"paused", now.paused},
-       {"wiped", std::move(wiped)},
        {"open", std::move(open)},
        {"messages", account(now.messages)},
        {"faults", fault_objects(faults_, now.hits, scenario_.seed, scenario_.cluster.nodes, now.at)}});
@@ -140,17 +160,15 @@ std::string Feed::recording(const Now& now) const {
   Json recording = about(scenario_, "live", now.at, kTick);
   recording["verdict"] = nullptr;
   recording["interrupted"] = false;
-  for (const char* none : {"expectations", "reasons", "remedies", "node_events"})
-    recording[none] = Json::array();
-  for (const auto& [node, wipe] : recorder_.wipes())
-    if (wipe.at != kNever) recording["node_events"].push_back({wipe.at, node, "wiped"});
+  for (const char* none : {"expectations", "reasons", "remedies"}) recording[none] = Json::array();
+  recording["node_events"] = report::array_of(node_events_, node_event_row);
   recording["messages"] = account(now.messages);
   recording["faults"] = fault_objects(faults_, now.hits, scenario_.seed, scenario_.cluster.nodes, now.at);
   recording["commit_latency_us"] = quantiles_in_us(now.latencies);
   recording["controls"] = controls_;
   recording["versions"] = Json::array();
-  for (const auto& [record, spread] : finished_)
-    recording["versions"].push_back(version_object(record, spread, {kTick}));
+  for (const auto& [order, decided] : decided_)
+    recording["versions"].push_back(version_object(decided.record, decided.spread, {kTick}));
   for (const Written& written : written_)
     recording["versions"].push_back(
         version_object(written.record, recorder_.spreads().at(written.record.version), {kTick}));

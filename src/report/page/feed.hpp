@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <string>
 #include <utility>
@@ -15,7 +14,8 @@
 
 namespace hearsay::page {
 
-/// What a running cluster sends to its page: each version when it has settled, and the status of the cluster.
+/// What a running cluster sends to its page: each version once it is committed or lost, what
+/// happened to nodes, and the status of the cluster. A new page gets the same history as an open one has.
 class Feed {
  public:
   /// `scenario` and `recorder` must outlive the feed. `controls`: the page may change the cluster.
@@ -27,7 +27,6 @@ class Feed {
     std::uint64_t published = 0;
     std::uint64_t committed = 0;
     std::vector<NodeId> down = {};
-    std::vector<NodeId> paused = {};
     metrics::MessageCounts messages = {};
     std::vector<metrics::FaultHits> hits = {};  ///< also of faults that are gone
     const metrics::CommitLatencies* latencies = nullptr;
@@ -36,14 +35,18 @@ class Feed {
   /// These faults are in force from `now` on.
   void replace_faults(const std::vector<scenario::Fault>& faults, Tick now);
 
-  /// Whether to send a version to the page now. That is so once it has settled. A version that carries
-  /// entries is sent at once, and again when more nodes have learned it.
+  /// Whether to send a version to the page now. That is so once it is committed or lost, or at once if it
+  /// carries entries. It is sent again when more nodes have learned it, and when it settles.
   bool has_news(const metrics::VersionRecord& record, bool settled, Tick now);
 
   /// The JSON of that version.
   std::string version(const metrics::VersionRecord& record) const;
 
-  /// It includes a recent version that has not settled, with its commit if `has_news` has seen one.
+  /// Whether something has happened to a node since the last call.
+  bool have_nodes_news();
+  std::string node_events() const;
+
+  /// It includes a recent version that is still open.
   std::string status(const Now& now);
 
   /// The JSON that a new page loads first. It includes the last versions.
@@ -57,21 +60,30 @@ class Feed {
     Tick told = 0;              ///< when they were sent
   };
 
+  /// A version that is committed or lost.
+  struct Decided {
+    metrics::VersionRecord record;
+    VersionSpread spread;
+    Tick told = 0;
+  };
+  using Order = std::pair<Tick, Version>;  // of publishing
+
   bool writes_have_news(const metrics::VersionRecord& record, Tick now);
   void forget_written();
   const VersionSpread* watch(Tick now);
 
-  static constexpr std::size_t kMaxVersions = 100;  // and as many again that carry entries
-  static constexpr Tick kTick = 100;                // microseconds
+  static constexpr std::size_t kMaxDecided = 200;  // as many as the page keeps
+  static constexpr std::size_t kMaxWritten = 100;
+  static constexpr Tick kTick = 100;  // microseconds
 
   const scenario::Scenario& scenario_;
   Recorder& recorder_;
   bool controls_;
   std::vector<ShownFault> faults_;  // in the order of their evidence
-  std::deque<std::pair<metrics::VersionRecord, VersionSpread>> finished_;
+  std::map<Order, Decided> decided_;
+  std::vector<NodeEvent> node_events_;
   std::vector<Written> written_;
-  std::map<Version, Tick> commits_;  // of the versions that have not settled; kNever: none yet
-  Version watched_ = 0;              // the open version that statuses show
+  Version watched_ = 0;  // the open version that statuses show
 };
 
 }  // namespace hearsay::page

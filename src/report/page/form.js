@@ -13,8 +13,21 @@ const SUGGESTED = {
   delay: () => '100ms',
   rate: () => '1/s',
   factor: () => '2',
+  burst_length: () => '5',
+  behind: () => '1',
   nodes: () => '{"count": 1}',
   between: (nodes) => JSON.stringify(halves(nodes)),
+};
+
+/**
+ * These kinds need some of their optional fields.
+ * @type {Record<string, string[]>}
+ */
+const ONE_WAY = {
+  burst: ['probability', 'burst_length'],
+  reorder: ['behind'],
+  skew: ['factor'],
+  throttle: ['rate'],
 };
 
 /** The two sides of a cut, as scenarios write them. @param {number} nodes */
@@ -42,7 +55,7 @@ export function showForm(kind) {
       'name',
       make('input', { name: 'name', value: freeName(run, kind.name), required: true }),
     ),
-    ...kind.parameters.map((parameter) => fieldOf(parameter, run.nodes)),
+    ...kind.parameters.map((parameter) => fieldOf(parameter, kind, run.nodes)),
     make(
       'span',
       { class: 'buttons' },
@@ -54,15 +67,15 @@ export function showForm(kind) {
   form.querySelectorAll('input')[1]?.focus();
 }
 
-/** @param {Parameter} parameter @param {number} nodes */
-function fieldOf({ name, type, default: usual, summary, choices }, nodes) {
+/** @param {Parameter} parameter @param {Kind} kind @param {number} nodes */
+function fieldOf({ name, type, default: usual, summary, choices }, kind, nodes) {
   const hint = { name, title: `${summary}: ${type}` };
   if (choices?.length) {
     const options = choices.map((choice) => make('option', { selected: choice === usual }, choice));
     return make('label', {}, name, make('select', hint, ...options));
   }
-  const value =
-    usual === undefined || usual === null || usual === 'required' ? (SUGGESTED[name]?.(nodes) ?? '') : '';
+  const isNeeded = usual === undefined || usual === null || ONE_WAY[kind.name]?.includes(name);
+  const value = isNeeded ? (SUGGESTED[name]?.(nodes) ?? '') : '';
   return make('label', {}, name, make('input', { ...hint, value, placeholder: usual ?? '' }));
 }
 

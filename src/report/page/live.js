@@ -2,13 +2,11 @@
 
 import { byId } from './dom.js';
 import { leastWanted, lifeOfKey } from './keys.js';
-import { stretchOf } from './lanes.js';
-import { addVersion, END, lifeOf, nodesOff, runOf } from './recording.js';
+import { addVersion, END, lifeOf, nodesOff, outagesOf, runOf } from './recording.js';
 import { headline, latencySentence } from './sentences.js';
 import { changed, showLife, stage } from './stage.js';
 
 const MOST_LIVES = 200; // older versions are forgotten
-const token = new URLSearchParams(location.hash.slice(1)).get('token') ?? '';
 let heard = 0; // when the last status came
 
 const recording = async () => (await fetch('/recording')).json();
@@ -18,7 +16,11 @@ export async function connect() {
   const run = runOf(await recording(), true);
   heard = performance.now();
   const events = new EventSource('/events');
-  events.addEventListener('version', (event) => take(run, JSON.parse(event.data)));
+  events.addEventListener('version', (event) => {
+    take(run, JSON.parse(event.data));
+    renew();
+  });
+  events.addEventListener('nodes', (event) => noteNodes(run, JSON.parse(event.data)));
   events.addEventListener('status', (event) => update(run, JSON.parse(event.data)));
   events.onopen = () => {
     byId('link').textContent = 'Connected';
@@ -34,7 +36,9 @@ async function catchUp(run) {
   const now = await recording().catch(() => null);
   if (!now) return; // the connection is lost again
   if (now.duration_us < before) return location.reload(); // another run answers at this address
+  noteNodes(run, now.node_events);
   for (const version of now.versions) take(run, version);
+  renew();
 }
 
 /** The time of the run in ms. It goes on between two statuses, but not for long without one. */
@@ -43,25 +47,23 @@ export function liveNow() {
 }
 
 /**
- * A version that writes keys is sent again when more nodes know it. Other versions come again after a broken
- * connection.
+ * A version comes again when more nodes know it, or after a broken connection.
  * @param {Run} run
  * @param {Version} version
  */
 function take(run, version) {
   const known = run.lives.findIndex((life) => life.id === version.version);
-  if (known >= 0 && !version.write) return;
   const look = known < 0 ? undefined : run.lives.splice(known, 1)[0].look;
   Object.assign(addVersion(run, version), { look });
-  if (run.lives.length > MOST_LIVES) run.lives.splice(leastWanted(run), 1);
+  while (run.lives.length > MOST_LIVES) run.lives.splice(leastWanted(run), 1);
   run.longest = Math.max(...run.lives.map(({ span }) => span));
-  renew();
 }
 
-/** What nodes serve of the key on stage has changed. */
+/** The version on stage may have changed, or what nodes serve of the key there. */
 function renew() {
   const { life, run, moment, playing } = stage;
-  if (!life?.history) return changed();
+  const same = run.lives.find(({ id }) => id === life?.id);
+  if (!life?.history) return same && same !== life ? showLife(same, moment) : changed();
   const next = lifeOfKey(run, life.history.key);
   showLife(playing ? next : { ...next, published: life.published }, moment);
 }
@@ -74,8 +76,9 @@ function update(run, status) {
   run.messages = status.messages;
   run.commit_latency_us = status.commit_latency_us;
   run.open = status.open ? lifeOf(run, status.open) : undefined;
-  noteNodes(run, status);
-  noteWipes(run, status);
+  // A huge cluster records no events of nodes.
+  if (run.weight > 1)
+    run.outages = status.down.map((node) => ({ node, from: 0, to: Infinity, state: 'down' }));
   heard = performance.now();
   if (stateOf(run) !== before) renew();
 }
@@ -87,40 +90,13 @@ const stateOf = (run) =>
     run.faults.map((fault) => [fault.name, fault.parameters, fault.windows, fault.in_force]),
     headline(run),
     latencySentence(run),
-    run.node_events.length,
   ]);
 
-/**
- * A status says which nodes are off now. Forgets when they were off before all that is still shown.
- * @param {Run} run
- * @param {Status} status
- */
-function noteNodes(run, { now_us, down, paused }) {
-  /** @type {Map<number, Outage['state']>} */
-  const now = new Map();
-  for (const node of paused) now.set(node, 'paused');
-  for (const node of down) now.set(node, 'down');
-  const before = nodesOff(run, END);
-  for (const outage of run.outages)
-    if (outage.to === Infinity && now.get(outage.node) !== outage.state) outage.to = now_us / 1000;
-  for (const [node, state] of now)
-    if (before.get(node) !== state) run.outages.push({ node, state, from: now_us / 1000, to: Infinity });
-  const oldest = run.lives.find((life) => !life.write)?.published ?? Infinity;
-  const since = Math.min(oldest, now_us / 1000 - stretchOf(run));
-  run.outages = run.outages.filter(({ to }) => to > since);
-}
-
-/**
- * Keeps earlier wipes while they are visible, since a status has only the last one of each node.
- * @param {Run} run
- * @param {Status} status
- */
-function noteWipes(run, { wiped = [], now_us }) {
-  const last = new Set(wiped.map(String));
-  const since = now_us - stretchOf(run) * 1000;
-  const earlier = run.node_events.filter(([at, node]) => at > since && !last.has(String([at, node])));
-  run.node_events = earlier;
-  for (const [at, node] of wiped) earlier.push([at, node, 'wiped']);
+/** @param {Run} run @param {Recording['node_events']} events */
+function noteNodes(run, events) {
+  run.node_events = events;
+  run.outages = outagesOf(events);
+  renew();
 }
 
 /**
@@ -130,6 +106,7 @@ function noteWipes(run, { wiped = [], now_us }) {
  * @param {object} [body]
  */
 export async function ask(method, path, body) {
+  const token = new URLSearchParams(location.hash.slice(1)).get('token') ?? '';
   const headers = { Authorization: `Bearer ${token}` };
   const refusal = byId('refusal');
   try {

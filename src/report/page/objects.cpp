@@ -1,6 +1,7 @@
 #include "report/page/objects.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <tuple>
 #include <utility>
@@ -131,6 +132,11 @@ Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metr
     if (const auto sides = faults::sides_of(fault, seed, nodes); !sides.empty()) all.back()["sides"] = sides;
   }
   return all;
+}
+
+Json node_event_row(const NodeEvent& event) {
+  constexpr std::array kNames = {"down", "up", "wiped", "paused", "resumed"};
+  return {event.at, event.node, kNames.at(static_cast<std::size_t>(event.what))};
 }
 
 Json account(const metrics::MessageCounts& messages) {

@@ -27,6 +27,8 @@ Json about(const scenario::Scenario& scenario, const std::string& world, Tick no
 
 Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metrics::FaultHits>& hits,
                    std::uint64_t seed, NodeId nodes, Tick now);
+Json node_event_row(const NodeEvent& event);
+
 Json account(const metrics::MessageCounts& messages);
 Json version_object(const metrics::VersionRecord& record, const VersionSpread& spread, const Scale& scale);
 

@@ -30,7 +30,6 @@ void Recorder::learned(Version version, Tick at, NodeId holders, bool commits) {
 }
 
 VersionSpread Recorder::take(Version version) {
-  node_events_.clear();
   auto taken = spreads_.extract(version);
   return taken ? std::move(taken.mapped()) : VersionSpread();
 }
@@ -38,6 +37,11 @@ VersionSpread Recorder::take(Version version) {
 void Recorder::happened(const Event& event) {
   if (its_sink_ != nullptr) its_sink_->happened(event);
   if (event.kind == Event::Kind::up || event.kind == Event::Kind::down) return note_node(event);
+  if (event.kind == Event::Kind::change &&
+      (event.type == metrics::kIsPaused || event.type == metrics::kGoesOn))
+    node_events_.push_back(
+        {event.type == metrics::kIsPaused ? NodeEvent::Type::paused : NodeEvent::Type::resumed, event.at,
+         event.to});
   if (event.kind == Event::Kind::believes_alive || event.kind == Event::Kind::believes_dead)
     beliefs_.push_back({event.at, event.from, event.to, event.kind == Event::Kind::believes_alive});
   if (event.version == 0) return;
@@ -85,9 +89,7 @@ void Recorder::note(const Event& event, Version version) {
 /// A new incarnation means that the node was wiped.
 void Recorder::note_node(const Event& event) {
   using Type = NodeEvent::Type;
-  Wipe& wipe = wipes_[event.to];
-  const bool wiped = wipe.incarnation != event.incarnation;
-  if (wiped) wipe = {event.incarnation, event.at};
+  const bool wiped = std::exchange(incarnations_[event.to], event.incarnation) != event.incarnation;
   node_events_.push_back({event.kind == Event::Kind::up ? Type::up : Type::down, event.at, event.to});
   if (wiped) node_events_.push_back({Type::wiped, event.at, event.to});
 }

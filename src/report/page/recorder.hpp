@@ -42,7 +42,7 @@ struct VersionSpread {
 };
 
 struct NodeEvent {
-  enum class Type { down, up, wiped } what;
+  enum class Type { down, up, wiped, paused, resumed } what;
   Tick at;
   NodeId node;
 };
@@ -53,12 +53,6 @@ struct Belief {
   NodeId node;
   NodeId about;
   bool is_alive;
-};
-
-/// When a node last lost its memory and began a new incarnation.
-struct Wipe {
-  Incarnation incarnation = 0;
-  Tick at = kNever;  ///< kNever: never
 };
 
 /// An observer that passes everything on to another observer. It asks for all events of a run, unless the run
@@ -75,11 +69,12 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   const std::map<Version, VersionSpread>& spreads() const { return spreads_; }
   const std::vector<NodeEvent>& node_events() const { return node_events_; }
   const std::vector<Belief>& beliefs() const { return beliefs_; }
-  const std::map<NodeId, Wipe>& wipes() const { return wipes_; }
 
-  /// Returns how a version spread, and forgets it. Also forgets all node events. So memory stays bounded in a
-  /// cluster that runs for ever.
+  /// Returns how a version spread, and forgets it. So memory stays bounded in a cluster that runs for ever.
   VersionSpread take(Version version);
+
+  /// The same for the events of nodes.
+  std::vector<NodeEvent> take_node_events() { return std::exchange(node_events_, {}); }
 
   void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
   void published(Version version) override { observer_.published(version); }
@@ -103,7 +98,7 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   std::map<Version, VersionSpread> spreads_;
   std::vector<NodeEvent> node_events_;
   std::vector<Belief> beliefs_;
-  std::map<NodeId, Wipe> wipes_;
+  std::map<NodeId, Incarnation> incarnations_;
 };
 
 }  // namespace hearsay::page

@@ -20,13 +20,6 @@ using metrics::VersionRecord;
 /// With more nodes than this, the recording has less detail, so that it stays small.
 constexpr NodeId kFew = 300;
 
-std::string_view to_string(NodeEvent::Type what) {
-  if (what == NodeEvent::Type::wiped) return "wiped";
-  return what == NodeEvent::Type::up ? "up" : "down";
-}
-
-Json node_event_row(const NodeEvent& event) { return {event.at, event.node, to_string(event.what)}; }
-
 /// Returns when the programs of nodes ended and started. A node is up while its program runs, also before it
 /// is ready.
 std::vector<NodeEvent> node_events_in(const metrics::RunLog& run_log, NodeId nodes) {

@@ -19,7 +19,7 @@ export function runOf(recording, live) {
     live,
     lives: /** @type {Life[]} */ ([]),
     longest: 1,
-    outages: live ? [] : outagesOf(recording.node_events), // a status says which nodes are off now
+    outages: outagesOf(recording.node_events),
   };
   for (const version of recording.versions) addVersion(run, version);
   run.versions = [];
@@ -179,7 +179,7 @@ export function countUntil(ascending, time) {
 }
 
 /**
- * When nodes were down. A "wiped" event alone means that a node went down, or came back, without its
+ * When nodes were down or paused. A "wiped" event alone means that a node went down, or came back, without its
  * memory. Beside another event of the same instant, it only means that the node holds nothing.
  * @param {Recording['node_events']} events
  * @returns {Outage[]}
@@ -190,6 +190,7 @@ export function outagesOf(events) {
   /** @type {Map<number, { at: number, outage: Outage | null }>} */
   const last = new Map();
   for (const [at, node, what] of events) {
+    if (what === 'paused' || what === 'resumed') continue;
     const before = last.get(node);
     if (what === 'wiped' && before?.at === at) continue;
     if (before?.outage) before.outage.to = at / 1000;
@@ -200,7 +201,19 @@ export function outagesOf(events) {
     if (outage) outages.push(outage);
     last.set(node, { at, outage });
   }
-  return outages;
+  return [...pausesOf(events), ...outages]; // for a node that is both, the last one counts
+}
+
+/** @param {Recording['node_events']} events @returns {Outage[]} */
+function pausesOf(events) {
+  /** @type {Outage[]} */
+  const pauses = [];
+  for (const [at, node, what] of events) {
+    if (what === 'paused') pauses.push({ node, from: at / 1000, to: Infinity, state: 'paused' });
+    const open = what === 'resumed' && pauses.findLast((pause) => pause.node === node);
+    if (open) open.to = at / 1000;
+  }
+  return pauses;
 }
 
 /** Nodes that were off at this time of the run, in ms. @param {Run} run @param {number} time */

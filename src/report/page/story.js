@@ -1,6 +1,6 @@
 // Explains what happened to a version or a node. The text contains faults as objects, to be shown in colour.
 
-import { END, isCommitted, knowing, knows, nodesOff } from './recording.js';
+import { END, isCommitted, isOpen, knowing, knows, nodesOff } from './recording.js';
 import { absence, everyone } from './sentences.js';
 import { capital, counted, digits, duration, inWords, listed, shortened } from './text.js';
 
@@ -12,7 +12,40 @@ import { capital, counted, digits, duration, inWords, listed, shortened } from '
  */
 export function storyOf(run, life, node) {
   const story = storyOfLife(run, life, node);
-  return { ...story, text: [...wroteWhat(run, life), ...story.text] };
+  return { ...story, text: [...wroteWhat(run, life), ...story.text, ...heldUp(run, life, node)] };
+}
+
+/**
+ * What the faults do that keep a version from a node although they drop no message.
+ * @type {Record<string, string>}
+ */
+const HINDERS = {
+  corrupt: 'damaged messages',
+  delay: 'delayed messages',
+  hold: 'held messages back',
+  reorder: 'held messages back',
+  skew: 'changed the speed of clocks',
+  slow: 'slowed nodes down',
+  throttle: 'limited the traffic',
+};
+
+/** The pauses and the faults that stood between a lost version and a node, or all nodes. @param {Run} run @param {Life} life @param {number} node @returns {Part[]} */
+function heldUp(run, life, node) {
+  const deadline = run.deadline_us / 1000;
+  const late = life.order.filter((each) => life.learned[each] > deadline && (node < 0 || each === node));
+  if (life.end !== 'lost' || !late.length) return [];
+  const [from, to] = [life.published, life.published + deadline];
+  const pauses = run.outages.filter((each) => each.state === 'paused' && each.from <= to && from < each.to);
+  const paused = run.weight > 1 ? [] : late.filter((each) => pauses.some((pause) => pause.node === each));
+  const who = paused.length === 1 ? `node ${paused[0]} was` : `${counted(paused.length, 'node')} were`;
+  const acted = run.faults.filter(
+    (fault) => HINDERS[fault.kind] && (fault.on_nodes || fault.hit > 0) && isOpen(fault, from, to),
+  );
+  const reasons = [
+    ...(paused.length ? [[`${who} paused`]] : []),
+    ...acted.map((fault) => [fault, ` ${HINDERS[fault.kind]}`]),
+  ];
+  return reasons.length ? [' Before the deadline, ', ...listed(reasons), '.'] : [];
 }
 
 /** "Node 7 set key1 to “6”. ". @param {Run} run @param {Life} life @returns {Part[]} */

@@ -29,7 +29,8 @@ bool wiped_out(const Outcome& outcome, const VersionRecord& version) {
 std::string reach(const Outcome& outcome, const VersionRecord& version) {
   if (version.never_entered()) return "reached no node";
   if (wiped_out(outcome, version)) return "every node that had it lost its data";
-  if (version.required > 0 && version.holding == version.required) return "reached every node, but too late";
+  if (metrics::is_late(version) || (version.required > 0 && version.holding == version.required))
+    return "reached every node, but too late";
   return fmt::format("reached {} of {} nodes", version.holding, version.required);
 }
 

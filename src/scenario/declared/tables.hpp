@@ -119,6 +119,9 @@ struct PublishKeys : KeysWithRoles {
           +[](const KeyContext& context) { return duration(context.known->endless ? 1 : 0, "1s"); },
           {"time between versions; version k is published at k times the interval",
            format_duration(plain().publish.interval)});
+  TypedKey<std::vector<Tick>> extra = add(
+      "extra", KeyRole::load, times(),
+      {"built-in nodes also get a version at each of these times; \"versions\" counts them, too", "none"});
   TypedKey<Duration> deadline = add("deadline", KeyRole::load, duration(1, "30s"),
                                     {"a version is lost if it is not committed within this time",
                                      format_duration(plain().publish.deadline)});

@@ -116,7 +116,7 @@ class Columns final : private faults::NodeControl {
   Tick next_action() const { return std::min(network_.faults().next_action(), heal_); }
   Tick next_publish() const {
     if (commit_counter_.count_opened() == scenario_.publish.versions) return kNever;
-    return (static_cast<Tick>(commit_counter_.count_opened()) + 1) * scenario_.publish.interval;
+    return scenario_.publish.time_of(commit_counter_.count_opened() + std::uint64_t{1});
   }
   Tick next_try() const { return due_tries_.empty() ? kNever : due_tries_.begin()->at; }
   Tick next_deadline() const {

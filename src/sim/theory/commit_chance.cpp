@@ -16,7 +16,7 @@ using scenario::Selector;
 
 /// Whether the fault is open whenever a version is on its way.
 bool always(const Fault& fault, const Scenario& scenario) {
-  return !fault.spread && fault.window.at <= scenario.publish.interval && fault.window.length == kNever &&
+  return !fault.spread && fault.window.at <= scenario.publish.time_of(1) && fault.window.length == kNever &&
          !fault.limit && !fault.ramp;
 }
 

@@ -225,6 +225,12 @@ TEST_F(OldFiles, ReportRefusesADamagedRow) {
   }
 }
 
+TEST_F(OldFiles, AStoreKeepsTheTimesOfLateVersions) {
+  const Json row = json_of({"report", "store-10.db"})[0];
+  EXPECT_EQ(row["versions"]["late"], 1);
+  EXPECT_EQ(row["commit_latency_ms"]["min"], 3000);
+}
+
 TEST_F(OldFiles, AStoreKeepsTheWaitOfTheClock) {
   EXPECT_GT(json_of({"report", "store-9.db"})[0]["clock_wait_ms"], 100);
 }

@@ -143,7 +143,7 @@ TEST_F(RedCheck, TheStoryLeavesOutAFaultOnOtherNodes) {
       "cluster.nodes = 4\nnodes.values = { tries = 30, timeout = 60000 }\n"
       "fault = [{ name = 'deaf', kind = 'drop', probability = '100%', to = 3, for = '2s' },\n"
       "{ name = 'mute', kind = 'drop', probability = '100%', from = 3, for = '2s' },\n"
-      "{ name = 'lag', kind = 'delay', delay = '1ms', from = 2, to = 0 }]");
+      "{ name = 'lag', kind = 'delay', delay = '1ms', from = 1, to = 0 }]");
   measure_baseline({"--set=publish.versions=1", "--set=nodes.values.resend=100"});
   const std::string red =
       on_one_line(check({"--set=publish.versions=1", "--set=nodes.values.resend=6000"}).out);
@@ -225,7 +225,7 @@ TEST_F(RedCheck, ALimitOnTrafficEndsARunAsAStorm_AlsoInTheWaitForItsAge) {
   }
 }
 
-TEST_F(RedCheck, AGainInOneScenarioPaysForTheSameTrafficInAnother) {
+TEST_F(RedCheck, MoreTrafficFails_AndTheGainStandsBesideIt) {
   const std::string cluster =
       "cluster.nodes = 12\ngossip = { protocol = 'push-pull', fanout = 3 }\npublish = { versions = 10, "
       "interval = '200ms', deadline = '20s' }\nnetwork.latency = '1ms..5ms'\n";
@@ -233,10 +233,10 @@ TEST_F(RedCheck, AGainInOneScenarioPaysForTheSameTrafficInAnother) {
   folder_.write("suite/pause.toml",
                 cluster + "fault = [{ kind = 'pause', nodes = 11, at = '10ms', for = '4s' }]");
   ASSERT_EQ(check({"--update", "--repeat=100"}).exit_code, 0);
-  const Ended paid = check({"--set=gossip.fanout=4"});
-  EXPECT_EQ(paid.exit_code, 0) << paid.out;
-  const Ended alone = here({"check", "suite/pause.toml", "--set=gossip.fanout=4"});
-  EXPECT_THAT(on_one_line(alone.out), HasSubstr("✗ In \"pause\", messages per run grew from"));
+  const Ended traded = check({"--set=gossip.fanout=4"});
+  EXPECT_EQ(traded.exit_code, 1);
+  EXPECT_THAT(on_one_line(traded.out),
+              AllOf(HasSubstr("messages per run grew from"), HasSubstr("✓ loss p50 latency")));
 }
 
 }  // namespace

@@ -56,7 +56,9 @@ TEST_F(Gate, TrafficThatComesEveryHalfMinuteCounts) {
   ASSERT_EQ(check("", {"--update"}).exit_code, 0);
   const Ended ended = check("syncs");
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, ContainsRegex("bytes after load grew .*: traffic on UDP port 8000 grew from"));
+  EXPECT_THAT(
+      ended.out,
+      ContainsRegex("bytes (after load|since the first fault) grew .*: traffic on UDP port 8000 grew from"));
 }
 
 TEST_F(Gate, AKeptFailureFailsUntilTheDescriptionIsFixed) {

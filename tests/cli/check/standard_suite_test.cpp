@@ -55,7 +55,7 @@ TEST_F(StandardJob, AWriteFallsIntoThePowerBlip) {
 }
 
 TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
-  EXPECT_THAT(init().out, AllOf(HasSubstr("created 19 scenarios"),
+  EXPECT_THAT(init().out, AllOf(HasSubstr("created 18 scenarios"),
                                 ContainsRegex("The baseline takes about .* of processor time"),
                                 Not(HasSubstr("Polling")), HasSubstr("left out: it needs at least 4 members"),
                                 HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
@@ -64,7 +64,7 @@ TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
                     HasSubstr("age = \"0s..30s\""), Not(HasSubstr("command"))));
   EXPECT_THAT(file("suite/empty-folder.toml"), HasSubstr("state = \"wipe\""));
   const auto check = [this](std::vector<std::string> words) {
-    words.insert(words.begin(), {"check", "suite/dead-machine.toml", "suite/short-pauses.toml"});
+    words.insert(words.begin(), {"check", "suite/dead-machine.toml", "suite/partition.toml"});
     return here(words);
   };
   ASSERT_EQ(check({"--update", "--repeat=30"}).exit_code, 0);
@@ -94,11 +94,11 @@ TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
 TEST_F(StandardJob, FitsTheFaultsToASlowDetector) {
   describe("0 24000");
   ASSERT_EQ(init().exit_code, 0);
-  EXPECT_THAT(file("suite/short-pauses.toml"), HasSubstr("for = \"9."));
-  EXPECT_THAT(file("suite/seed-crash.toml"), HasSubstr("restart_after = \"46.9s"));
+  EXPECT_THAT(file("suite/seed-crash.toml"),
+              AllOf(HasSubstr("at = \"15s..16s\""), HasSubstr("restart_after = \"5.86s..58.62s\"")));
   EXPECT_THAT(file("suite/partition.toml"), ContainsRegex("^# The cluster is split in two for [0-9]"));
-  ASSERT_EQ(here({"init", "--node=server.toml", "--with=short-pauses", "suite/one.toml"}).exit_code, 0);
-  EXPECT_EQ(file("suite/one.toml"), file("suite/short-pauses.toml"));
+  ASSERT_EQ(here({"init", "--node=server.toml", "--with=partition", "suite/one.toml"}).exit_code, 0);
+  EXPECT_EQ(file("suite/one.toml"), file("suite/partition.toml"));
 }
 
 TEST_F(StandardJob, ReplacesNoFile) {

@@ -49,9 +49,9 @@ TEST_F(TwoBuilds, TheTableAndTheChartGiveTheRatio) {
   EXPECT_THAT(ended.out,
               AllOf(HasSubstr(" p50 "), HasSubstr("3.5×"), HasSubstr("slower"), HasSubstr("likely"),
                     Not(HasSubstr("connections")), Not(HasSubstr("Better, worse"))));
-  EXPECT_THAT(text_of(folder_.path("it.svg")),
-              AllOf(HasSubstr(">old build, network.latency 1ms<"), HasSubstr(">Cost: bytes per write<"),
-                    Not(HasSubstr("connections"))));
+  EXPECT_THAT(
+      text_of(folder_.path("it.svg")),
+      AllOf(HasSubstr(">old build<"), HasSubstr(">Cost: bytes per write<"), Not(HasSubstr("connections"))));
 }
 
 TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
@@ -75,7 +75,7 @@ TEST_F(TwoBuilds, AreNeverMixedInOneResult) {
   const auto with_script = [this](const std::string& first_line) {
     folder_.write("node.sh", first_line + "\nexec ./beacon \"$@\"\n");
     return compare({"--set=nodes.command=sh node.sh {salt} {timeout} {tries} {resend} {address} {peer}",
-                    "--loss=0", "--repeat=1"});
+                    "--loss=0,1%", "--repeat=1"});
   };
   const Ended mixed = with_script("echo '# rebuilt' >>node.sh");
   EXPECT_EQ(mixed.exit_code, 69);

@@ -124,8 +124,8 @@ TEST_F(RowsAndBounds, AMissedBoundShowsItsOwnWorstRun) {
 TEST_F(RowsAndBounds, AVersionBeyondItsDeadlineHasItsTime) {
   const std::string late =
       "cluster.nodes = 2\nnetwork.latency = '1s'\ngossip.rounds = 1\n"
-      "publish = { versions = 100, interval = '100ms', deadline = '1500ms' }\n";
-  EXPECT_THAT(command("compare", late, {"--loss=0", "--repeat=1"}).out,
+      "publish = { versions = 100, interval = '100ms', deadline = '1500ms', fanout = 1 }\n";
+  EXPECT_THAT(command("compare", late, {"--loss=0,1%", "--repeat=1"}).out,
               AllOf(HasSubstr(" 2s "), HasSubstr("the deadline of 1500ms")));
   EXPECT_THAT(command("explain", late, {}).out, HasSubstr("on all nodes only after the deadline"));
 }

@@ -142,7 +142,7 @@ TEST_F(OwnServer, ALateWriteIsNotCalledLost) {
   const Ended ended =
       command("run", echo("echo up; sleep 3; ", expect("commit_latency.p50 <= 1s")),
               {"--set", "publish.deadline=500ms", "--set", "clients.quiet=10s", "--repeat", "1"});
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("p50 late"), HasSubstr("it is beyond the deadline")));
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("p50 2.99s"), HasSubstr("it is 2.99s, beyond the deadline")));
 }
 
 TEST_F(OwnServer, ATerminalGetsTheBarOfTheWholeCommand) {

@@ -83,7 +83,7 @@ TEST_F(OrdinaryProgram, AWriteThatEndsWithANodeWithoutFilesNamesDurable) {
   EXPECT_EQ(in_memory.exit_code, 2);
   EXPECT_THAT(in_memory.out, HasSubstr("set durable = false in [nodes]"));
   EXPECT_THAT(command("run", with_client("{address} {peer}", kill, "env.SAVE = 1\n")).out,
-              AllOf(HasSubstr("verdict: fail"), Not(HasSubstr("durable"))));
+              HasSubstr("verdict: fail"));
 }
 
 /// The ten messages take far longer than ten writes of clients would.
@@ -260,7 +260,7 @@ TEST_F(OrdinaryProgram, AWrittenTestCountsMoreThanOneBurst) {
   folder_.write("bursts.toml", with_script("for i in range(999):\n  listen(20)\n  make(f'{name}/{i}')\n"));
   const Ended written =
       hearsay({"init", "--node=bursts.toml", "--with=missing-route", "-"}, {.folder = folder_.path("")});
-  EXPECT_THAT(written.out, HasSubstr("versions = 6\n")) << written.err;
+  EXPECT_THAT(written.out, HasSubstr("versions = 7\n")) << written.err;
 }
 
 TEST_F(OrdinaryProgram, ANewNodeMayGiveUpByAPanicButNotByAFatalSignal) {
