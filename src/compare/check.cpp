@@ -190,12 +190,23 @@ class SuiteCheck {
     return {suspicion_of(i), -static_cast<std::int64_t>(work / outcome.runs)};
   }
 
+  /// Whoever must weigh more traffic wants to see what it has gained.
+  bool has_news_beside_traffic(std::size_t i) const {
+    const bool costs_more = std::ranges::any_of(begun_, [this](const auto& each) {
+      return has_change(each.first, [](const Change& change) { return change.is_worse() && change.is_any_traffic(); });
+    });
+    return has_change(i, [&](const Change& each) {
+      return !each.is_any_traffic() &&
+             (each.status >= regression::Status::undecided || each.statistics.loss > regression::Strength::none ||
+              (costs_more && each.statistics.gain > regression::Strength::none));
+    });
+  }
+
   /// Once the job is red, more runs only serve to explain it. A frequent new failure may be the cause, unless
   /// one is proved already.
   bool may_explain(std::size_t i) const {
     if (costly_.contains(program_of(i))) return false;  // The runs are slow, and the traffic explains enough.
-    if (begun_.at(i).lacks_first_runs())
-      return suspects_left_ > 0 && suspicion_of(i) >= Suspicion::hint_in_few_runs;
+    if (begun_.at(i).lacks_first_runs()) return suspects_left_ > 0 && has_news_beside_traffic(i);
     const auto has_proved_failure = [this](const auto& each) {
       return has_change(each.first, [](const Change& change) {
         return change.is_worse() && change.kind == regression::Kind::signature;

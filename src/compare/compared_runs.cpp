@@ -1,5 +1,7 @@
 #include "compare/compared_runs.hpp"
 
+#include <algorithm>
+
 #include "base/units.hpp"
 #include "checks/after_load.hpp"
 
@@ -14,7 +16,11 @@ std::vector<std::string> watch_traffic(scenario::Scenario& scenario) {
 
 void vary_ages(scenario::Scenario& scenario, std::vector<std::string>& settings) {
   constexpr Duration kOldest = 2 * kMinute;
-  if (!scenario.programs.server || scenario.programs.time == "real" || scenario.run.age ||
+  const bool tests_cold_start = std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
+    const scenario::Window& window = fault.spread ? fault.spread->earliest : fault.window;
+    return fault.is_on_messages && window.at == 0 && window.length != kNever && window.every == 0;
+  });
+  if (!scenario.programs.server || scenario.programs.time == "real" || scenario.run.age || tests_cold_start ||
       scenario.run.exact_seed || scenario::makes_messages(scenario))
     return;
   scenario.run.age = DurationModel{.low = 0, .high = kOldest};

@@ -125,6 +125,8 @@ struct Change {
   std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
   double bound = NAN;  ///< With the first of `seeds`, the baseline meets this, and the new run does not.
   double in_worst_run = NAN;  ///< For an amount: the new value with that seed.
+  std::uint64_t first_seed = 0;
+  std::vector<std::uint64_t> failing_seeds = {};  ///< For a signature: those of all new runs that have it.
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }

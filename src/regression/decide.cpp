@@ -185,7 +185,10 @@ Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& ter
                    .runs_now = metric.new_runs.size(),
                    .spec = metric.of_check,
                    .is_lower_bound = metric.is_lower_bound,
-                   .part = metric.part};
+                   .part = metric.part,
+                   .first_seed = first_seed};
+  for (std::size_t run = 0; metric.kind == Kind::signature && run < metric.new_runs.size(); ++run)
+    if (metric.new_runs[run] > 0) change.failing_seeds.push_back(first_seed + run);
   change.statistics.runs_to_decide =
       status == Status::undecided ? runs_to_decide(metric, reason, range.at_best) : 0;
   if (status >= Status::undecided) change.seeds = worst_seeds(weighed, first_seed);
@@ -252,23 +255,27 @@ std::vector<Change> compare_samples(const Samples& before, const Samples& now, d
   return all;
 }
 
-/// The runs of different scenarios are independent, so their p-values multiply.
+/// Runs with the same seed give the program the same random numbers, so each seed counts once.
 std::set<std::string> new_failures_of_suite(const std::vector<const std::vector<Change>*>& all) {
-  std::map<std::string, double> p_values;
+  struct Seeds {
+    std::set<std::uint64_t> before, now, failing;
+  };
+  std::map<std::string, Seeds> pooled;
   std::set<std::string> old;
   for (const std::vector<Change>* changes : all)
     for (const Change& each : *changes) {
       if (each.kind != Kind::signature) continue;
       if (each.before != 0) old.insert(each.name);
-      const auto failing =
-          static_cast<std::size_t>(std::llround(each.now * static_cast<double>(each.runs_now)));
-      if (each.before == 0 && each.status >= Status::undecided)
-        p_values.try_emplace(each.name, 1).first->second *=
-            p_value(0, each.runs_before, failing, each.runs_now);
+      Seeds& seeds = pooled[each.name];
+      for (std::size_t run = 0; run < each.runs_before; ++run) seeds.before.insert(each.first_seed + run);
+      for (std::size_t run = 0; run < each.runs_now; ++run) seeds.now.insert(each.first_seed + run);
+      seeds.failing.insert(each.failing_seeds.begin(), each.failing_seeds.end());
     }
   std::set<std::string> proved;
-  for (const auto& [signature, p] : p_values)
-    if (!old.contains(signature) && p <= kFalseAlarm / kPartsOfProgram) proved.insert(signature);
+  for (const auto& [signature, seeds] : pooled)
+    if (!old.contains(signature) &&
+        p_value(0, seeds.before.size(), seeds.failing.size(), seeds.now.size()) <= kFalseAlarm / kPartsOfProgram)
+      proved.insert(signature);
   return proved;
 }
 

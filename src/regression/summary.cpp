@@ -20,8 +20,10 @@ std::vector<std::string> summary_of(const Samples& samples) {
   if (const double rate = fraction_metric("", Kind::rate, {}, {&samples.committed, samples.versions}).now;
       !std::isnan(rate))
     lines.push_back("commit rate: " + rounded_share(rate));
-  for (const auto& [name, pace] : samples.pace)
-    lines.push_back(fmt::format("latency {}: {}", name, rounded_duration(pace.latency)));
+  for (const auto& [name, share] : kPace)
+    if (const auto pace = samples.pace.find(name); !lines.empty())
+      lines.push_back(fmt::format("latency {}: {}", name,
+                                  pace == samples.pace.end() ? "too few commits" : rounded_duration(pace->second.latency)));
   if (!samples.sent.empty())
     lines.push_back("messages per run: " + rounded_number(mean_of_runs(samples.sent)));
   for (const checks::MetricSpec* metric : checks::metric_specs()) {
@@ -35,6 +37,8 @@ std::vector<std::string> summary_of(const Samples& samples) {
                         ? fmt::format("{}, mean: {}", metric->plain, rounded_number(mean_of_runs(values)))
                         : fmt::format("{}, median: {}", metric->plain,
                                       median == kNever ? "never" : rounded_duration(median)));
+    if (const auto never = std::ranges::count(values, static_cast<std::uint64_t>(kNever)); never > 0)
+      lines.back() += fmt::format("; never in {} of {} runs", never, values.size());
   }
   if (samples.findings)
     for (const auto& [signature, row] : *samples.findings)

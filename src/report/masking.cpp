@@ -90,7 +90,10 @@ void SecretMasker::mask(VariantResult& row) const {
 
 void SecretMasker::mask(ComparisonResult& comparison) const { mask_all(comparison.rows, comparison.missing); }
 
-void SecretMasker::mask(LimitResult& limit) const { mask(limit.loss.notes); }
+void SecretMasker::mask(LimitResult& limit) const {
+  mask(limit.loss.notes);
+  for (LimitRow& row : limit.rows) mask(row.notes);
+}
 
 void SecretMasker::mask(record::Reproducer& reproducer) const {
   mask_all(reproducer.text, reproducer.thresholds, reproducer.timeline, reproducer.log);

@@ -138,10 +138,10 @@ TEST_F(ServerReleases, TrafficThatVariesByChancePasses) {
   EXPECT_EQ(checked({.noise = 5}, {.noise = 8}).verdict, Verdict::pass);
 }
 
-TEST_F(ServerReleases, HalfTheLatencyExcusesALittleMoreTraffic) {
+TEST_F(ServerReleases, HalfTheLatencyDoesNotPayForMoreTraffic) {
   EXPECT_EQ(checked({}, {.packets = 720, .bytes = 5'200}).verdict, Verdict::fail);
   EXPECT_EQ(checked({}, {.packets = 720, .bytes = 5'200, .latency = 200 * kMillisecond}).verdict,
-            Verdict::pass);
+            Verdict::fail);
 }
 
 TEST_F(ServerReleases, ADeathThatNobodyNoticesIsWorse_WithALowerBound) {

@@ -78,22 +78,24 @@ TEST(SmallBaseline, GetsMoreRunsOnlyIfTheyCanDecide) {
 }
 
 TEST(NewFailures, AreProvedByAllScenariosTogether) {
-  const auto failing = [](double before, double now) {
-    return std::vector<Change>{{.name = "missing",
-                                .kind = Kind::signature,
-                                .before = before,
-                                .now = now,
-                                .status = Status::undecided,
-                                .runs_before = 24,
-                                .runs_now = 24}};
+  const auto failing = [](std::uint64_t first_seed, std::uint64_t runs, double before = 0) {
+    Change change = {.name = "missing", .kind = Kind::signature, .before = before, .runs_before = 24,
+                     .runs_now = 24, .first_seed = first_seed};
+    while (runs > 0) change.failing_seeds.push_back(first_seed + --runs);
+    return std::vector{change};
   };
-  const std::vector<Change> third = failing(0, 1.0 / 3);
-  const std::vector<Change> rare = failing(0, 1.0 / 12);
-  const std::vector<Change> old = failing(1.0 / 24, 0);
-  EXPECT_THAT(new_failures_of_suite({&third}), ::testing::IsEmpty());
-  EXPECT_THAT(new_failures_of_suite({&third, &third, &third}), ::testing::ElementsAre("missing"));
-  EXPECT_THAT(new_failures_of_suite({&rare, &rare, &rare}), ::testing::IsEmpty());
-  EXPECT_THAT(new_failures_of_suite({&third, &third, &third, &old}), ::testing::IsEmpty());
+  const auto is_proved = [](const std::vector<std::vector<Change>>& suite) {
+    std::vector<const std::vector<Change>*> all;
+    all.reserve(suite.size());
+    for (const std::vector<Change>& each : suite) all.push_back(&each);
+    return new_failures_of_suite(all).contains("missing");
+  };
+  EXPECT_FALSE(is_proved({failing(1, 8)}));
+  EXPECT_TRUE(is_proved({failing(1, 8), failing(101, 8), failing(201, 8)}));
+  EXPECT_FALSE(is_proved({failing(1, 2), failing(101, 2), failing(201, 2)}));
+  EXPECT_FALSE(is_proved({failing(1, 8), failing(101, 8), failing(201, 8), failing(301, 0, 1.0 / 24)}));
+  // One unlucky seed proves nothing, however many scenarios it fails.
+  EXPECT_FALSE(is_proved(std::vector(30, failing(1, 1))));
 }
 
 }  // namespace

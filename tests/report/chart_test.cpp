@@ -101,7 +101,7 @@ TEST(Charts, SplitManyRowsAndDrawNoValueThatIsNotFinite) {
 
 TEST(Charts, BreakALongWord) {
   EXPECT_THAT(lines_within("a ABCDEFGHIJKLMNOPQRSTUVWX", 100),
-              ElementsAre("a", "ABCDEFGHIJ", "KLMNOPQRST", "UVWX"));
+              ElementsAre("a", "ABCDEFGHIJK", "LMNOPQRSTUV", "WX"));
 }
 
 TEST(Charts, OnAPageHaveTheValuesOfTheirPoints) {

@@ -75,7 +75,9 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
       EXPECT_THAT(text, ::testing::AllOf(Not(HasSubstr("4711")), Not(HasSubstr(":***")))) << format.name;
       const bool is_chart =
           format.name == "svg" || (format.name == "html" && !std::is_same_v<Subject, SearchResult>);
-      if (format.reader == Audience::programs || (is_chart && GetParam() > Level::inconclusive)) continue;
+      // The chart of a comparison only marks a row that fails.
+      const bool marks_only = GetParam() == Level::failure && std::is_same_v<Subject, ComparisonResult>;
+      if (format.reader == Audience::programs || (is_chart && (marks_only || GetParam() > Level::inconclusive))) continue;
       EXPECT_THAT(text, HasSubstr("planted")) << format.name;
     }
   }

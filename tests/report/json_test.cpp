@@ -31,7 +31,7 @@ TEST(JsonReport, HasTheKeysOfTheSchemaInTheirOrder) {
                   "verdict", "trace_digest", "learned_digest", "lag_ms", "clock_wait_ms", "served",
                   "programs", "reasons", "bugs", "lost_versions", "unchecked", "caveats"));
   EXPECT_THAT(keys(json["versions"]),
-              ElementsAre("published", "committed", "lost", "never_entered", "open", "overtaken", "foreign"));
+              ElementsAre("published", "committed", "lost", "late", "unchecked", "never_entered", "open", "overtaken", "foreign"));
   EXPECT_THAT(keys(json["commit_rate"]), ElementsAre("value", "low", "high", "confidence"));
   EXPECT_THAT(keys(json["commit_latency_ms"]), ElementsAre("min", "p50", "p90", "p99", "max"));
   EXPECT_THAT(keys(json["messages"]),
@@ -53,7 +53,8 @@ TEST(JsonReport, GivesTheFiguresOfTheResult) {
   EXPECT_EQ(json["unit"], "version");
   EXPECT_EQ(
       json["versions"].dump(),
-      R"({"published":20,"committed":19,"lost":1,"never_entered":0,"open":0,"overtaken":0,"foreign":0})");
+      R"({"published":20,"committed":19,"lost":1,"late":0,"unchecked":0,"never_entered":0,)"
+ R"("open":0,"overtaken":0,"foreign":0})");
   EXPECT_EQ(json["commit_rate"]["value"], 0.95);
   EXPECT_NEAR(json["commit_rate"]["low"], 0.7512672, 1e-7);
   EXPECT_NEAR(json["commit_rate"]["high"], 0.9987349, 1e-7);

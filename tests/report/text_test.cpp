@@ -13,8 +13,14 @@ using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-TEST(Text, ShowsFaultsThenExpectationsThenMetrics) {
+TEST(Text, AFailingResultShowsExpectationsThenFaultsThenMetrics) {
   EXPECT_EQ(to_text(lossy(), {.width = 200}), R"(
+Expectations
+  ?  commit_rate >= 99%        19 of 20 versions committed
+  ✗  commit_latency.max <= 8s  it is infinite, since a version was lost
+  ✓  lost <= 1                 it is 1
+  ?  fault "late" never hit: its window never opened
+
 Faults
   bad wifi  drop
             It hit 4500 of 15030 messages (29.94%).
@@ -22,12 +28,6 @@ Faults
             It is switched off.
   late      kill
             It never started.
-
-Expectations
-  ?  commit_rate >= 99%        19 of 20 versions committed
-  ✗  commit_latency.max <= 8s  it is infinite, since a version was lost
-  ✓  lost <= 1                 it is 1
-  ?  fault "late" never hit: its window never opened
 
 Versions        20 published: 19 committed, 1 lost
 Commit rate     95% (95% confidence interval: 75.13%..99.87%)
@@ -98,9 +98,9 @@ TEST(Text, ShowsHowFarLostVersionsGot) {
   Result result = unsettled();
   result.outcome.versions = {lost(1, 0), lost(2, 50), lost(3, 49)};
   EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("lost version 1: reached no node\n"
-                                                         "lost version 2: reached every node, but too late\n"
+                                                         "late version 2: reached every node, but too late\n"
                                                          "lost version 3: reached 49 of 50 nodes\n"));
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("3 lost (1 too late, 1 reached no node)"));
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("3 did not (1 arrived after the deadline of 30s, 1 reached no node)"));
 }
 
 TEST(Text, SaysOfALiveRunWhichLostVersionsAFasterMachineMayHaveCommitted) {

@@ -70,7 +70,6 @@ inline StoredRow all_kinds(std::uint64_t seed = 7) {
     lost.refused = 3 + run;
     lost.down = 4;
     lost.coverage = 0.25;
-    lost.arrived = 77 * kSecond;
     lost.earliest = 2'500'000;
     lost.latest = 4'500'000;
     lost.unsure = true;

@@ -282,7 +282,7 @@ TEST(Judge, EachRunCounts_OfBuiltInNodesAsOfAProgram) {
     if (is_program) outcome.programs.emplace();
     const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
     EXPECT_EQ(judged.verdict, Verdict::fail);
-    EXPECT_EQ(judged.why, "it is 3 (seed 8, the worst of 3 runs)");
+    EXPECT_EQ(judged.why, "it is 3 (seed 8, the worst; 1 of 3 runs failed)");
   }
 }
 

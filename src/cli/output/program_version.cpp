@@ -55,7 +55,7 @@ std::string file_in_words(const NamedFile& file, const std::string& version = ""
 }
 
 /// Fills in the placeholders of a node. Its folder and its address name no file that outlasts the run.
-StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command) {
+StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command, bool has_placeholders = true) {
   const scenario::ProgramConfig& programs = scenario.programs;
   const scenario::Group* const group = scenario::group_of(programs, node);
   const scenario::PlaceholderValues with = {
@@ -68,7 +68,7 @@ StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const
       .programs = &programs};
   std::vector<std::string> variables = group != nullptr ? group->environment : programs.environment;
   for (std::string& variable : variables) variable = scenario::filled_variable(variable, with);
-  return program_started_by(scenario::filled_command(command, with),
+  return program_started_by(has_placeholders ? scenario::filled_command(command, with) : command,
                             scenario::filled(group != nullptr ? group->folder : programs.folder, with),
                             variables);
 }
@@ -95,6 +95,16 @@ std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, No
   return all;
 }
 
+/// Returns nothing for another kind of file.
+std::vector<std::string> lines_of_shell_script(const std::filesystem::path& file) {
+  static const scenario::Pattern shell(R"(^#!\S*(env )?\w*sh\b)");
+  std::ifstream in(file);
+  std::vector<std::string> lines;
+  if (in.peek() != '#') return lines;
+  for (std::string line; std::getline(in, line);) lines.push_back(line);
+  return shell.is_in(lines.front()) ? lines : std::vector<std::string>();
+}
+
 }  // namespace
 
 std::string size_and_hash(const std::filesystem::path& file) {
@@ -115,7 +125,12 @@ std::set<std::filesystem::path> files_of_programs(const scenario::Scenario& scen
   for (NodeId node = 0; node < scenario.cluster.nodes; ++node)
     for (const std::string& command : commands_of_node(scenario, node)) {
       const StartedProgram started = started_on(scenario, node, command);
-      files.insert({started.program.path, started.script.path});
+      for (const std::filesystem::path& file : {started.program.path, started.script.path})
+        if (files.insert(file).second)
+          for (const std::string& line : lines_of_shell_script(file)) {
+            const StartedProgram inner = started_on(scenario, node, line, false);
+            files.insert({inner.program.path, inner.script.path});
+          }
     }
   files.erase("");
   return files;

@@ -8,7 +8,7 @@
 
 #include "report/characters.hpp"
 #include "report/xml_text.hpp"
-#include "scenario/pattern.hpp"
+#include "base/text.hpp"
 
 namespace hearsay::report {
 
@@ -21,14 +21,17 @@ std::vector<std::string> lines_within(const std::string& text, double room, doub
   constexpr double kWidthOfLetter = 0.6;
   const auto columns = static_cast<std::size_t>(room / (kWidthOfLetter * size));
   std::vector<std::string> lines;
-  const scenario::Pattern too_long(
-      fmt::format(R"((\S{{{}}}))", std::clamp<std::size_t>(columns, 2, 200) - 1));
-  std::istringstream words(too_long.replaced(text, R"(\1 )"));
-  for (std::string word; words >> word;)
-    if (lines.empty() || width(lines.back()) + width(word) >= columns)
-      lines.push_back(word);
+  std::istringstream words(text);
+  for (std::string word; words >> word;) {
+    if (!lines.empty() && width(lines.back()) + width(word) < columns)
+      lines.back() += ' ';
     else
-      lines.back() += ' ' + word;
+      lines.emplace_back();
+    for (const char byte : word) {
+      if (starts_character(byte) && width(lines.back()) >= columns) lines.emplace_back();
+      lines.back() += byte;
+    }
+  }
   return lines;
 }
 

@@ -247,12 +247,15 @@ class ServerTests {
         step_of("no route", "partition",
                 fmt::format("between = [{}, \"*\"]\nhow = \"unreachable\"\noptional = true", last), kEarly,
                 10 * kSecond));
-    const bool is_listed = scenario::knows_only_listed_peers(program_.file.programs);
-    test.test.steps.push_back(step_of(
-        "join", "join", fmt::format("nodes = {}\n{}", last, is_listed ? "peers = \"all\"" : ""), kEarly));
+    test.test.steps.push_back(join_of_last_node(kEarly));
     test.warns = Warns::always;
     test.may_go_unnoticed = test.ignores_detection = true;
     return test;
+  }
+
+  testgen::TestStep join_of_last_node(Tick at) const {
+    const bool is_listed = scenario::knows_only_listed_peers(program_.file.programs);
+    return step_of("join", "join", fmt::format("nodes = {}\n{}", members_.back(), is_listed ? "peers = \"all\"" : ""), at);
   }
 
   /// The state is far larger than one packet, both for the exchanges of the old nodes and for the new one.
@@ -261,7 +264,7 @@ class ServerTests {
     constexpr Duration kWriting = 10 * kSecond;
     Test& test = add(
         "large join", "The last node joins a cluster that has taken a thousand writes.", kWriting,
-        {step_of("join", "join", fmt::format("nodes = {}", members_.back()), kWriting + kSecond)}, kWrites);
+        {join_of_last_node(kWriting + kSecond)}, kWrites);
     if (program_.is_map() && blank_.find("publish", "keys") == nullptr &&
         !program_.server().value().read.value().asks_each_key)
       test.test.set("publish", "keys", std::int64_t{kWrites});

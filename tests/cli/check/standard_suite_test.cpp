@@ -97,8 +97,8 @@ TEST_F(StandardJob, FitsTheFaultsToASlowDetector) {
   EXPECT_THAT(file("suite/seed-crash.toml"),
               AllOf(HasSubstr("at = \"15s..16s\""), HasSubstr("restart_after = \"5.86s..58.62s\"")));
   EXPECT_THAT(file("suite/partition.toml"), ContainsRegex("^# The cluster is split in two for [0-9]"));
-  ASSERT_EQ(here({"init", "--node=server.toml", "--with=partition", "suite/one.toml"}).exit_code, 0);
-  EXPECT_EQ(file("suite/one.toml"), file("suite/partition.toml"));
+  ASSERT_EQ(here({"init", "--node=server.toml", "--with=seed-crash", "suite/one.toml"}).exit_code, 0);
+  EXPECT_EQ(file("suite/one.toml"), file("suite/seed-crash.toml"));
 }
 
 TEST_F(StandardJob, ReplacesNoFile) {

@@ -45,7 +45,7 @@ TEST_F(MeasuredTimes, AStoreKeepsWhenLateWritesArrived) {
   describe("none", kCut + std::string("publish.deadline = '2s'"));
   ASSERT_EQ(here({"sweep", "it.toml", "--loss=0,1%", "--repeat=1", "--store=it.db"}).exit_code, 0);
   const Ended shown = here({"report", "it.db", "--json=it.json"});
-  EXPECT_THAT(shown.out, AllOf(HasSubstr("2s"), Not(HasSubstr("never"))));
+  EXPECT_THAT(shown.out, AllOf(HasSubstr("6.97s"), Not(HasSubstr(" lost "))));
   const nlohmann::json row = json("it.json")[0];
   EXPECT_EQ(row["versions"]["late"], 4);
   EXPECT_GT(row["commit_latency_ms"]["max"], 8500);

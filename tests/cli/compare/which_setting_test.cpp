@@ -126,7 +126,7 @@ TEST_F(RowsAndBounds, AVersionBeyondItsDeadlineHasItsTime) {
       "cluster.nodes = 2\nnetwork.latency = '1s'\ngossip.rounds = 1\n"
       "publish = { versions = 100, interval = '100ms', deadline = '1500ms', fanout = 1 }\n";
   EXPECT_THAT(command("compare", late, {"--loss=0,1%", "--repeat=1"}).out,
-              AllOf(HasSubstr(" 2s "), HasSubstr("the deadline of 1500ms")));
+              AllOf(HasSubstr(" 3s "), HasSubstr("the deadline of 1.5s")));
   EXPECT_THAT(command("explain", late, {}).out, HasSubstr("on all nodes only after the deadline"));
 }
 
