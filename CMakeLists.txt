@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(hearsay VERSION 0.12.0 DESCRIPTION "Fault-injection chaos testing for gossip" LANGUAGES CXX)
+project(hearsay VERSION 0.13.0 DESCRIPTION "Fault-injection chaos testing for gossip" LANGUAGES CXX)
 
 include(cmake/compiler.cmake)
 include(cmake/modules.cmake)

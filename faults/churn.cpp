@@ -3,7 +3,6 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "faults/kinds.hpp"
 #include "faults/limit.hpp"
 #include "faults/ramping.hpp"
 #include "faults/restarts.hpp"

@@ -1,4 +1,3 @@
-#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 
 namespace hearsay::faults {

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
 #include "scenario/groups.hpp"
 

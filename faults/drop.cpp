@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 #include "faults/traits.hpp"
 

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 
 namespace hearsay::faults {

@@ -1,7 +1,6 @@
 #include "faults/effects.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace hearsay::faults {
 

@@ -19,7 +19,6 @@
 #include "base/time.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/scenario.hpp"
 
 namespace hearsay::faults {
 

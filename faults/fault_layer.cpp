@@ -1,9 +1,6 @@
 #include "faults/fault_layer.hpp"
 
 #include <algorithm>
-#include <set>
-#include <string>
-#include <utility>
 
 #include "base/errors.hpp"
 #include "faults/kinds.hpp"

@@ -1,4 +1,3 @@
-#include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
 
 namespace hearsay::faults {

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
-#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 #include "faults/scope.hpp"
 

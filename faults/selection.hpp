@@ -8,7 +8,6 @@
 
 #include "base/bits.hpp"
 #include "base/ids.hpp"
-#include "base/message_batch.hpp"
 #include "base/random.hpp"
 #include "faults/fault.hpp"
 #include "scenario/selector.hpp"

@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 
-#include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
 #include "faults/momentary.hpp"
 

@@ -1,5 +1,4 @@
 #include "base/random.hpp"
-#include "faults/kinds.hpp"
 #include "faults/lasting.hpp"
 #include "faults/ramping.hpp"
 #include "faults/scope.hpp"

@@ -2,7 +2,6 @@
 #include <span>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 
 namespace hearsay::faults {

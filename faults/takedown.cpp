@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "faults/momentary.hpp"
-#include "faults/restarts.hpp"
 
 namespace hearsay::faults {
 namespace {

@@ -2,7 +2,6 @@
 #include <string>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "faults/limit.hpp"
 #include "faults/restarts.hpp"
 #include "faults/selection.hpp"

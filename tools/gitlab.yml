@@ -4,7 +4,7 @@ hearsay:
   timeout: 1 hour                  # without a release, the first job builds Hearsay
   variables:
     HEARSAY_SOURCE: $CI_SERVER_URL/OWNER/hearsay.git
-    HEARSAY_VERSION: v0.12.0
+    HEARSAY_VERSION: v0.13.0
     HEARSAY_ARGUMENTS: check gossip --baseline gossip/baseline.json
   cache:
     key: hearsay

@@ -79,9 +79,6 @@ struct ProcessExit {
   std::string program = {};                 ///< The path of the program, if it has exited.
   bool is_deliberate = false;               ///< The program has asked its runtime for this exit.
 
-  /// The status of the script that has run this process, if the script ended with it.
-  std::optional<int> status_of_script = {};
-
   /// From the status that `wait` gives.
   static ProcessExit of_wait(int status);
 

@@ -17,7 +17,6 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
-#include "checks/key_history.hpp"
 #include "checks/time_to_hold.hpp"
 #include "scenario/pattern.hpp"
 

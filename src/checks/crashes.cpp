@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <span>
 #include <string>
 #include <variant>
 #include <vector>
@@ -18,7 +17,6 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/traces/crash_report.hpp"
-#include "checks/traces/frames.hpp"
 
 namespace hearsay::checks {
 namespace {

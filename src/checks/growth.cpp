@@ -13,7 +13,6 @@
 #include <variant>
 #include <vector>
 
-#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"

@@ -2,17 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
-#include <string>
 #include <string_view>
 #include <utility>
 #include <variant>
 
 #include "base/formatting.hpp"
-#include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
 #include "checks/judging/signature.hpp"

@@ -4,10 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <set>
 
 #include "base/formatting.hpp"
-#include "base/text.hpp"
 
 namespace hearsay::checks {
 

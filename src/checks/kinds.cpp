@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "workload/kinds.hpp"
 

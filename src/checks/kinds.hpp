@@ -3,7 +3,6 @@
 // The table of checks: one file each, and one row in kinds.cpp.
 
 #include <cmath>
-#include <memory>
 #include <string_view>
 #include <vector>
 

@@ -11,8 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/formatting.hpp"
-#include "base/text.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"

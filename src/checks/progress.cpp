@@ -11,7 +11,6 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {

@@ -8,10 +8,8 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
-#include <string>
 #include <system_error>
 
-#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "report/table.hpp"

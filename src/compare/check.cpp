@@ -1,7 +1,6 @@
 #include "compare/check.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <map>
 #include <set>
 #include <utility>
@@ -9,7 +8,6 @@
 #include "compare/check_sides.hpp"
 #include "compare/checked_runs.hpp"
 #include "compare/runs_ahead.hpp"
-#include "regression/decide.hpp"
 
 namespace hearsay::compare {
 namespace {

@@ -1,7 +1,6 @@
 // Fits a baseline to the scenario of today.
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

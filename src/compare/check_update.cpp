@@ -6,13 +6,12 @@
 #include <map>
 #include <set>
 
-#include "base/errors.hpp"
 #include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 #include "compare/check_sides.hpp"
 #include "compare/checked_runs.hpp"
 #include "regression/unpaired_test.hpp"
 #include "verdict/doubt.hpp"
-#include "checks/finding_kinds.hpp"
 
 namespace hearsay::compare {
 
@@ -31,8 +30,9 @@ std::vector<std::string> why_no_baseline(const report::Result& result) {
   std::set<std::uint32_t> runs;
   for (const metrics::Finding& crash : crashes) runs.insert(crash.run);
   if (!crashes.empty())
-    why.insert(why.begin(), fmt::format("nodes crashed in {} of {}. With seed {}, {}", runs.size(), format_count(outcome.runs, "run"),
-                                        outcome.seed + crashes.front().run, crashes.front().text));
+    why.insert(why.begin(), fmt::format("nodes crashed in {} of {}. With seed {}, {}", runs.size(),
+                                        format_count(outcome.runs, "run"), outcome.seed + crashes.front().run,
+                                        crashes.front().text));
   return why;
 }
 

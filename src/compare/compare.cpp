@@ -6,7 +6,6 @@
 
 #include "compare/relative_result.hpp"
 #include "regression/unpaired_test.hpp"
-#include "report/compare/choice.hpp"
 #include "runner/runs_at_once.hpp"
 #include "scenario/key_role.hpp"
 #include "verdict/verdict.hpp"

@@ -6,9 +6,7 @@
 // interruption leaves them equally many runs.
 
 #include <cstdint>
-#include <exception>
 #include <functional>
-#include <optional>
 #include <vector>
 
 #include "compare/variant.hpp"

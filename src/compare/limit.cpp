@@ -4,8 +4,6 @@
 
 #include "compare/limit.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -13,14 +11,12 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "base/units.hpp"
 #include "checks/kinds.hpp"
 #include "compare/limit_notes.hpp"
 #include "compare/limit_of_runs.hpp"
 #include "report/compare/cells.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
-#include "runner/runner.hpp"
 #include "triage/remedies.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/demand.hpp"

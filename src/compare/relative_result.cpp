@@ -1,9 +1,7 @@
 #include "compare/relative_result.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <map>
-#include <string>
 
 #include "checks/finding_kinds.hpp"
 #include "regression/decide.hpp"

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <vector>
 
@@ -13,7 +12,6 @@
 #include "discovery/drafting/first_look.hpp"
 #include "discovery/fault_free_run.hpp"
 #include "discovery/recognition.hpp"
-#include "discovery/services.hpp"
 #include "runner/load.hpp"
 #include "scenario/compose/networks.hpp"
 #include "scenario/fault_writer.hpp"

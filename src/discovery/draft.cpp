@@ -12,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "discovery/drafted_requests.hpp"

@@ -4,12 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
-#include <string_view>
 #include <vector>
 
 #include "base/formatting.hpp"
-#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"

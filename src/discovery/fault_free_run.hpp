@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "discovery/services.hpp"
-#include "metrics/outcome.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 

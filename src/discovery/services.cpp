@@ -1,7 +1,5 @@
 #include "discovery/services.hpp"
 
-#include <utility>
-
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"

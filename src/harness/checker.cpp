@@ -25,7 +25,6 @@
 #include "host/descriptor.hpp"
 #include "host/errors.hpp"
 #include "host/folder.hpp"
-#include "host/guard.hpp"
 #include "host/last_words.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"

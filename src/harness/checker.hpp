@@ -6,8 +6,6 @@
 #include <optional>
 
 #include "history/json_lines.hpp"
-#include "metrics/outcome.hpp"
-#include "scenario/scenario.hpp"
 
 namespace hearsay::harness {
 

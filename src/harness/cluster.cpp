@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <iterator>
 
-#include "base/errors.hpp"
 #include "base/inherited_variables.hpp"
 #include "base/text.hpp"
 #include "checks/traces/printed.hpp"

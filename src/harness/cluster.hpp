@@ -24,15 +24,12 @@
 #include "harness/log.hpp"
 #include "host/disk.hpp"
 #include "host/folder.hpp"
-#include "host/guard.hpp"
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
-#include "host/node_folder.hpp"
 #include "metrics/run_log.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
-#include "scenario/scenario.hpp"
 
 namespace hearsay::harness {
 

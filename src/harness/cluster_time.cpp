@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "harness/cluster.hpp"
@@ -203,7 +202,6 @@ void Cluster::tell_end(NodeId node, const std::string& hang,
   machine.log->follow(true, tell);
   tell_assertions(node, true, listener);
   if (const auto crash = find_crash(false); crash != ends.end() && !exit->is_crash()) {
-    if (exit->by == ProcessExit::Cause::status) crash->status_of_script = exit->code;
     exit = *crash;  // a script only passes on a status
   } else {
     for (const ProcessExit& end : ends) {

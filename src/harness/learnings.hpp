@@ -3,7 +3,6 @@
 // Tells the commit counter what nodes learned, after the last read. So programs commit by the same rules as
 // models.
 
-#include "base/ids.hpp"
 #include "base/time.hpp"
 #include "gossip/engine/network.hpp"
 #include "gossip/engine/observer.hpp"

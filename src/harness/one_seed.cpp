@@ -26,7 +26,6 @@
 #include "harness/time_modes.hpp"
 #include "harness/transport.hpp"
 #include "metrics/loss.hpp"
-#include "workload/kinds.hpp"
 
 namespace hearsay::harness {
 namespace {

@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/judging/excusing.hpp"
 #include "checks/judging/judge.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"

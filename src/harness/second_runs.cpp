@@ -15,7 +15,6 @@
 #include "faults/kinds.hpp"
 #include "scenario/key_role.hpp"
 #include "scenario/keys.hpp"
-#include "scenario/written.hpp"
 #include "workload/generator.hpp"
 
 namespace hearsay::harness {

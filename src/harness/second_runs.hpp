@@ -15,7 +15,6 @@
 #include "harness/purpose.hpp"
 #include "history/excuses.hpp"
 #include "history/history_event.hpp"
-#include "metrics/outcome.hpp"
 #include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 

@@ -1,9 +1,7 @@
 #include "history/excuses.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include <algorithm>
 #include <set>
 
 #include "base/formatting.hpp"

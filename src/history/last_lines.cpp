@@ -1,6 +1,5 @@
 #include "history/last_lines.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace hearsay::history {

@@ -4,7 +4,6 @@
 // have. A plain `kill` changes nothing of that, even if it wipes the folder.
 
 #include <functional>
-#include <map>
 #include <string>
 #include <vector>
 

@@ -6,9 +6,7 @@
 #include <array>
 #include <filesystem>
 #include <optional>
-#include <string_view>
 #include <system_error>
-#include <utility>
 
 #include "base/shell.hpp"
 

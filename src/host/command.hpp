@@ -3,7 +3,6 @@
 // From the command line of a node to the program that the kernel starts.
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>

@@ -9,7 +9,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "base/time.hpp"
 #include "host/node_folder.hpp"

@@ -8,8 +8,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <string>
-#include <utility>
 
 #include "host/errors.hpp"
 #include "host/proc.hpp"

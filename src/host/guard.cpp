@@ -15,8 +15,6 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
-#include <filesystem>
-#include <string>
 #include <thread>
 #include <unordered_map>
 #include <unordered_set>

@@ -16,10 +16,8 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <mutex>
 #include <string_view>
-#include <system_error>
 
 #include "base/errors.hpp"
 #include "host/command.hpp"

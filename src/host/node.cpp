@@ -15,7 +15,6 @@
 #include <map>
 #include <mutex>
 #include <utility>
-#include <vector>
 
 #include "base/check.hpp"
 #include "base/errors.hpp"

@@ -10,18 +10,17 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/process_exit.hpp"
 #include "base/random.hpp"
 #include "base/stall.hpp"
 #include "base/time.hpp"
+#include "host/busy_loop.hpp"
 #include "host/command.hpp"
 #include "host/end.hpp"
 #include "host/errors.hpp"
 #include "host/traces.hpp"
-#include "host/busy_loop.hpp"
 
 namespace hearsay::host {
 

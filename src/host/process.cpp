@@ -17,7 +17,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/errors.hpp"
 #include "host/clock_code.hpp"
 #include "host/dotnet_runtime.hpp"
 #include "host/errors.hpp"

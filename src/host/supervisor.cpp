@@ -11,7 +11,6 @@
 #include <sys/syscall.h>
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cmath>
 #include <utility>
 
@@ -230,7 +229,8 @@ void Supervisor::settle(Thread& thread, const SyscallResult& answer) {
     thread.state = Thread::State::waiting;
     thread.wait = answer.waits;
     thread.waits_since = machine_.calls;
-    thread.busy_waits = thread.polls > std::exchange(thread.polls_at_wait, thread.polls) ? thread.busy_waits + 1 : 0;
+    thread.busy_waits =
+        thread.polls > std::exchange(thread.polls_at_wait, thread.polls) ? thread.busy_waits + 1 : 0;
     thread.attempted = events_;
     return;
   }

@@ -9,7 +9,6 @@
 #include <future>
 #include <map>
 #include <set>
-#include <string>
 #include <thread>
 #include <vector>
 

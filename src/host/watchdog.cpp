@@ -13,7 +13,6 @@
 #include <utility>
 
 #include "base/free_memory.hpp"
-#include "host/arch/system_calls.hpp"
 #include "host/errors.hpp"
 #include "host/go_runtime.hpp"
 #include "host/net/stack.hpp"
@@ -118,7 +117,8 @@ void Supervisor::mind_busy_loop(const Thread& thread, const TrappedCall& row) {
   constexpr int kManyWaits = 450;
   if (thread.busy_waits < kManyWaits) return;
   ++machine_.busy_loop.calls;
-  machine_.busy_loop.names.insert(thread.process->is_in_vdso(thread.call.data.instruction_pointer) ? "clock_gettime" : row.name);
+  machine_.busy_loop.names.insert(
+      thread.process->is_in_vdso(thread.call.data.instruction_pointer) ? "clock_gettime" : row.name);
 }
 
 /// Call this when the node rests. A thread has to wait a moment once it has read the clock often. A runtime

@@ -5,7 +5,6 @@
 #include <event2/http.h>
 
 #include <memory>
-#include <string>
 #include <vector>
 
 #include "report/page/assets.hpp"

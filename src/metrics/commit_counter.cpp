@@ -1,6 +1,5 @@
 #include "metrics/commit_counter.hpp"
 
-#include <algorithm>
 #include <map>
 #include <utility>
 

@@ -4,17 +4,13 @@
 
 #include <cstdint>
 #include <limits>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/digest.hpp"
 #include "base/ids.hpp"
-#include "base/message_batch.hpp"
 #include "base/time.hpp"
 #include "base/write.hpp"
 #include "metrics/program_result.hpp"

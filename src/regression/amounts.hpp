@@ -3,7 +3,6 @@
 // How much of something each run has, such as bytes or the time to detect a death. More is worse.
 
 #include <algorithm>
-#include <cstdint>
 #include <numeric>
 #include <vector>
 

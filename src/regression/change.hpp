@@ -93,7 +93,6 @@ struct TestStatistics {
   std::optional<verdict::Interval> interval = {};  ///< For the difference of two fractions.
   std::uint64_t pairs = 0;                         ///< The runs with the same seed on both sides.
   std::uint64_t worse_pairs = 0;
-  std::uint64_t better_pairs = 0;
 };
 
 /// One kind of traffic in one time of the runs.

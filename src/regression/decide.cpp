@@ -6,7 +6,6 @@
 #include <tuple>
 
 #include "base/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"
 #include "regression/differences.hpp"
@@ -273,8 +272,8 @@ std::set<std::string> new_failures_of_suite(const std::vector<const std::vector<
     }
   std::set<std::string> proved;
   for (const auto& [signature, seeds] : pooled)
-    if (!old.contains(signature) &&
-        p_value(0, seeds.before.size(), seeds.failing.size(), seeds.now.size()) <= kFalseAlarm / kPartsOfProgram)
+    if (!old.contains(signature) && p_value(0, seeds.before.size(), seeds.failing.size(), seeds.now.size()) <=
+                                        kFalseAlarm / kPartsOfProgram)
       proved.insert(signature);
   return proved;
 }

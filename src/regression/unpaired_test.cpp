@@ -1,6 +1,5 @@
 #include "regression/unpaired_test.hpp"
 
-#include <algorithm>
 #include <cmath>
 
 #include "base/median.hpp"
@@ -152,7 +151,6 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
     const double was = metric.old_runs[run];
     const double is = metric.new_runs[run];
     statistics.worse_pairs += is > margin * was ? 1 : 0;
-    statistics.better_pairs += was > margin * is ? 1 : 0;
     is_no_worse &= std::isnan(is) || is <= was;
   }
   const RunValues before = measured(metric.old_runs);

@@ -12,9 +12,8 @@
 #include "report/compare/cells.hpp"
 #include "report/compare/comparison.hpp"
 #include "report/compare/limit.hpp"
-#include "report/run/result_tables.hpp"
-#include "verdict/unchecked.hpp"
 #include "scenario/pattern.hpp"
+#include "verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -35,11 +34,12 @@ class Concluding {
     static const scenario::Pattern line_break(R"(\n *)");
     for (const MissingResult& each : missing) {
       verdict_ = std::min(verdict_, Verdict::inconclusive);
-      parts_.push_back({each.name.empty() ? each.scenario.file : each.name,
-                        {{.level = Level::inconclusive,
-                          .text = each.why.empty() ? "not run" : "no result: " + line_break.replaced(each.why, " "),
-                          .gravity = each.why.empty() ? 0 : 1,
-                          .has_case = true}}});
+      parts_.push_back(
+          {each.name.empty() ? each.scenario.file : each.name,
+           {{.level = Level::inconclusive,
+             .text = each.why.empty() ? "not run" : "no result: " + line_break.replaced(each.why, " "),
+             .gravity = each.why.empty() ? 0 : 1,
+             .has_case = true}}});
     }
     return {verdict_, std::move(counts), merge_notes(parts_, std::move(whole)), has_bug_};
   }

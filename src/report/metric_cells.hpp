@@ -2,7 +2,6 @@
 
 // Metrics that all formats share.
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>

@@ -1,8 +1,6 @@
 #include "report/notes_text.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
-#include <algorithm>
 #include <array>
 #include <utility>
 

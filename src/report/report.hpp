@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/parameter.hpp"
 #include "metrics/outcome.hpp"
 #include "report/conclusion.hpp"
 #include "scenario/scenario.hpp"
@@ -119,7 +118,8 @@ std::string counts_in_words(const Result& result);
 std::string counts_in_words(const Results& results);
 
 /// What the program said about a failure, after an empty line. Empty if the finding has no log.
-std::string end_of_log(const metrics::Finding& failure, bool is_whole, std::optional<std::uint64_t> seed = {});
+std::string end_of_log(const metrics::Finding& failure, bool is_whole,
+                       std::optional<std::uint64_t> seed = {});
 
 /// The table that ends a command: one line for each scenario, also for those without a result.
 std::string summary_table(const std::vector<Result>& results, const TextStyle& style,

@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <utility>
-
 #include "base/check.hpp"
 #include "report/loss_words.hpp"
 #include "report/run/result_tables.hpp"

@@ -11,7 +11,6 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
-#include "base/formatting.hpp"
 #include "metrics/event_digest.hpp"
 #include "metrics/run_log.hpp"
 #include "report/run/trace.hpp"

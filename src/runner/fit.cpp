@@ -25,7 +25,6 @@
 #include "base/free_memory.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/memory.hpp"
-#include "runner/progress.hpp"
 #include "sim/simulation.hpp"
 
 namespace hearsay::runner {

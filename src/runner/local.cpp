@@ -4,7 +4,6 @@
 #include <atomic>
 #include <exception>
 #include <mutex>
-#include <utility>
 
 #include "runner/interrupt.hpp"
 #include "runner/listening.hpp"

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <condition_variable>
-#include <exception>
 #include <mutex>
-#include <optional>
 #include <utility>
 
 #include "runner/at_once.hpp"

@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 
-#include "metrics/event.hpp"
 #include "runner/repeat.hpp"
 
 namespace hearsay::runner {

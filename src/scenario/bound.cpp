@@ -1,7 +1,5 @@
 #include "scenario/bound.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
 

@@ -2,7 +2,6 @@
 
 // What an expectation demands, as a value. Only the reader sees its text.
 
-#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>

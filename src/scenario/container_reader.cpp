@@ -18,7 +18,6 @@
 #include "scenario/declared/containers.hpp"
 #include "scenario/declared/nodes.hpp"
 #include "scenario/groups.hpp"
-#include "scenario/pattern.hpp"
 #include "scenario/values_reader.hpp"
 
 namespace hearsay::scenario {

@@ -1,7 +1,6 @@
 #include "scenario/decode.hpp"
 
 #include <algorithm>
-#include <string_view>
 
 #include "base/unicode.hpp"
 

@@ -17,7 +17,6 @@
 #include "scenario/pattern.hpp"
 #include "scenario/phase.hpp"
 #include "scenario/ramp_reader.hpp"
-#include "scenario/window_reader.hpp"
 #include "scenario/words.hpp"
 
 namespace hearsay::scenario {

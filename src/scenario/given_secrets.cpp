@@ -6,7 +6,6 @@
 #include <cctype>
 #include <cstdlib>
 #include <mutex>
-#include <utility>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"

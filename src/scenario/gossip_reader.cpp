@@ -10,7 +10,6 @@
 #include "scenario/declared/tables.hpp"
 #include "scenario/parameter_reader.hpp"
 #include "scenario/settings.hpp"
-#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {

@@ -13,7 +13,6 @@
 #include "base/unicode.hpp"
 #include "scenario/container_reader.hpp"
 #include "scenario/declared/nodes.hpp"
-#include "scenario/deployment_reader.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/server_reader.hpp"
 #include "scenario/values_reader.hpp"

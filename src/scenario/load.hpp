@@ -3,7 +3,6 @@
 // Loads a file, and all files that it extends, as one tree.
 
 #include <filesystem>
-#include <string>
 #include <vector>
 
 #include "scenario/reader.hpp"

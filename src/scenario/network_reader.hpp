@@ -2,7 +2,6 @@
 
 // From the table [network] to the latencies of links.
 
-#include <optional>
 #include <vector>
 
 #include "scenario/fields.hpp"

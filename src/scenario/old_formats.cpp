@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <string_view>
-#include <vector>
 
 #include "base/own_folder_mark.hpp"
 #include "scenario/fault_defaults.hpp"

@@ -4,7 +4,6 @@
 
 #include "base/parameter.hpp"
 #include "scenario/fields.hpp"
-#include "scenario/scenario.hpp"
 
 namespace hearsay::scenario {
 

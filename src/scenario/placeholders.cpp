@@ -6,7 +6,6 @@
 #include <array>
 #include <charconv>
 #include <filesystem>
-#include <optional>
 #include <utility>
 
 #include "base/errors.hpp"

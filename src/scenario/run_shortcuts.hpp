@@ -7,7 +7,6 @@
 #include <string>
 
 #include "base/ids.hpp"
-#include "base/time.hpp"
 
 namespace hearsay::scenario {
 

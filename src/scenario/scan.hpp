@@ -7,8 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/errors.hpp"
-
 namespace hearsay::scenario {
 
 /// Line and column from 1; columns count characters, not bytes.

@@ -12,10 +12,8 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
-#include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/ids.hpp"
 #include "base/random_duration.hpp"

@@ -3,7 +3,6 @@
 #include <string>
 
 #include "scenario/declared/tables.hpp"
-#include "scenario/types.hpp"
 #include "scenario/words.hpp"
 
 namespace hearsay::scenario {

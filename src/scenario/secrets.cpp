@@ -15,7 +15,6 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/decode.hpp"
-#include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/secret_references.hpp"

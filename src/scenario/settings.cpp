@@ -4,9 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cstdint>
-#include <optional>
-#include <string_view>
 #include <utility>
 
 #include "base/text.hpp"

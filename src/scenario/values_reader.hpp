@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "scenario/fields.hpp"
-#include "scenario/scenario.hpp"
 
 namespace hearsay::scenario {
 

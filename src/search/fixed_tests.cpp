@@ -5,13 +5,9 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdint>
-#include <exception>
 #include <iterator>
-#include <optional>
-#include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "runner/progress.hpp"
 #include "search/slow_membership.hpp"
 #include "search/tester.hpp"
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/units.hpp"
-#include "runner/listening.hpp"
 #include "search/test_text.hpp"
 
 namespace hearsay::search {

@@ -1,6 +1,5 @@
 #include "search/recorder.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace hearsay::search {

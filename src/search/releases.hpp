@@ -2,7 +2,6 @@
 
 // What `hearsay try NEW --from OLD` adds: clusters of both releases, and rolling upgrades.
 
-#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>

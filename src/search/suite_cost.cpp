@@ -1,7 +1,5 @@
 #include "search/suite_cost.hpp"
 
-#include <algorithm>
-
 #include "base/errors.hpp"
 #include "compare/compared_runs.hpp"
 #include "regression/unpaired_test.hpp"

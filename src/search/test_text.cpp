@@ -16,7 +16,6 @@
 #include "checks/gaps.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "faults/kinds.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::search {

@@ -4,8 +4,6 @@
 
 #include <set>
 #include <string>
-#include <string_view>
-#include <vector>
 
 #include "runner/counting.hpp"
 #include "search/confirm.hpp"

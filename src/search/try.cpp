@@ -1,8 +1,5 @@
 #include "search/try.hpp"
 
-#include <algorithm>
-#include <utility>
-
 #include "search/examine.hpp"
 #include "search/tester.hpp"
 #include "search/turns.hpp"

@@ -6,11 +6,9 @@
 #include <concepts>
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
 #include <type_traits>
 #include <utility>
-#include <vector>
 
 #include "metrics/method.hpp"
 #include "metrics/outcome.hpp"

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "base/setting.hpp"
-#include "base/time.hpp"
 #include "store/columns.hpp"
 #include "store/sqlite.hpp"
 

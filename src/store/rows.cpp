@@ -4,14 +4,12 @@
 
 #include <algorithm>
 #include <charconv>
-#include <string>
 #include <utility>
 #include <vector>
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "store/checksum.hpp"
-#include "store/columns.hpp"
 #include "store/details.hpp"
 #include "store/earlier.hpp"
 #include "store/fields.hpp"

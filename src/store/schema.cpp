@@ -1,5 +1,4 @@
 #include "store/schema.hpp"
-#include "base/errors.hpp"
 
 #include <fmt/format.h>
 

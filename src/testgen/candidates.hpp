@@ -4,7 +4,6 @@
 // oracle a list in which a candidate counts only if those before it pass. So the oracle can run them side by
 // side, and the result stays the same.
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>

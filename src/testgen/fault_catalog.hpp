@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "faults/kinds.hpp"
 #include "metrics/outcome.hpp"
 #include "testgen/shapes.hpp"
 #include "testgen/test_case.hpp"

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
@@ -14,8 +13,6 @@
 #include "report/markdown.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/placeholders.hpp"
-#include "scenario/written.hpp"
 #include "triage/report_excerpts.hpp"
 
 namespace hearsay::triage {

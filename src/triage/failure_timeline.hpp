@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "metrics/event.hpp"
-#include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 #include "verdict/failure.hpp"
 

@@ -4,7 +4,6 @@
 
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "metrics/outcome.hpp"
 #include "report/page/recorder.hpp"
@@ -33,6 +32,6 @@ RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenari
 /// Remedies for the lost versions of a run. For a live run they come from the simulation, but only if that
 /// loses the same versions. For programs there are none in real time, since those runs do not repeat exactly.
 page::Remedies remedies_for(runner::Runner& runner, const scenario::Scenario& scenario,
-                                       const metrics::Outcome& run);
+                            const metrics::Outcome& run);
 
 }  // namespace hearsay::triage

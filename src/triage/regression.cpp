@@ -1,10 +1,7 @@
 #include "triage/regression.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <exception>
-#include <utility>
 #include <vector>
 
 #include "base/units.hpp"
@@ -16,7 +13,6 @@
 #include "testgen/nearby.hpp"
 #include "testgen/test_case.hpp"
 #include "triage/extension.hpp"
-#include "verdict/failure.hpp"
 
 namespace hearsay::triage {
 namespace {

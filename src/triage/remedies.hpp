@@ -5,7 +5,6 @@
 // Each random number depends only on its key, so nothing else differs.
 
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "metrics/outcome.hpp"
@@ -30,11 +29,12 @@ metrics::Outcome run_again(runner::Runner& runner, const scenario::Scenario& sce
                            metrics::EventSink* events = nullptr);
 
 /// Sorts the remedies by their commit rate with other seeds, then by the versions that they save, then by
-/// their messages. `before` is the outcome of `run_again` without a change. With `max_faults`, it leaves out only
-/// so many faults, and tries no other seeds.
+/// their messages. `before` is the outcome of `run_again` without a change. With `max_faults`, it leaves out
+/// only so many faults, and tries no other seeds.
 std::vector<page::Remedy> remedies(runner::Runner& runner, const scenario::Scenario& scenario,
                                    const metrics::Outcome& before,
-                                   runner::Listener& listener = runner::nobody(), std::optional<std::size_t> max_faults = {});
+                                   runner::Listener& listener = runner::nobody(),
+                                   std::optional<std::size_t> max_faults = {});
 
 /// The share of versions that commit under other seeds. Nothing for a user's program, as that would take too
 /// long.

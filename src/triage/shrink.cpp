@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <map>
-#include <memory>
 #include <utility>
 
 #include "base/errors.hpp"

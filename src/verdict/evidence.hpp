@@ -2,7 +2,6 @@
 
 // Reasons why a result cannot pass, whatever its expectations say.
 
-#include <optional>
 #include <string>
 #include <vector>
 

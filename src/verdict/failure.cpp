@@ -11,7 +11,6 @@
 #include "checks/judging/judge.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
-#include "checks/kinds.hpp"
 #include "scenario/secrets.hpp"
 #include "verdict/during.hpp"
 

@@ -1,9 +1,7 @@
 #include "verdict/run_values.hpp"
 
-#include <algorithm>
 #include <limits>
 
-#include "base/check.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/kinds.hpp"
 

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "base/text.hpp"
 #include "base/units.hpp"
 #include "scenario/keys.hpp"
 

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/time.hpp"
 #include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 #include "verdict/intervals.hpp"

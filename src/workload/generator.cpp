@@ -1,6 +1,5 @@
 #include "workload/generator.hpp"
 
-#include <algorithm>
 #include <functional>
 #include <numeric>
 #include <variant>

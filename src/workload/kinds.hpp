@@ -3,7 +3,6 @@
 // The workloads that a scenario may name. Each has one file, and one row in the table of kinds.cpp.
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string_view>
 #include <vector>

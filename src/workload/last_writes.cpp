@@ -2,12 +2,10 @@
 
 #include <algorithm>
 #include <limits>
-#include <utility>
 #include <variant>
 
 #include "workload/generator.hpp"
 #include "workload/kinds.hpp"
-#include "workload/map.hpp"
 
 namespace hearsay::workload {
 

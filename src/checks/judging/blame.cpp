@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "base/formatting.hpp"
-#include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "scenario/groups.hpp"
 

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "checks/check.hpp"
-#include "metrics/outcome.hpp"
 
 namespace hearsay::checks {
 

@@ -7,10 +7,8 @@
 #include <set>
 
 #include "base/formatting.hpp"
-#include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
-#include "checks/judging/same_failure.hpp"
 #include "checks/judging/shortfall.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"

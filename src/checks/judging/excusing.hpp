@@ -8,7 +8,6 @@
 
 #include "checks/judging/same_failure.hpp"
 #include "history/excuses.hpp"
-#include "metrics/outcome.hpp"
 #include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 

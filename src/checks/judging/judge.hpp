@@ -4,7 +4,6 @@
 // it. It never reads the text of a finding.
 
 #include <cstdint>
-#include <initializer_list>
 #include <span>
 #include <string>
 #include <vector>

@@ -4,7 +4,6 @@
 #include <xxhash.h>
 
 #include <algorithm>
-#include <vector>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/unicode.hpp"
-#include "checks/judging/excusing.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"

@@ -4,10 +4,8 @@
 
 #include <functional>
 #include <set>
-#include <vector>
 
 #include "checks/judging/same_failure.hpp"
-#include "metrics/finding.hpp"
 #include "metrics/outcome.hpp"
 #include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"

@@ -3,8 +3,6 @@
 // Reads the traces that Go, Rust, Java, .NET, Python, Node.js and Ruby print for a panic or an exception.
 
 #include <cstddef>
-#include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>

@@ -6,8 +6,6 @@
 #include <filesystem>
 #include <map>
 #include <memory>
-#include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,14 +15,11 @@
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/input/folders.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/notices.hpp"
 #include "cli/input/older_program.hpp"
-#include "cli/input/shell_command.hpp"
 #include "cli/input/variants.hpp"
-#include "cli/output/output.hpp"
-#include "cli/output/secrets.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/check_runs.hpp"
 #include "cli/runs/other_hearsay.hpp"
@@ -33,14 +28,12 @@
 #include "regression/unpaired_test.hpp"
 #include "report/layout.hpp"
 #include "runner/interrupt.hpp"
-#include "runner/local.hpp"
 #include "runner/worlds.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/key_role.hpp"
 #include "scenario/keys.hpp"
 #include "scenario/mount_date.hpp"
 #include "store/baseline/baseline.hpp"
-#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -221,7 +214,8 @@ int check(const CheckOptions& options) {
   if (!options.update) report_or_refuse_added(all, options);
   for (const std::string& file : {options.baseline, options.against})
     if (!file.empty()) files.push_back(file);
-  for (const CheckJob& work : all) std::ranges::move(files_needed_by(work.scenario), std::back_inserter(files));
+  for (const CheckJob& work : all)
+    std::ranges::move(files_needed_by(work.scenario), std::back_inserter(files));
   options.outputs.check(files);
   runner::catch_interrupts();
   print_heading_of_check(all, options);

@@ -29,7 +29,6 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/repeat.hpp"
-#include "runner/runner.hpp"
 #include "runner/worlds.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/written.hpp"

@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <filesystem>
-#include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,7 +22,6 @@
 #include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 #include "triage/regression.hpp"
-#include "verdict/failure.hpp"
 
 namespace hearsay::cli {
 namespace {

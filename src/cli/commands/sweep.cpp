@@ -4,11 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <exception>
 #include <filesystem>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -24,6 +22,7 @@
 #include "cli/input/notices.hpp"
 #include "cli/input/started_program.hpp"
 #include "cli/input/variants.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/one_build.hpp"
@@ -39,13 +38,10 @@
 #include "runner/worlds.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/reader.hpp"
-#include "scenario/secret_references.hpp"
-#include "scenario/settings.hpp"
 #include "sim/theory/commit_chance.hpp"
 #include "store/checksum.hpp"
 #include "store/part.hpp"
 #include "store/store.hpp"
-#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <limits>
 
-#include "base/text.hpp"
 #include "base/units.hpp"
 #include "runner/worlds.hpp"
 

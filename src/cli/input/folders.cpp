@@ -7,7 +7,6 @@
 #include <set>
 
 #include "base/errors.hpp"
-#include "base/text.hpp"
 #include "base/unicode.hpp"
 
 namespace hearsay::cli {

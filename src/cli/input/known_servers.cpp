@@ -14,7 +14,6 @@
 #include "discovery/shipped.hpp"
 #include "runner/load.hpp"
 #include "scenario/groups.hpp"
-#include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {

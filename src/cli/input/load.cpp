@@ -1,8 +1,6 @@
 #include "cli/input/load.hpp"
 #include "runner/load.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <utility>

@@ -12,7 +12,6 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/vary.hpp"
 #include "compare/variant.hpp"
-#include "report/compare/comparison.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {

@@ -2,8 +2,6 @@
 
 // Annotations for GitHub Actions. All are empty unless GITHUB_ACTIONS says that this program runs there.
 
-#include <vector>
-
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "report/test_suite.hpp"

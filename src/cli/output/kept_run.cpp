@@ -3,23 +3,18 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <cstddef>
-#include <exception>
 #include <fstream>
 #include <map>
 #include <optional>
 #include <set>
 #include <sstream>
-#include <utility>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "checks/judging/signature.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/input/variants.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/own_folder.hpp"
 #include "cli/output/program_version.hpp"
@@ -35,7 +30,6 @@
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "scenario/secrets.hpp"
-#include "scenario/written.hpp"
 #include "verdict/failure.hpp"
 #include "verdict/verdict.hpp"
 

@@ -4,12 +4,9 @@
 
 #include <CLI/CLI.hpp>
 
-#include <array>
 #include <filesystem>
 #include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 #include "cli/output/output.hpp"
 #include "cli/output/recorded.hpp"

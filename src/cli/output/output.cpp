@@ -4,23 +4,19 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <chrono>
-#include <cstdio>
 #include <deque>
 #include <filesystem>
 #include <set>
 #include <system_error>
 #include <thread>
-#include <utility>
 
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
-#include "cli/print.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 

@@ -1,7 +1,6 @@
 #include "cli/output/precious.hpp"
 
 #include <algorithm>
-#include <cstdint>
 #include <filesystem>
 #include <fstream>
 #include <system_error>

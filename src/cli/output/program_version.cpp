@@ -5,12 +5,10 @@
 #include <xxhash.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <fstream>
 #include <map>
 #include <memory>
 #include <system_error>
-#include <vector>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"

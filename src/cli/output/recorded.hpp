@@ -5,7 +5,6 @@
 #include <string>
 
 #include "metrics/outcome.hpp"
-#include "report/page/recorder.hpp"
 #include "report/report.hpp"
 #include "triage/recorded_run.hpp"
 

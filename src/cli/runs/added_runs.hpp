@@ -4,7 +4,6 @@
 // counts work, and not time, so that every machine gives the same result.
 
 #include <cstddef>
-#include <cstdint>
 #include <string>
 #include <vector>
 

@@ -4,18 +4,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/input/arguments.hpp"
 #include "cli/output/annotate.hpp"
-#include "cli/print.hpp"
 #include "compare/relative_result.hpp"
 #include "report/notes_text.hpp"
-#include "report/test_suite.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <exception>
-#include <optional>
-#include <string>
 #include <utility>
 
 #include "base/units.hpp"
@@ -23,7 +21,6 @@
 #include "report/layout.hpp"
 #include "report/notes_text.hpp"
 #include "report/report.hpp"
-#include "report/test_suite.hpp"
 #include "runner/determinism.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"

@@ -20,7 +20,6 @@
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "report/search/result.hpp"
-#include "report/table.hpp"
 #include "runner/slurm.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/old_formats.hpp"

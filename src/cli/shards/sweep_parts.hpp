@@ -2,7 +2,6 @@
 
 // Joins the parts of a sweep: those that the user names, or those of Slurm's tasks.
 
-#include <cstdint>
 #include <string>
 #include <vector>
 

@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
-#include <vector>
-
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -18,7 +15,6 @@
 #include "runner/load.hpp"
 #include "scenario/load.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <utility>
 
-#include "base/errors.hpp"
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"

@@ -16,7 +16,6 @@
 #include "cli/output/scenario_file.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
-#include "report/layout.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"

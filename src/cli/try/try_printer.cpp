@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
@@ -21,7 +20,6 @@
 #include "cli/try/described.hpp"
 #include "faults/kinds.hpp"
 #include "harness/images/image.hpp"
-#include "report/layout.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/given_secrets.hpp"

@@ -3,7 +3,6 @@
 // What three nodes show in a short run. One of them is killed twice, and then clients guess how to write.
 
 #include <array>
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>

@@ -4,9 +4,6 @@
 // answer.
 
 #include <functional>
-#include <optional>
-#include <string>
-#include <string_view>
 
 #include "discovery/drafting/observed.hpp"
 #include "harness/cluster.hpp"

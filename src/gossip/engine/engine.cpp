@@ -2,8 +2,6 @@
 
 #include "gossip/engine/engine.hpp"
 
-#include <algorithm>
-#include <cstdint>
 #include <tuple>
 #include <utility>
 

@@ -1,7 +1,6 @@
 // How Serf spreads user events over hashicorp/memberlist. Names in comments are those of their sources.
 
 #include <algorithm>
-#include <bit>
 #include <utility>
 #include <vector>
 

@@ -7,8 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <optional>
-#include <vector>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"

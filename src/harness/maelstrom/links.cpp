@@ -1,6 +1,5 @@
 #include "harness/maelstrom/links.hpp"
 
-#include <algorithm>
 #include <span>
 #include <string_view>
 

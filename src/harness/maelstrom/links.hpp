@@ -22,7 +22,6 @@
 #include "harness/transport.hpp"
 #include "metrics/commit_counter.hpp"
 #include "metrics/lag_meter.hpp"
-#include "scenario/scenario.hpp"
 
 namespace hearsay::harness {
 

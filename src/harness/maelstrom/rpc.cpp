@@ -3,11 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
-#include "harness/maelstrom/protocol.hpp"
 
 namespace hearsay::harness {
 namespace {

@@ -6,14 +6,11 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdint>
 #include <ctime>
 #include <filesystem>
 #include <map>
-#include <set>
 #include <utility>
 
-#include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "harness/servers/certificates.hpp"

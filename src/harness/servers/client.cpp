@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <variant>
 
 #include "base/errors.hpp"
@@ -14,7 +13,6 @@
 #include "checks/finding_kinds.hpp"
 #include "harness/servers/names.hpp"
 #include "history/dead_seeds.hpp"
-#include "host/errors.hpp"
 #include "scenario/secrets.hpp"
 
 namespace hearsay::harness {

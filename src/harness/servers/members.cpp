@@ -1,12 +1,10 @@
 #include "harness/servers/members.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <iterator>
 #include <optional>
-#include <utility>
 
 #include "harness/servers/names.hpp"
 #include "history/views.hpp"

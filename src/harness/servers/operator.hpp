@@ -2,7 +2,6 @@
 
 // What an operator tells servers: to join, to leave, and the actions of the description.
 
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>

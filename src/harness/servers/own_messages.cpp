@@ -9,7 +9,6 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
-#include "scenario/groups.hpp"
 #include "workload/generator.hpp"
 
 namespace hearsay::harness {

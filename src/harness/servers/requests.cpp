@@ -6,7 +6,6 @@
 #include <cerrno>
 #include <optional>
 #include <system_error>
-#include <utility>
 #include <vector>
 
 #include "base/errors.hpp"

@@ -6,7 +6,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "harness/servers/requests.hpp"
 #include "history/history.hpp"

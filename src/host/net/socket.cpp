@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <utility>
 
 #include "host/net/connection.hpp"
 #include "host/net/stack.hpp"

@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cerrno>
-
 #include "host/net/connection.hpp"
 
 namespace hearsay::host::net {

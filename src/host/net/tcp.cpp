@@ -1,6 +1,5 @@
 #include "host/net/tcp.hpp"
 
-#include <algorithm>
 #include <cerrno>
 #include <optional>
 

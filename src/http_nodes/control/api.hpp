@@ -21,7 +21,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "http_nodes/control/controlled.hpp"
 #include "http_nodes/control/guard.hpp"

@@ -5,9 +5,7 @@
 #include <limits>
 #include <nlohmann/json.hpp>
 #include <set>
-#include <string>
 #include <utility>
-#include <vector>
 
 #include "base/errors.hpp"
 #include "http_nodes/control/replies.hpp"

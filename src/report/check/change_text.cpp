@@ -7,7 +7,6 @@
 #include <array>
 #include <cmath>
 #include <map>
-#include <tuple>
 
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"

@@ -3,7 +3,6 @@
 // Results compared with a baseline, and the formats they are shown in.
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "report/check/change_text.hpp"

@@ -189,14 +189,6 @@ std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& r
 
 }  // namespace
 
-std::vector<std::string> failing_expectations(const verdict::ScenarioResult& judgement) {
-  std::vector<std::string> all;
-  for (const verdict::ExpectationResult& judged : judgement.expectations)
-    if (judged.verdict == Verdict::fail)
-      all.push_back(judged.that + " does not hold in every run: " + judged.why);
-  return all;
-}
-
 std::string counts_in_words(const CheckResults& checks) {
   if (checks.is_update) {
     const bool is_written = checks.missing.empty() &&

@@ -11,7 +11,6 @@
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "checks/kinds.hpp"
 #include "report/run/result_tables.hpp"
 #include "verdict/doubt.hpp"
 #include "verdict/rates.hpp"

@@ -4,12 +4,10 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "checks/kinds.hpp"
 #include "report/compare/comparison.hpp"
-#include "report/table.hpp"
 
 namespace hearsay::report {
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "report/check/check.hpp"
 #include "report/test_suite.hpp"
 
 namespace hearsay::report {

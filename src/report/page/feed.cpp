@@ -1,7 +1,6 @@
 #include "report/page/feed.hpp"
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 #include "report/page/objects.hpp"

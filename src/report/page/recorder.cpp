@@ -1,7 +1,5 @@
 #include "report/page/recorder.hpp"
 
-#include <utility>
-
 namespace hearsay::page {
 
 using metrics::Event;

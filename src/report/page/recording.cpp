@@ -1,7 +1,6 @@
 #include "report/page/recording.hpp"
 
 #include <algorithm>
-#include <string_view>
 
 #include "faults/played.hpp"
 #include "metrics/commit_latencies.hpp"

@@ -9,7 +9,6 @@
 #include "metrics/outcome.hpp"
 #include "report/page/recorder.hpp"
 #include "report/report.hpp"
-#include "scenario/scenario.hpp"
 
 namespace hearsay::page {
 

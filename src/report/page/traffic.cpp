@@ -1,6 +1,5 @@
 #include "report/page/traffic.hpp"
 
-#include <fmt/format.h>
 #include <algorithm>
 #include <array>
 #include <cstdint>

@@ -13,7 +13,6 @@
 #include "base/units.hpp"
 #include "faults/aim.hpp"
 #include "faults/wording.hpp"
-#include "report/loss_words.hpp"
 #include "report/masking.hpp"
 #include "report/metric_cells.hpp"
 #include "report/run/result_tables.hpp"

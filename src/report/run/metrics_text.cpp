@@ -8,7 +8,6 @@
 
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "base/text.hpp"
 #include "base/units.hpp"
 #include "checks/kinds.hpp"
 #include "report/layout.hpp"

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/units.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
 #include "report/result_object.hpp"

@@ -7,7 +7,6 @@
 #include <tuple>
 
 #include "base/formatting.hpp"
-#include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "checks/finding_kinds.hpp"

@@ -1,26 +1,23 @@
 // One result as text for the terminal.
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>
-#include <set>
 
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "checks/complaints.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
 #include "faults/wording.hpp"
 #include "history/json_log.hpp"
 #include "report/characters.hpp"
-#include "report/layout.hpp"
 #include "report/notes_text.hpp"
 #include "report/report.hpp"
 #include "report/run/result_tables.hpp"
-#include "checks/complaints.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -160,12 +157,12 @@ std::string checks_in(const Result& result, const TextStyle& style, bool has_not
 
 std::string end_of_log(const metrics::Finding& failure, bool is_whole, std::optional<std::uint64_t> seed) {
   if (failure.log.empty()) return "";
-  std::string text = fmt::format(
-      "\n{}{}:\n",
-      failure.heading_of_log.empty()
-          ? fmt::format("The log of node {} {}", failure.node, failure.metric == checks::kReports ? "has" : "ends")
-          : failure.heading_of_log,
-      seed ? fmt::format(" (seed {})", *seed) : "");
+  std::string text = fmt::format("\n{}{}:\n",
+                                 failure.heading_of_log.empty()
+                                     ? fmt::format("The log of node {} {}", failure.node,
+                                                   failure.metric == checks::kReports ? "has" : "ends")
+                                     : failure.heading_of_log,
+                                 seed ? fmt::format(" (seed {})", *seed) : "");
   // A detector's report needs all its stacks.
   for (const std::string& line :
        is_whole || failure.metric == checks::kReports ? failure.log : checks::gist_of(failure.log))

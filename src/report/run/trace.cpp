@@ -1,7 +1,6 @@
 #include "report/run/trace.hpp"
 
 #include <fmt/compile.h>
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

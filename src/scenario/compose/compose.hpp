@@ -2,7 +2,6 @@
 
 // Reads a compose file as a description. Each service becomes a group, and all networks become one.
 
-#include <filesystem>
 #include <string>
 #include <vector>
 

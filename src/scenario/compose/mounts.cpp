@@ -4,7 +4,6 @@
 
 #include "base/text.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/types.hpp"
 
 namespace hearsay::scenario::compose {
 namespace {

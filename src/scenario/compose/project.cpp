@@ -9,7 +9,6 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/types.hpp"
 
 namespace hearsay::scenario::compose {
 namespace {

@@ -14,7 +14,6 @@
 #include "scenario/compose/variables.hpp"
 #include "scenario/compose/yaml.hpp"
 #include "scenario/secret_references.hpp"
-#include "scenario/tree.hpp"
 
 namespace hearsay::scenario::compose {
 

@@ -8,7 +8,6 @@
 
 #include "base/text.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/types.hpp"
 
 namespace hearsay::scenario::compose {
 namespace {

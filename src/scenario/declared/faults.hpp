@@ -2,11 +2,8 @@
 
 // The keys that faults share.
 
-#include <fmt/format.h>
-
 #include <cstdint>
 #include <string>
-#include <vector>
 
 #include "scenario/declared/key.hpp"
 #include "scenario/window_reader.hpp"

@@ -3,7 +3,6 @@
 #include <array>
 #include <string_view>
 
-#include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "search/suite/profile.hpp"

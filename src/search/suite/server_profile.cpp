@@ -12,7 +12,6 @@
 #include "checks/invariants.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/groups.hpp"
-#include "scenario/placeholders.hpp"
 #include "search/suite/profile.hpp"
 #include "search/suite/simple_tests.hpp"
 #include "search/suite/table.hpp"
@@ -255,16 +254,16 @@ class ServerTests {
 
   testgen::TestStep join_of_last_node(Tick at) const {
     const bool is_listed = scenario::knows_only_listed_peers(program_.file.programs);
-    return step_of("join", "join", fmt::format("nodes = {}\n{}", members_.back(), is_listed ? "peers = \"all\"" : ""), at);
+    return step_of("join", "join",
+                   fmt::format("nodes = {}\n{}", members_.back(), is_listed ? "peers = \"all\"" : ""), at);
   }
 
   /// The state is far larger than one packet, both for the exchanges of the old nodes and for the new one.
   Test& add_large_join() {
     constexpr Duration kWrites = 1'000;
     constexpr Duration kWriting = 10 * kSecond;
-    Test& test = add(
-        "large join", "The last node joins a cluster that has taken a thousand writes.", kWriting,
-        {join_of_last_node(kWriting + kSecond)}, kWrites);
+    Test& test = add("large join", "The last node joins a cluster that has taken a thousand writes.",
+                     kWriting, {join_of_last_node(kWriting + kSecond)}, kWrites);
     if (program_.is_map() && blank_.find("publish", "keys") == nullptr &&
         !program_.server().value().read.value().asks_each_key)
       test.test.set("publish", "keys", std::int64_t{kWrites});

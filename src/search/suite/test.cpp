@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "base/text.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"

@@ -1,7 +1,5 @@
 #include "sim/batch/calendar.hpp"
 
-#include <algorithm>
-
 namespace hearsay::batch {
 
 Tick Calendar::next() const {

@@ -6,7 +6,6 @@
 #include <functional>
 #include <memory>
 #include <queue>
-#include <tuple>
 #include <vector>
 
 #include "base/ids.hpp"

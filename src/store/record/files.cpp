@@ -5,7 +5,6 @@
 
 #include <array>
 #include <limits>
-#include <utility>
 
 #include "base/errors.hpp"
 #include "base/shard.hpp"

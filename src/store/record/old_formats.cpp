@@ -1,6 +1,5 @@
 #include "store/record/old_formats.hpp"
 
-#include <array>
 #include <limits>
 #include <utility>
 
