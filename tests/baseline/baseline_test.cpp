@@ -15,6 +15,8 @@ constexpr const char* kText = R"text({
    "about": [
     "commit rate: 83.33%",
     "latency p50: 3.02s",
+    "latency p90: too few commits",
+    "latency p99: too few commits",
     "messages per run: 29.3"
    ],
    "commit": "all",

@@ -181,7 +181,7 @@ TEST_F(Sweep, IsAGateIfItIsToBe) {
   EXPECT_EQ(sweep({"--loss", "0,90%", "--repeat", "50", "--gate"}).exit_code, 1);
   EXPECT_EQ(hearsay({"report", store(), "--gate"}).exit_code, 1);
   EXPECT_THAT(hearsay({"report", store(), "--gate", "--reference", "fault.loss.probability=90%"}).out,
-              ::testing::ContainsRegex("better:[ \n]+commits"));
+              HasSubstr("trade: commits"));
 }
 
 /// How many rows a sweep found in its store.

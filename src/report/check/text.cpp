@@ -22,7 +22,7 @@ using verdict::Verdict;
 
 constexpr std::string_view kLegend =
     "A change is a regression if it is statistically significant (one false alarm in 10,000 commands), and "
-    "larger than allowed. A gain in commits or latency justifies up to three times the traffic.";
+    "larger than allowed. More traffic is worse also beside a gain; --update accepts such a trade.";
 
 std::string legend_of(const CheckResults& checks, const TextStyle& style) {
   if (!style.has_details) return "";

@@ -55,9 +55,8 @@ std::string remark(const std::optional<RelativeResult>& relative) {
   if (!relative || relative->is == RelativeResult::Status::alike) return "";
   if (std::ranges::count(relative->changes, regression::Reason::new_bug, &regression::Change::reason) > 0)
     return "worse: a new failure";
-  return fmt::format("{}{}{}{}", to_string(relative->is), relative->in.empty() ? "" : ": ",
-                     short_name_of(relative->in),
-                     relative->gain.empty() ? "" : "; better: " + short_name_of(relative->gain));
+  if (!relative->gain.empty()) return "trade: " + short_name_of(relative->gain);
+  return fmt::format("{}{}{}", to_string(relative->is), relative->in.empty() ? "" : ": ", short_name_of(relative->in));
 }
 
 bool any_never_entered(const ComparisonResult& comparison) {

@@ -133,7 +133,7 @@ std::string to_text(const ComparisonResult& comparison, const WriteContext& cont
   for (const std::string& sentence : sentences_of(choice)) answer += wrapped(sentence, 2, style.width) + '\n';
   return '\n' + table + '\n' + (answer.empty() ? "" : answer + '\n') +
          (notes.empty() ? "" : text_of_notes(notes, style) + '\n') + legend_of_rate(comparison) +
-         loss.text(style) +
+         loss.text(style) + (has_trade ? "A trade is better in that metric, but has more traffic. It counts as worse.\n" : "") +
          legend_of_table(comparison, style.has_details, table.find("  interval") != std::string::npos) +
          steps_for_notes(notes, style);
 }

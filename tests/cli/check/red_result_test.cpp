@@ -140,7 +140,7 @@ TEST_F(RedCheck, TheStoryHasAllFaults_AndItsRunPassesWithTheOldBuild) {
 
 TEST_F(RedCheck, TheStoryLeavesOutAFaultOnOtherNodes) {
   add("far",
-      "cluster.nodes = 4\nnodes.values = { tries = 30, timeout = 60000 }\n"
+      "cluster.nodes = 4\nrun.age = '0s..2m'\nnodes.values = { tries = 30, timeout = 60000 }\n"
       "fault = [{ name = 'deaf', kind = 'drop', probability = '100%', to = 3, for = '2s' },\n"
       "{ name = 'mute', kind = 'drop', probability = '100%', from = 3, for = '2s' },\n"
       "{ name = 'lag', kind = 'delay', delay = '1ms', from = 1, to = 0 }]");

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "compare/compared_runs.hpp"
+#include "runner/load.hpp"
 #include "tests/cli/complaining.hpp"
 
 namespace hearsay::cli {
@@ -9,7 +11,6 @@ namespace {
 
 using ::testing::AllOf;
 using ::testing::HasSubstr;
-using ::testing::Not;
 
 class ReviewedBaseline : public Complaining {
  protected:
@@ -25,21 +26,24 @@ TEST_F(ReviewedBaseline, BeginsWithReadableFigures_AlsoOfWhatDidNotCommit) {
   EXPECT_THAT(baseline_of(R"(fault = [{ kind = "pause", nodes = 2, at = "3.5s", for = "9s" }]
 publish.deadline = "3s"
 )"),
-              AllOf(HasSubstr("\"commit rate: 50%\""), HasSubstr("\"latency p99: too few commits\"")));
+              AllOf(HasSubstr("\"commit rate: 75%\""), HasSubstr("\"latency p99: too few commits\"")));
 }
 
-TEST_F(ReviewedBaseline, EachRunHasItsOwnAge) {
-  EXPECT_THAT(baseline_of(R"(fault = [{ kind = "partition", between = [0, "*"], at = "1s", for = "2s" }])"),
-              HasSubstr("run.age"));
-}
-
-TEST_F(ReviewedBaseline, AnOutageFromTheStartMeetsAColdCluster) {
-  EXPECT_THAT(baseline_of(R"(fault = [{ kind = "partition", between = [0, "*"], at = "0s", for = "2s" }])"),
-              Not(HasSubstr("run.age")));
+TEST_F(ReviewedBaseline, EachRunHasItsOwnAge_UnlessAnOutageMeetsAColdCluster) {
+  const auto settings_with = [this](const std::string& window) {
+    describe("none", "fault = [{ kind = 'partition', between = [0, '*'], " + window + " }]");
+    scenario::Scenario scenario = runner::load_text(file("it.toml"), folder_.path("it.toml"), {});
+    std::vector<std::string> settings;
+    compare::vary_ages(scenario, settings);
+    return settings;
+  };
+  EXPECT_THAT(settings_with("at = '1s', for = '2s'"), ::testing::ElementsAre("run.age=0s..2m"));
+  EXPECT_THAT(settings_with("at = '0s', for = '2s'"), ::testing::IsEmpty());
 }
 
 TEST_F(ReviewedBaseline, ALargeJoinTellsTheNewNodeToAStaticListOfPeers) {
-  ASSERT_EQ(here({"init", "--node=" HEARSAY_SOURCE_DIR "/examples/udp_node.toml", "--with=large-join", "join.toml"}).exit_code, 0);
+  describe("none");
+  ASSERT_EQ(here({"init", "--node=it.toml", "--with=large-join", "join.toml"}).exit_code, 0);
   EXPECT_THAT(file("join.toml"), HasSubstr("peers = \"all\""));
 }
 

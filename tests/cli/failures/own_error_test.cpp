@@ -62,10 +62,12 @@ TEST_F(OwnError, ARefusedBaselineNamesTheCrashes) {
 TEST_F(OwnError, AGatewayIsNotBlamedForWhatNobodyReadsThere) {
   const Ended ended = run(
       "none", R"(fault = [{ name = "cut", kind = "drop", probability = 1, from = 0, at = "1.5s", for = "2s" }]
+nodes.write = false
 [[nodes.group]]
 name = "gate"
 nodes = 0
 command = 'python3 it.py gateway {address} {port} {peer}'
+write = { send = "{version}\n", match = '^ok' }
 read = false
 )");
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
@@ -78,7 +80,7 @@ TEST_F(OwnError, TryDoesNotShrinkToAClusterThatCannotPass) {
 [nodes]
 command = "python3 it.py none {address} {port} {peer}"
 port = 7000
-invariants.all = { run = "test {count} -ge 3 && for peer in {peer}; do bash -c \"echo >/dev/tcp/$peer/7000\" || exit 1; done" }
+invariants.all = { run = "test {count} -ge 3 && for peer in {peer}; do timeout 1 bash -c \"echo >/dev/tcp/$peer/7000\" || exit 1; done" }
 )");
   const Ended ended = here({"try", "--only=dead machine", "base.toml"});
   EXPECT_EQ(ended.exit_code, 1) << ended.out << ended.err;
