@@ -8,6 +8,7 @@
 
 #include "base/errors.hpp"
 #include "base/inherited_variables.hpp"
+#include "base/unicode.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/judging/signature.hpp"
@@ -18,7 +19,6 @@
 #include "harness/purpose.hpp"
 #include "host/errors.hpp"
 #include "host/file_limit.hpp"
-#include "base/unicode.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -53,7 +53,8 @@ class Phases : private AfterTheRead {
     metrics::ProgramResult& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(name_of(purpose), {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
     second_runs_.report(found);
-    if (!made.why_blind.empty()) made.why_blind = with_complaint(world_.transport().explained(made.why_blind));
+    if (!made.why_blind.empty())
+      made.why_blind = with_complaint(world_.transport().explained(made.why_blind));
     if (!scenario_.programs.is_second_run &&
         (!checks::mistakes_in(found).empty() || !found.description_error.empty() ||
          has_lost_versions(made.outcome)))
@@ -75,7 +76,7 @@ class Phases : private AfterTheRead {
     const std::optional<checks::Complaints::Quote> quote = world_.complaints().until(kNever, kInitiator);
     if (!quote) return why;
     std::string text = lower_case(quote->heading) + ':';
-    for (const std::string& line : checks::gist_of(quote->lines)) text += quoted_line(line);
+    for (const std::string& line : checks::gist_of(quote->lines, true)) text += quoted_line(line);
     return text + "\nIn that run, " + why;
   }
 

@@ -10,6 +10,7 @@ import socket
 import sys
 import threading
 import time
+import traceback
 
 flaw, address, port, peers = sys.argv[1], sys.argv[2], int(sys.argv[3]), sys.argv[4:]
 node = int(address.split(".")[-1]) - 1
@@ -37,12 +38,22 @@ def listen():
         new = json.loads(udp.recv(9999))
         if flaw == "thread" and node == 1:
             new += None
-        if flaw == "deaf" and node == 1:
-            print(f"ERROR cannot decode packet {len(new)}", flush=True)
+        if flaw == "deaf":
+            print("stats: failed=0 errors=0\nstats: failed=0 errors=0", flush=True)
+        if flaw == "deaf" and node == 0:
+            try:
+                new[len(new)]
+            except IndexError:
+                traceback.print_exc()
+        if flaw == "stack" and node == 1:
+            print("TypeError: no meta\n    at merge (/app/n.js:3:9)\nstill here", flush=True)
+        elif flaw == "deaf" and node == 1:
+            print(f"ERROR cannot decode packet {len(new)}\nskipped", flush=True)
         elif flaw != "shy" or time.monotonic() > started + 300:
             store(new)
 
 
+print("config: on panic restart\nlistening", flush=True)
 threading.Thread(target=listen, daemon=True).start()
 kept = []
 next_round = started + 1

@@ -110,6 +110,10 @@ void verify_causes(const scenario::Scenario& scenario, metrics::HintSource& memo
       found.upheld.insert(hint.signature);
     }
   }
+  // No later run tests the blame in a row of a comparison, so its text names no cause.
+  if (scenario.programs.purpose == scenario::Purpose::row)
+    for (Finding& finding : found.findings)
+      if (finding.has_untested_blame && !finding.observed.empty()) finding.text = finding.observed;
 }
 
 }  // namespace hearsay::checks

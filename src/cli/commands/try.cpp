@@ -17,6 +17,7 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/started_program.hpp"
 #include "cli/output/kept_run.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "cli/shards/shards.hpp"
@@ -28,15 +29,15 @@
 #include "scenario/mount_date.hpp"
 #include "scenario/secret_references.hpp"
 #include "scenario/written.hpp"
+#include "search/list.hpp"
 #include "search/suite/profile.hpp"
 #include "search/suite/table.hpp"
 #include "search/try.hpp"
-#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-int try_here(const search::TryPlan& plan, const TryOptions& options, record::SearchRecord record) {
+int try_here(const search::TryPlan& plan, const TryOptions& options, record::SearchRecord record) try {
   runner::LocalRunner local(options.jobs);
   TryPrinter printer(options, plan.program, record);
   search::LocalSearchState trial = search::try_program(local, plan, record, printer);
@@ -52,6 +53,10 @@ int try_here(const search::TryPlan& plan, const TryOptions& options, record::Sea
     printer.examined(*failure, record.examples.at(failure->bug));
   }
   return printer.conclude(trial);
+} catch (const CannotRun& error) {
+  options.outputs.keep_error(
+      search::scenario_of(search::test_named("calm", plan.program, plan.seed), plan.program), error.what());
+  throw;
 }
 
 /// The file may also have the parts of other shards.

@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
@@ -21,6 +22,7 @@
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "harness/images/image.hpp"
+#include "host/folder.hpp"
 #include "metrics/run_log.hpp"
 #include "report/layout.hpp"
 #include "report/run/run_log_files.hpp"
@@ -29,6 +31,7 @@
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "runner/worlds.hpp"
 #include "scenario/secrets.hpp"
 #include "verdict/failure.hpp"
 #include "verdict/verdict.hpp"
@@ -129,6 +132,24 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
       });
 }
 
+std::map<std::string, std::string> logs_of_error(const runner::Run& run, scenario::Scenario scenario) {
+  struct Quiet final : engine::Observer {
+    bool interrupted() override { return runner::interrupted(); }
+  } quiet;
+  const host::Folder folder;
+  scenario.programs.logs = folder.path();
+  scenario.programs.stop.reset();
+  std::map<std::string, std::string> logs;
+  try {
+    run(scenario, quiet);
+  } catch (const CannotRun&) {
+    for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(folder.path()))
+      logs[file.path().filename()] =
+          masked_for(report::Audience::people, read_file(file.path(), metrics::RunLog::kMaxBytes));
+  }
+  return logs;
+}
+
 metrics::SearchEffort keep_run(const std::string& folder, const std::string& toml,
                                const report::Result& result, const triage::RecordedRun& recorded,
                                const record::Reproducer& reproducer, const triage::ShrinkReport& shrinking) {
@@ -196,28 +217,35 @@ void TrialOutputs::keep_scenario(record::Reproducer& failure,
 }
 
 metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded,
-                                                const triage::ShrinkReport& shrinking) const {
+                                                const triage::ShrinkReport& shrinking,
+                                                const std::string& story) const {
   const std::string& path = failure.folder;
-  if (path.empty()) return {};
   std::optional<KeptRun> kept;
   try {
     const runner::InterruptShield undisturbed;
-    kept = run_and_keep(failure, std::move(recorded), shrinking);
+    if (!path.empty()) kept = run_and_keep(failure, std::move(recorded), shrinking);
   } catch (const CannotRun& error) {
     complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
   }
 
-  if (!kept) return {};
-  if (kept->is_not_reproduced) {
-    say('\n' + report::wrapped(triage::kNotReproduced, 0, columns_of(1)) + '\n');
-  } else if (!kept->failures.empty()) {
+  if (kept && !kept->is_not_reproduced && !kept->failures.empty()) {
     const metrics::Finding& finding = kept->failures.front().finding;
     if (failure.kind.empty()) failure.kind = finding.kind.name;
     failure.log = finding.log;
     say(report::end_of_log(finding, style().has_details));
   }
+  say(story);
+  if (!kept) return {};
+  if (kept->is_not_reproduced) say('\n' + report::wrapped(triage::kNotReproduced, 0, columns_of(1)) + '\n');
   if (kept->has_real_time) say("\nIn real time no run reproduces exactly, so the saved run may differ.\n");
   return kept->effort;
+}
+
+void TrialOutputs::keep_error(const scenario::Scenario& scenario, const std::string& why) const {
+  if (folder_ == kUsualFolder) return;
+  std::map<std::string, std::string> files = logs_of_error(runner::world_named(scenario.world).run, scenario);
+  files["error.txt"] = masked_for(report::Audience::people, why) + '\n';
+  fill_own_folder(folder_, std::move(files));
 }
 
 void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproducer>& examples) const try {

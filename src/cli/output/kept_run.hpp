@@ -21,6 +21,9 @@ inline constexpr const char* kScenarioFile = "scenario.toml";
 inline constexpr const char* kEndingOfOriginal = ".orig";
 inline constexpr const char* kUsualFolder = "hearsay-failure";
 
+/// Returns the logs of a run that throws CannotRun, by the names of their files.
+std::map<std::string, std::string> logs_of_error(const runner::Run& run, scenario::Scenario scenario);
+
 /// Returns the signature that a saved scenario is about. It is empty for any other scenario.
 std::string saved_signature_of(const std::filesystem::path& scenario);
 
@@ -59,11 +62,14 @@ class TrialOutputs : public Outputs {
                      const std::map<record::CoverageItem, record::Reproducer>& others = {}) const;
 
   /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
-  /// unless `recorded` has it. Shows the log of a crash. Does nothing if the failure has no
-  /// folder.
-  /// Returns the effort of its runs.
+  /// unless `recorded` has it. Shows what the program said, and then `story`. A failure without a folder gets
+  /// only the story. Returns the effort of its runs.
   metrics::SearchEffort keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded = {},
-                                    const triage::ShrinkReport& shrinking = {}) const;
+                                    const triage::ShrinkReport& shrinking = {},
+                                    const std::string& story = "") const;
+
+  /// With --keep, saves why `try` cannot go on, and the logs if this scenario cannot be judged either.
+  void keep_error(const scenario::Scenario& scenario, const std::string& why) const;
 
   /// Saves the scenario of each warning, in the place of those of an earlier search, and gives each the
   /// command that shows it. If the folder cannot be written, the warnings keep their commands.

@@ -7,6 +7,7 @@
 
 #include "base/unicode.hpp"
 #include "scenario/load.hpp"
+#include "scenario/pattern.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -62,6 +63,10 @@ std::string_view precious(const std::string& path) {
   std::error_code error;
   const std::uintmax_t size = std::filesystem::file_size(path, error);  // an error unless it is regular
   if (error || size == 0) return "";
+  static const scenario::Pattern source(R"(\.(py|[cm]?js|ts|rb|lua|sh|go|rs|java|jar|dll|[ch](pp)?)$)");
+  if (const std::string begin = bytes_at(path, 0);
+      begin.starts_with("\177ELF") || begin.starts_with("#!") || source.is_in(path))
+    return "a program";
   if (is_of_a_store(path)) return "a store";
   if (names_schema_of_nights(path, size)) return kFileOfNights;
   if (names_schema_of_baseline(bytes_at(path, 0) + bytes_at(path, size - std::min(size, kLookedAt))))

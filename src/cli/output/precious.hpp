@@ -16,8 +16,8 @@ inline constexpr std::uintmax_t kMaxBytesOfSearch = std::uintmax_t{256} << 20;
 /// Whether a file begins as that of a search does.
 bool looks_like_search(const std::string& path);
 
-/// What the file is, by its name or its content: "a scenario", "a baseline", "a store" or "a file of nights".
-/// Empty if it is anything else, is empty, or does not exist.
+/// What the file is, by its name or its content: "a program", "a scenario", "a baseline", "a store" or "a
+/// file of nights". Empty if it is anything else, is empty, or does not exist.
 std::string_view precious(const std::string& path);
 
 }  // namespace hearsay::cli

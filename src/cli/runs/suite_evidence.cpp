@@ -9,14 +9,12 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/output/own_folder.hpp"
 #include "cli/output/secrets.hpp"
+#include "metrics/run_log.hpp"
 #include "report/layout.hpp"
+#include "runner/interrupt.hpp"
 #include "scenario/fault_defaults.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
-#include "base/read_file.hpp"
-#include "host/folder.hpp"
-#include "metrics/run_log.hpp"
-#include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -33,25 +31,6 @@ report::Result result_of_one(const report::Result& all, const metrics::Outcome& 
   one.scenario.written = std::make_shared<const scenario::Table>(std::move(tree));
   one.judgement = verdict::judge(one.scenario, run);
   return one;
-}
-
-/// Returns the logs of a run that throws, by the names of their files.
-std::map<std::string, std::string> logs_of(const runner::Run& run, scenario::Scenario scenario) {
-  struct Quiet final : engine::Observer {
-    bool interrupted() override { return runner::interrupted(); }
-  } quiet;
-  const host::Folder folder;
-  scenario.programs.logs = folder.path();
-  scenario.programs.stop.reset();
-  std::map<std::string, std::string> logs;
-  try {
-    run(scenario, quiet);
-  } catch (const CannotRun&) {
-    for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(folder.path()))
-      logs[file.path().filename()] =
-          masked_for(report::Audience::people, read_file(file.path(), metrics::RunLog::kMaxBytes));
-  }
-  return logs;
 }
 
 }  // namespace
@@ -90,7 +69,7 @@ runner::Run SuiteEvidence::keeping_logs_of_error(runner::Run run) {
     try {
       return run(scenario, observer);
     } catch (const CannotRun&) {
-      std::call_once(*once, [&] { logs_of_error_ = logs_of(run, scenario); });
+      std::call_once(*once, [&] { logs_of_error_ = logs_of_error(run, scenario); });
       throw;
     }
   };
@@ -122,7 +101,7 @@ void SuiteEvidence::add(std::size_t index, const report::Result& result) {
     pages_[name + ".html"] = page_of(shown, recorded);
     linked_pages_.emplace(index, fmt::format("{}/{}.html", folder_of_pages(), name));
   }
-  if (options_.keep.empty() || !runs_programs(result.scenario) || recorded.outcome->interrupted ||
+  if (options_.keep.empty() || !runs_programs(result.scenario) ||
       (is_suite_ && result.judgement.verdict == verdict::Verdict::pass))
     return;
   const std::string folder = is_suite_ ? subfolder_of_run(options_.keep, name)
@@ -141,7 +120,8 @@ void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::str
   if (options_.keep.empty() || !runs_programs(scenario) || lies_in(scenario.file, options_.keep) ||
       (!is_suite_ && !kept_files_.empty()))
     return;
-  const std::string folder = is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep;
+  const std::string folder =
+      is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep;
   std::map<std::string, std::string> files = std::exchange(logs_of_error_, {});
   if (!files.empty()) next_steps_ += report::next_step("Logs", folder, {});
   files["error.txt"] = masked_for(report::Audience::people, why) + '\n';

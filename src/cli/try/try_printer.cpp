@@ -208,14 +208,17 @@ void TryPrinter::examined(const search::Counterexample& failure, record::Reprodu
   progress("");
   heartbeat_.advance_aside({});
   save_part();
-  outputs_.say(report::text_of_failure(reproducer, outputs_.style()));
+  const std::string story = report::text_of_failure(reproducer, outputs_.style());
   triage::RecordedRun played = std::exchange(played_, {});
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
         reproducer, failure.smallest ? std::move(played) : triage::RecordedRun(),
         {failure.original,
          failure.smallest ? failure.smallest->thresholds : std::vector<testgen::Threshold>(),
-         failure.work_left, failure.finding.places, !failure.smallest});
+         failure.work_left, failure.finding.places, !failure.smallest},
+        story);
+  else
+    outputs_.say(story);
   if (options_.keeps_going) outputs_.say("\n");
 }
 

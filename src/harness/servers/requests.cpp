@@ -378,12 +378,14 @@ void Requests::give_up(Request& request) {
   const bool awaits_a_line =
       request.must_fit != nullptr && (request.request->jq.empty() || request.is_input());
   request.says_no = awaits_a_line && !request.is_input() && !(request.said + request.partial).empty();
+  if (!request.is_input() && !have_worked_.contains(request.request) &&
+      (request.said + request.partial).empty())
+    return end(request, fmt::format("no answer came within {}. If the server does not answer this request, "
+                                    "send it with a command, such as "
+                                    "run = \"bash -c 'echo {{version}} >/dev/tcp/{{address}}/{{port}}'\"",
+                                    within));
   if (awaits_a_line) return end(request, "no line that fits \"match\" came within " + within);
   if (have_worked_.contains(request.request)) return end(request, "no complete answer came within " + within);
-  if ((request.said + request.partial).empty())
-    return end(request, fmt::format(
-        "no answer came within {}. If the server does not answer this request, send it with a command, such as "
-        "run = \"bash -c 'echo {{version}} >/dev/tcp/{{address}}/{{port}}'\"", within));
   end(request,
       fmt::format(
           "the answer never ends: the server did not close the connection within {}. Send a command that "

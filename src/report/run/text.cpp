@@ -137,19 +137,21 @@ std::string expectations(const Result& result, const TextStyle& style) {
 }
 
 std::string checks_in(const Result& result, const TextStyle& style, bool has_notes) {
-  constexpr std::ptrdiff_t kFewWarnings = 2;
+  constexpr std::ptrdiff_t kFewWarnings = 3;
   Notes notes = has_notes ? notes_of(result) : Notes();
   std::erase_if(notes, std::mem_fn(&Note::has_case));
   std::ptrdiff_t warnings = 0;
   std::size_t hidden = 0;
   if (is_brief(result, style))
     std::erase_if(notes, [&](const Note& note) {
-      const bool is_too_many = note.level == Note::Level::warning && ++warnings > kFewWarnings;
+      const bool is_too_many =
+          (note.level == Note::Level::warning || note.level == Note::Level::inconclusive) &&
+          ++warnings > kFewWarnings;
       hidden += is_too_many ? 1 : 0;
       return is_too_many || note.level == Note::Level::not_checked;
     });
   const std::string text =
-      expectations(result, style) + text_of_notes(notes, style) + more_in_details(hidden, "more warning");
+      expectations(result, style) + text_of_notes(notes, style) + more_in_details(hidden, "more note");
   return text.empty() ? "" : "\nExpectations\n" + text;
 }
 
@@ -164,8 +166,9 @@ std::string end_of_log(const metrics::Finding& failure, bool is_whole, std::opti
                                      : failure.heading_of_log,
                                  seed ? fmt::format(" (seed {})", *seed) : "");
   // A detector's report needs all its stacks.
-  for (const std::string& line :
-       is_whole || failure.metric == checks::kReports ? failure.log : checks::gist_of(failure.log))
+  for (const std::string& line : is_whole || failure.metric == checks::kReports
+                                     ? failure.log
+                                     : checks::gist_of(failure.log, !failure.heading_of_log.empty()))
     text += "  | " + printable(history::readable_line(line), "\t") + '\n';
   return text;
 }

@@ -39,12 +39,36 @@ TEST_F(OwnError, AnErrorThatTheFailingNodeRepeatsIsQuoted_AndTheRunsAreCounted) 
             HasSubstr("2 of 2 runs failed")));
 }
 
+TEST_F(OwnError, AStackIsQuotedWithTheReasonBeforeIt) {
+  EXPECT_THAT(run("stack").out, HasSubstr("  | TypeError: no meta\n  |     at merge (/app/n.js:3:9)\n"));
+}
+
+TEST_F(OwnError, TryQuotesItBeforeTheStory) {
+  describe("thread");
+  const std::string out = here({"try", "--only=calm", "it.toml"}).out;
+  EXPECT_LT(out.find("| TypeError: 'NoneType'"), out.find("The smallest run")) << out;
+}
+
+TEST_F(OwnError, CompareBlamesNoFaultThatItHasNotTested) {
+  describe("deaf");
+  EXPECT_THAT(here({"compare", "it.toml", "--loss=30%", "--repeat=2"}).out,
+              AllOf(HasSubstr("node 1 lacks write"), Not(HasSubstr("\"loss\" dropped"))));
+}
+
+TEST_F(OwnError, NoOutputReplacesAModuleOfTheProgram) {
+  folder_.write("module.py", "x = 1\n");
+  EXPECT_EQ(run("none", "", {"--json=module.py"}).exit_code, 64);
+  EXPECT_EQ(file("module.py"), "x = 1\n");
+}
+
 TEST_F(OwnError, KeepSavesTheLogsOfAClusterThatDeliversNothing) {
   const Ended ended = run("shy", "", {"--keep=kept"});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("run.age"));
   EXPECT_TRUE(std::filesystem::exists(folder_.path("kept/n0.log")));
   EXPECT_THAT(file("kept/error.txt"), HasSubstr("nothing was delivered"));
+  EXPECT_EQ(here({"try", "it.toml", "--keep=tried"}).exit_code, 69);
+  EXPECT_THAT(file("tried/n0.log"), HasSubstr("listening"));
 }
 
 TEST_F(OwnError, ALogOfTheWholeStateDeliversNothingTwice) {
