@@ -51,7 +51,8 @@ void Complaints::observe(const history::HistoryEvent& record) {
   const std::string_view text = line->text.substr(0, kMaxBytes);
   const Tick at = history_.has_begun() ? line->at : kEver;
   Said& said = said_[line->node];
-  if (said.open != nullptr && std::abs(line->at - said.opened) < 100 * kMillisecond) {
+  if (said.open != nullptr && (said.open->at == kEver) == (at == kEver) &&
+      std::abs(line->at - said.opened) < 100 * kMillisecond) {
     if (said.open->lines.size() < kMaxLines) said.open->lines.emplace_back(text);
     return;
   }

@@ -191,12 +191,13 @@ class SuiteCheck {
   /// Whoever must weigh more traffic wants to see what it has gained.
   bool has_news_beside_traffic(std::size_t i) const {
     const bool costs_more = std::ranges::any_of(begun_, [this](const auto& each) {
-      return has_change(each.first, [](const Change& change) { return change.is_worse() && change.is_any_traffic(); });
+      return has_change(each.first,
+                        [](const Change& change) { return change.is_worse() && change.is_any_traffic(); });
     });
     return has_change(i, [&](const Change& each) {
-      return !each.is_any_traffic() &&
-             (each.status >= regression::Status::undecided || each.statistics.loss > regression::Strength::none ||
-              (costs_more && each.statistics.gain > regression::Strength::none));
+      return !each.is_any_traffic() && (each.status >= regression::Status::undecided ||
+                                        each.statistics.loss > regression::Strength::none ||
+                                        (costs_more && each.statistics.gain > regression::Strength::none));
     });
   }
 

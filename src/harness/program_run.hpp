@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "checks/checks.hpp"
+#include "checks/complaints.hpp"
 #include "checks/judging/deadlock.hpp"
 #include "checks/judging/excusing.hpp"
 #include "faults/cuts.hpp"
@@ -23,7 +24,6 @@
 #include "harness/usage_meter.hpp"
 #include "history/json_lines.hpp"
 #include "workload/last_writes.hpp"
-#include "checks/complaints.hpp"
 
 namespace hearsay::harness {
 

@@ -2,9 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <variant>
 #include <fmt/ranges.h>
+#include <variant>
 
+#include "base/formatting.hpp"
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
@@ -12,7 +13,6 @@
 #include "checks/traces/frames.hpp"
 #include "harness/program_run.hpp"
 #include "host/build.hpp"
-#include "base/formatting.hpp"
 
 namespace hearsay::harness {
 
@@ -42,10 +42,11 @@ void ProgramRun::asserted_too_much(NodeId node, const std::string& limit) {
 void ProgramRun::looped(NodeId node, const host::BusyLoop& loop) {
   if (std::exchange(has_busy_loop_, true)) return;
   history_.add(metrics::Finding{
-      .text = fmt::format("node {} was in a busy loop {}: a thread called {} again and again, and never waited. "
-                          "That takes a whole processor, and makes this run slow",
-                          node, history_.has_begun() ? "at " + format_time(now()) : "while it started",
-                          fmt::join(loop.names, ", ")),
+      .text =
+          fmt::format("node {} was in a busy loop {}: a thread called {} again and again, and never waited. "
+                      "That takes a whole processor, and makes this run slow",
+                      node, history_.has_begun() ? "at " + format_time(now()) : "while it started",
+                      fmt::join(loop.names, ", ")),
       .kind = checks::kBusyLoop,
       .node = node,
       .at = history_.has_begun() ? now() : 0});

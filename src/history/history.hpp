@@ -109,7 +109,6 @@ class History {
   const Excuses& excuses() const { return excuses_; }
   RequiredWrites required_writes() const { return {observed_, lifecycles_}; }
 
-  const QuotedLines& quotes() const { return quotes_; }
   const LastLines& last_lines(NodeId node) const { return last_lines_[node]; }
 
   /// How long a node may take to crash after the cause: computing takes time only in real time.

@@ -115,7 +115,8 @@ void JsonLines::take(const Sample& sample) {
 void JsonLines::take(const NodeChange& change) {
   if (change.goes_down()) probed_.erase(change.node);
   Fields fields = {{"type", "node"}, {"node", change.node}, {"event", event_of(change)}};
-  if (change.what == NodeChange::Type::wiped) fields["wiped"] = true;
+  if (const bool is_wiped = change.what == NodeChange::Type::wiped; is_wiped || fields["event"] == "killed")
+    fields["wiped"] = is_wiped;
   if (change.by != kNoFault) fields["fault"] = scenario_.faults.at(change.by - 1U).name;
   if (change.exit || !change.words.empty())
     fields["text"] = (change.exit ? change.exit->words : "") + change.words;

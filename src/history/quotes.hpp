@@ -19,14 +19,12 @@ class QuotedLines {
   /// The last such line that the node logged from `from` to `to`. Empty if there is none.
   std::string line(NodeId node, Tick from, Tick to) const;
 
+ private:
   struct Line {
     Tick at;
     std::string text;
   };
 
-  const std::vector<Line>& of(NodeId node) const { return lines_[node]; }
-
- private:
   std::vector<std::vector<Line>> lines_;  // by node; the last one of each moment
 };
 

@@ -17,12 +17,12 @@
 #include "base/process_exit.hpp"
 #include "base/random.hpp"
 #include "base/stall.hpp"
+#include "host/busy_loop.hpp"
 #include "host/descriptor.hpp"
 #include "host/end.hpp"
 #include "host/process.hpp"
 #include "host/thread.hpp"
 #include "host/traces.hpp"
-#include "host/busy_loop.hpp"
 
 namespace hearsay::host {
 

@@ -92,7 +92,8 @@ class PairedTest {
 
   Differences weigh_loss(const auto& gain, bool exceeds_margin) {
     Differences differences = differences_by(gain);
-    for (std::size_t run = 0; run < statistics_.pairs; ++run) statistics_.worse_pairs += gain(run) < 0 ? 1 : 0;
+    for (std::size_t run = 0; run < statistics_.pairs; ++run)
+      statistics_.worse_pairs += gain(run) < 0 ? 1 : 0;
     statistics_.interval = differences.interval();
     if (exceeds_margin && differences.mean() <= -kShareThatMatters)
       statistics_.loss = differences.show_fall(error_)                    ? Strength::significant

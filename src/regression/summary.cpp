@@ -22,8 +22,9 @@ std::vector<std::string> summary_of(const Samples& samples) {
     lines.push_back("commit rate: " + rounded_share(rate));
   for (const auto& [name, share] : kPace)
     if (const auto pace = samples.pace.find(name); !lines.empty())
-      lines.push_back(fmt::format("latency {}: {}", name,
-                                  pace == samples.pace.end() ? "too few commits" : rounded_duration(pace->second.latency)));
+      lines.push_back(fmt::format(
+          "latency {}: {}", name,
+          pace == samples.pace.end() ? "too few commits" : rounded_duration(pace->second.latency)));
   if (!samples.sent.empty())
     lines.push_back("messages per run: " + rounded_number(mean_of_runs(samples.sent)));
   for (const checks::MetricSpec* metric : checks::metric_specs()) {

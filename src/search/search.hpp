@@ -34,7 +34,6 @@ class Search {
   void go_on_after_rows(std::uint64_t work_of_rows);
 
   bool goes_on();
-  std::uint64_t work() const { return work_; }
 
   /// About how much of the whole trial is done, if this share of the fixed rows is.
   double share_done(std::uint64_t work_of_rows, double share_of_rows) const;

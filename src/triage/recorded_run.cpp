@@ -1,10 +1,10 @@
 #include "triage/recorded_run.hpp"
 
+#include <fmt/format.h>
+#include <algorithm>
 #include <exception>
 #include <mutex>
 #include <utility>
-#include <fmt/format.h>
-#include <algorithm>
 
 #include "triage/remedies.hpp"
 #include "verdict/verdict.hpp"
@@ -59,7 +59,8 @@ RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenari
   return recorded;
 }
 
-page::Remedies remedies_for(runner::Runner& runner, const scenario::Scenario& scenario, const metrics::Outcome& run) {
+page::Remedies remedies_for(runner::Runner& runner, const scenario::Scenario& scenario,
+                            const metrics::Outcome& run) {
   constexpr std::uint64_t kMaxFaults = 10;
   constexpr std::uint64_t kMaxMessages = 20'000'000;  // of built-in nodes, in the runs for all faults
   constexpr std::uint64_t kMaxWork = 200'000;         // the same for programs
@@ -68,14 +69,18 @@ page::Remedies remedies_for(runner::Runner& runner, const scenario::Scenario& sc
   const std::size_t max = std::min(kMaxFaults, is_program ? kMaxWork / (run.programs.value().work + 1)
                                                           : kMaxMessages / (run.messages.sent + 1));
   if (max == 0)
-    return {.left_out = "this run is too long for the page to try what would have saved it. `hearsay explain` does that"};
+    return {
+        .left_out =
+            "this run is too long for the page to try what would have saved it. `hearsay explain` does that"};
   const metrics::Outcome before = is_program || run.world == "sim" ? run : run_again(runner, scenario);
   if (lost_in(before) != lost_in(run)) return {};
-  return {remedies(runner, scenario, before, runner::nobody(), max),
-          max >= scenario.faults.size()
-              ? ""
-              : fmt::format("of {} faults, the page has tried to leave out only the {} that hit most. `hearsay "
-                            "explain` tries all", scenario.faults.size(), max)};
+  return {
+      remedies(runner, scenario, before, runner::nobody(), max),
+      max >= scenario.faults.size()
+          ? ""
+          : fmt::format("of {} faults, the page has tried to leave out only the {} that hit most. `hearsay "
+                        "explain` tries all",
+                        scenario.faults.size(), max)};
 }
 
 }  // namespace hearsay::triage

@@ -303,7 +303,8 @@ std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Out
   bare.expectations.clear();   // one may name a fault that is left out
   bare.programs.logs.clear();  // they belong to the run as it is
   runner::ProgressLine line(listener);
-  std::vector<Remedy> all = try_each(runner, without_each_fault(bare, before, tried), before, has_other_seeds, line);
+  std::vector<Remedy> all =
+      try_each(runner, without_each_fault(bare, before, tried), before, has_other_seeds, line);
   line.say("trying without several faults");
   std::vector<Changed> changed;
   if (tried >= scenario.faults.size()) changed = without_several_faults(runner, bare, before, all);
@@ -313,7 +314,8 @@ std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Out
   if (runner.interrupted()) return {};
   for (const char* parameter : {"fanout", "rounds"}) {
     line.say(fmt::format("raising {} until nothing is lost", parameter));
-    if (const auto enough = enough_of(runner, parameter, bare, before, has_other_seeds)) all.push_back(*enough);
+    if (const auto enough = enough_of(runner, parameter, bare, before, has_other_seeds))
+      all.push_back(*enough);
   }
   std::ranges::stable_sort(all, {}, [](const Remedy& remedy) {
     const auto gain =

@@ -370,7 +370,8 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
   std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
     which.push_back(fmt::format("seed {}", outcome.seed + worst.run));
-  const auto failed = std::ranges::count(runs, Verdict::fail, [&](const RunValue& each) { return judge(condition, each); });
+  const auto failed =
+      std::ranges::count(runs, Verdict::fail, [&](const RunValue& each) { return judge(condition, each); });
   if (runs.size() > 1)
     which.push_back(failed > 0 ? fmt::format("the worst; {} of {} runs failed", failed, runs.size())
                                : fmt::format("the worst of {} runs", runs.size()));

@@ -172,7 +172,7 @@ test('among more versions than there is room for, the worst of each place is sho
   const columns = page.getByRole('slider', { name: 'Version', exact: true });
   const width = (await columns.boundingBox())?.width ?? 0;
   const end = versions[versions.length - 1].published_us + lossy.interval_us;
-  const lost = 44 + (versions[15].published_us / end) * (width - 44);
+  const lost = 56 + (versions[15].published_us / end) * (width - 56);
   await columns.click({ position: { x: lost, y: 100 } });
   await says(page, 'h2', 'never received version 16');
 });

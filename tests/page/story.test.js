@@ -51,3 +51,12 @@ test('a lost version names the pause, the delay and the damage that held it up',
     /Before the deadline, node 3 was paused, lag delayed messages,? and noise damaged messages\.$/,
   );
 });
+
+test('a fault on another node is no reason, and the pause of a server is one', () => {
+  const faults = [{ ...fault('lag', 'delay'), parameters: { to: 1 } }, fault('frozen', 'pause')];
+  const text = storyIn(run({ faults, versions: [version(1, [1, 2, 3, -1])] })).text;
+  assert.match(
+    text.map((part) => (typeof part === 'string' ? part : part.name)).join(''),
+    /Before the deadline, frozen paused nodes\.$/,
+  );
+});

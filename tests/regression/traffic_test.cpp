@@ -79,8 +79,12 @@ TEST(SmallBaseline, GetsMoreRunsOnlyIfTheyCanDecide) {
 
 TEST(NewFailures, AreProvedByAllScenariosTogether) {
   const auto failing = [](std::uint64_t first_seed, std::uint64_t runs, double before = 0) {
-    Change change = {.name = "missing", .kind = Kind::signature, .before = before, .runs_before = 24,
-                     .runs_now = 24, .first_seed = first_seed};
+    Change change = {.name = "missing",
+                     .kind = Kind::signature,
+                     .before = before,
+                     .runs_before = 24,
+                     .runs_now = 24,
+                     .first_seed = first_seed};
     while (runs > 0) change.failing_seeds.push_back(first_seed + --runs);
     return std::vector{change};
   };

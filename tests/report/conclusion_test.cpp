@@ -77,7 +77,9 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
           format.name == "svg" || (format.name == "html" && !std::is_same_v<Subject, SearchResult>);
       // The chart of a comparison only marks a row that fails.
       const bool marks_only = GetParam() == Level::failure && std::is_same_v<Subject, ComparisonResult>;
-      if (format.reader == Audience::programs || (is_chart && (marks_only || GetParam() > Level::inconclusive))) continue;
+      if (format.reader == Audience::programs ||
+          (is_chart && (marks_only || GetParam() > Level::inconclusive)))
+        continue;
       EXPECT_THAT(text, HasSubstr("planted")) << format.name;
     }
   }

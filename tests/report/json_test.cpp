@@ -30,8 +30,8 @@ TEST(JsonReport, HasTheKeysOfTheSchemaInTheirOrder) {
                   "coverage", "messages", "measured_loss", "dropping_faults", "faults", "expectations",
                   "verdict", "trace_digest", "learned_digest", "lag_ms", "clock_wait_ms", "served",
                   "programs", "reasons", "bugs", "lost_versions", "unchecked", "caveats"));
-  EXPECT_THAT(keys(json["versions"]),
-              ElementsAre("published", "committed", "lost", "late", "unchecked", "never_entered", "open", "overtaken", "foreign"));
+  EXPECT_THAT(keys(json["versions"]), ElementsAre("published", "committed", "lost", "late", "unchecked",
+                                                  "never_entered", "open", "overtaken", "foreign"));
   EXPECT_THAT(keys(json["commit_rate"]), ElementsAre("value", "low", "high", "confidence"));
   EXPECT_THAT(keys(json["commit_latency_ms"]), ElementsAre("min", "p50", "p90", "p99", "max"));
   EXPECT_THAT(keys(json["messages"]),
@@ -51,10 +51,9 @@ TEST(JsonReport, GivesTheFiguresOfTheResult) {
   EXPECT_EQ(json["seed"], 7);
   EXPECT_EQ(json["duration_ms"], 31'000.0);
   EXPECT_EQ(json["unit"], "version");
-  EXPECT_EQ(
-      json["versions"].dump(),
-      R"({"published":20,"committed":19,"lost":1,"late":0,"unchecked":0,"never_entered":0,)"
- R"("open":0,"overtaken":0,"foreign":0})");
+  EXPECT_EQ(json["versions"].dump(),
+            R"({"published":20,"committed":19,"lost":1,"late":0,"unchecked":0,"never_entered":0,)"
+            R"("open":0,"overtaken":0,"foreign":0})");
   EXPECT_EQ(json["commit_rate"]["value"], 0.95);
   EXPECT_NEAR(json["commit_rate"]["low"], 0.7512672, 1e-7);
   EXPECT_NEAR(json["commit_rate"]["high"], 0.9987349, 1e-7);

@@ -100,7 +100,8 @@ TEST(Text, ShowsHowFarLostVersionsGot) {
   EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("lost version 1: reached no node\n"
                                                          "late version 2: reached every node, but too late\n"
                                                          "lost version 3: reached 49 of 50 nodes\n"));
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("3 did not (1 arrived after the deadline of 30s, 1 reached no node)"));
+  EXPECT_THAT(to_text(result, {.width = 200}),
+              HasSubstr("3 did not (1 arrived after the deadline of 30s, 1 reached no node)"));
 }
 
 TEST(Text, SaysOfALiveRunWhichLostVersionsAFasterMachineMayHaveCommitted) {

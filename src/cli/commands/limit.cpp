@@ -15,6 +15,7 @@
 #include "cli/input/notices.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "compare/limit.hpp"
 #include "report/compare/cells.hpp"
@@ -22,7 +23,6 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
-#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {

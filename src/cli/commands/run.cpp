@@ -17,13 +17,13 @@
 #include "cli/input/notices.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/kept_run.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/output/recorded.hpp"
 #include "cli/runs/suite.hpp"
 #include "cli/runs/suite_evidence.hpp"
 #include "report/report.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/worlds.hpp"
-#include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
 namespace {

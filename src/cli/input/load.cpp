@@ -11,6 +11,7 @@
 #include "cli/input/folders.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/output/environment.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "scenario/groups.hpp"
@@ -62,6 +63,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
     runner::validate(scenarios.back());
     if (!scenarios.back().missing_secrets.empty()) throw InputError(scenarios.back().missing_secrets);
     note_secrets(scenarios.back());
+    warn_of_other_environment(file);
     if (scenario::has_containers(scenarios.back().programs)) return;
     for (std::string* command : scenario::commands_in(scenarios.back()))
       *command = checked_command(*command, scenarios.back().programs.folder);

@@ -17,6 +17,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/output/annotate.hpp"
+#include "cli/output/environment.hpp"
 #include "cli/output/own_folder.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/output/secrets.hpp"
@@ -46,7 +47,8 @@ std::filesystem::path signature_file_of(std::filesystem::path scenario) {
 
 /// Returns the files of a folder that need no run.
 std::map<std::string, std::string> files_of_scenario(const std::string& toml, const std::string& signature) {
-  std::map<std::string, std::string> files = {{kScenarioFile, toml}};
+  std::map<std::string, std::string> files = {{kScenarioFile, toml},
+                                              {kEnvironmentFile, digest_of_environment()}};
   if (!signature.empty())
     files[signature_file_of(kScenarioFile)] = scenario::without_secrets(signature, noted_secrets()) + '\n';
   return files;

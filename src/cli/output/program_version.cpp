@@ -53,7 +53,8 @@ std::string file_in_words(const NamedFile& file, const std::string& version = ""
 }
 
 /// Fills in the placeholders of a node. Its folder and its address name no file that outlasts the run.
-StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command, bool has_placeholders = true) {
+StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command,
+                          bool has_placeholders = true) {
   const scenario::ProgramConfig& programs = scenario.programs;
   const scenario::Group* const group = scenario::group_of(programs, node);
   const scenario::PlaceholderValues with = {

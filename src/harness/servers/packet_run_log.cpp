@@ -40,15 +40,15 @@ void PacketRunLog::capture(const Packet& packet, Tick date) {
 
 std::uint64_t PacketRunLog::add(const Packet& packet, const Sending& sending, bool is_copy, FaultId fault,
                                 const metrics::Connection& connection) {
-  const host::net::Address server = servers_.try_emplace(std::minmax(packet.from, packet.to), packet.to).first->second;
+  const host::net::Address server =
+      servers_.try_emplace(std::minmax(packet.from, packet.to), packet.to).first->second;
   const bool is_datagram = packet.protocol == host::net::Protocol::udp && !packet.is_refusal;
   if (!is_datagram && packet.bytes.empty() && !packet.rst && !connection.is_event() &&
       !(packet.syn && packet.acknowledged == 0))
     return 0;
   std::string from = sending.from == kInitiator ? "program" : scenario::name_of_node(sending.from);
   std::string to = scenario::name_of_node(sending.to);
-  if (sending.from == kInitiator && packet.from == server)
-    std::swap(from, to);  // the node answers
+  if (sending.from == kInitiator && packet.from == server) std::swap(from, to);  // the node answers
   const std::uint64_t number = inspector_->add({.from = std::move(from),
                                                 .to = std::move(to),
                                                 .sent = sending.at,

@@ -6,9 +6,9 @@
 #include <array>
 #include <sstream>
 
+#include "base/text.hpp"
 #include "report/characters.hpp"
 #include "report/xml_text.hpp"
-#include "base/text.hpp"
 
 namespace hearsay::report {
 

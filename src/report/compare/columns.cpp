@@ -56,7 +56,8 @@ std::string remark(const std::optional<RelativeResult>& relative) {
   if (std::ranges::count(relative->changes, regression::Reason::new_bug, &regression::Change::reason) > 0)
     return "worse: a new failure";
   if (!relative->gain.empty()) return "trade: " + short_name_of(relative->gain);
-  return fmt::format("{}{}{}", to_string(relative->is), relative->in.empty() ? "" : ": ", short_name_of(relative->in));
+  return fmt::format("{}{}{}", to_string(relative->is), relative->in.empty() ? "" : ": ",
+                     short_name_of(relative->in));
 }
 
 bool any_never_entered(const ComparisonResult& comparison) {

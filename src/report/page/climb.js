@@ -192,7 +192,7 @@ function drawDots({ pen, x, y }, life) {
 function drawEnd({ pen, width, x, y }, life, moment) {
   const bold = { colour: colours.fg, size: 13, weight: 600 };
   if (moment >= life.committed) {
-    const at = x(life.committed);
+    const at = Math.max(150, x(life.committed)); // beside the title of the axis
     const align = at > width - 150 ? 'right' : 'left';
     write(pen, `${everyone(life)}, ${duration(life.committed)}`, Math.min(at, width - RIGHT), TOP - 13, {
       ...bold,

@@ -10,7 +10,7 @@ import { axisTime } from './text.js';
 
 const TOP_ROOM = 20; // for the numbers of lost versions
 const AXIS = 34;
-const START = 44;
+const START = 56;
 const THINNEST = 4;
 const WIDEST = 44;
 

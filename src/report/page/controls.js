@@ -8,7 +8,7 @@ import { chooseNode, stage } from './stage.js';
 import { capital } from './text.js';
 import { faultName } from './words.js';
 
-const RESTS = 600; // in ms: a slider has come to rest
+const AT_REST = 600; // in ms: a slider has come to rest
 
 let inHand = ''; // what the rows of faults were made from
 let ofNode = ''; // the same for the buttons of the node
@@ -23,7 +23,8 @@ export function showControls() {
   showNode(run);
   const rules = run.faults.filter((fault) => fault.in_force);
   const state = JSON.stringify(rules.map(({ name, parameters }) => [name, parameters]));
-  if (state === inHand || wanted.size > 0) return;
+  // A slider that is replaced loses the drag or the key that it is taking.
+  if (state === inHand || wanted.size > 0 || byId('faults').matches(':active')) return;
   inHand = state;
   const cut = rules.some((fault) => fault.kind === 'partition') ? [] : [cutRow(run)];
   const loss = rules.some(({ kind, parameters }) => kind === 'drop' && 'probability' in parameters)
@@ -37,7 +38,11 @@ function ruleRow(run, fault) {
   const path = `/faults/${encodeURIComponent(fault.name)}`;
   const place = run.faults.indexOf(fault);
   const verb = fault.kind === 'partition' ? 'Heal' : 'End';
-  const end = button(`end-${place}`, verb, () => ask('DELETE', path), `${verb} ${fault.name}`);
+  const remove = () => {
+    wanted.delete(fault.name);
+    ask('DELETE', path);
+  };
+  const end = button(`end-${place}`, verb, remove, `${verb} ${fault.name}`);
   const name = make('span', {}, faultName(run, fault), ` ${fault.kind === fault.name ? '' : fault.kind}`);
   if (fault.kind === 'partition' && String(fault.parameters.between) === String(halves(run.nodes)))
     return make('div', { class: 'control' }, name, end, initiatorNote());
@@ -77,15 +82,15 @@ async function sendAtRest(name, probability, set) {
   const isSending = wanted.has(name);
   wanted.set(name, probability);
   if (isSending) return;
-  for (let sent = ''; sent !== wanted.get(name);) {
+  for (let sent = ''; wanted.has(name) && sent !== wanted.get(name);) {
     const value = wanted.get(name) ?? probability;
-    await new Promise((done) => setTimeout(done, RESTS));
+    await new Promise((done) => setTimeout(done, AT_REST));
     if (value !== wanted.get(name)) continue;
     if (!(await set(value))) inHand = '';
     sent = value;
   }
   wanted.delete(name);
-  showControls();
+  if (!inHand) showControls();
 }
 
 /** @param {number} place of the fault @param {string} name @param {number} percent @param {(probability: string) => Promise<boolean>} set */
@@ -163,7 +168,6 @@ export async function listenToControls() {
   select.append(...kinds.map(({ name, summary }) => make('option', { value: name, title: summary }, name)));
   select.onchange = () => {
     const kind = kinds.find(({ name }) => name === select.value);
-    select.value = '';
     if (kind) showForm(kind);
   };
 }

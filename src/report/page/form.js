@@ -44,10 +44,9 @@ export function freeName({ faults }, wanted) {
 /** @param {Kind} kind */
 export function showForm(kind) {
   const { run } = stage;
-  const close = () => refill(byId('form'));
   const form = make(
     'form',
-    { 'aria-label': `Add ${kind.name}`, onsubmit: (event) => submit(event, kind, close) },
+    { 'aria-label': `Add ${kind.name}`, onsubmit: (event) => submit(event, kind) },
     make('p', { class: 'note' }, `${kind.name}: ${kind.summary}`),
     make(
       'label',
@@ -60,11 +59,10 @@ export function showForm(kind) {
       'span',
       { class: 'buttons' },
       make('button', { class: 'solid button' }, 'Add'),
-      make('button', { type: 'button', class: 'button', onclick: close }, 'Cancel'),
+      make('button', { type: 'button', class: 'button', onclick: closeForm }, 'Cancel'),
     ),
   );
   refill(byId('form'), form);
-  form.querySelectorAll('input')[1]?.focus();
 }
 
 /** @param {Parameter} parameter @param {Kind} kind @param {number} nodes */
@@ -79,14 +77,20 @@ function fieldOf({ name, type, default: usual, summary, choices }, kind, nodes) 
   return make('label', {}, name, make('input', { ...hint, value, placeholder: usual ?? '' }));
 }
 
-/** @param {SubmitEvent} event @param {Kind} kind @param {() => void} close */
-async function submit(event, kind, close) {
+function closeForm() {
+  refill(byId('form'));
+  refill(byId('refusal'));
+  Object.assign(byId('kind'), { value: '' }).focus();
+}
+
+/** @param {SubmitEvent} event @param {Kind} kind */
+async function submit(event, kind) {
   event.preventDefault();
   const fields = new FormData(/** @type {HTMLFormElement} */ (event.target));
   const given = [...fields]
     .filter(([, value]) => value !== '')
     .map(([name, value]) => [name, name === 'name' ? value : valueOf(String(value))]);
-  if (await ask('POST', '/faults', { kind: kind.name, ...Object.fromEntries(given) })) close();
+  if (await ask('POST', '/faults', { kind: kind.name, ...Object.fromEntries(given) })) closeForm();
 }
 
 /** Reads numbers and lists as JSON. All else is text: 30%, 100ms, 0..9. @param {string} written */

@@ -35,7 +35,13 @@ function cutSentence({ live, faults, duration_us }) {
 }
 
 /** @param {Run} run */
-export const headline = (run) => cutSentence(run) || versionsSentence(run);
+export const headline = (run) => cutSentence(run) || versionsSentence(run) + backlog(run);
+
+/** Versions that neither commit nor reach their deadline would leave an old success in the headline. @param {Run} run */
+function backlog({ live, open, lives }) {
+  const waiting = live && open && lives.length ? open.id - lives[lives.length - 1].id : 0;
+  return waiting > 3 ? `; at least ${digits(waiting)} newer ones are on the way` : '';
+}
 
 /** @param {Run} run */
 function versionsSentence(run) {

@@ -23,6 +23,7 @@ const HINDERS = {
   corrupt: 'damaged messages',
   delay: 'delayed messages',
   hold: 'held messages back',
+  pause: 'paused nodes',
   reorder: 'held messages back',
   skew: 'changed the speed of clocks',
   slow: 'slowed nodes down',
@@ -36,10 +37,18 @@ function heldUp(run, life, node) {
   if (life.end !== 'lost' || !late.length) return [];
   const [from, to] = [life.published, life.published + deadline];
   const pauses = run.outages.filter((each) => each.state === 'paused' && each.from <= to && from < each.to);
-  const paused = run.weight > 1 ? [] : late.filter((each) => pauses.some((pause) => pause.node === each));
+  const paused = run.weight > 1 ? [] : [...new Set(pauses.map((pause) => pause.node))];
   const who = paused.length === 1 ? `node ${paused[0]} was` : `${counted(paused.length, 'node')} were`;
+  const isDropped = droppedOnWayTo(life, late).length > 0;
+  /** @param {Fault} fault */
+  const mayExplain = ({ kind, parameters: { to: receiver, nodes: target = receiver } }) =>
+    kind === 'pause' ? !paused.length : !isDropped && (typeof target !== 'number' || late.includes(target));
   const acted = run.faults.filter(
-    (fault) => HINDERS[fault.kind] && (fault.on_nodes || fault.hit > 0) && isOpen(fault, from, to),
+    (fault) =>
+      HINDERS[fault.kind] &&
+      (fault.on_nodes || fault.hit > 0) &&
+      isOpen(fault, from, to) &&
+      mayExplain(fault),
   );
   const reasons = [
     ...(paused.length ? [[`${who} paused`]] : []),

@@ -23,7 +23,7 @@ export function showHeading() {
   byId('headline').textContent = headline(run);
   showVerdict(verdictSentence(run));
   byId('summary').textContent = summary(run);
-  refill(byId('lost'), ...lostNumbers(run));
+  if (!byId('lost').matches(':active')) refill(byId('lost'), ...lostNumbers(run)); // keeps a click alive
   refill(byId('keys'), ...keyNames(run));
 }
 

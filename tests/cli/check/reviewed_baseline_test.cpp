@@ -31,8 +31,10 @@ publish.deadline = "3s"
 
 TEST_F(ReviewedBaseline, EachRunHasItsOwnAge_UnlessAnOutageMeetsAColdCluster) {
   const auto settings_with = [this](const std::string& window) {
-    describe("none", "fault = [{ kind = 'partition', between = [0, '*'], " + window + " }]");
-    scenario::Scenario scenario = runner::load_text(file("it.toml"), folder_.path("it.toml"), {});
+    describe("none");
+    scenario::Scenario scenario = runner::load_text(
+        "fault = [{ kind = 'partition', between = [0, '*'], " + window + " }]\n" + file("base.toml"),
+        "it.toml", {});
     std::vector<std::string> settings;
     compare::vary_ages(scenario, settings);
     return settings;

@@ -82,7 +82,8 @@ TEST_F(TwoBuilds, AreNeverMixedInOneResult) {
   EXPECT_THAT(mixed.err, HasSubstr("node.sh has changed"));
   EXPECT_EQ(with_script("touch node.sh").exit_code, 0);
   folder_.write("helper.sh", "true\n");
-  EXPECT_THAT(with_script("#!/bin/sh\nsh helper.sh\necho '# rebuilt' >>helper.sh").err, HasSubstr("helper.sh has changed"));
+  EXPECT_THAT(with_script("#!/bin/sh\nsh helper.sh\necho '# rebuilt' >>helper.sh").err,
+              HasSubstr("helper.sh has changed"));
 }
 
 TEST_F(TwoBuilds, BuiltInNodesHaveNoOlderBuild) {

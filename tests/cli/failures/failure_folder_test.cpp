@@ -86,10 +86,10 @@ TEST_F(AFailure, OfTryLeavesOneFolderAndShowsTheStackTrace) {
   EXPECT_EQ(tried.exit_code, 1) << tried.err;
   EXPECT_THAT(tried.err, AllOf(HasSubstr("Report      hearsay-failure/page.html"),
                                ContainsRegex("\\| +File .*node\", line 12"), HasSubstr("| KeyError: 1\n")));
-  EXPECT_THAT(
-      files_in("hearsay-failure"),
-      ::testing::ElementsAre("history.jsonl", "messages.jsonl", "n0.log", "n1.log", "page.html", "report.md",
-                             "result.json", "scenario.signature", "scenario.toml", "scenario.toml.orig"));
+  EXPECT_THAT(files_in("hearsay-failure"),
+              ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log",
+                                     "n1.log", "page.html", "report.md", "result.json", "scenario.signature",
+                                     "scenario.toml", "scenario.toml.orig"));
   EXPECT_EQ(here({"run", "hearsay-failure/scenario.toml"}).exit_code, 1);
 
   const nlohmann::json json = nlohmann::json::parse(tried.out);
@@ -122,9 +122,9 @@ TEST_F(AFailure, ReplacesTheLastOneButNothingOfTheUser) {
   folder_.write("hearsay-failure/scenario.toml", "# mine, too");
   EXPECT_THAT(test().err, HasSubstr("is now hearsay-failure/scenario.toml.1"));
   EXPECT_THAT(files_in("hearsay-failure"),
-              ::testing::ElementsAre("history.jsonl", "messages.jsonl", "n0.log", "n1.log", "notes",
-                                     "page.html", "report.md", "result.json", "scenario.signature",
-                                     "scenario.toml", "scenario.toml.1"));
+              ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log",
+                                     "n1.log", "notes", "page.html", "report.md", "result.json",
+                                     "scenario.signature", "scenario.toml", "scenario.toml.1"));
   EXPECT_EQ(file("hearsay-failure/scenario.toml.1"), "# mine, too");
 
   const Ended refused = test({"--keep", "."});

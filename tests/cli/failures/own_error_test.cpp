@@ -51,7 +51,7 @@ TEST_F(OwnError, TryQuotesItBeforeTheStory) {
 
 TEST_F(OwnError, CompareBlamesNoFaultThatItHasNotTested) {
   describe("deaf");
-  EXPECT_THAT(here({"compare", "it.toml", "--loss=30%", "--repeat=2"}).out,
+  EXPECT_THAT(here({"compare", "it.toml", "--loss=20%,30%", "--repeat=2"}).out,
               AllOf(HasSubstr("node 1 lacks write"), Not(HasSubstr("\"loss\" dropped"))));
 }
 
@@ -61,12 +61,23 @@ TEST_F(OwnError, NoOutputReplacesAModuleOfTheProgram) {
   EXPECT_EQ(file("module.py"), "x = 1\n");
 }
 
+TEST_F(OwnError, AKeptRunSaysIfAVariableOfItsNodesDiffers) {
+  ASSERT_EQ(run("none", "", {"--keep=kept"}).exit_code, 0);
+  const auto notice_with = [this](const std::string& variable) {
+    return hearsay({"run", "kept/scenario.toml"}, {.environment = {variable}, .folder = folder_.path("")})
+        .err;
+  };
+  EXPECT_THAT(notice_with("PYTHONPATH=/other"), HasSubstr("differs from that of the kept run"));
+  EXPECT_THAT(notice_with("EDITOR=other"), Not(HasSubstr("differs")));
+}
+
 TEST_F(OwnError, KeepSavesTheLogsOfAClusterThatDeliversNothing) {
   const Ended ended = run("shy", "", {"--keep=kept"});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("run.age"));
   EXPECT_TRUE(std::filesystem::exists(folder_.path("kept/n0.log")));
   EXPECT_THAT(file("kept/error.txt"), HasSubstr("nothing was delivered"));
+  describe("none", "nodes.read = { log = '^never ([0-9]+)' }");
   EXPECT_EQ(here({"try", "it.toml", "--keep=tried"}).exit_code, 69);
   EXPECT_THAT(file("tried/n0.log"), HasSubstr("listening"));
 }
