@@ -13,6 +13,10 @@
 namespace hearsay::checks {
 namespace {
 
+std::string symptom_in_words(const metrics::Finding& finding) {
+  return finding.observed.empty() ? lower_case(title_of(finding)) : finding.observed;
+}
+
 using metrics::Finding;
 
 /// Gives a finding the cause of its counterpart in a run with fewer faults. That run is not saved, so the
@@ -25,9 +29,8 @@ void take_cause_of(const Finding& counterpart, bool has_no_faults, Finding& find
     finding.blamed.clear();
     return;
   }
-  finding.text = fmt::format("{}. A run of this seed {} showed this: {}",
-                             finding.observed.empty() ? lower_case(title_of(finding)) : finding.observed,
-                             fewer, counterpart.text);
+  finding.text = fmt::format("{}. A run of this seed {} showed this: {}", symptom_in_words(finding), fewer,
+                             counterpart.text);
   finding.kind = counterpart.kind;
   finding.blamed = counterpart.blamed;
 }
@@ -113,7 +116,7 @@ void verify_causes(const scenario::Scenario& scenario, metrics::HintSource& memo
   // No later run tests the blame in a row of a comparison, so its text names no cause.
   if (scenario.programs.purpose == scenario::Purpose::row)
     for (Finding& finding : found.findings)
-      if (finding.has_untested_blame && !finding.observed.empty()) finding.text = finding.observed;
+      if (finding.has_untested_blame) finding.text = symptom_in_words(finding);
 }
 
 }  // namespace hearsay::checks
