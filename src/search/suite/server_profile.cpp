@@ -66,6 +66,13 @@ class ServerTests {
     add("resets", "Connections break.", kMinute,
         {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
         .if_idle = "nothing over TCP";
+    // TCP repairs a lost packet, so only this shows a request that has no timeout.
+    if (const auto& write = program_.server().value().write;
+        write && write->form == scenario::RequestSpec::Form::http)
+      add("lost answers", "Answers to HTTP requests never come, although the connections stay open.",
+          kHalfMinute,
+          {step_of("answers", "drop", "probability = \"20%\"\nwhat = \"response\"", kSecond, kHalfMinute)})
+          .if_idle = "no HTTP requests";
     if (!is_one && blank_.nodes > 1) add_changes();
     add("copies", "Every datagram arrives twice.", 10 * kSecond,
         {step_of("copies", "duplicate", "probability = \"100%\"", kSecond, 10 * kSecond)})

@@ -56,6 +56,7 @@ std::span<const TestEntry> all_tests() {
       {"death and kill", of_try},
       {"slow threads", of_try},
       {"resets", of_try},
+      {"lost answers", of_try},
       {"copies", of_try, both},
       {"clock jump", of_try},
       {"backlog", of_try},

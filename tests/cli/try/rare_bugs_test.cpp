@@ -122,5 +122,17 @@ TEST_F(HiddenByAPass, AFaultLastsUntilAQuietServerSends) {
   EXPECT_THAT(tried("copies"), AllOf(HasSubstr("\"pass\""), Not(HasSubstr("does not apply: nodes sent"))));
 }
 
+TEST_F(HiddenByAPass, ARequestWithoutATimeoutFails) {
+  std::string node = text_of(HEARSAY_SOURCE_DIR "/examples/http_node.py");
+  folder_.write("it.toml", "extends = '" HEARSAY_SOURCE_DIR
+                           "/scenarios/servers/http.toml'\ncluster.nodes = 2\n"
+                           "nodes.command = 'python3 node.py {address}:{port} {peer}:{port}'");
+  folder_.write("node.py", node);
+  EXPECT_EQ(here({"try", "--only=lost answers", "it.toml"}).exit_code, 0);
+  const std::string timeout = ", timeout=3";
+  folder_.write("node.py", node.erase(node.find(timeout), timeout.size()));
+  EXPECT_EQ(here({"try", "--only=lost answers", "it.toml"}).exit_code, 1);
+}
+
 }  // namespace
 }  // namespace hearsay::cli
