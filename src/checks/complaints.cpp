@@ -34,7 +34,7 @@ std::vector<std::string> until_end_of_trace(std::vector<std::string> lines) {
 bool is_error(std::string_view line) {
   static const scenario::Pattern error(
       R"((?i)err(or)?\b|exception|fatal|fail|invalid|cannot|can't|could not|dropp)");
-  static const scenario::Pattern none(R"(\w+"?(=|: ?)(0|nil|<nil>|null|None)($|[^.\w])|\b0 \w+)");
+  static const scenario::Pattern none(R"(\w+"?(?:=|: ?)(?:0|nil|<nil>|null|None)(?:$|[^.\w])|\b0 \w+)");
   return error.is_in(line) && error.is_in(none.replaced(line, " "));
 }
 

@@ -41,7 +41,7 @@ constexpr auto kPurposes = [] {
   return std::to_array<PurposeRow>({
       // name            relation   second search patience ends  causes defers  reuses
       {"plain",          own,       no,    no,    no,      no,   no,    no,     no},
-      {"row",            own,       no,    no,    no,      no,   yes,   no,     no},
+      {"row",            own,       no,    no,    no,      no,   no,    yes,    no},
       {"calm_test",      own,       no,    yes,   server,  no,   no,    no,     no},
       {"fixed_test",     own,       no,    yes,   server,  no,   other, no,     no},
       {"generated",      own,       no,    yes,   server,  yes,  other, server, yes},
