@@ -46,6 +46,8 @@ class Changes final : public Check {
     if (!history.excuses().has(Cause::outsider) && !history.excuses().has(Cause::failed_join))
       found.inapplicable.emplace(kOutsiders, "no node had to rejoin");
     if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
+    if (!context_.scenario.programs.durable)
+      found.inapplicable.emplace(kUnsynced, "with durable = false, a node may lose its data");
     if (!history.excuses().has(Cause::lost_memory))
       found.inapplicable.emplace(kUnrelayed, "no node went down with durable = false");
     bool has_newcomer = false;

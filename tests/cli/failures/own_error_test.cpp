@@ -55,6 +55,14 @@ TEST_F(OwnError, CompareBlamesNoFaultThatItHasNotTested) {
               AllOf(HasSubstr("node 1 lacks write"), Not(HasSubstr("\"loss\" dropped"))));
 }
 
+TEST_F(OwnError, NothingSurvivesAPowerLossInMemory) {
+  const std::string out = run("none", R"(expect = [{ that = "unsynced == 0" }]
+fault = [{ kind = "power-off", nodes = 1, at = "2s", restart_after = "1s" }])")
+                              .out;
+  EXPECT_THAT(out,
+              AllOf(HasSubstr("with durable = false, a node may lose"), Not(HasSubstr("✓  data survives"))));
+}
+
 TEST_F(OwnError, NoOutputReplacesAModuleOfTheProgram) {
   folder_.write("module.py", "x = 1\n");
   EXPECT_EQ(run("none", "", {"--json=module.py"}).exit_code, 64);
@@ -78,7 +86,7 @@ TEST_F(OwnError, KeepSavesTheLogsOfAClusterThatDeliversNothing) {
   EXPECT_TRUE(std::filesystem::exists(folder_.path("kept/n0.log")));
   EXPECT_THAT(file("kept/error.txt"), HasSubstr("nothing was delivered"));
   describe("none", "nodes.read = { log = '^never ([0-9]+)' }");
-  EXPECT_EQ(here({"try", "it.toml", "--keep=tried"}).exit_code, 69);
+  EXPECT_EQ(here({"try", "--keep=tried", "it.toml"}).exit_code, 69);
   EXPECT_THAT(file("tried/n0.log"), HasSubstr("listening"));
 }
 
