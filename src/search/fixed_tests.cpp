@@ -61,12 +61,12 @@ std::string signature_of_loss(const TestResult& result) {
 /// Only the new node may give up its join. A panic is a usual way to do so, and in C++ it aborts. No program
 /// gives up by another fatal signal, or by a hang.
 bool may_have_given_up(const Test& test, const TestResult& failed) {
-  return std::ranges::all_of(failed.bugs, [&test](const verdict::Failure& bug) {
-    const std::optional<ProcessExit>& exit = bug.finding.exit;
-    if (exit && bug.is_new() && !scenario::selects(*test.test.steps.back().traits().nodes, bug.finding.node))
-      return false;
-    return !is_grave(bug) || (exit && (exit->is_panic || exit->has_signal(SIGABRT)));
-  });
+  const scenario::Selector* const joiner = test.test.steps.back().traits().nodes;
+  return joiner != nullptr && std::ranges::all_of(failed.bugs, [joiner](const verdict::Failure& bug) {
+           const std::optional<ProcessExit>& exit = bug.finding.exit;
+           if (exit && bug.is_new() && !scenario::selects(*joiner, bug.finding.node)) return false;
+           return !is_grave(bug) || (exit && (exit->is_panic || exit->has_signal(SIGABRT)));
+         });
 }
 
 }  // namespace

@@ -57,7 +57,8 @@ TEST_F(OwnError, CompareBlamesNoFaultThatItHasNotTested) {
 
 TEST_F(OwnError, NothingSurvivesAPowerLossInMemory) {
   const std::string out = run("none", R"(expect = [{ that = "unsynced == 0" }]
-fault = [{ kind = "power-off", nodes = 1, at = "2s", restart_after = "1s" }])")
+fault = [{ kind = "power-off", nodes = 1, at = "2s", restart_after = "1s" }])",
+                              {"--details"})
                               .out;
   EXPECT_THAT(out,
               AllOf(HasSubstr("with durable = false, a node may lose"), Not(HasSubstr("✓  data survives"))));

@@ -124,6 +124,8 @@ TEST_F(HiddenByAPass, AFaultLastsUntilAQuietServerSends) {
 
 TEST_F(HiddenByAPass, ARequestWithoutATimeoutFails) {
   std::string node = text_of(HEARSAY_SOURCE_DIR "/examples/http_node.py");
+  const std::string closes = "timeout = 30";  // A connection that closes would end the wait.
+  node.replace(node.find(closes), closes.size(), "protocol_version = 'HTTP/1.1'");
   folder_.write("it.toml", "extends = '" HEARSAY_SOURCE_DIR
                            "/scenarios/servers/http.toml'\ncluster.nodes = 2\n"
                            "nodes.command = 'python3 node.py {address}:{port} {peer}:{port}'");

@@ -27,7 +27,8 @@ logs    = "logs"
 def measure(hearsay: pathlib.Path, loss: int) -> dict[tuple[str, str], float]:
     with tempfile.TemporaryDirectory() as folder:
         pathlib.Path(folder, "probe.toml").write_text(SCENARIO.format(python=sys.executable, probe=HERE / "probe.py"))
-        subprocess.run([hearsay, "run", "probe.toml", "--quiet", "--loss", f"{loss}%"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([hearsay, "run", "probe.toml", "--quiet", "--loss", f"{loss}%"], cwd=folder, check=True,
+                       stdout=subprocess.DEVNULL)
         lines = pathlib.Path(folder, "logs", "n1.log").read_text().splitlines()
         return figures.figures_of([line.split(maxsplit=1)[1] for line in lines], loss)
 

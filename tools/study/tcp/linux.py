@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """linux.py > linux.tsv: runs probe.py on this kernel, in about ten minutes. It needs root and iproute2.
 
-Each node has a network namespace whose only link is a TUN device. This script carries the packets between the two. It drops
-some at random, delays the others by 1 to 5 ms, and keeps their order.
+Each node has a network namespace whose only link is a TUN device. This script carries the packets between the two.
+It drops some at random, delays the others by 1 to 5 ms, and keeps their order.
 """
 import collections
 import contextlib
@@ -31,15 +31,17 @@ def machine(node: int, output: IO[str]) -> Iterator[int]:
     name = f"tcp{os.getpid()}-{node}"
     with contextlib.ExitStack() as stack:
         subprocess.run(["ip", "netns", "add", name], check=True)
-        stack.callback(subprocess.run, ["ip", "netns", "delete", name])
+        stack.callback(lambda: subprocess.run(["ip", "netns", "delete", name]))
         link = os.open("/dev/net/tun", os.O_RDWR)
         stack.callback(os.close, link)
         fcntl.ioctl(link, tunsetiff, struct.pack("16sH", name.encode(), tun_without_header))
         subprocess.run(["ip", "link", "set", name, "netns", name], check=True)
         subprocess.run(["ip", "-n", name, "-batch", "-"], check=True, text=True, input=(
             f"link set {name} addrgenmode none\nlink set {name} txqueuelen 10000 up\n"
-            f"address add 10.0.0.{node + 1}/24 dev {name} noprefixroute\nroute add 10.0.0.0/24 dev {name} congctl cubic\n"))
-        probe = subprocess.Popen(["ip", "netns", "exec", name, sys.executable, PROBE, str(node), "10.0.0.1"], stdout=output)
+            f"address add 10.0.0.{node + 1}/24 dev {name} noprefixroute\n"
+            f"route add 10.0.0.0/24 dev {name} congctl cubic\n"))
+        probe = subprocess.Popen(["ip", "netns", "exec", name, sys.executable, PROBE, str(node), "10.0.0.1"],
+                                 stdout=output)
         stack.callback(probe.wait)
         stack.callback(probe.kill)
         yield link
@@ -47,7 +49,8 @@ def machine(node: int, output: IO[str]) -> Iterator[int]:
 
 def measure(loss: int) -> list[str]:
     with tempfile.NamedTemporaryFile("w") as log, machine(0, log) as server, machine(1, log) as client:
-        queues: dict[int, collections.deque[tuple[float, bytes]]] = {server: collections.deque(), client: collections.deque()}
+        queues: dict[int, collections.deque[tuple[float, bytes]]] = {
+            server: collections.deque(), client: collections.deque()}
         while True:
             wait = min((queue[0][0] - time.monotonic() for queue in queues.values() if queue), default=1.0)
             ready = select.select(list(queues), [], [], max(wait, 0))[0]
@@ -56,7 +59,8 @@ def measure(loss: int) -> list[str]:
             for link in ready:
                 packet = os.read(link, 65536)
                 if random.random() >= loss / 100:
-                    queues[client if link == server else server].append((time.monotonic() + random.uniform(0.001, 0.005), packet))
+                    due = time.monotonic() + random.uniform(0.001, 0.005)
+                    queues[client if link == server else server].append((due, packet))
             for link, queue in queues.items():
                 while queue and queue[0][0] <= time.monotonic():
                     os.write(link, queue.popleft()[1])

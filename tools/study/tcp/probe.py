@@ -102,7 +102,8 @@ async def main(node: int, server: str) -> None:
     door.setblocking(False)
     print("up n0\nup n1", flush=True)
     if node == 1:
-        clients = [client(test, server, 6 + 0.31 * i + 0.043 * j) for i in range(CLIENTS) for j, test in enumerate(TESTS)]
+        clients = [client(test, server, 6 + 0.31 * i + 0.043 * j)
+                   for i in range(CLIENTS) for j, test in enumerate(TESTS)]
         await asyncio.gather(*clients)
         print("done", flush=True)
     tasks = set()
