@@ -114,13 +114,17 @@ class SuiteFitter {
     }
     plan_.finish(kMeasuring);
     std::erase_if(entries, is_left_out);
+    std::vector<std::uint64_t> sizes;
+    std::ranges::transform(entries, std::back_inserter(sizes), &Test::size);
     for (Test& entry : entries) {
+      // A few large scenarios would otherwise take a quarter of each passing check.
+      const bool is_large = program_.server() && entry.size() > 2 * upper_median(sizes);
       if (program_.server()) fit_to_server(entry);
       pace.lengthen_faults(entry.test);
       if (!program_.server()) spread_writes(entry.test);
       pace.fit(entry.test);
       if (entry.meets_a_write) aim_at_write(entry.test);
-      entry.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
+      entry.test.set("run", "first_runs", kFirstRunsOfSuite / (is_large ? 2 : 1)).is_timed = true;
       if (entry.test.nodes == 1) entry.why_not = "it needs at least 2 nodes";
       StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(entry)});
       if (!test.test.why_not.empty()) continue;
