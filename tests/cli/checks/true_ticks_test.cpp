@@ -197,7 +197,7 @@ TEST_F(TrueTicks, WhatRelease011DidNotCheckIsInconclusiveBesideItsBaseline) {
 TEST_F(TrueTicks, ANewBaselineGuardsTheEarlierWrites) {
   ASSERT_EQ(check_earlier({"--set=nodes.env.REPAIR=1", "--update", "--repeat=24"}).exit_code, 0);
   EXPECT_EQ(check_earlier({"--set=nodes.env.REPAIR=1"}).exit_code, 0);
-  const Ended worse = check_earlier({});
+  const Ended worse = check_earlier({"--details"});
   EXPECT_EQ(worse.exit_code, 1);
   EXPECT_THAT(worse.out, HasSubstr("acknowledged and checked writes 100%"));  // No node refuses a write.
 }

@@ -73,17 +73,17 @@ TEST_F(MeasuredLoss, OfServersLeavesOutTheRecoveryPeriodAndIsStored) {
   EXPECT_LT(loss["sent"], rows[1]["messages"]["sent"]);
 }
 
-TEST_F(MeasuredLoss, OfAnHttpServerIsInRequestsUnlessTheProtocolIsTcp) {
+TEST_F(MeasuredLoss, OfAnHttpServerIsInPacketsUnlessTheProtocolIsAny) {
   std::vector<std::string> options = {"--loss", "0,20%", "--repeat", "1"};
+  const auto loss = result_of(kHttp, options, "sweep")[1]["measured_loss"];
+  EXPECT_EQ(loss["request_loss"]["dropped"], 0);
+  EXPECT_NEAR(loss["packet_loss"]["rate"].get<double>(), 0.2, 0.05);
+  options.insert(options.end(), {"--set", "fault.loss.protocol=any"});
   const auto row = result_of(kHttp, options, "compare")[1];
   EXPECT_EQ(row["measured_loss"]["request_loss"]["sent"], row["faults"][0]["eligible"]);
   EXPECT_EQ(row["measured_loss"]["request_loss"]["dropped"], row["faults"][0]["hit"]);
   EXPECT_EQ(row["measured_loss"]["packet_loss"]["dropped"], 0);
   EXPECT_EQ(row["measured_loss"]["packet_loss"]["sent"], 0) << "the fault cannot hit the packets of requests";
-  options.insert(options.end(), {"--set", "fault.loss.protocol=tcp"});
-  const auto loss = result_of(kHttp, options, "sweep")[1]["measured_loss"];
-  EXPECT_EQ(loss["request_loss"]["dropped"], 0);
-  EXPECT_NEAR(loss["packet_loss"]["rate"].get<double>(), 0.2, 0.05);
 }
 
 TEST_F(MeasuredLoss, ATableOfServersAdvisesOneNumberOfRunsAndSaysThatItIsNotLive) {
