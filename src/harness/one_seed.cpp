@@ -55,32 +55,27 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
       : scenario_(std::move(scenario)), observer_(&observer), sink_(sink), open_until_(open_until) {}
 
   void start(bool is_virtual) {
-    OneRun run = run_once(scenario_, *this, is_virtual ? &transcript_ : nullptr, open_until_);
-    outcome_ = std::move(run.outcome);
-    why_blind_ = std::move(run.why_blind);
-    do_writes_fail_ = run.do_writes_fail;
-    has_ends_ = run.has_ends;
-    later_date_ = run.later_date;
+    run_ = run_once(scenario_, *this, is_virtual ? &transcript_ : nullptr, open_until_);
   }
 
-  metrics::Outcome& outcome() { return outcome_; }
+  metrics::Outcome& outcome() { return run_.outcome; }
   metrics::ProgramResult& found() {
-    return outcome_.programs ? *outcome_.programs : outcome_.programs.emplace();
+    return run_.outcome.programs ? *run_.outcome.programs : run_.outcome.programs.emplace();
   }
-  bool is_whole() { return !outcome_.interrupted && !found().cut_short; }
+  bool is_whole() { return !run_.outcome.interrupted && !found().cut_short; }
 
   /// The gravest standing of its mistakes; nothing if it has none.
   std::optional<checks::FindingStatus> standing() {
     if (checks::mistakes_in(found()).empty()) return {};
-    return checks::judge(scenario_, outcome_).gravest();
+    return checks::judge(scenario_, run_.outcome).gravest();
   }
 
-  const std::string& why_blind() const { return why_blind_; }
-  bool do_writes_fail() const { return do_writes_fail_; }
-  bool has_ends() const { return has_ends_; }
-  std::optional<std::int64_t> later_date() const { return later_date_; }
+  const std::string& why_blind() const { return run_.why_blind; }
+  bool do_writes_fail() const { return run_.do_writes_fail; }
+  bool has_ends() const { return run_.has_ends; }
+  std::optional<std::int64_t> later_date() const { return run_.later_date; }
   bool passes() {
-    return is_whole() && !has_lost_versions(outcome_) && why_blind_.empty() &&
+    return is_whole() && !has_lost_versions(run_.outcome) && run_.why_blind.empty() &&
            found().description_error.empty() && standing() != checks::FindingStatus::fails;
   }
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
@@ -93,8 +88,8 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
     second.scenario_.programs.stop.reset();
     second.start(true);
     found().effort += second.found().effort;
-    if (!notes || second.outcome_.interrupted) return;
-    found().repeats = second.outcome_.trace_digest != outcome_.trace_digest
+    if (!notes || second.run_.outcome.interrupted) return;
+    found().repeats = second.run_.outcome.trace_digest != run_.outcome.trace_digest
                           ? "does not repeat exactly: a second run sent other packets, or at other times"
                       : second.transcript_ == transcript_ && standing() && !second.standing()
                           ? "does not repeat exactly: a second run did not fail"
@@ -119,7 +114,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
 
   /// Tells the observer what happened.
   metrics::Outcome report(engine::Observer& observer) {
-    found().measure(metrics::kSentMessages).add(static_cast<std::int64_t>(outcome_.messages.sent));
+    found().measure(metrics::kSentMessages).add(static_cast<std::int64_t>(run_.outcome.messages.sent));
     checks::hide_secrets_in_signatures(scenario_, found().findings);
     observer.ready({});
     for (const Version version : published_) observer.published(version);
@@ -128,7 +123,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
       sink_->reached(event.at);
       sink_->happened(event);
     }
-    return std::move(outcome_);
+    return std::move(run_.outcome);
   }
 
  private:
@@ -155,11 +150,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   metrics::EventSink* sink_;
   Tick open_until_;
   Transcript transcript_;
-  metrics::Outcome outcome_;
-  std::string why_blind_;
-  bool do_writes_fail_ = false;
-  bool has_ends_ = false;
-  std::optional<std::int64_t> later_date_;
+  OneRun run_;
   std::vector<Version> published_;
   std::vector<Learned> learned_;
   std::vector<metrics::Event> events_;

@@ -28,8 +28,7 @@ void Timeline::observe(const history::HistoryEvent& record) {
   if (const auto* change = std::get_if<history::NodeChange>(&record);
       change != nullptr && history_.duties(change->node).holds_versions)
     take(*change);
-  if (const auto* change = std::get_if<history::PhaseChange>(&record);
-      change != nullptr && change->phase == history::Phase::load)
+  if (history::enters(record, history::Phase::load))
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (!history_.serves_versions(node)) all_.push_back({0, Type::goes_down, node});
 }

@@ -38,9 +38,7 @@ void MaelstromClient::observe(const history::HistoryEvent& record) {
   if (const auto* message = std::get_if<history::Message>(&record);
       message != nullptr && message->what == history::Message::Type::delivered)
     stirred(message->to);
-  if (const auto* change = std::get_if<history::PhaseChange>(&record);
-      change != nullptr && change->phase == history::Phase::end)
-    add_hints();
+  if (history::enters(record, history::Phase::end)) add_hints();
 }
 
 void MaelstromClient::take(const history::NodeChange& change) {

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include "base/formatting.hpp"
+#include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
 #include "harness/maelstrom/services.hpp"
 #include "scenario/placeholders.hpp"
@@ -34,11 +34,9 @@ bool is_deeper(const Json& json, int levels) {
 }
 
 std::optional<NodeId> node_called(std::string_view name, NodeId nodes) {
-  if (name.size() < 2 || name[0] != 'n') return {};
-  NodeId node = 0;
-  const auto [end, error] = std::from_chars(name.data() + 1, name.data() + name.size(), node);
-  const bool is_node = error == std::errc() && end == name.data() + name.size() && node < nodes;
-  return is_node ? std::optional(node) : std::nullopt;
+  if (!name.starts_with('n')) return {};
+  const std::optional<NodeId> node = parse_number<NodeId>(name.substr(1));
+  return node && *node < nodes ? node : std::nullopt;
 }
 
 bool is_client(std::string_view name) {

@@ -51,11 +51,9 @@ class Lines final : public Transport {
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
-    const auto* change = std::get_if<history::PhaseChange>(&record);
-    if (change != nullptr && change->phase == history::Phase::load)
+    if (history::enters(record, history::Phase::load))
       for (auto& [due, message] : std::exchange(early_, {})) links_.send(std::move(message), now());
-    for (NodeId node = 0;
-         change != nullptr && change->phase == history::Phase::end && node < cluster_.nodes(); ++node)
+    for (NodeId node = 0; history::enters(record, history::Phase::end) && node < cluster_.nodes(); ++node)
       if (const std::optional<metrics::Finding> seen = services_.suspicion(node))
         history_.add(history::Hint{node, history::Hint::About::versions, seen->text, seen->kind});
   }
