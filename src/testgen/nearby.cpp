@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "base/units.hpp"
-#include "scenario/fault_writer.hpp"
 
 namespace hearsay::testgen {
 namespace {
@@ -33,7 +32,7 @@ Duration distance_to_nearest(Tick time, const std::vector<Tick>& instants) {
 
 void put_range(scenario::Table& table, const std::string& key, Duration min, Duration more) {
   if (const Duration whole = more / kMillisecond * kMillisecond; whole > 0)
-    table.put({key, {}, scenario::node_of(format_duration(min) + ".." + format_duration(min + whole))});
+    table.set_text(key, format_duration(min) + ".." + format_duration(min + whole));
 }
 
 }  // namespace

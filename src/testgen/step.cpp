@@ -68,8 +68,7 @@ TestStep& TestStep::set(std::string_view parameter, scenario::Value value) {
 scenario::Table TestStep::table(Tick opens) const {
   scenario::Table table = scenario::table_of(*this, declaration->known, opens);
   const auto put_range = [&table](std::string_view key, Duration min, Duration more) {
-    table.put(
-        {std::string(key), {}, scenario::node_of(format_duration(min) + ".." + format_duration(min + more))});
+    table.set_text(std::string(key), format_duration(min) + ".." + format_duration(min + more));
   };
   if (later_by > 0) put_range("at", at(), later_by);
   if (longer_by > 0) put_range(declaration->length_key, length().value(), longer_by);
@@ -80,10 +79,10 @@ TestStep step_of(std::string name, std::string_view kind, std::string_view lines
                  std::optional<Duration> length, const scenario::ProgramConfig& program) {
   const faults::Kind& declared = faults::kind_named(kind);
   scenario::Table table = scenario::parse_toml(lines, name);
-  table.put({"name", {}, scenario::node_of(std::move(name))});
-  table.put({"kind", {}, scenario::node_of(std::string(kind))});
+  table.set_text("name", std::move(name));
+  table.set_text("kind", std::string(kind));
   if (length && !declared.length_key.empty())
-    table.put({std::string(declared.length_key), {}, scenario::node_of(format_duration(*length))});
+    table.set_text(std::string(declared.length_key), format_duration(*length));
   scenario::Node node = {{}, std::move(table)};
   const scenario::Registry known = {.faults = {declared.known}, .protocols = {}, .worlds = {}};
   std::vector<InputProblem> problems;

@@ -12,21 +12,15 @@
 namespace hearsay::testgen {
 namespace {
 
-void put_key(scenario::Table& table, const std::string& key, Value value) {
-  table.put({.key = key, .where = {}, .node = {.where = {}, .value = std::move(value)}});
-}
-
-Value as_text(std::string text) { return scenario::Text{std::move(text), {}}; }
-
 scenario::Table table_of_expectation(const scenario::Expectation& expectation) {
   scenario::Table table;
   if (expectation.condition.metric == scenario::MetricId::signature)
-    put_key(table, "absent", as_text(expectation.condition.field));
+    table.set_text("absent", expectation.condition.field);
   else
-    put_key(table, "that", as_text(expectation.that));
-  if (expectation.others_warn) put_key(table, "others", as_text("warn"));
-  if (!expectation.during.empty()) put_key(table, "during", as_text(expectation.during));
-  if (expectation.severity == scenario::Severity::warn) put_key(table, "severity", as_text("warn"));
+    table.set_text("that", expectation.that);
+  if (expectation.others_warn) table.set_text("others", "warn");
+  if (!expectation.during.empty()) table.set_text("during", expectation.during);
+  if (expectation.severity == scenario::Severity::warn) table.set_text("severity", "warn");
   return table;
 }
 
@@ -104,13 +98,13 @@ std::string TestCase::toml() const {
   return scenario::to_readable_toml(scenario::as_saved(std::move(file.rest)));
 }
 
-TestCase& TestCase::set(const std::string& section, const std::string& key, Value value) {
-  put_key(section_of(rest, section), key, std::move(value));
+TestCase& TestCase::set(const std::string& section, const std::string& key, scenario::NodeValue value) {
+  section_of(rest, section).set(key, std::move(value));
   return *this;
 }
 
 TestCase& TestCase::set_text(const std::string& section, const std::string& key, std::string text) {
-  return set(section, key, as_text(std::move(text)));
+  return set(section, key, scenario::Text{std::move(text), {}});
 }
 
 TestCase& TestCase::erase(const std::string& section, std::string_view key) {
@@ -151,7 +145,7 @@ TestCase& TestCase::pin(const Knob& knob, const scenario::Node& choice) {
   if (knob.group)
     owner = &std::get<scenario::Table>(
         std::get<scenario::Array>(owner->find("group")->node.value).at(*knob.group).value);
-  put_key(section_of(*owner, "values"), knob.name, choice.value);
+  section_of(*owner, "values").set(knob.name, choice.value);
   return *this;
 }
 

@@ -15,8 +15,6 @@
 
 namespace hearsay::testgen {
 
-using Value = decltype(scenario::Node::value);
-
 inline constexpr DurationModel kFastLinks = {.low = kMillisecond, .high = 5 * kMillisecond};
 
 struct Knob {
@@ -61,7 +59,7 @@ struct TestCase {
 
   // ---- Keys of `rest`. An empty section stands for the top of the file.
 
-  TestCase& set(const std::string& section, const std::string& key, Value value);
+  TestCase& set(const std::string& section, const std::string& key, scenario::NodeValue value);
   TestCase& set_text(const std::string& section, const std::string& key, std::string text);
   TestCase& erase(const std::string& section, std::string_view key);
   const scenario::Node* find(const std::string& section, std::string_view key) const;
