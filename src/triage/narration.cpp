@@ -132,9 +132,7 @@ class Narration {
   EventWeight weight_of(const Event& event, bool is_hit) const {
     if (is_write(event)) return tells(event) ? EventWeight::essential : EventWeight::cause;
     if (is_window(event)) return EventWeight::essential;
-    if (event.connection.is_event())
-      return event.from == node_ || event.to == node_ ? EventWeight::cause : EventWeight::context;
-    if (is_belief(event))
+    if (event.connection.is_event() || is_belief(event))
       return event.from == node_ || event.to == node_ ? EventWeight::cause : EventWeight::context;
     if (!is_send(event) && event.kind != Event::Kind::up && scenario_.programs.server)
       return EventWeight::essential;  // It is a step.

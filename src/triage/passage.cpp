@@ -8,7 +8,6 @@
 
 #include "base/formatting.hpp"
 #include "base/text.hpp"
-#include "base/units.hpp"
 #include "faults/played.hpp"
 #include "report/layout.hpp"
 #include "report/table.hpp"
@@ -20,10 +19,6 @@ namespace hearsay::triage {
 namespace {
 
 using metrics::Event;
-
-std::string time_in_timeline(Tick at) {
-  return format_duration(std::max<Tick>(at, 0) / kMillisecond * kMillisecond);
-}
 
 std::string named(const scenario::Scenario& scenario, const std::set<NodeId>& nodes) {
   constexpr std::size_t kMaxNamed = 5;
@@ -42,9 +37,9 @@ std::vector<std::string> TimelineWording::lines_of(const TimelinePassage& passag
   constexpr std::size_t kIndent = 9;
   std::string text = sentence(passage);
   if (passage.times > 1 && !is_belief(*passage.first)) text += fmt::format(", {} times", passage.times);
-  if (time_in_timeline(passage.last) != time_in_timeline(passage.first->at))
-    text += " until " + time_in_timeline(passage.last);
-  std::istringstream wrapped(fmt::format("{:>7}  {}", time_in_timeline(passage.first->at),
+  if (format_time(passage.last) != format_time(passage.first->at))
+    text += " until " + format_time(passage.last);
+  std::istringstream wrapped(fmt::format("{:>7}  {}", format_time(passage.first->at),
                                          report::wrapped(text, kIndent, FailureTimeline::kWidth)));
   std::vector<std::string> lines;
   for (std::string line; std::getline(wrapped, line);) lines.push_back(line);

@@ -140,7 +140,6 @@ std::string MarkdownQuoter::block(const std::string& text) const {
 }
 
 std::string ReportExcerpts::answers() const {
-  constexpr Tick kEver = -kNever;
   const std::vector<NodeId> nodes = nodes_concerned(finding);
   const bool has_steps = first_step != kNever;
   std::string text;
