@@ -62,7 +62,7 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, RunRequest requ
 
 Confirmation::End Confirmer::end_of(const Confirmation& run) const {
   using End = Confirmation::End;
-  if (!run.result.fails()) return run.waited ? End::passes_late : End::passes;
+  if (!run.result.fails()) return End::passes;
   if (run.result.lacking() == 0 || run.result.outcome.lag)
     return End::fails;  // Real time has no longer wait.
   if (run.waited && !run.waited->is_progressing && !runner_.interrupted()) return End::fails;
@@ -78,11 +78,6 @@ RunRequest Confirmer::request_for(Purpose purpose, harness::RunEnding ending) co
   return {.purpose = purpose, .ending = ending, .has_short_hangs = program_.server() && !computes_long_};
 }
 
-std::optional<TestResult> Confirmer::run(const Test& test, const RunRequest& request) {
-  return run(test, request, {});
-}
-
-/// A `follow_up` asks about the run of `request`, and inherits from it.
 std::optional<TestResult> Confirmer::run(const Test& test, const RunRequest& request,
                                          const std::optional<RunRequest>& follow_up) {
   runner::Job job = {harness::prepare(scenario_of(test, program_), request)};

@@ -32,8 +32,7 @@ using scenario::Purpose;
 
 struct Confirmation {
   enum class End : std::uint8_t {
-    passes,       ///< It has no new failure.
-    passes_late,  ///< The same, but only after a longer wait.
+    passes,  ///< It has no new failure, maybe only after a longer wait.
     fails,
     still_mending,  ///< The longer wait has mended something, and has ended before the cluster was right.
     not_awaited,  ///< Time may mend a failure, but a longer wait was too costly, or would have shown no news.
@@ -61,7 +60,9 @@ class Confirmer {
   std::optional<Confirmation> confirm(const Test& entry, RunRequest request, TestResult first);
 
   /// Runs a row now, and confirms nothing. Returns nothing if it could not run, or was interrupted.
-  std::optional<TestResult> run(const Test& entry, const RunRequest& request);
+  /// A `follow_up` asks about the run of `request`, and inherits from it.
+  std::optional<TestResult> run(const Test& entry, const RunRequest& request,
+                                const std::optional<RunRequest>& follow_up = {});
 
   /// Does both.
   std::optional<Confirmation> test(const Test& entry, Purpose purpose);
@@ -88,8 +89,6 @@ class Confirmer {
   triage::ShrinkHints hints_for(const std::string& stem) const;
 
  private:
-  std::optional<TestResult> run(const Test& entry, const RunRequest& request,
-                                const std::optional<RunRequest>& follow_up);
   std::optional<TestResult> with_true_hangs(const Test& entry, RunRequest& request, TestResult result);
   bool are_hangs_true(const Test& entry, const RunRequest& request, const TestResult& result);
   bool has_news(const TestResult& result) const;
