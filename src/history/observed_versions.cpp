@@ -145,9 +145,7 @@ ObservedVersions::Lack ObservedVersions::lack_of(VersionIndex index, const std::
   for (const NodeId node : among)
     if (trail(index, node).held)
       lack.is_held = true;
-    else if (writes_[index].asked < holders_[node].blind_until)
-      lack.unsure = node;
-    else
+    else if (writes_[index].asked >= holders_[node].blind_until)
       lack.sure.push_back(node);
   return lack;
 }

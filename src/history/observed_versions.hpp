@@ -107,9 +107,8 @@ class ObservedVersions {
 
   /// Which of some nodes lack a version.
   struct Lack {
-    std::vector<NodeId> sure = {};
-    std::optional<NodeId> unsure = {};  ///< one that lacks it, but need not show it
-    bool is_held = false;               ///< by one of them
+    std::vector<NodeId> sure = {};  ///< These lack it, though they would show it.
+    bool is_held = false;           ///< by one of them
   };
   Lack lack_of(VersionIndex index, const std::vector<NodeId>& among) const;
 

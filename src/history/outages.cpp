@@ -44,10 +44,10 @@ const Outages::Absence* Outages::absence(NodeId node, Tick since, bool or_pause)
   return nullptr;
 }
 
-std::vector<FaultId> Outages::faults_that_took(NodeId node, Tick since, Tick until) const {
+std::vector<FaultId> Outages::faults_that_took(NodeId node, Tick since) const {
   std::set<FaultId> faults;
   for (const auto& [key, times] : losses_)
-    if (std::get<0>(key) == node && times.back() >= since && *std::ranges::lower_bound(times, since) <= until)
+    if (std::get<0>(key) == node && times.back() >= since)
       faults.insert(static_cast<FaultId>(std::get<2>(key) + 1));
   return {faults.begin(), faults.end()};
 }

@@ -52,8 +52,8 @@ class Outages {
   /// The name of a fault, in quotes.
   std::string name_of(FaultId fault, std::set<FaultId>& blamed) const;
 
-  /// The faults that have taken messages to or from a node in a span of time.
-  std::vector<FaultId> faults_that_took(NodeId node, Tick since, Tick until = kNever) const;
+  /// The faults that have taken messages to or from a node since a time.
+  std::vector<FaultId> faults_that_took(NodeId node, Tick since) const;
 
   /// Returns one clause for each fault that took down one of two nodes in a span of time, or took messages
   /// from the sender or to the receiver.
