@@ -119,11 +119,7 @@ class NewWrites final : public Check {
         .scope = scope()};
     // If lost versions fail, or are known, a node that lacks them has this failure already.
     finding.part_of.emplace(kMissing, readers.front());
-    return fault_free_ ? finding : without_faults(finding);
-  }
-
-  static metrics::Finding without_faults(metrics::Finding finding) {
-    finding.needs_a_fault = false;
+    if (!fault_free_) finding.needs_a_fault = false;
     return finding;
   }
 
@@ -148,11 +144,11 @@ class NewWrites final : public Check {
         found.cannot_judge(kUndelivered, fmt::format("node {} took too few writes", writer));
       else if (!heard.contains(writer))
         found.add(kUndelivered,
-                  without_faults(
-                      {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them",
-                                           writer, format_count(count, "write")),
-                       .kind = kNeverDelivers,
-                       .node = writer}));
+                  {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them", writer,
+                                       format_count(count, "write")),
+                   .kind = kNeverDelivers,
+                   .node = writer,
+                   .needs_a_fault = false});
   }
 
   const scenario::Scenario& scenario_;
