@@ -22,7 +22,6 @@ export function made(changes = {}) {
     verdict: null,
     interrupted: false,
     ...{ expectations: [], reasons: [], remedies: [], node_events: [], versions: [] },
-    messages: { sent: 0, delivered: 0, dropped: 0, failed: 0, in_flight: 0 },
     faults: [fault('wifi', 'drop'), fault('split', 'partition')],
     controls: false,
     ...changes,
@@ -31,7 +30,7 @@ export function made(changes = {}) {
 
 /** @param {string} name @param {string} kind @returns {Fault} */
 export function fault(name, kind) {
-  const seen = { on_nodes: kind === 'kill', eligible: 1, hit: 1 };
+  const seen = { on_nodes: kind === 'kill', hit: 1 };
   return { name, kind, ...seen, parameters: {}, windows: [[0, null]], in_force: true };
 }
 
@@ -135,7 +134,7 @@ export function talk(said, changes = {}, more = {}) {
 /** Node 1 lacks version 1, which node 0 got at 100 ms. @param {Partial<Finding>} [changes] @returns {Finding} */
 export const finding = (changes = {}) => ({
   ...{ figure: 'missing', is_mistake: true, story: 'version', title: 'Node 1 lacks version 1' },
-  ...{ text: 'node 1 lacks it', should: '' },
+  text: 'node 1 lacks it',
   ...{ version: 1, node: 1, at_us: null, ...changes },
 });
 

@@ -23,7 +23,6 @@ interface Recording {
   expectations: { that: string; verdict: string; why: string; warns?: boolean }[];
   reasons: string[];
   notes?: [string, string][];
-  messages: Messages;
   faults: Fault[];
   node_events: [at_us: number, node: number, what: NodeEvent][];
   remedies: Remedy[];
@@ -31,7 +30,6 @@ interface Recording {
   versions: Version[];
 }
 type NodeEvent = 'down' | 'up' | 'wiped' | 'paused' | 'resumed'; // wiped: it went down, or came back, without its memory
-interface Messages { sent: number; delivered: number; dropped: number; failed: number; in_flight: number }
 interface Recipe {
   program: string;
   commands: [node: number, command: string][];
@@ -43,7 +41,6 @@ interface Fault {
   name: string;
   kind: string;
   on_nodes: boolean;
-  eligible: number;
   hit: number;
   parameters: Record<string, string | number>;
   windows: [from_us: number, to_us: number | null][];
@@ -74,11 +71,8 @@ interface Write { time: number; count: number; entries: Record<string, string | 
 interface Status {
   commit_latency_us: Recording['commit_latency_us'];
   now_us: number;
-  published: number;
-  committed: number;
   down: number[];
   open?: Version | null; // a recent version that has not settled
-  messages: Messages;
   faults: Fault[];
 }
 interface Kind { name: string; summary: string; on_messages: boolean; parameters: Parameter[] }
@@ -216,7 +210,6 @@ interface Finding {
   story: 'version' | 'moment' | 'members' | 'usage';
   title: string;
   text: string;
-  should: string;
   version: number; // 0: none
   node: number; // -1: none
   at_us: number | null;

@@ -146,12 +146,9 @@ std::string Feed::status(const Now& now) {
     open = version_object({.version = spread->version, .published = spread->published}, *spread, {kTick});
   return text_of(
       {{"now_us", now.at},
-       {"published", now.published},
-       {"committed", now.committed},
        {"commit_latency_us", quantiles_in_us(now.latencies)},
        {"down", now.down},
        {"open", std::move(open)},
-       {"messages", account(now.messages)},
        {"faults", fault_objects(faults_, now.hits, scenario_.seed, scenario_.cluster.nodes, now.at)}});
 }
 
@@ -161,7 +158,6 @@ std::string Feed::recording(const Now& now) const {
   recording["interrupted"] = false;
   for (const char* none : {"expectations", "reasons", "remedies"}) recording[none] = Json::array();
   recording["node_events"] = report::array_of(node_events_, node_event_row);
-  recording["messages"] = account(now.messages);
   recording["faults"] = fault_objects(faults_, now.hits, scenario_.seed, scenario_.cluster.nodes, now.at);
   recording["commit_latency_us"] = quantiles_in_us(now.latencies);
   recording["controls"] = controls_;

@@ -73,7 +73,6 @@ function update(run, status) {
   const before = stateOf(run);
   run.duration_us = status.now_us;
   run.faults = status.faults;
-  run.messages = status.messages;
   run.commit_latency_us = status.commit_latency_us;
   run.open = status.open ? lifeOf(run, status.open) : undefined;
   // A huge cluster records no events of nodes.

@@ -123,7 +123,6 @@ Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metr
     all.push_back({{"name", fault.name},
                    {"kind", fault.kind},
                    {"on_nodes", hits[i].on_nodes},
-                   {"eligible", hits[i].eligible},
                    {"hit", hits[i].hit},
                    {"parameters", parameters_of(fault)},
                    {"windows", windows_of(fault, now, removed)},
@@ -137,14 +136,6 @@ Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metr
 Json node_event_row(const NodeEvent& event) {
   constexpr std::array kNames = {"down", "up", "wiped", "paused", "resumed"};
   return {event.at, event.node, kNames.at(static_cast<std::size_t>(event.what))};
-}
-
-Json account(const metrics::MessageCounts& messages) {
-  return {{"sent", messages.sent},
-          {"delivered", messages.delivered},
-          {"dropped", messages.dropped},
-          {"failed", messages.failed},
-          {"in_flight", messages.in_flight}};
 }
 
 Json version_object(const metrics::VersionRecord& record, const VersionSpread& spread, const Scale& scale) {

@@ -29,7 +29,6 @@ Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metr
                    std::uint64_t seed, NodeId nodes, Tick now);
 Json node_event_row(const NodeEvent& event);
 
-Json account(const metrics::MessageCounts& messages);
 Json version_object(const metrics::VersionRecord& record, const VersionSpread& spread, const Scale& scale);
 
 std::string text_of(const Json& json);

@@ -142,7 +142,6 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
       report::array_of(report::merge_notes({}, std::move(notes)), [](const report::Note& note) {
         return Json::array({report::mark_of(note.level), note.sentence()});
       });
-  recording["messages"] = account(run.messages);
   recording["faults"] = fault_objects(faults, run.faults, run.seed, run.nodes, run.duration);
   const metrics::RunLog* const run_log = run.programs ? run.programs->run_log.get() : nullptr;
   recording["node_events"] = report::array_of(

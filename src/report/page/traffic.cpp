@@ -114,7 +114,6 @@ Json finding_objects(const metrics::ProgramResult& found, Tick end) {
                                                  : kTimelines.at(static_cast<std::size_t>(metric->timeline))},
                      {"title", checks::title_of(finding)},
                      {"text", finding.text},
-                     {"should", finding.kind.should},
                      {"version", finding.version},
                      {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
                      {"at_us", finding.at == kNever ? Json() : Json(finding.at)},
