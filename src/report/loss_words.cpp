@@ -28,11 +28,6 @@ bool loses_requests(const Fault& fault) {
 
 bool is_turned_off(const Fault& fault) { return fault.traits().probability == 0.0; }
 
-template <typename T>
-void add_once(std::vector<T>& all, T item) {
-  if (std::ranges::count(all, item) == 0) all.push_back(std::move(item));
-}
-
 std::vector<std::string> sentences_of(const LossLegend& legend) {
   std::vector<std::string> all;
   all.reserve(legend.units.size() + legend.notes.size());

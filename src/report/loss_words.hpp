@@ -2,6 +2,7 @@
 
 // Shows the measured loss. All formats of `run`, `compare`, `sweep`, `report` and `limit` share these words.
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,11 @@
 #include "report/table.hpp"
 
 namespace hearsay::report {
+
+template <typename T>
+void add_once(std::vector<T>& all, T item) {
+  if (std::ranges::count(all, item) == 0) all.push_back(std::move(item));
+}
 
 /// The names of a unit of loss.
 struct LossName {

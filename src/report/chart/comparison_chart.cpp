@@ -22,11 +22,6 @@
 namespace hearsay::report {
 namespace {
 
-template <typename Item>
-void add_if_new(std::vector<Item>& all, Item item) {
-  if (std::ranges::count(all, item) == 0) all.push_back(std::move(item));
-}
-
 /// What became of the acknowledged writes of a row.
 struct Fates {
   explicit Fates(const metrics::Outcome& outcome)
@@ -84,10 +79,10 @@ class ChartMaker {
     std::vector<std::string> varied;
     if (comparison_.by_scenario) varied.emplace_back("scenarios");
     for (const Setting& each : rows_.front().settings)
-      add_if_new(varied, each.key == kBuildKey ? "two builds"
-                         : is_loss_key(each.key, first.scenario) && !loss_.units.empty()
-                             ? std::string(loss_.units.back().header)
-                             : short_key(each.key));
+      add_once(varied, each.key == kBuildKey ? "two builds"
+                       : is_loss_key(each.key, first.scenario) && !loss_.units.empty()
+                           ? std::string(loss_.units.back().header)
+                           : short_key(each.key));
     return fmt::format("{}{}{}", fmt::join(subject, ", "), subject.empty() || varied.empty() ? "" : ": ",
                        fmt::join(varied, ", "));
   }
@@ -103,9 +98,9 @@ class ChartMaker {
     for (const VariantResult& row : rows_)
       for (const metrics::FaultHits& fault : row.result.outcome.faults)
         if (fault.hit > 0)
-          add_if_new(faults,
-                     printable(fault.name.starts_with(fault.kind) ? fault.name
-                                                                  : fault.name + " (" + fault.kind + ')'));
+          add_once(faults,
+                   printable(fault.name.starts_with(fault.kind) ? fault.name
+                                                                : fault.name + " (" + fault.kind + ')'));
     if (!faults.empty())
       text += fmt::format(
           " Faults: {}{}.", fmt::join(faults | std::views::take(kMaxFaults), ", "),
@@ -118,7 +113,7 @@ class ChartMaker {
     for (const scenario::Expectation& each : row.result.scenario.expectations)
       if (const std::optional<double> value = value_of(each.condition);
           value && is_stated_bound(each) && each.during.empty())
-        add_if_new(lines, {*value, printable(each.that)});
+        add_once(lines, {*value, printable(each.that)});
   }
 
   ArrivalPanel::Curve curve_of(std::size_t row) const {
@@ -150,7 +145,7 @@ class ChartMaker {
       if (panel == chart_.arrivals.end()) panel = chart_.arrivals.insert(panel, {names_[row].group});
       panel->curves.push_back(curve_of(row));
       const Duration deadline = result.scenario.publish.deadline;
-      add_if_new(panel->lines, {static_cast<double>(deadline), "deadline " + format_duration(deadline)});
+      add_once(panel->lines, {static_cast<double>(deadline), "deadline " + format_duration(deadline)});
       add_bounds(rows_[row], panel->lines, [](const scenario::Condition& condition) -> std::optional<double> {
         if (condition.metric == scenario::MetricId::commit_latency) return condition.bound;
         return condition.within;

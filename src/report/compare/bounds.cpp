@@ -87,8 +87,6 @@ std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison) {
         return each.name == name && each.during == expectation.during;
       });
       if (metric == all.end()) metric = all.insert(metric, {name, expectation.during, expectation.condition});
-      const MetricBound bound = {expectation.condition.bound, expectation.condition.is_lower_bound()};
-      if (std::ranges::count(metric->bounds, bound) == 0) metric->bounds.push_back(bound);
       metric->values.resize(comparison.rows.size());
       // Bounds from above and from below have different worst runs. A missed bound shows its own.
       if (!metric->values[row] || result.judgement.expectations[i].verdict == verdict::Verdict::fail)

@@ -11,18 +11,10 @@
 
 namespace hearsay::report {
 
-struct MetricBound {
-  double value;
-  bool is_lower;
-
-  friend bool operator==(const MetricBound&, const MetricBound&) = default;
-};
-
 struct BoundedMetric {
   std::string name;  ///< It is as in expectations: "commit_latency.p99".
   std::string during;
   scenario::Condition condition;  ///< That of the first bound.
-  std::vector<MetricBound> bounds = {};
   /// One for each row, in the unit of the bounds. It is infinite if too many versions were lost.
   std::vector<std::optional<double>> values = {};
 

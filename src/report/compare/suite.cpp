@@ -13,7 +13,7 @@ std::string title(const VariantResult& row) {
   return text;
 }
 
-TestCase difference_case(const VariantResult& row, const std::string& command) {
+TestCase difference_case(const VariantResult& row) {
   TestCase shown = {.name = "not worse than the reference", .where = {.file = row.result.scenario.file}};
   for (const regression::Change& change : row.relative->changes)
     if (change.is_worse()) shown.message += (shown.message.empty() ? "" : "; ") + change_text(change);
@@ -22,7 +22,7 @@ TestCase difference_case(const VariantResult& row, const std::string& command) {
   if (row.relative->is != RelativeResult::Status::worse) return shown;
   shown.end = TestCase::End::fail;
   shown.type = "fail";
-  shown.details += "to reproduce: " + command + '\n';
+  shown.details += "to reproduce: " + row.result.command + '\n';
   return shown;
 }
 
@@ -62,7 +62,7 @@ std::vector<TestSuite> test_suites(const ComparisonResult& comparison) {
     TestSuite suite = suite_of_row(row, comparison);
     suite.name = title(row);
     for (const Setting& setting : row.settings) suite.properties.emplace_back(setting.key, setting.value);
-    if (row.relative) suite.cases.push_back(difference_case(row, row.result.command));
+    if (row.relative) suite.cases.push_back(difference_case(row));
     suites.push_back(std::move(suite));
   }
   for (const MissingResult& missing : comparison.missing) {

@@ -13,6 +13,7 @@
 #include "report/compare/cells.hpp"
 #include "report/compare/columns.hpp"
 #include "report/compare/comparison.hpp"
+#include "report/layout.hpp"
 #include "report/markdown.hpp"
 #include "report/notes_text.hpp"
 #include "report/run/result_tables.hpp"
@@ -183,9 +184,8 @@ std::string to_markdown(const ComparisonResult& comparison, const WriteContext& 
   std::vector<std::string> bounds;
   for (const VariantResult& row : comparison.rows)
     for (const scenario::Expectation& expectation : row.result.scenario.expectations)
-      if (const std::string text = regression::text_of(expectation.that, expectation.during);
-          is_stated_bound(expectation) && std::ranges::count(bounds, text) == 0)
-        bounds.push_back(text);
+      if (is_stated_bound(expectation))
+        add_once(bounds, regression::text_of(expectation.that, expectation.during));
   if (!bounds.empty())
     answer =
         fmt::format("Bounds: {}.\n\n{}\n", markdown_text(fmt::format("{}", fmt::join(bounds, "; "))), answer);
