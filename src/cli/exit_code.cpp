@@ -29,13 +29,10 @@ Failure cannot_run(std::string_view why) { return {kCannotRun, "cannot run here:
 
 int worse(int one, int other) { return rank(one) < rank(other) ? other : one; }
 
-int exit_code_of(verdict::Verdict verdict) {
-  if (verdict == verdict::Verdict::pass) return kPass;
-  return verdict == verdict::Verdict::fail ? kFailed : kInconclusive;
-}
-
 int exit_code_of(const report::Conclusion& conclusion) {
-  return conclusion.has_bug ? kBug : exit_code_of(conclusion.verdict.value_or(verdict::Verdict::pass));
+  if (conclusion.has_bug) return kBug;
+  if (conclusion.verdict == verdict::Verdict::fail) return kFailed;
+  return conclusion.verdict == verdict::Verdict::inconclusive ? kInconclusive : kPass;
 }
 
 Failure failure() {

@@ -3,7 +3,6 @@
 #include <string>
 
 #include "report/conclusion.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 
@@ -21,8 +20,6 @@ enum ExitCode : int {
 
 /// Returns the exit code that comes first in the ranking above.
 int worse(int one, int other);
-
-int exit_code_of(verdict::Verdict verdict);
 
 /// Returns kBug if a result shows a bug in Hearsay, else the code of the verdict. No verdict is a pass.
 int exit_code_of(const report::Conclusion& conclusion);

@@ -266,7 +266,7 @@ void add_compare(CLI::App& app, int& exit_code) {
   command.add_option("scenarios", options->paths, "Scenario files, folders of them, or known servers")
       ->type_name("FILE|DIR")
       ->required();
-  options->add_measuring_to(command, "row");
+  options->add_measuring_to(command);
   options->rows.add_to(command);
   command
       .add_option("--against", options->against,

@@ -313,7 +313,7 @@ void add_sweep(CLI::App& app, int& exit_code, const std::string& program) {
                   "The SQLite file for the results. If it exists, the sweep only measures the missing rows. "
                   "Default: the scenario's name with .db, or with .K-of-N.db for a shard")
       ->type_name("FILE.db");
-  options->add_measuring_to(command, "row");
+  options->add_measuring_to(command);
   options->rows.add_to(command);
   options->shards.add_to(command, "as many as give each about 30 s of work, and at most 1,000");
   command.callback([options, program, &exit_code] {

@@ -22,6 +22,15 @@ std::string without_leading_zeros(std::string text) {
   return text.erase(first, std::min(text.find_first_not_of('0', first), text.size() - 1) - first);
 }
 
+std::uint32_t runs_of(const std::string& text) {
+  std::uint32_t runs = 0;
+  if (!CLI::detail::lexical_cast(without_leading_zeros(text), runs) || runs < 1 || runs > kMaxRuns)
+    throw CLI::ValidationError("--repeat",
+                               fmt::format("takes a number of runs from 1 to {}{}", kMaxRuns,
+                                           text == "auto" ? "; leave it out for the default" : ""));
+  return runs;
+}
+
 }  // namespace
 
 CLI::Option* add_duration(CLI::App& command, const std::string& name, std::optional<Duration>& value,
@@ -40,21 +49,13 @@ CLI::Option* add_repeatable(CLI::App& command, const std::string& name, std::vec
   return command.add_option(name, values, meaning)->expected(1)->allow_extra_args(false)->take_all();
 }
 
-std::uint32_t runs_of(const std::string& option, const std::string& text) {
-  std::uint32_t runs = 0;
-  if (!CLI::detail::lexical_cast(without_leading_zeros(text), runs) || runs < 1 || runs > kMaxRuns)
-    throw CLI::ValidationError(option, fmt::format("takes a number of runs from 1 to {}{}", kMaxRuns,
-                                                   text == "auto" ? "; leave it out for the default" : ""));
-  return runs;
-}
-
 void add_repeat(CLI::App& command, std::optional<std::uint32_t>& value, const std::string& meaning,
                 bool* automatic) {
   const auto take = [&value, automatic](const std::string& text) {
     if (automatic != nullptr && text == "auto")
       *automatic = true;
     else
-      value = runs_of("--repeat", text);
+      value = runs_of(text);
   };
   command.add_option_function<std::string>("--repeat", take, meaning)->type_name("N");
 }

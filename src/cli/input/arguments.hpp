@@ -23,9 +23,6 @@ CLI::Option* add_duration(CLI::App& command, const std::string& name, std::optio
 CLI::Option* add_repeatable(CLI::App& command, const std::string& name, std::vector<std::string>& values,
                             const std::string& meaning);
 
-/// Reads the value of an option that takes a number of runs. Throws CLI::ValidationError.
-std::uint32_t runs_of(const std::string& option, const std::string& text);
-
 /// Adds `--repeat N`. With `automatic`, the option also takes "auto", and then sets that.
 void add_repeat(CLI::App& command, std::optional<std::uint32_t>& value, const std::string& meaning,
                 bool* automatic = nullptr);

@@ -59,9 +59,7 @@ scenario::Scenario with_older_program(scenario::Scenario scenario, const std::st
     replace_whole_command(older, scenario);
     return scenario;
   }
-  if (std::error_code error;
-      installed_file(given.program).empty() &&
-      !std::filesystem::is_regular_file(std::filesystem::path(folder) / given.program, error))
+  if (installed_file(given.program).empty() && !is_file(std::filesystem::path(folder) / given.program))
     throw InputError(fmt::format("--against {}: there is no such program or script{}", against,
                                  folder.empty() ? "" : " in " + folder));
   const StartedProgram own = program_started_by(scenario.programs.command, folder, {});

@@ -19,11 +19,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool is_file(const fs::path& path) {
-  std::error_code error;
-  return fs::is_regular_file(path, error);
-}
-
 /// The path of a program, quoted so that the shell does not take it for a variable either.
 std::string program_word(const std::string& path) {
   const std::string word = shell_word(path);
@@ -62,6 +57,11 @@ bool may_run_anyway(std::string_view line) {
 }
 
 }  // namespace
+
+bool is_file(const fs::path& path) {
+  std::error_code error;
+  return fs::is_regular_file(path, error);
+}
 
 std::string joined_command(const std::vector<std::string>& words) {
   if (words.size() == 1) return words[0];

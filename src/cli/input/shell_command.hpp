@@ -8,6 +8,8 @@
 
 namespace hearsay::cli {
 
+bool is_file(const std::filesystem::path& path);
+
 /// The command for these words of a command line. A single word may be a whole command, as in
 /// `try "python3 node.py"`. Words such as DEBUG=1 before the program set variables.
 std::string joined_command(const std::vector<std::string>& words);

@@ -22,16 +22,10 @@ using scenario::Pattern;
 
 constexpr const char* kUsualPath = "/usr/bin:/bin";
 
-bool is_plain_file(const std::filesystem::path& path) {
-  std::error_code error;
-  return std::filesystem::is_regular_file(path, error);
-}
-
 std::filesystem::path executable_file(const std::string& program, const std::filesystem::path& folder,
                                       const std::string& path) {
   for (const std::string& each : paths_of_program(program, path))
-    if (const std::filesystem::path file = folder / each;
-        is_plain_file(file) && access(file.c_str(), X_OK) == 0)
+    if (const std::filesystem::path file = folder / each; is_file(file) && access(file.c_str(), X_OK) == 0)
       return file;
   return {};
 }
@@ -136,11 +130,11 @@ class ProgramFinder {
   NamedFile script_in(Words arguments) const {
     for (std::size_t i = 0; i < arguments.size(); ++i) {
       std::string name = expanded(arguments[i].text);
-      if (is_plain_file(folder_ / name)) return {name, folder_ / name};
+      if (is_file(folder_ / name)) return {name, folder_ / name};
       if (i == 0 || arguments[i - 1].text != "-m") continue;
       std::ranges::replace(name, '.', '/');
       for (const std::string& file : {name + ".py", name + "/__main__.py"})
-        if (is_plain_file(folder_ / file)) return {file, folder_ / file};
+        if (is_file(folder_ / file)) return {file, folder_ / file};
       return {"the module " + arguments[i].text};
     }
     return {};
@@ -221,9 +215,9 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
   const auto part = is_script ? &StartedProgram::script : &StartedProgram::program;
   const bool is_on_path = !is_script && !asked.program.path.empty() && other.find('/') == std::string::npos;
   fs::path file = fs::path(folder) / other;
-  if (is_script && !is_plain_file(file)) file = asked.program.path;
+  if (is_script && !is_file(file)) file = asked.program.path;
   const bool runs_alone = is_script && access(file.c_str(), X_OK) == 0 && has_other_language(file, own);
-  const std::string path = !is_on_path && is_plain_file(file) ? fs::absolute(file).string() : other;
+  const std::string path = !is_on_path && is_file(file) ? fs::absolute(file).string() : other;
   const auto is_own = [&](const std::string& name) {
     std::error_code error;
     return name == (own.*part).name ||

@@ -205,8 +205,8 @@ std::vector<std::string> parse_values(const std::string& text, const std::string
   return values;
 }
 
-Axis parse_axis(const std::string& text, const std::string& option) {
-  const std::string what = option + " " + shortened(text);
+Axis parse_axis(const std::string& text) {
+  const std::string what = "--vary " + shortened(text);
   const std::size_t equals = text.find('=');
   if (equals == 0 || equals == std::string::npos) fail({what}, std::string(kForm));
   return {std::string(trimmed(text.substr(0, equals))), parse_values(text.substr(equals + 1), what)};

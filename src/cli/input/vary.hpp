@@ -18,8 +18,8 @@ struct Axis {
 
 /// Reads "gossip.fanout=2,3,4" or "fault.bad wifi.probability=0..70%:10%": a list, or a range from..to:step
 /// of numbers with the same unit. Commas in brackets and quotes do not separate values. Throws InputError,
-/// which names `option` and says what is allowed.
-Axis parse_axis(const std::string& text, const std::string& option = "--vary");
+/// which names --vary and says what is allowed.
+Axis parse_axis(const std::string& text);
 
 /// Returns whether the scenario takes this value for this key.
 using TakesValue = std::function<bool(const Setting& setting)>;

@@ -248,12 +248,10 @@ int Outputs::reporting_errors(const std::vector<std::string>& inputs,
 
 int Outputs::for_people() const { return to_stdout() ? STDERR_FILENO : STDOUT_FILENO; }
 
-bool Outputs::on_terminal() const { return isatty(for_people()) == 1; }
-
 report::TextStyle Outputs::style() const {
   report::TextStyle style = {.colour = takes_colours(for_people())};
   style.width = std::max(style.width, columns_of(for_people()));
-  style.is_terminal = on_terminal();
+  style.is_terminal = isatty(for_people()) == 1;
   style.has_details = has_details_;
   return style;
 }

@@ -94,9 +94,6 @@ class Outputs {
   /// given.
   int reporting_errors(const std::vector<std::string>& inputs, const std::function<int()>& command) const;
 
-  /// Whether people read these texts on a terminal.
-  bool on_terminal() const;
-
   /// The colours and width of texts for people.
   report::TextStyle style() const;
 

@@ -17,6 +17,7 @@
 #include "base/own_folder_mark.hpp"
 #include "base/read_file.hpp"
 #include "base/replace_file.hpp"
+#include "cli/output/scenario_file.hpp"
 #include "cli/print.hpp"
 #include "host/descriptor.hpp"
 #include "host/guard.hpp"
@@ -34,11 +35,6 @@ bool has_hash(const std::filesystem::path& file, const std::string& hash) {
   std::error_code error;
   if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(file, error))) return false;
   return hash_of_text(read_file(file, error)) == hash && !error;
-}
-
-bool is_there(const std::string& path) {
-  std::error_code error;
-  return std::filesystem::exists(std::filesystem::symlink_status(path, error));
 }
 
 void remove_own_files(const std::filesystem::path& folder) {
@@ -61,7 +57,7 @@ std::vector<std::filesystem::path> own_subfolders(const std::filesystem::path& f
   for (const auto& entry : std::filesystem::directory_iterator(folder, error))
     if ((entry.path().filename().string().find_first_not_of("0123456789") == std::string::npos ||
          entry.path().extension() == kEndingOfRun) &&
-        is_real_folder(entry.path()) && is_there(entry.path() / kListOfFiles))
+        is_real_folder(entry.path()) && is_taken(entry.path() / kListOfFiles))
       all.push_back(entry.path());
   return all;
 }
@@ -157,7 +153,7 @@ class StagedFiles {
 /// Users know the folder as `path`.
 void move_aside(const std::filesystem::path& folder, const std::string& name, const std::string& path) {
   std::string aside = name;
-  for (int number = 1; is_there(folder / aside); ++number) aside = fmt::format("{}.{}", name, number);
+  for (int number = 1; is_taken(folder / aside); ++number) aside = fmt::format("{}.{}", name, number);
   std::error_code error;
   std::filesystem::rename(folder / name, folder / aside, error);
   if (error) throw CannotRun(fmt::format("cannot rename {}/{}: {}", path, name, error.message()));
@@ -174,10 +170,10 @@ bool lies_in_own_folder(const std::string& file) {
 std::string why_no_own_folder(const std::string& path) {
   std::error_code error;
   std::filesystem::path nearest = std::filesystem::absolute(path, error);
-  while (!is_there(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
+  while (!is_taken(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
   if (!std::filesystem::is_directory(nearest, error)) return fmt::format("{} is no folder", nearest.string());
   if (access(nearest.c_str(), W_OK) != 0) return fmt::format("{} cannot be written", nearest.string());
-  if (is_there(path) && !std::filesystem::is_empty(path, error) && !is_own_folder(path))
+  if (is_taken(path) && !std::filesystem::is_empty(path, error) && !is_own_folder(path))
     return "it has files that Hearsay did not write; name a new or an empty folder";
   return "";
 }
@@ -185,7 +181,7 @@ std::string why_no_own_folder(const std::string& path) {
 std::string free_subfolder(const std::string& path, const std::set<std::string>& taken) {
   for (int number = 2;; ++number)
     if (std::string subfolder = fmt::format("{}/{}", path, number);
-        !taken.contains(subfolder) && (!is_there(subfolder) || is_real_folder(subfolder)))
+        !taken.contains(subfolder) && (!is_taken(subfolder) || is_real_folder(subfolder)))
       return subfolder;
 }
 
@@ -212,7 +208,7 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
 
   constexpr const char* kIgnoreFile = ".gitignore";
   constexpr const char* kIgnoreAll = "*\n";
-  if (!is_there(folder / kIgnoreFile) || has_hash(folder / kIgnoreFile, hash_of_text(kIgnoreAll)))
+  if (!is_taken(folder / kIgnoreFile) || has_hash(folder / kIgnoreFile, hash_of_text(kIgnoreAll)))
     files[kIgnoreFile] = kIgnoreAll;
   std::string list;
   for (const auto& [name, text] : files) list += fmt::format("{} {}\n", hash_of_text(text), name);
@@ -227,7 +223,7 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
     for (const std::filesystem::path& subfolder : own_subfolders(folder)) remove_own_folder(subfolder);
   remove_own_files(folder);
   for (const auto& [name, text] : files) {
-    if (name != kListOfFiles && name != kIgnoreFile && is_there(folder / name))
+    if (name != kListOfFiles && name != kIgnoreFile && is_taken(folder / name))
       move_aside(folder, name, path);
     check(name, staged.move_in(name));
   }
@@ -237,7 +233,7 @@ void remove_own_folder(const std::string& path) {
   std::error_code error;
   remove_own_files(path);
   // A file that the user has changed stays. So the folder stays Hearsay's, and hidden from Git.
-  if (is_there(path + '/' + kListOfFiles) &&
+  if (is_taken(path + '/' + kListOfFiles) &&
       std::distance(std::filesystem::directory_iterator(path, error), {}) > 1)
     return fill_own_folder(path, {}, Subfolders::keep);
   if (std::filesystem::remove(std::filesystem::path(path) / kListOfFiles, error)) rmdir(path.c_str());

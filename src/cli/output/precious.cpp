@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "base/unicode.hpp"
+#include "cli/input/shell_command.hpp"
 #include "scenario/load.hpp"
 #include "scenario/pattern.hpp"
 
@@ -26,8 +27,7 @@ std::string bytes_at(const std::string& path, std::uintmax_t offset, std::uintma
 /// Beside a store, SQLite keeps its newest rows in files with these endings.
 bool is_of_a_store(std::string path) {
   if (path.ends_with("-wal") || path.ends_with("-shm")) path.resize(path.rfind('-'));
-  std::error_code error;
-  return std::filesystem::is_regular_file(path, error) && bytes_at(path, 0).starts_with("SQLite format 3");
+  return is_file(path) && bytes_at(path, 0).starts_with("SQLite format 3");
 }
 
 /// A baseline names its schema first or last. This also finds one that a merge left invalid.
@@ -51,8 +51,7 @@ bool names_schema_of_nights(const std::string& path, std::uintmax_t size) {
 }  // namespace
 
 bool looks_like_search(const std::string& path) {
-  std::error_code error;
-  if (!std::filesystem::is_regular_file(path, error)) return false;
+  if (!is_file(path)) return false;
   const std::string begin = bytes_at(path, 0);
   const std::size_t first =
       begin.find_first_not_of(" \t\r\n\xEF\xBB\xBF");  // These are blanks, and a byte order mark.

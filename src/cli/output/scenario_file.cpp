@@ -5,6 +5,7 @@
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
+#include "cli/input/shell_command.hpp"
 #include "report/table.hpp"
 #include "scenario/load.hpp"
 #include "scenario/written.hpp"
@@ -32,9 +33,7 @@ std::string line_of_extends(const std::string& description, const std::filesyste
   const bool is_installed = scenario::is_program(description) && !scenario::is_yaml(description) &&
                             (description.starts_with('/') || description.find('/') == std::string::npos);
   std::string name = description;
-  if (std::error_code error;
-      !test.empty() && !is_installed && std::filesystem::is_regular_file(description, error))
-    name = seen_from(test, description);
+  if (!test.empty() && !is_installed && is_file(description)) name = seen_from(test, description);
   return fmt::format("extends = {}\n", scenario::toml_string(name));
 }
 

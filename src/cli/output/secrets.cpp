@@ -13,17 +13,14 @@
 namespace hearsay::cli {
 namespace {
 
-std::vector<std::string>& secrets_of_command() {
-  static std::vector<std::string> all;
-  return all;
-}
+std::vector<std::string> secrets_of_command;
 
 }  // namespace
 
 void note_secrets(const scenario::Scenario& scenario) {
   static std::mutex mutex;
   const std::scoped_lock lock(mutex);
-  std::vector<std::string>& all = secrets_of_command();
+  std::vector<std::string>& all = secrets_of_command;
   for (std::string& secret : scenario::secrets_of(scenario))
     if (std::ranges::count(all, secret) == 0) all.push_back(std::move(secret));
   std::ranges::stable_sort(all, std::greater(), &std::string::size);
@@ -39,6 +36,6 @@ void print_given_secrets() {
           name));
 }
 
-const std::vector<std::string>& noted_secrets() { return secrets_of_command(); }
+const std::vector<std::string>& noted_secrets() { return secrets_of_command; }
 
 }  // namespace hearsay::cli

@@ -33,11 +33,10 @@ bool has_names(const Variant& variant, const std::vector<std::string>& asked) {
 
 }  // namespace
 
-void GridOptionsOfRuns::add_measuring_to(CLI::App& command, std::string_view each) {
+void GridOptionsOfRuns::add_measuring_to(CLI::App& command) {
   grid.add_to(command);
   overrides.add_simulated_to(command);
-  add_repeat(command, repeat,
-             fmt::format("Run each {} N times, with seed, seed + 1, …, and merge the results", each));
+  add_repeat(command, repeat, "Run each row N times, with seed, seed + 1, …, and merge the results");
   add_jobs(command, jobs);
   command.add_flag("--dry-run", dry_run, kMeaningOfDryRun);
   command.add_flag("--quiet", quiet, "Do not show progress");

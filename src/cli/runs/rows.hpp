@@ -28,8 +28,8 @@ struct GridOptionsOfRuns {
   bool dry_run = false;
   bool quiet = false;
 
-  /// Adds these options to `command`. `each` is the command's word for one setting.
-  void add_measuring_to(CLI::App& command, std::string_view each);
+  /// Adds these options to `command`.
+  void add_measuring_to(CLI::App& command);
 
   /// The options that affect the metrics, as text: " --vary gossip.fanout=2,3,4 --repeat 20".
   std::string measuring() const;

@@ -167,7 +167,7 @@ class Suite {
                 const scenario::Scenario& each, engine::Observer& observer) {
         return (each.seed - seed < asked ? on_page : world)(each, observer);
       };
-    if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);
+    if (options_.outputs.style().is_terminal) run = noting_spread(run, scenario.seed, spreading_);
     if (options_.stop) run = stopping(run, *options_.stop);
     run = evidence_.recording(std::move(run), scenario);
     if (options_.outputs.has_trace()) {

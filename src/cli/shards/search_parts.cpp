@@ -137,21 +137,15 @@ record::Nights add_nights(const std::string& path, std::vector<record::Night>& s
   return nights;
 }
 
-void take_parts(record::SearchRecord& search, const std::string& path) {
+void take_parts(record::SearchRecord& search, const std::string& path, std::string_view advice) {
   const record::SearchRecord other = read_search(path);
   if (const std::string why = search.identity.difference(other.identity); !why.empty())
-    throw InputError(fmt::format("{} belongs to another search: {}", path, why));
+    throw InputError(fmt::format("{} belongs to another search: {}{}", path, why, advice));
   record::join(search, other);
 }
 
 void open_search(record::SearchRecord& search, const std::string& path) {
-  if (!holds_nothing(path)) {
-    const record::SearchRecord earlier = read_search(path);
-    if (const std::string why = search.identity.difference(earlier.identity); !why.empty())
-      throw InputError(fmt::format(
-          "{} belongs to another search: {}; delete it, or name another file with --store", path, why));
-    record::join(search, earlier);
-  }
+  if (!holds_nothing(path)) take_parts(search, path, "; delete it, or name another file with --store");
   if (const std::string why = why_not_replaceable(path); !why.empty())
     throw InputError(fmt::format("{}: cannot be written: {}", path, why));
 }

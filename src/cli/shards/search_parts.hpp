@@ -24,8 +24,9 @@ record::Nights read_nights(const std::string& path);
 /// gets the other parts of its night. If this throws, the file has not changed.
 record::Nights add_nights(const std::string& path, std::vector<record::Night>& searches);
 
-/// Joins the parts of a file with `search`. Throws InputError if the file holds something else.
-void take_parts(record::SearchRecord& search, const std::string& path);
+/// Joins the parts of a file with `search`. Throws InputError if the file holds something else; its text
+/// then ends with `advice`.
+void take_parts(record::SearchRecord& search, const std::string& path, std::string_view advice = "");
 
 /// Call this before anything starts. Adds the parts of the file that `save_search` will write, if there is
 /// one. Throws InputError if it holds something else, or cannot be written.

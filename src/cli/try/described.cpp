@@ -23,8 +23,6 @@ bool names_a_description(const std::string& word) {
   return lower_case(word).ends_with(".toml") || scenario::is_yaml(word);
 }
 
-bool is_installed(const std::string& program) { return !installed_file(program).empty(); }
-
 /// A command that gives a node its address or its peers is complete, so it starts the program that it names.
 std::optional<std::string> text_of_known_server(const std::string& command) {
   static const scenario::Pattern placing(R"(\{(?:address|port|peer|first|nodes))");
@@ -58,7 +56,7 @@ std::string description_named_by(const std::string& command) {
 
 bool names_a_program(const std::string& command) {
   const std::string program = program_in(shell_command(command)).program;
-  return is_installed(program) || names_a_description(program);
+  return !installed_file(program).empty() || names_a_description(program);
 }
 
 bool is_plain_node(const std::string& command) {
