@@ -141,12 +141,6 @@ void Database::fail(int code) const {
   throw CannotRun(fmt::format("{}: {}", path_, why));
 }
 
-void Statement::restart() {
-  sqlite3_reset(handle_.get());
-  parameter_ = 0;
-  column_ = 0;
-}
-
 void Statement::check(int code) const {
   if (code != SQLITE_OK) fail(code);
 }
@@ -169,7 +163,8 @@ bool Statement::next() {
 
 void Statement::execute() {
   while (next()) continue;
-  restart();
+  sqlite3_reset(handle_.get());
+  parameter_ = 0;
 }
 
 bool Statement::next_is_null() const { return sqlite3_column_type(handle_.get(), column_) == SQLITE_NULL; }

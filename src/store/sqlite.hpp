@@ -77,13 +77,10 @@ class Database {
 /// must outlive its statements. Errors are as those of the database.
 class Statement {
  public:
-  /// Resets the statement, so that it can run again.
-  void restart();
-
   /// Binds the next parameter.
   void bind(std::int64_t value);
   void bind(double value);
-  void bind(std::string_view value);  ///< must live until the next `restart`
+  void bind(std::string_view value);  ///< must live as long as the statement uses it
   void bind_null();
 
   /// Goes to the next row; false: there is none.
