@@ -17,15 +17,11 @@
 namespace hearsay::regression {
 namespace {
 
-/// Null if a baseline names a kind that this release does not know.
-const faults::Kind* kind_of_fault(const std::string& name) {
-  for (const faults::Kind& kind : faults::kinds())
-    if (kind.known.declaration.name == name) return &kind;
-  return nullptr;
-}
-
+/// False if a baseline names a kind that this release does not know.
 bool acts_on_nodes(const std::string& name) {
-  return kind_of_fault(name) != nullptr && kind_of_fault(name)->on_nodes != nullptr;
+  for (const faults::Kind& kind : faults::kinds())
+    if (kind.known.declaration.name == name) return kind.on_nodes != nullptr;
+  return false;
 }
 
 /// The keys of each fault on nodes, without its name.
