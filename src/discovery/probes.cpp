@@ -20,8 +20,7 @@ using scenario::Table;
 
 std::vector<Table> tables_at(const Table& shipped, std::string_view key) {
   std::vector<Table> all;
-  if (const scenario::Member* const list = shipped.find(key))
-    for (const scenario::Node& each : list->node.array()) all.push_back(each.table());
+  for (const scenario::Node& each : shipped[key].array()) all.push_back(each.table());
   return all;
 }
 

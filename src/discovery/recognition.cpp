@@ -202,8 +202,7 @@ class Recognition {
     std::set<std::string> programs;
     std::set<std::string> left_out;
     const auto cannot_run = [&](const Member& request) {
-      const auto table = request.node.as<Table>();
-      const auto run = table == nullptr ? nullptr : table->find_text("run");
+      const auto run = request.node.table().find_text("run");
       const std::string program = run == nullptr ? "" : run->text.substr(0, run->text.find(' '));
       if (run == nullptr ||
           (server_.is_as_shipped && std::ranges::all_of(server_.asks, [&](const auto& each) {

@@ -7,6 +7,7 @@
 #include "base/units.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -25,9 +26,8 @@ std::optional<Duration> term_of_bound(std::string_view text) {
 
 std::optional<Duration> sum_of_bound(std::string_view text) {
   Duration sum = 0;
-  for (std::size_t begin = 0, end = 0; begin <= text.size(); begin = end + 1) {
-    end = std::min(text.find('+', begin), text.size());
-    const std::optional<Duration> term = term_of_bound(text.substr(begin, end - begin));
+  for (const std::string_view written : split(text, '+')) {
+    const std::optional<Duration> term = term_of_bound(written);
     if (!term || *term > kLongest - sum) return {};
     sum += *term;
   }

@@ -69,7 +69,6 @@ ClusterConfig read_cluster(Fields fields, ClusterNames& members, std::vector<Inp
   }
   read_groups(fields, members, problems);
   fields.finish();
-  cluster.groups = members.groups;
   return cluster;
 }
 

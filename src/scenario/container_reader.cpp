@@ -72,11 +72,10 @@ ImageBuild build_in(Node& table, bool is_base, std::vector<InputProblem>& proble
 
 std::optional<ImageBuild> read_build(Fields& container, std::vector<InputProblem>& problems) {
   Member* const member = container.take(declared<ContainerKeys>().build);
-  Table* const table = member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
-  if (member != nullptr && table == nullptr)
-    container.refuse(*member, R"(must be a table, such as { context = "." })");
-  if (table == nullptr) return {};
-  return build_in(member->node, false, problems);
+  if (member == nullptr) return {};
+  if (member->node.is<Table>()) return build_in(member->node, false, problems);
+  container.refuse(*member, R"(must be a table, such as { context = "." })");
+  return {};
 }
 
 /// Returns whether a group waits for itself, by way of others. `chain` has the groups that wait for this one.
@@ -116,25 +115,16 @@ int signal_named(std::string_view name) {
 }
 
 ValueType<std::string> literal_text() {
-  return {"a string", [](const Node& node) -> ParsedValue<std::string> {
-            const auto text = node.as<Text>();
-            if (text == nullptr || text->text.find('\0') != std::string::npos)
-              return {{}, mismatch("a string", node)};
-            return {text->text};
-          }};
+  return text_that("a string",
+                   [](std::string_view text) { return text.find('\0') == std::string_view::npos; });
 }
 
 ValueType<std::vector<std::string>> literal_words(std::string_view example) {
   const std::string allowed = fmt::format("a list of strings, such as {}", example);
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
-            if (!node.is<Array>()) return {{}, mismatch(allowed, node)};
-            std::vector<std::string> words;
-            for (const Node& each : node.array()) {
-              const ParsedValue<std::string> word = literal_text().read(each);
-              if (!word.value) return {{}, mismatch(allowed, node)};
-              words.push_back(*word.value);
-            }
-            return {words};
+            auto words = read_each(literal_text(), node.array());
+            if (!node.is<Array>() || !words.value) return {{}, mismatch(allowed, node)};
+            return words;
           }};
 }
 
@@ -158,11 +148,9 @@ ValueType<std::uint32_t> fixed_address() {
 }
 
 bool has_images(const Table& nodes) {
-  const Member* const groups = nodes.find("group");
-  return nodes.find("image") != nullptr || (groups != nullptr && groups->node.is_array_of<Table>() &&
-                                            std::ranges::any_of(groups->node.array(), [](const Node& each) {
-                                              return each.table().find("image") != nullptr;
-                                            }));
+  const auto has_image = [](const Node& group) { return group.table().find("image") != nullptr; };
+  return nodes.find("image") != nullptr ||
+         (nodes["group"].is_array_of<Table>() && std::ranges::any_of(nodes["group"].array(), has_image));
 }
 
 std::optional<Container> read_container(Fields& nodes, std::vector<InputProblem>& problems) {

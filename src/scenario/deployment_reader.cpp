@@ -116,28 +116,26 @@ ValueType<std::string> private_path() {
         static const Pattern form(R"(^(?:/[^/\x00-\x1f]{1,255})*/?$)");
         static const Pattern dots(R"(/\.\.?(?:/|$))");
         static const Pattern volume(R"(^[^:]+:(/[^:]*)(?::[a-zA-Z,]+)?$)");
-        const auto text = node.as<Text>();
-        if (const auto targets = volume.all_in(text == nullptr ? std::string_view() : text->text);
-            !targets.empty())
+        const std::string& text = node.text();
+        if (const auto targets = volume.all_in(text); !targets.empty())
           return {
               {},
               fmt::format(
                   "cannot have the volume {}. Write only the path that the program uses: {}. It begins empty",
-                  quote(text->text), quote(targets.front()))};
-        if (text == nullptr || !text->text.starts_with('/') || text->text.size() > kMaxBytes ||
-            !form.is_in(text->text) || dots.is_in(text->text))
+                  quote(text), quote(targets.front()))};
+        if (!text.starts_with('/') || text.size() > kMaxBytes || !form.is_in(text) || dots.is_in(text))
           return {{}, mismatch(allowed, node)};
-        const std::string path = text->text.substr(0, text->text.find_last_not_of('/') + 1);
+        const std::string path = text.substr(0, text.find_last_not_of('/') + 1);
         constexpr std::array<std::string_view, 9> kOfPrograms = {
             "", "/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/usr/bin", "/usr/lib"};
         if (std::ranges::count(kOfPrograms, path) > 0)
           return {{},
                   fmt::format("cannot have {}: a private path begins empty, and programs need that one. "
                               "Name a folder below it",
-                              quote(text->text))};
+                              quote(text))};
         for (const std::string_view kernels : {"/dev", "/proc", "/sys"})
           if (is_at_or_below(path, kernels) && !is_at_or_below(path, "/dev/shm"))
-            return {{}, fmt::format("cannot have {}: {} belongs to the kernel", quote(text->text), kernels)};
+            return {{}, fmt::format("cannot have {}: {} belongs to the kernel", quote(text), kernels)};
         return {path, {}};
       }};
 }
@@ -196,7 +194,7 @@ ValueType<Subnet> private_subnet() {
 
 ValueType<std::string> domain_name() {
   return {std::string(kADomainName), [](const Node& node) -> ParsedValue<std::string> {
-            std::string_view name = !node.is<Text>() ? std::string_view() : node.text();
+            std::string_view name = node.text();
             if (name.ends_with('.')) name.remove_suffix(1);
             if (!is_domain_name(name)) return {{}, mismatch(kADomainName, node)};
             return {lower_case(name), {}};
@@ -209,13 +207,7 @@ ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& ty
             constexpr std::size_t kMax = 100;
             const Array all = node.is<Array>() ? node.array() : Array{node};
             if (all.empty() || all.size() > kMax) return {{}, mismatch(allowed, node)};
-            std::vector<std::string> texts;
-            for (const Node& each : all) {
-              ParsedValue<std::string> one = type.read(each);
-              if (!one.value) return {{}, std::move(one.why)};
-              texts.push_back(*std::move(one.value));
-            }
-            return {std::move(texts), {}};
+            return read_each(type, all);
           }};
 }
 

@@ -29,9 +29,7 @@ constexpr std::array<NamedShape, 4> kShapes = {{{"normal", Shape::normal},
 /// A bare number is the likeliest slip, so its error says what it lacks.
 bool is_bare_number(const Node& node) {
   if (node.is<std::int64_t>() || node.is<double>()) return true;
-  const auto text = node.as<Text>();
-  return text != nullptr && !text->text.empty() &&
-         text->text.find_first_not_of("0123456789.") == std::string::npos;
+  return !node.text().empty() && node.text().find_first_not_of("0123456789.") == std::string::npos;
 }
 
 /// A type that `parse` reads from a text with units of time.
@@ -146,14 +144,9 @@ ValueType<std::vector<Tick>> times() {
   const std::string allowed = R"(a list of times, such as ["1.5s", "20s"])";
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::vector<Tick>> {
             if (!node.is<Array>()) return {{}, mismatch(allowed, node)};
-            std::vector<Tick> all;
-            for (const Node& each : node.array()) {
-              ParsedValue<Duration> one = duration(1, "1.5s").read(each);
-              if (!one.value) return {{}, std::move(one.why)};
-              all.push_back(*one.value);
-            }
-            std::ranges::sort(all);
-            return {std::move(all), {}};
+            auto all = read_each(duration(1, "1.5s"), node.array());
+            if (all.value) std::ranges::sort(*all.value);
+            return all;
           }};
 }
 

@@ -24,9 +24,8 @@ namespace {
 
 /// `fault "wifi"`, or `fault 2` (from 1) for one without a name.
 std::string title_of(const Table& table, std::size_t index) {
-  const auto name = table.find_text("name");
-  const bool named = name != nullptr && !name->text.empty();
-  return named ? "fault " + quote(name->text) : fmt::format("fault {}", index + 1);
+  const std::string& name = table["name"].text();
+  return name.empty() ? fmt::format("fault {}", index + 1) : "fault " + quote(name);
 }
 
 /// Reads one [[fault]].
@@ -70,7 +69,7 @@ class FaultReader {
                          advice_for(end, fields_.known()),
                      "\"at\" and \"every\"");
       read_when();
-      read_limit();
+      fields_.read(keys_.limit, fault_.limit);
       fields_.read(keys_.optional, fault_.is_optional);
       if (!kind->ramps.empty()) fields_.take(keys_.ramp);
     }
@@ -167,11 +166,6 @@ class FaultReader {
     if (spread.at > 0 || spread.length > 0) fault_.spread = spread;
   }
 
-  void read_limit() {
-    std::uint64_t limit = 0;
-    if (fields_.read(keys_.limit, limit)) fault_.limit = limit;
-  }
-
   /// Reports a key that only other kinds of faults have.
   void refuse_key(std::string_view key, const std::string& why, const std::string& allowed) {
     if (const Member* member = table_.find(key)) {
@@ -222,8 +216,7 @@ void name_faults(std::span<Node> tables) {
     if (const auto name = node.table().find_text("name")) taken.insert(name->text);
   for (Node& node : tables.first(std::min(tables.size(), kMaxFaults))) {
     auto& table = std::get<Table>(node.value);
-    const auto kind = table.find_text("kind");
-    const std::string word = kind == nullptr ? "" : lower_case(trimmed(kind->text));
+    const std::string word = lower_case(trimmed(table["kind"].text()));
     if (table.find("name") != nullptr || !is_name(word)) continue;
     std::string name = word;
     for (int number = 2; !taken.insert(name).second; ++number) name = fmt::format("{} {}", word, number);

@@ -18,8 +18,7 @@ std::string_view elsewhere(std::string_view key, std::string_view label) {
 }
 
 bool is_table(const Node& node) {
-  const auto array = node.as<Array>();
-  return node.is<Table>() || (array != nullptr && !array->empty() && array->front().is<Table>());
+  return node.is<Table>() || (!node.array().empty() && node.array().front().is<Table>());
 }
 
 }  // namespace

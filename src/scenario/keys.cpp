@@ -38,13 +38,12 @@ void collect(const Table& table, const std::string& prefix, Keys& keys);
 void collect(const Node& node, const std::string& key, Keys& keys) {
   if (const auto table = node.as<Table>(); table != nullptr && !table->members.empty())
     return collect(*table, key + ".", keys);
-  const auto array = node.as<Array>();
   if (!node.is_array_of<Table>()) {
     keys[key] = value_text(node);
     return;
   }
-  for (std::size_t i = 0; i < array->size(); ++i) {
-    const Table& item = (*array)[i].table();
+  for (std::size_t i = 0; i < node.array().size(); ++i) {
+    const Table& item = node.array()[i].table();
     const auto name = item.find_text("name");
     collect(item, fmt::format("{}.{}.", key, name != nullptr ? name->text : fmt::to_string(i + 1)), keys);
   }

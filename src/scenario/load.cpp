@@ -105,12 +105,6 @@ fs::path extended_by(const fs::path& file, const std::string& extends) {
   return fs::exists(real, error) ? real : named;
 }
 
-bool has_own_command(const Table& tree) {
-  const Member* const nodes = tree.find("nodes");
-  const auto table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
-  return table != nullptr && table->find("command") != nullptr;
-}
-
 /// Loads one file with all that it extends and includes.
 class ChainLoader {
  public:
@@ -132,7 +126,7 @@ class ChainLoader {
       included_.push_back(identity(extended_by(path, file)));
       return read_text_file(included_.back(), Extension{file, where, "include"}, kMaxMebibytesOfPart);
     });
-    has_command_ |= has_own_command(tree);
+    has_command_ |= tree["nodes"].table().find("command") != nullptr;
     const std::optional<Extension> extension = take_extension(tree);
     if (extension) {
       Table base = base_at(extended_by(path, extension->text), *extension);

@@ -37,12 +37,6 @@ std::time_t last_change_of_mounts(const Table& table) {
   return last;
 }
 
-Member* date_in(Table& tree) {
-  Member* const nodes = tree.find("nodes");
-  Table* const table = nodes == nullptr ? nullptr : std::get_if<Table>(&nodes->node.value);
-  return table == nullptr ? nullptr : table->find("date");
-}
-
 }  // namespace
 
 std::optional<Date> date_after_mounts(const Table& nodes) {
@@ -56,10 +50,9 @@ std::optional<Date> date_after_mounts(const Table& nodes) {
 }
 
 void resolve_date(Table& tree) {
-  Member* const written = date_in(tree);
-  if (written == nullptr || !written->node.is<Text>() || written->node.text() != kDateOfMounts) return;
+  if (tree["nodes"]["date"].text() != kDateOfMounts) return;
   if (std::optional<Date> date = date_after_mounts(tree.table_at("nodes")))
-    written->node.value = *std::move(date);
+    tree.table_at("nodes").find("date")->node.value = *std::move(date);
   else
     tree.table_at("nodes").erase("date");
 }

@@ -17,8 +17,7 @@ bool means_none(std::string_view text) { return text == "never" || text == "none
 /// "never" or "none", where that is the default, is as good as not written.
 bool is_written(const Parameter& declared, const Member* member) {
   if (member == nullptr) return false;
-  const auto text = member->node.as<Text>();
-  return !means_none(declared.fallback) || text == nullptr || lower_case(text->text) != declared.fallback;
+  return !means_none(declared.fallback) || lower_case(member->node.text()) != declared.fallback;
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/quoting.hpp"
 
@@ -38,8 +39,7 @@ bool is_list(std::string_view word) { return word == "peers" || word == "nodes";
 
 /// At most five digits.
 std::optional<std::uint32_t> small_number(std::string_view text) {
-  if (text.empty() || text.size() > 5 || text.find_first_not_of(kOfNumbers) != kNowhere) return {};
-  return std::stoul(std::string(text));
+  return text.size() > 5 ? std::nullopt : parse_number<std::uint32_t>(text);
 }
 
 /// "00 ff" gives two bytes.

@@ -28,8 +28,7 @@ constexpr Duration kServersStartWithin = 60 * kSecond;
 /// Reports keys that only simulated nodes can follow.
 void refuse_what_is_simulated(Fields& top) {
   const Member* world = top.find("world");
-  const auto text = world == nullptr ? nullptr : world->node.as<Text>();
-  if (text != nullptr && text->text == "sim" && !is_setting(world->node.where))
+  if (world != nullptr && world->node.text() == "sim" && !is_setting(world->node.where))
     top.refuse(*world, "cannot be \"sim\" if [nodes] has a \"command\": programs cannot be simulated");
   if (const Member* gossip = top.take(declared<TopKeys>().gossip))
     top.refuse(*gossip, "cannot be combined with [nodes]: the program decides how it gossips");
@@ -217,17 +216,17 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<InputProb
                             server->one_host ? "one_host" : "one_process", scenario.cluster.nodes - 1,
                             server->port + scenario.cluster.nodes - 1)});
   const Member* publish = top.find("publish");
-  const auto table = publish == nullptr ? nullptr : publish->node.as<Table>();
-  if (table == nullptr) return;
+  if (publish == nullptr) return;
   for (const char* key : {"versions", "interval"})
-    if (const Member* member = table->find(key); member != nullptr && server && !server->write &&
-                                                 (scenario.publish.versions > 0 || member->key != "versions"))
+    if (const Member* member = publish->node.table().find(key);
+        member != nullptr && server && !server->write &&
+        (scenario.publish.versions > 0 || member->key != "versions"))
       problems.push_back(
           {member->node.where, fmt::format("\"{}\" in [publish] needs \"write\" and \"read\" in "
                                            "[nodes]; \"length\" in [run] makes a run longer",
                                            key)});
   for (const char* key : {"fanout", "retry", "entries"})
-    if (const Member* member = table->find(key))
+    if (const Member* member = publish->node.table().find(key))
       problems.push_back(
           {member->node.where,
            fmt::format(

@@ -11,8 +11,7 @@ namespace {
 
 const Parameter& parameter_of(const FaultKind& kind, std::string_view name) {
   const auto& all = kind.declaration.parameters;
-  const auto found = std::find_if(all.begin(), all.end(),
-                                  [&](const Parameter& parameter) { return parameter.name == name; });
+  const auto found = std::ranges::find(all, name, &Parameter::name);
   HEARSAY_CHECK(found != all.end(), "a ramp of a parameter that is none");
   return *found;
 }
@@ -28,12 +27,12 @@ class RampReader {
   RampReader(const Member& member, Table& table, const FaultKind& kind, const std::string& title,
              std::vector<InputProblem>& problems)
       : kind_(kind),
-        from_(table.find("from")),
+        from_is_duration_(parse_duration(trimmed(table["from"].text())).has_value()),
         fields_(table, member.node.where, " in the ramp of " + title, problems) {}
 
   Ramp read() {
     const auto likely = std::find_if(kind_.ramps.begin(), kind_.ramps.end(), [&](std::string_view name) {
-      return is_share(name) != from_is_duration();
+      return is_share(name) != from_is_duration_;
     });
     ramp_.parameter = likely != kind_.ramps.end() ? *likely : kind_.ramps.front();
     const auto& keys = declared<RampKeys>();
@@ -51,14 +50,8 @@ class RampReader {
     return parameter_of(kind_, name).type == ParameterType::share;
   }
 
-  /// If several parameters can be ramped, this shows which one is meant.
-  bool from_is_duration() const {
-    const auto text = from_ != nullptr ? from_->node.as<Text>() : nullptr;
-    return text != nullptr && parse_duration(trimmed(text->text));
-  }
-
   const FaultKind& kind_;
-  const Member* from_;
+  bool from_is_duration_;  // If several parameters can be ramped, this shows which one is meant.
   Fields fields_;
   Ramp ramp_;
 };

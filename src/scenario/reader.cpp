@@ -153,12 +153,11 @@ class ScenarioReader {
   void take_defaults_of_servers() {
     if (!scenario_.network.latency)
       scenario_.network.latency = {.low = kMillisecond, .high = 5 * kMillisecond};
-    const std::optional<Server>& server = scenario_.programs.server;
-    if (!server) return;
-    if (!server->write) scenario_.publish.versions = 0;
-    if (server->members || !server->write) scenario_.run.length = 60 * kSecond;
+    const Server& server = scenario_.programs.server.value();
+    if (!server.write) scenario_.publish.versions = 0;
+    if (server.members || !server.write) scenario_.run.length = 60 * kSecond;
     const auto holds_nothing = [](const Server* each) { return !each->read; };
-    if (server->read && std::ranges::any_of(servers_in(scenario_.programs), holds_nothing))
+    if (server.read && std::ranges::any_of(servers_in(scenario_.programs), holds_nothing))
       scenario_.cluster.commit = CommitRule::alive;  // those count as down
   }
 
@@ -294,16 +293,13 @@ void drop_unused_values(Table& tree, const std::string& file, const Registry& kn
   std::vector<InputProblem> ignored;
   ScenarioReader(read, file, known, ignored).read();
   for (const char* const key : {"knobs", "values"})
-    if (const Member* const used = std::get<Table>(read.find("nodes")->node.value).find(key))
+    if (const Member* const used = read["nodes"].table().find(key))
       std::get<Table>(nodes->node.value).put(*used);
 }
 
 /// Only [nodes] and [cluster] must be right for this, since the rest may need what it adds.
 std::vector<std::string> complete_images(Table& tree, const std::string& file, const Registry& known) {
-  const Member* const nodes = tree.find("nodes");
-  if (known.complete_images == nullptr || nodes == nullptr || !nodes->node.is<Table>() ||
-      !has_images(nodes->node.table()))
-    return {};
+  if (known.complete_images == nullptr || !has_images(tree["nodes"].table())) return {};
   Table part;
   for (const char* const key : {"cluster", "nodes", "expect"})
     if (const Member* const member = tree.find(key)) part.put(*member);
@@ -353,11 +349,7 @@ std::string text_in_force(const std::filesystem::path& path, const Registry& kno
   const Member* world = tree.find("world");
   if (world != nullptr && is_setting(world->node.where) && tree.find("nodes") != nullptr)
     tree.erase("world");  // programs run in their own
-  if (tree.find("name") == nullptr) {
-    const Location whole{path.string()};
-    Member name{"name", whole, {whole, Text{default_name(path), whole}}};
-    tree.put(std::move(name));
-  }
+  if (tree.find("name") == nullptr) tree.set_text("name", default_name(path), {path.string()});
   return to_toml(tree.set("format", kFormatOfScenarios));
 }
 

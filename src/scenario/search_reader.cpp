@@ -11,15 +11,10 @@ ValueType<std::vector<std::string>> list_of_kinds(const Registry& known) {
   const ValueType<std::string> kind = choice(names_of(known.faults, &FaultKind::name));
   const std::string allowed = R"(a list of kinds of fault, such as ["power-off"])";
   return {allowed, [allowed, kind](const Node& node) -> ParsedValue<std::vector<std::string>> {
-            const auto list = node.as<Array>();
-            if (list == nullptr) return {{}, mismatch(allowed, node)};
-            std::vector<std::string> all;
-            for (const Node& each : *list) {
-              ParsedValue<std::string> one = kind.read(each);
-              if (!one.value) return {{}, "has an entry that " + one.why};
-              all.push_back(*std::move(one.value));
-            }
-            return {std::move(all)};
+            if (!node.is<Array>()) return {{}, mismatch(allowed, node)};
+            auto all = read_each(kind, node.array());
+            if (!all.value) all.why = "has an entry that " + all.why;
+            return all;
           }};
 }
 

@@ -70,8 +70,7 @@ ListedSecret read_secret(const Member& entry) {
   if (place != nullptr) {
     const auto file = place->find_text("file");
     const auto pattern = place->find_text("match");
-    const auto index =
-        place->find("index") == nullptr ? nullptr : place->find("index")->node.as<std::int64_t>();
+    const auto index = entry.node["index"].as<std::int64_t>();
     if (file == nullptr || pattern == nullptr || index == nullptr || *index < 0 ||
         place->members.size() > 3 || !Pattern(pattern->text).mistake().empty())
       refuse_secrets(entry.where);
@@ -91,11 +90,6 @@ ListedSecret read_secret(const Member& entry) {
                "the secret {} is missing, and this file does not hold its value; set it in one of these: {}",
                name, fmt::join(sources, ", "))},
           place == nullptr};
-}
-
-const Member* list_of_secrets(const Table& tree) {
-  const Member* const nodes = tree.find("nodes");
-  return nodes == nullptr || !nodes->node.is<Table>() ? nullptr : nodes->node.table().find(kKeyOfSecrets);
 }
 
 std::vector<std::string> unlisted_in(const Table& tree, const std::string& text) {
@@ -141,7 +135,7 @@ std::vector<ListedSecret> listed_secrets(const Table& tree) {
                      true});
     }
   });
-  const Member* const listed = list_of_secrets(tree);
+  const Member* const listed = tree["nodes"].table().find(kKeyOfSecrets);
   if (listed == nullptr) return all;
   const auto table = listed->node.as<Table>();
   if (table == nullptr) refuse_secrets(listed->node.where);
@@ -222,9 +216,8 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
   });
   std::ranges::move(secrets_in(arguments), std::back_inserter(by_use));
   for (const Node& group : tree.table_at("nodes")["group"].array())
-    if (const Member* const mounts = group["container"].table().find("mounts");
-        mounts != nullptr && mounts->node.is_array_of<Table>())
-      for (const Node& mount : mounts->node.array())
+    if (const Node& mounts = group["container"]["mounts"]; mounts.is_array_of<Table>())
+      for (const Node& mount : mounts.array())
         if (const Table& keys = mount.table();
             keys.find("secret") != nullptr && keys.find_text("text") != nullptr)
           by_use.push_back(keys["text"].text());
@@ -298,8 +291,7 @@ std::set<std::string> unlisted_references(const Table& tree) {
 }
 
 bool can_name_secret(const Table& tree, const std::string& name) {
-  const Member* const listed = list_of_secrets(tree);
-  return listed == nullptr || !listed->node.is<Table>() || listed->node.table().find(name) == nullptr;
+  return tree["nodes"][kKeyOfSecrets].table().find(name) == nullptr;
 }
 
 std::string with_references(std::string_view text, const NamedSecrets& secrets) {

@@ -73,6 +73,10 @@ struct Selector {
   /// Whether the nodes are drawn anew for each opening of a fault's window.
   bool drawn_anew() const { return kind == Kind::count || kind == Kind::share; }
 
+  bool is_one_node() const {
+    return groups.empty() && ranges.size() == 1 && ranges[0].first == ranges[0].last;
+  }
+
   friend bool operator==(const Selector&, const Selector&) = default;
 };
 

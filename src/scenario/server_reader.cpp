@@ -49,10 +49,8 @@ void read_shared_headers(Fields& nodes, Server& server) {
 /// A healthcheck that is false only keeps that of the image away.
 void drop_disabled_healthcheck(Fields& nodes) {
   Member* const member = nodes.find("invariants");
-  Table* const invariants = member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
-  if (const Member* const own = invariants == nullptr ? nullptr : invariants->find(kHealthcheck);
-      own != nullptr && own->node.is<bool>())
-    invariants->erase(kHealthcheck);
+  if (member != nullptr && member->node[kHealthcheck].is<bool>())
+    std::get<Table>(member->node.value).erase(kHealthcheck);
 }
 
 void read_files(Fields& nodes, Server& server, std::vector<InputProblem>& problems) {
@@ -97,12 +95,11 @@ void add_default_requests(Server& server, const Server& of_all, const Location& 
 }
 
 bool describes_server(const Table& file) {
-  const Member* nodes = file.find("nodes");
-  const auto table = nodes == nullptr ? nullptr : nodes->node.as<Table>();
-  return table != nullptr && (has_images(*table) ||
-                              std::ranges::any_of(declared<NodesKeys>().all, [table](const DeclaredKey& key) {
-                                return key.about.is_of_servers && table->find(key.name) != nullptr;
-                              }));
+  const Table& nodes = file["nodes"].table();
+  return has_images(nodes) ||
+         std::ranges::any_of(declared<NodesKeys>().all, [&nodes](const DeclaredKey& key) {
+           return key.about.is_of_servers && nodes.find(key.name) != nullptr;
+         });
 }
 
 bool has_keys_of_servers(Fields& nodes) {

@@ -11,6 +11,7 @@
 #include "scenario/fault_reader.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/toml.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -23,28 +24,12 @@ struct Misplaced {
   std::string why;
 };
 
-std::vector<std::string_view> split(std::string_view path) {
-  std::vector<std::string_view> parts;
-  for (std::size_t dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.')) {
-    parts.push_back(path.substr(0, dot));
-    path.remove_prefix(dot + 1);
-  }
-  parts.push_back(path);
-  return parts;
-}
-
 /// The table called `key`, made if there is none.
 Table& section(Table& tree, std::string_view key, const Location& where) {
   if (tree.find(key) == nullptr) tree.put({std::string(key), where, {where, Table{}}});
   Table* table = std::get_if<Table>(&tree.find(key)->node.value);
   if (table == nullptr) throw Misplaced{fmt::format("{} is not a table; {}", quote(key), kForm)};
   return *table;
-}
-
-std::string_view name_of(const Node& fault) {
-  const auto table = fault.as<Table>();
-  const auto name = table != nullptr ? table->find_text("name") : nullptr;
-  return name != nullptr ? std::string_view(name->text) : std::string_view();
 }
 
 Table& fault_named(Table& tree, std::string_view name) {
@@ -55,7 +40,7 @@ Table& fault_named(Table& tree, std::string_view name) {
   }
   std::vector<std::string_view> names;
   for (Node& fault : *array) {
-    names.push_back(name_of(fault));
+    names.push_back(fault["name"].text());
     if (names.back() == name && !name.empty()) return std::get<Table>(fault.value);
   }
   throw Misplaced{
@@ -65,10 +50,9 @@ Table& fault_named(Table& tree, std::string_view name) {
 /// Whether a setting must add a fault called loss, because there is none yet.
 bool adds_loss(const Table& tree, const std::vector<std::string_view>& path) {
   if (path.size() != 3 || path[0] != "fault" || path[1] != "loss") return false;
-  const Member* faults = tree.find("fault");
-  const auto array = faults != nullptr ? faults->node.as<Array>() : nullptr;
-  return faults == nullptr ||
-         (array != nullptr && std::ranges::find(*array, "loss", name_of) == array->end());
+  const auto is_loss = [](const Node& fault) { return fault["name"].text() == "loss"; };
+  return tree.find("fault") == nullptr ||
+         (tree["fault"].is<Array>() && std::ranges::none_of(tree["fault"].array(), is_loss));
 }
 
 /// Adds a fault called loss that drops messages from start to end.
@@ -114,7 +98,7 @@ void apply_one(const std::string& setting, Table& tree, std::vector<InputProblem
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos) throw Misplaced{std::string(kForm)};
     const std::string_view key = trimmed(std::string_view(setting).substr(0, equals));
-    const std::vector<std::string_view> path = split(key);
+    const std::vector<std::string_view> path = split(key, '.');
     std::optional<Node> value =
         value_of_setting(key, after_space(std::string_view(setting).substr(equals + 1)), where);
     if (!value) throw Misplaced{"the value is neither TOML nor plain text"};

@@ -53,11 +53,6 @@ bool are_two_lists(const Array& arrays) {
   return arrays.size() == 2 && !std::ranges::all_of(arrays, is_pair);
 }
 
-bool is_one_node(const Selector& side) {
-  return side.kind == Selector::Kind::ids && side.groups.empty() && side.ranges.size() == 1 &&
-         side.ranges[0].first == side.ranges[0].last;
-}
-
 /// Whether these are two lists of two selectors, each of which might also stand in a list of nodes.
 bool are_two_flat_pairs(const Node& between) {
   const auto is_flat = [](const Node& side) {
@@ -102,7 +97,7 @@ class SidesReader {
       const std::string why = pair(array[i].array(), all[i]);
       if (!why.empty()) return refuse(fmt::format("has a wrong pair {}: it {}", i + 1, why));
     }
-    const auto is_link = [](const PartitionSides& two) { return is_one_node(two.a) && is_one_node(two.b); };
+    const auto is_link = [](const PartitionSides& two) { return two.a.is_one_node() && two.b.is_one_node(); };
     if (!are_two_flat_pairs(node) || !std::ranges::all_of(all, is_link)) return {std::move(all)};
     Node links = node;
     keep_as_pairs(links);

@@ -69,8 +69,7 @@ ValueType<double> rate() {
       "a rate from 0.001/h to 1000000000/s, such as \"2/s\", \"30/m\", \"5/h\" or 2, a number per second",
       kMin, kMax, parse_rate);
   type.read = [read = type.read](const Node& node) -> ParsedValue<double> {
-    const auto text = node.as<Text>();
-    if (text == nullptr || !(text->text.ends_with("bps") || text->text.ends_with("bit"))) return read(node);
+    if (!node.text().ends_with("bps") && !node.text().ends_with("bit")) return read(node);
     return {{}, R"(has a unit of bandwidth; give a throttle its bytes per second, as in bytes = "125000/s")"};
   };
   return type;
@@ -111,9 +110,7 @@ bool has_control_characters(std::string_view text) {
 
 /// The likely cause of a wrong value, for the end of an error. Empty if there is none.
 std::string_view cause_in(const Node& node) {
-  const auto written = node.as<Text>();
-  if (written == nullptr) return "";
-  const std::string_view text = written->text;
+  const std::string_view text = node.text();
   if (has_curly_quotes(text)) return "; remove the curly quotes";
   const std::size_t end = text.find_first_not_of("0123456789");
   const bool has_comma = end > 0 && end < text.size() && text[end] == ',';
@@ -186,11 +183,8 @@ ValueType<std::string> choice(std::vector<std::string_view> words) {
 ValueType<Text> placed_text(std::string_view example) {
   return type_of<Text>(fmt::format("a one-line string, such as {}", quote(example)),
                        [](const Node& node) -> std::optional<Text> {
-                         const auto text = node.as<Text>();
-                         if (text == nullptr || text->text.empty() || has_control_characters(text->text)) {
-                           return {};
-                         }
-                         return *text;
+                         if (node.text().empty() || has_control_characters(node.text())) return {};
+                         return std::get<Text>(node.value);
                        });
 }
 
@@ -209,18 +203,18 @@ ValueType<std::string> regular_expression() {
   const std::string allowed = R"(a regular expression, such as 'got v(\d+)')";
   return {
       allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
-        const auto text = node.as<Text>();
-        if (text == nullptr || text->text.empty()) return {{}, mismatch(allowed, node)};
-        if (const std::string mistake = Pattern(text->text).mistake(); !mistake.empty())
+        const std::string& text = node.text();
+        if (text.empty()) return {{}, mismatch(allowed, node)};
+        if (const std::string mistake = Pattern(text).mistake(); !mistake.empty())
           return {{}, "is no regular expression of RE2: " + shortened(mistake)};
-        for (const std::string_view word : words_in_braces(text->text, false))
+        for (const std::string_view word : words_in_braces(text, false))
           if (std::ranges::count(placeholders_of_servers(), word) > 0)
             return {
                 {},
                 fmt::format(
                     R"(cannot have the placeholder {{{}}}; write a group in its place, such as (\d+) or (\S+))",
                     word)};
-        return {text->text, {}};
+        return {text, {}};
       }};
 }
 

@@ -56,6 +56,18 @@ ValueType<To> converted(ValueType<From> type, Convert convert) {
           type.words};
 }
 
+/// Reads each element of a list. The first wrong one gives the reason.
+template <typename T>
+ParsedValue<std::vector<T>> read_each(const ValueType<T>& type, const Array& list) {
+  std::vector<T> all;
+  for (const Node& each : list) {
+    ParsedValue<T> one = type.read(each);
+    if (!one.value) return {{}, std::move(one.why)};
+    all.push_back(*std::move(one.value));
+  }
+  return {std::move(all)};
+}
+
 /// From `min` to `max`.
 ValueType<std::int64_t> whole_number(std::int64_t min, std::int64_t max, std::int64_t example);
 

@@ -66,12 +66,10 @@ class PlaceholderCheck {
 
   /// Looks at the key "command" of each of these tables.
   void look_at_commands(const Member* tables) {
-    const auto all = tables == nullptr ? nullptr : tables->node.as<Array>();
-    if (all == nullptr) return;
-    for (const Node& each : *all)
-      if (const auto table = each.as<Table>())
-        if (const auto command = table->find_text("command"))
-          look_at(command->text, "command", command->first, true);
+    if (tables == nullptr) return;
+    for (const Node& each : tables->node.array())
+      if (const auto command = each.table().find_text("command"))
+        look_at(command->text, "command", command->first, true);
   }
 
   bool is_used(std::string_view name) const { return used_.contains(name); }
@@ -97,13 +95,13 @@ std::string why_no_name(const std::string& name) {
 /// The first choice.
 ParsedValue<std::string> text_of_knob(const Node& node) {
   constexpr std::size_t kMaxChoices = 100;
-  const auto choices = node.as<Array>();
-  if (choices == nullptr || choices->empty() || choices->size() > kMaxChoices)
+  const Array& choices = node.array();
+  if (choices.empty() || choices.size() > kMaxChoices)
     return {{}, mismatch("a list of 1 to 100 choices, such as [15000, 500]", node)};
-  for (const Node& choice : *choices)
+  for (const Node& choice : choices)
     if (const ParsedValue<std::string> one = text_of_value(choice); !one.value)
       return {{}, "has a choice that " + one.why};
-  return text_of_value(choices->front());
+  return text_of_value(choices.front());
 }
 
 /// [nodes.knobs] and [nodes.values]. The later one wins.
@@ -119,8 +117,7 @@ constexpr std::array kTablesOfValues = {
 
 /// Whether a setting has changed this key, or one within it.
 bool has_setting(const Member& member) {
-  const auto table = member.node.as<Table>();
-  return is_setting(member.where) || (table != nullptr && std::ranges::any_of(table->members, has_setting));
+  return is_setting(member.where) || std::ranges::any_of(member.node.table().members, has_setting);
 }
 
 /// Whether a setting has changed a key of [nodes] that may have used a value.
@@ -171,7 +168,7 @@ ParsedValue<std::string> text_of_value(const Node& node) {
 Values valid_values(const Fields& nodes) {
   Values values;
   for (const TableOfValues& kind : kTablesOfValues)
-    if (const Member* const member = nodes.find(kind.key); member != nullptr && member->node.is<Table>())
+    if (const Member* const member = nodes.find(kind.key))
       for (const Member& each : member->node.table().members)
         if (ParsedValue<std::string> text = kind.read(each.node); text.value && why_no_name(each.key).empty())
           values[each.key] = *std::move(text.value);

@@ -110,8 +110,7 @@ ValueType<DurationBounds> times(Duration min, std::string_view example) {
   const std::string allowed = one.allowed + ", or a range from which the seed picks, such as \"10s..40s\"";
   return {allowed,
           [allowed, min, read = std::move(one.read)](const Node& node) -> ParsedValue<DurationBounds> {
-            const auto text = node.as<Text>();
-            if (text == nullptr || text->text.find("..") == std::string::npos) {
+            if (node.text().find("..") == std::string::npos) {
               ParsedValue<Duration> reading = read(node);
               if (!reading.value) return {{}, std::move(reading.why)};
               return {DurationBounds{*reading.value, *reading.value}};

@@ -104,28 +104,29 @@ constexpr auto kOtherNames = std::to_array<Meant>({
     {"count", "sent"},
 });
 
-std::vector<std::string_view> words_in_list(std::string_view list) {
-  std::vector<std::string_view> words;
-  while (!list.empty()) {
-    words.push_back(list.substr(0, list.find(' ')));
-    list.remove_prefix(std::min(list.size(), words.back().size() + 1));
-  }
-  return words;
-}
-
 /// The row that applies. Null if none does, or if `written` is itself a candidate.
 const Meant* row_for(std::string_view written, const std::vector<std::string_view>& candidates) {
   const std::string word = lower_case(written);
   const auto is_allowed = [&](std::string_view name) { return std::ranges::count(candidates, name) > 0; };
   if (is_allowed(word)) return nullptr;
   for (const Meant& row : kOtherNames)
-    if (std::ranges::count(words_in_list(row.said), word) > 0 &&
-        std::ranges::all_of(words_in_list(row.names), is_allowed))
+    if (std::ranges::count(split(row.said, ' '), word) > 0 &&
+        std::ranges::all_of(split(row.names, ' '), is_allowed))
       return &row;
   return nullptr;
 }
 
 }  // namespace
+
+std::vector<std::string_view> split(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  for (std::size_t at = text.find(separator); at != std::string_view::npos; at = text.find(separator)) {
+    parts.push_back(text.substr(0, at));
+    text.remove_prefix(at + 1);
+  }
+  parts.push_back(text);
+  return parts;
+}
 
 std::string_view full_key(std::string_view key) {
   for (const std::string_view path :

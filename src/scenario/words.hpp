@@ -18,6 +18,9 @@ std::vector<std::string_view> names_of(const All& all, NameOf name_of) {
   return names;
 }
 
+/// The parts between the separators, also the empty ones.
+std::vector<std::string_view> split(std::string_view text, char separator);
+
 /// The full name of a key that people often write without its table: "gossip.fanout" for "fanout". Empty for
 /// other keys.
 std::string_view full_key(std::string_view key);

@@ -26,12 +26,6 @@ std::string written_key(const std::string& key) {
   return bare ? key : toml_string(key);
 }
 
-/// The shortest decimal text of this number. It has a point: else TOML would read a whole number.
-std::string written_real(double value) {
-  std::string text = fmt::format("{}", value);
-  return text.find_first_of(".en") == std::string::npos ? text + ".0" : text;
-}
-
 std::string written(const Node& node, bool keeps_lines);
 
 std::string written(const Member& member, bool keeps_lines) {
@@ -49,9 +43,8 @@ std::string joined(const Parts& parts, std::string_view opening, std::string_vie
 struct Write {
   bool keeps_lines;
 
-  std::string operator()(std::int64_t value) const { return fmt::to_string(value); }
-  std::string operator()(double value) const { return written_real(value); }
-  std::string operator()(bool value) const { return value ? "true" : "false"; }
+  /// A number or a boolean is written as in messages.
+  std::string operator()(auto plain) const { return describe({{}, plain}); }
   std::string operator()(const Text& value) const {
     const std::string& text = value.concealed.empty() ? value.text : value.concealed;
     if (value.is_latin1) return fmt::format("{{ latin1 = {} }}", (*this)(Text{from_latin1(text), {}}));

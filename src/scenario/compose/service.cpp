@@ -226,13 +226,10 @@ Node invariant_of_health(const std::vector<std::string>& test, const Location& w
 
 void set_shell_of_health(Table& group, const std::vector<std::string>& shell) {
   constexpr std::string_view kStandIn = "CMD-SHELL ";
-  Member* member = group.find("invariants");
-  for (const std::string_view key : {kHealthcheck, std::string_view("run")})
-    member = member != nullptr && member->node.is<Table>() ? std::get<Table>(member->node.value).find(key)
-                                                           : nullptr;
-  Text* const run = member == nullptr ? nullptr : std::get_if<Text>(&member->node.value);
-  if (run == nullptr) return;
-  for (std::string* const text : {&run->text, &run->concealed})
+  if (!group["invariants"][kHealthcheck]["run"].is<Text>()) return;
+  Table& healthcheck = group.table_at("invariants").table_at(std::string(kHealthcheck));
+  Text& run = std::get<Text>(healthcheck.find("run")->node.value);
+  for (std::string* const text : {&run.text, &run.concealed})
     if (text->starts_with(kStandIn))
       text->replace(0, kStandIn.size(), (shell.empty() ? "/bin/sh -c" : command_of(shell)) + ' ');
 }
