@@ -10,6 +10,7 @@
 #include "faults/momentary.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -111,9 +112,7 @@ std::vector<scenario::ParameterConflict> misfits_of_action(const scenario::Fault
   const auto& name = rule.get<std::string>("do");
   const bool removes = name == scenario::kRemove;
   if (!actions.contains(name)) {
-    std::vector<std::string_view> names;
-    names.reserve(actions.size());
-    for (const auto& [known, action] : actions) names.emplace_back(known);
+    const auto names = scenario::names_of(actions, &scenario::RequestSpecs::value_type::first);
     return {{"do",
              removes ? "needs \"remove\" in [nodes]"
                      : fmt::format("is {}, which [nodes.actions] does not have{}", quote(name),

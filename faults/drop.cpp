@@ -52,6 +52,10 @@ class Drop final : public RandomFault {
   std::vector<std::uint8_t> answerable_;
 };
 
+std::string all_to_focus(const RandomSource&, const GeneratorContext& context) {
+  return fmt::format("probability = \"100%\"\nto = {}", context.focus);
+}
+
 std::vector<FaultGenerator> generators_of_drop() {
   return {
       {.name = "loss",
@@ -60,10 +64,7 @@ std::vector<FaultGenerator> generators_of_drop() {
        .weight = 2},
       {.name = "deaf",
        .noun = "a cut-off",
-       .keys =
-           [](const RandomSource&, const GeneratorContext& generator_context) {
-             return fmt::format("probability = \"100%\"\nto = {}", generator_context.focus);
-           },
+       .keys = all_to_focus,
        .fits =
            [](const GeneratorContext& generator_context) {
              return generator_context.program.server && generator_context.program.server->one_process;
@@ -71,14 +72,8 @@ std::vector<FaultGenerator> generators_of_drop() {
        .may_last = true},
       {.name = "firewall",
        .noun = "a closed port",
-       .keys =
-           [](const RandomSource&, const GeneratorContext& generator_context) {
-             return fmt::format("probability = \"100%\"\nto = {}", generator_context.focus);
-           },
-       .fits =
-           [](const GeneratorContext& generator_context) {
-             return generator_context.program.server.has_value();
-           },
+       .keys = all_to_focus,
+       .fits = has_servers,
        .is_narrow = true,
        .is_simple = true}};
 }

@@ -66,16 +66,10 @@ class MessageFault {
   /// Called instead of `apply` once the fault's limit is used up. Must not hit any message.
   virtual void pass_through(MessageBatch& /*batch*/, MessageMask /*eligible*/, Effects& /*effects*/) {}
 
-  /// Whether the fault has its own conditions for eligible messages, beyond window and selectors. If so,
-  /// `narrow` clears `eligible` for messages that do not meet them. `opening`: how often the window had
-  /// opened before.
-  virtual bool narrows() const { return false; }
+  /// Clears `eligible` for messages that do not meet the fault's own conditions, beyond window and selectors.
+  /// `opening`: how often the window had opened before.
   virtual void narrow(const MessageBatch& /*batch*/, std::uint64_t /*opening*/, const Effects& /*effects*/,
                       std::span<std::uint8_t> /*eligible*/) {}
-
-  /// Whether the fault makes a random draw that affects all versions of a run. Its choice of nodes does not
-  /// count.
-  virtual bool is_shared() const { return false; }
 
   /// The configured chance that an eligible message is hit. Nothing: no chance decides it.
   virtual std::optional<double> chance() const { return {}; }

@@ -148,6 +148,8 @@ struct GeneratorContext {
   }
 };
 
+inline bool has_servers(const GeneratorContext& context) { return context.program.server.has_value(); }
+
 /// A way in which a search draws a fault of some kind.
 struct FaultGenerator {
   /// Where in a run it may stand.

@@ -12,18 +12,9 @@ using scenario::Selector;
 
 constexpr std::size_t kMaxFaultIds = 254;
 
-/// All selectors of a rule that are about nodes.
-std::vector<const Selector*> selectors(const scenario::Fault& rule) {
-  std::vector<const Selector*> all = scenario::selectors_in(rule);
-  std::erase_if(all, [](const Selector* selector) {
-    return selector->kind == Selector::Kind::all || selector->kind == Selector::Kind::initiator;
-  });
-  return all;
-}
-
 /// Whether the rule picks any node at random.
 bool picks_nodes(const scenario::Fault& rule) {
-  return std::ranges::any_of(selectors(rule), [](const Selector* selector) { return selector->random(); });
+  return std::ranges::any_of(scenario::selectors_in(rule), &Selector::random);
 }
 
 /// Whether the random choice of nodes affects the result. If so, the versions of a run are not independent,
@@ -36,7 +27,7 @@ bool random_nodes_matter(const std::vector<const scenario::Fault*>& faults, bool
   std::set<std::string> picks;  // a group counts once, however often it is named
   std::size_t number = 0;
   for (const scenario::Fault* rule : faults)
-    for (const Selector* selector : selectors(*rule)) {
+    for (const Selector* selector : scenario::selectors_in(*rule)) {
       nodes_differ = nodes_differ || !selector->ranges.empty();
       for (const scenario::RandomGroup& group : selector->groups) picks.insert("group " + group.name);
       if (!selector->drawn_anew()) continue;
@@ -98,7 +89,7 @@ void FaultLayer::add(const scenario::Fault& rule, Tick since, std::uint64_t open
   if (kind.on_messages != nullptr) {
     MessageRule created(kind.on_messages(context), context, index);
     hits.off = created.fault().is_off();
-    hits.shared |= !hits.off && created.is_shared();
+    hits.shared |= !hits.off && created.remembers();  // Versions then depend on each other.
     if (!hits.off) message_rules_.push_back(std::move(created));
   } else {
     NodeRule created{kind.on_nodes(context), index};
@@ -116,9 +107,7 @@ void FaultLayer::open(const scenario::Fault& rule, std::uint64_t opening) {
 }
 
 std::size_t FaultLayer::index_of(const std::string& name) const {
-  std::size_t index = 0;
-  while (index < hits_.size() && hits_[index].name != name) ++index;
-  return index;
+  return static_cast<std::size_t>(std::ranges::find(hits_, name, &metrics::FaultHits::name) - hits_.begin());
 }
 
 bool FaultLayer::is_in_force(const scenario::Fault& rule) const {

@@ -33,7 +33,6 @@ std::vector<scenario::ParameterConflict> check_hold(const scenario::Fault& rule)
 }
 
 std::vector<FaultGenerator> generators_of_hold() {
-  const auto has_servers = [](const GeneratorContext& context) { return context.program.server.has_value(); };
   return {{.name = "old news",
            .noun = "a hold",
            .keys =

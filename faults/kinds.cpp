@@ -68,18 +68,11 @@ void check_delays(const scenario::Scenario& scenario, std::vector<InputProblem>&
                       "at most 1h"});
 }
 
-/// Whether one of the fault's sides is drawn anew for each opening.
-bool draws_sides(const scenario::Fault& fault) {
-  for (const auto& [name, value] : fault.parameters)
-    if (const auto* all = std::get_if<std::vector<scenario::PartitionSides>>(&value))
-      for (const scenario::PartitionSides& sides : *all)
-        if (sides.a.drawn_anew() || sides.b.drawn_anew()) return true;
-  return false;
-}
-
 bool acts_or_draws(const scenario::Fault& fault) {
-  return kind_of(fault).on_nodes != nullptr || fault.from.drawn_anew() || fault.to.drawn_anew() ||
-         draws_sides(fault);
+  const auto draws = [&fault](const scenario::Selector* each) {
+    return each != &fault.opened_by && each->drawn_anew();
+  };
+  return kind_of(fault).on_nodes != nullptr || std::ranges::any_of(scenario::selectors_in(fault), draws);
 }
 
 void check_every(const scenario::Scenario& scenario, std::vector<InputProblem>& problems) {

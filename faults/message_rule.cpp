@@ -21,10 +21,7 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
       ends_(context),
       openers_(context.rule.opened_by, context, "opener"),
       aim_(context.rule),
-      narrows_(fault_->narrows()),
       limit_(context.rule.limit.value_or(kNoLimit)) {}
-
-bool MessageRule::is_shared() const { return fault_->is_shared() || remembers(); }
 
 std::uint64_t MessageRule::apply(MessageBatch& batch, std::uint64_t opening, Effects& effects) {
   // The messages of built-in nodes have no ports. A fault hits them all, unless it names a protocol.
@@ -57,7 +54,7 @@ std::uint64_t MessageRule::mark(const MessageBatch& batch, std::uint64_t opening
   mark_going_on(batch.size(), batch.dropped_by().data(), eligible_.data());
   ends_.from.mark(batch.from(), opening, eligible_);
   ends_.to.mark(batch.to(), opening, eligible_);
-  if (narrows_) fault_->narrow(batch, opening, effects, eligible_);
+  fault_->narrow(batch, opening, effects, eligible_);
   return sum_of_bytes(eligible_);
 }
 

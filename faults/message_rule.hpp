@@ -42,9 +42,6 @@ class MessageRule {
   /// Whether the decision on a message depends on earlier messages.
   bool remembers() const { return limited() || fault_->remembers(); }
 
-  /// Whether the rule makes the versions of a run depend on each other. Its choice of nodes does not count.
-  bool is_shared() const;
-
   /// Whether there is a limit to how many messages it may hit.
   bool limited() const { return limit_ != kNoLimit; }
 
@@ -71,7 +68,6 @@ class MessageRule {
   LinkEnds ends_;
   NodeSelection openers_;
   TrafficFilter aim_;
-  bool narrows_;
   std::uint64_t limit_;
   std::uint64_t eligible_count_ = 0;
   std::uint64_t hits_ = 0;

@@ -72,7 +72,6 @@ class Partition final : public MessageFault {
   bool cuts_links() const override { return true; }
   bool fails_sends() const override { return fails_sends_; }
 
-  bool narrows() const override { return true; }
   void narrow(const MessageBatch& batch, std::uint64_t opening, const Effects&,
               std::span<std::uint8_t> eligible) override {
     crossing_.assign(batch.size(), 0);

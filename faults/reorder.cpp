@@ -58,7 +58,6 @@ class ReorderBehind final : public RandomFault {
   bool delays() const override { return true; }
 
   /// A message that another fault already holds cannot wait here, too.
-  bool narrows() const override { return true; }
   void narrow(const MessageBatch& batch, std::uint64_t, const Effects&,
               std::span<std::uint8_t> eligible) override {
     for (std::size_t i = 0; batch.has_marks() && i < batch.size(); ++i)

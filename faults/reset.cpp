@@ -18,7 +18,7 @@ class Reset final : public ChanceFault {
 std::vector<FaultGenerator> generators_of_reset() {
   return {{"resets", "resets",
            [](const RandomSource& random, const GeneratorContext&) { return random.probability(5, 50); },
-           [](const GeneratorContext& context) { return context.program.server.has_value(); }}};
+           has_servers}};
 }
 
 }  // namespace

@@ -124,11 +124,8 @@ void NodeSelection::keep_apart(NodeSelection& yielding, NodeSelection& other) {
 
 LinkEnds::LinkEnds(const Context& context)
     : from(context.rule.from, context, "from"), to(context.rule.to, context, "to") {
-  const auto is_one_node = [](const scenario::Selector& end) {
-    return end.groups.empty() && end.ranges.size() == 1 && end.ranges[0].first == end.ranges[0].last;
-  };
   const scenario::Fault& rule = context.rule;
-  if ((rule.from.random() && rule.to.random()) || is_one_node(rule.from) || is_one_node(rule.to))
+  if ((rule.from.random() && rule.to.random()) || rule.from.is_one_node() || rule.to.is_one_node())
     NodeSelection::keep_apart(from, to);
 }
 

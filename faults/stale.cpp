@@ -18,7 +18,6 @@ class Stale final : public ChanceFault {
   bool remembers() const override { return true; }
 
   /// A message is eligible only if its sender holds an older, unsettled version.
-  bool narrows() const override { return true; }
   void narrow(const MessageBatch& batch, std::uint64_t, const Effects& effects,
               std::span<std::uint8_t> eligible) override {
     for (std::size_t i = 0; i < batch.size(); ++i)

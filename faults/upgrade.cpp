@@ -14,7 +14,7 @@ namespace hearsay::faults {
 namespace {
 
 Takedown::Mode how_of_upgrade(const scenario::Fault& rule) {
-  return rule.has("by") && rule.is("by", "stop") ? Takedown::Mode::stop : Takedown::Mode::kill;
+  return rule.says("by", "stop") ? Takedown::Mode::stop : Takedown::Mode::kill;
 }
 
 /// Each opening is one pass over the nodes, in the order of their ids. A pass waits for the one before it.
@@ -27,7 +27,7 @@ class Upgrade final : public NodeFault {
         way_(takedown_of(context.rule, how_of_upgrade(context.rule))),
         downtimes_(context),
         gap_(context.rule.get<Duration>("gap")),
-        waits_for_ready_(context.rule.has("wait") && context.rule.is("wait", "ready")),
+        waits_for_ready_(context.rule.says("wait", "ready")),
         limit_(context.rule.limit),
         opening_(window_.first_from(context.since)) {}
 
@@ -133,8 +133,7 @@ Kind upgrade() {
                           [](const RandomSource&, const GeneratorContext&) {
                             return std::string("by = \"stop\"\nwait = \"ready\"\ngap = \"4s\"");
                           },
-                      .fits =
-                          [](const GeneratorContext& context) { return context.program.server.has_value(); },
+                      .fits = has_servers,
                       .has_length = false}},
       .length_key = "",
       .outlasts =

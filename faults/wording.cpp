@@ -224,9 +224,7 @@ std::string FaultWording::take(std::string_view key) {
   if (key == "opened_by") return words_for(rule_.opened_by, "opener");
   if (key == "between") return sides();
   if (rule_.ramps(key)) return ramp();
-  if (rule_.has(key))
-    if (const auto* selector = std::get_if<Selector>(&rule_.parameters.find(key)->second))
-      return words_for(*selector, key);
+  if (const auto* selector = rule_.find<Selector>(key)) return words_for(*selector, key);
   const scenario::Member* written = rule_.written.find(key);
   if (written == nullptr)
     return std::string(
