@@ -48,7 +48,8 @@ RandomBlock RandomKey::block(std::uint32_t a, std::uint32_t b, std::uint32_t c, 
 
 void UniformBelow::map(std::size_t count, const std::uint32_t* drawn, std::uint32_t* mapped,
                        std::uint32_t* again) const {
-  for (std::size_t i = map_lanes(range_, biased_, count, drawn, mapped, again); i < count; ++i) {
+  std::size_t i = has_avx2() ? map_lanes(range_, biased_, count, drawn, mapped, again) : 0;
+  for (; i < count; ++i) {
     mapped[i] = (*this)(drawn[i]);
     again[i] |= mapped[i] == kDrawAgain ? 1 : 0;
   }

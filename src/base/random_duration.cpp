@@ -4,6 +4,7 @@
 #include <bit>
 #include <cmath>
 
+#include "base/avx2.hpp"
 #include "base/portable_math.hpp"
 #include "base/random.hpp"
 #include "base/uniform_lanes.hpp"
@@ -112,13 +113,13 @@ struct Uniform {
 };
 
 void add_uniform(Uniform uniform, std::size_t count, const std::uint32_t* drawn, std::uint32_t* onto) {
-  for (std::size_t i = add_scaled_lanes(uniform.values, uniform.min, count, drawn, onto); i < count; ++i)
-    onto[i] += uniform.of(drawn[i]);
+  std::size_t i = has_avx2() ? add_scaled_lanes(uniform.values, uniform.min, count, drawn, onto) : 0;
+  for (; i < count; ++i) onto[i] += uniform.of(drawn[i]);
 }
 
 void add_marked_uniform(Uniform uniform, std::size_t count, const std::uint32_t* drawn,
                         const std::uint8_t* marked, std::uint32_t* onto) {
-  std::size_t i = add_marked_lanes(uniform.values, uniform.min, count, drawn, marked, onto);
+  std::size_t i = has_avx2() ? add_marked_lanes(uniform.values, uniform.min, count, drawn, marked, onto) : 0;
   for (; i < count; ++i) onto[i] += (0 - std::uint32_t{marked[i]}) & uniform.of(drawn[i]);
 }
 

@@ -61,14 +61,7 @@ std::string printable(std::string_view text, std::string_view kept) {
   return out;
 }
 
-bool is_printable(std::string_view text, std::string_view kept) {
-  while (!text.empty()) {
-    const std::optional<Character> next = first_character(text);
-    if (!next || (is_control(next->code) && kept.find(text[0]) == std::string_view::npos)) return false;
-    text.remove_prefix(next->bytes);
-  }
-  return true;
-}
+bool is_printable(std::string_view text, std::string_view kept) { return printable(text, kept) == text; }
 
 std::string_view after_space(std::string_view text) {
   constexpr std::string_view kSpace = " \t\r\n";

@@ -29,8 +29,10 @@ HEARSAY_AVX2 void store_lanes(__m256i lanes, std::uint32_t* into) {
   _mm256_storeu_si256(reinterpret_cast<__m256i*>(into), lanes);
 }
 
-HEARSAY_AVX2 std::size_t map_wide(std::uint32_t range, std::uint32_t biased, std::size_t count,
-                                  const std::uint32_t* drawn, std::uint32_t* mapped, std::uint32_t* again) {
+}  // namespace
+
+HEARSAY_AVX2 std::size_t map_lanes(std::uint32_t range, std::uint32_t biased, std::size_t count,
+                                   const std::uint32_t* drawn, std::uint32_t* mapped, std::uint32_t* again) {
   const __m256i ranges = everywhere(range);
   const __m256i fair = _mm256_set1_epi32(static_cast<std::int32_t>(biased));
   std::size_t i = 0;
@@ -44,8 +46,8 @@ HEARSAY_AVX2 std::size_t map_wide(std::uint32_t range, std::uint32_t biased, std
   return i;
 }
 
-HEARSAY_AVX2 std::size_t add_scaled_wide(std::uint32_t range, std::uint32_t min, std::size_t count,
-                                         const std::uint32_t* drawn, std::uint32_t* onto) {
+HEARSAY_AVX2 std::size_t add_scaled_lanes(std::uint32_t range, std::uint32_t min, std::size_t count,
+                                          const std::uint32_t* drawn, std::uint32_t* onto) {
   const __m256i ranges = everywhere(range);
   const __m256i leasts = _mm256_set1_epi32(static_cast<std::int32_t>(min));
   std::size_t i = 0;
@@ -56,9 +58,9 @@ HEARSAY_AVX2 std::size_t add_scaled_wide(std::uint32_t range, std::uint32_t min,
   return i;
 }
 
-HEARSAY_AVX2 std::size_t add_marked_wide(std::uint32_t range, std::uint32_t min, std::size_t count,
-                                         const std::uint32_t* drawn, const std::uint8_t* marked,
-                                         std::uint32_t* onto) {
+HEARSAY_AVX2 std::size_t add_marked_lanes(std::uint32_t range, std::uint32_t min, std::size_t count,
+                                          const std::uint32_t* drawn, const std::uint8_t* marked,
+                                          std::uint32_t* onto) {
   const __m256i ranges = everywhere(range);
   const __m256i leasts = _mm256_set1_epi32(static_cast<std::int32_t>(min));
   std::size_t i = 0;
@@ -68,23 +70,6 @@ HEARSAY_AVX2 std::size_t add_marked_wide(std::uint32_t range, std::uint32_t min,
     store_lanes(_mm256_add_epi32(load_lanes(onto + i), _mm256_and_si256(added, mask)), onto + i);
   }
   return i;
-}
-
-}  // namespace
-
-std::size_t map_lanes(std::uint32_t range, std::uint32_t biased, std::size_t count,
-                      const std::uint32_t* drawn, std::uint32_t* mapped, std::uint32_t* again) {
-  return has_avx2() ? map_wide(range, biased, count, drawn, mapped, again) : 0;
-}
-
-std::size_t add_scaled_lanes(std::uint32_t range, std::uint32_t min, std::size_t count,
-                             const std::uint32_t* drawn, std::uint32_t* onto) {
-  return has_avx2() ? add_scaled_wide(range, min, count, drawn, onto) : 0;
-}
-
-std::size_t add_marked_lanes(std::uint32_t range, std::uint32_t min, std::size_t count,
-                             const std::uint32_t* drawn, const std::uint8_t* marked, std::uint32_t* onto) {
-  return has_avx2() ? add_marked_wide(range, min, count, drawn, marked, onto) : 0;
 }
 
 #else

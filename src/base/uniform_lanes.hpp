@@ -1,7 +1,7 @@
 #pragma once
 
-// Scales draws to a range, eight at a time if the processor has AVX2. Compilers take three times as many
-// steps. Each function returns how many of the `count` draws it handled. The caller handles the rest.
+// Scales draws to a range, eight at a time. Compilers take three times as many steps. Call these only if
+// has_avx2(). Each returns how many of the `count` draws it handled. The caller handles the rest.
 
 #include <cstddef>
 #include <cstdint>
