@@ -70,11 +70,8 @@ class GossipClient {
   std::uint64_t connections() const { return connections_; }
 
  private:
-  struct FreeUrl {
-    void operator()(CURLU* url) const { curl_url_cleanup(url); }
-  };
   struct Peer {
-    std::unique_ptr<CURLU, FreeUrl> url;
+    std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> url{nullptr, curl_url_cleanup};
     std::deque<GossipRequest> queue;
     std::unique_ptr<Transfer> transfer;  // null: none is in progress
     bool is_suspended = false;

@@ -59,11 +59,9 @@ void on_accept_failed(evconnlistener* listener, void*) { reserve.turn_away(evcon
 
 }  // namespace
 
-void HttpServer::FreeHttp::operator()(evhttp* http) const { evhttp_free(http); }
-
 HttpServer::HttpServer(EventLoop& loop, int listening, const HttpLimits& limits,
                        void (*handle)(evhttp_request*, void*), void* self)
-    : http_(evhttp_new(loop.base())) {
+    : http_(evhttp_new(loop.base()), evhttp_free) {
   evhttp* const http = http_.get();
   if (http == nullptr) throw std::bad_alloc();
   set_max_body_bytes(limits.body_bytes);

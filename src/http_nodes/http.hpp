@@ -39,11 +39,7 @@ class HttpServer {
   void set_max_body_bytes(std::size_t bytes);
 
  private:
-  struct FreeHttp {
-    void operator()(evhttp* http) const;
-  };
-
-  std::unique_ptr<evhttp, FreeHttp> http_;
+  std::unique_ptr<evhttp, void (*)(evhttp*)> http_;
   std::size_t max_buffered_bytes_ = 0;  // of one connection
 };
 

@@ -15,15 +15,10 @@
 #include <utility>
 
 #include "metrics/key_value_state.hpp"
+#include "scenario/decode.hpp"
 
 namespace hearsay::http_nodes {
 namespace {
-
-bool is_text(std::string_view bytes) {
-  using nlohmann::json;
-  return json(bytes).dump(-1, ' ', false, json::error_handler_t::ignore) ==
-         json(bytes).dump(-1, ' ', false, json::error_handler_t::replace);
-}
 
 /// Whether two hexadecimal digits follow each percent sign.
 bool is_encoded(std::string_view text) {
@@ -39,7 +34,7 @@ bool is_encoded(std::string_view text) {
 std::optional<std::string> key_of(std::string_view encoded) {
   if (!is_encoded(encoded)) return {};
   std::string key = percent_decoded(encoded);
-  if (key.empty() || !is_text(key)) return {};
+  if (key.empty() || !scenario::is_utf8(key)) return {};
   return key;
 }
 
@@ -185,7 +180,7 @@ void NodeServer::serve_keys(evhttp_request* request, std::string_view path) {
     if (value.size() > wire::kMaxValue)
       return reply(request, 413, "Payload Too Large",
                    fmt::format("a value has at most {} bytes", wire::kMaxValue));
-    if (!is_text(value)) return reply(request, 400, "Bad Request", "a value is UTF-8 text");
+    if (!scenario::is_utf8(value)) return reply(request, 400, "Bad Request", "a value is UTF-8 text");
     return write(request, {*key, std::string(value)});
   }
   if (!is_read(request) && method != EVHTTP_REQ_DELETE)

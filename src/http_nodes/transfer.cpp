@@ -39,7 +39,7 @@ Value Transfer::get(CURLINFO info) const {
   return value;
 }
 
-Transfer::Transfer() : easy_(curl_easy_init()) {
+Transfer::Transfer() : easy_(curl_easy_init(), curl_easy_cleanup) {
   if (easy_ == nullptr) throw std::bad_alloc();
   set(CURLOPT_PRIVATE, this);
   set(CURLOPT_CUSTOMREQUEST, "PUT");

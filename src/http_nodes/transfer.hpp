@@ -59,9 +59,6 @@ class Transfer {
   std::uint64_t new_connections() const;
 
  private:
-  struct FreeEasy {
-    void operator()(CURL* easy) const { curl_easy_cleanup(easy); }
-  };
   struct FreeList {
     void operator()(curl_slist* list) const { curl_slist_free_all(list); }
   };
@@ -77,7 +74,7 @@ class Transfer {
   void issue_ticket();
 
   std::unique_ptr<curl_slist, FreeList> headers_;
-  std::unique_ptr<CURL, FreeEasy> easy_;
+  std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> easy_;
   std::string ticket_;
   GossipRequest request_ = {};
   std::string response_;

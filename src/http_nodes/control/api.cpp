@@ -37,11 +37,6 @@ std::string_view name_of(ParameterType type) {
   return kNames[static_cast<std::size_t>(type)];
 }
 
-std::string_view name_of(const Node& rule) {
-  const auto name = rule.table().find_text("name");
-  return name != nullptr ? std::string_view(name->text) : std::string_view();
-}
-
 /// The body as a whole.
 Location whole_body() { return {.file = "/"}; }
 
@@ -279,7 +274,7 @@ Response Api::faults() {
   for (const Node& rule : rules_) {
     Json shown = to_json(rule.table());
     for (const metrics::FaultHits& seen : hits)
-      if (seen.name == name_of(rule))
+      if (seen.name == rule["name"].text())
         shown["evidence"] = {{"eligible", seen.eligible}, {"hit", seen.hit}, {"off", seen.off}};
     all.push_back(std::move(shown));
   }
@@ -377,7 +372,7 @@ void Api::put_in_force(Array rules, Tick now) {
 
 std::size_t Api::find(std::string_view name) const {
   std::size_t index = 0;
-  while (index < rules_.size() && name_of(rules_[index]) != name) ++index;
+  while (index < rules_.size() && rules_[index]["name"].text() != name) ++index;
   return index;
 }
 

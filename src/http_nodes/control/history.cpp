@@ -24,12 +24,8 @@ using scenario::Node;
 using scenario::Table;
 using scenario::Text;
 
-void put(Table& table, std::string key, decltype(Node::value) value) {
-  table.put({std::move(key), {}, {{}, std::move(value)}});
-}
-
 void put_span(Table& table, std::string key, Duration span) {
-  put(table, std::move(key), Text{format_duration(span), {}});
+  table.set_text(std::move(key), format_duration(span));
 }
 
 /// Makes a fault last as long as `span`. One that acts at one moment keeps its nodes down at most that long.
@@ -49,7 +45,7 @@ void advance_ramp(Table& rule, const scenario::Ramp& ramp, Duration passed) {
   if (const auto to = written.find_text("to"); to != nullptr && parse_duration(to->text))
     put_span(written, "from", std::llround(value));
   else
-    put(written, "from", value);
+    written.set("from", value);
   if (passed < ramp.over) put_span(written, "over", ramp.over - passed);
 }
 
@@ -84,7 +80,7 @@ void rename(Table& rule, std::set<std::string>& names) {
   const std::string name = rule["name"].text();
   std::string free = name;
   for (int i = 2; !names.insert(free).second; ++i) free = fmt::format("{:.60} {}", name, i);
-  put(rule, "name", Text{free, {}});
+  rule.set_text("name", free);
 }
 
 }  // namespace
@@ -109,10 +105,10 @@ void ControlHistory::act_on_node(NodeId node, std::string_view verb, bool wipes,
   if (verb == "restart") return end("kill", node, now);
   if (verb == "resume") return end("pause", node, now);
   Table rule;
-  put(rule, "name", Text{fmt::format("{} node {}", verb, node), {}});
-  put(rule, "kind", Text{std::string(verb), {}});
-  put(rule, "nodes", std::int64_t{node});
-  if (verb == "kill" && !wipes) put(rule, "state", Text{"keep", {}});
+  rule.set_text("name", fmt::format("{} node {}", verb, node));
+  rule.set_text("kind", std::string(verb));
+  rule.set("nodes", std::int64_t{node});
+  if (verb == "kill" && !wipes) rule.set_text("state", "keep");
   done_.push_back({std::move(rule), "", {.at = now}, verb != "kill", now, kNever, {}, node});
 }
 
@@ -132,7 +128,7 @@ void ControlHistory::split(std::string_view kind, NodeId node, Tick now) {
     const Tick begin = std::max(window.begin(next - 1), whole.from);
     for (const NodeId victim : victims) {
       Done& part = parts.emplace_back(whole);
-      put(part.rule, "nodes", std::int64_t{victim});
+      part.rule.set("nodes", std::int64_t{victim});
       part.window = {.at = window.begin(next - 1), .length = whole.window.length};
       part.from = begin;
       part.node = victim;
@@ -173,15 +169,12 @@ std::optional<std::string> ControlHistory::to_toml(std::uint64_t versions) const
   if (rules.empty())
     tree.erase("fault");
   else
-    put(tree, "fault", std::move(rules));
-  Table publish;
-  put(publish, "versions", static_cast<std::int64_t>(std::max<std::uint64_t>(versions + published_, 1)));
+    tree.set("fault", std::move(rules));
+  Table& publish = tree.table_at("publish");
+  publish.set("versions", static_cast<std::int64_t>(std::max<std::uint64_t>(versions + published_, 1)));
   Array extra;
   for (const Tick at : extra_) extra.push_back({{}, Text{format_duration(at), {}}});
-  if (!extra.empty()) put(publish, "extra", std::move(extra));
-  Table more;
-  put(more, "publish", std::move(publish));
-  merge(tree, std::move(more));
+  if (!extra.empty()) publish.set("extra", std::move(extra));
   return scenario::to_toml(tree);
 }
 

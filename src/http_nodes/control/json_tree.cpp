@@ -27,16 +27,7 @@ constexpr int kMaxKeys = 5'000;  // the largest allowed number of faults has few
 [[noreturn]] void refuse_body(std::string what) { refuse("body", std::move(what), "one JSON object"); }
 
 std::string below(const std::string& location, std::string_view key) {
-  std::string pointer = location + "/";
-  for (const char letter : key) {
-    if (letter == '~')
-      pointer += "~0";
-    else if (letter == '/')
-      pointer += "~1";
-    else
-      pointer += letter;
-  }
-  return pointer;
+  return location + (Json::json_pointer() / std::string(key)).to_string();
 }
 
 /// Checks during parsing what the parsed value no longer shows, such as a key that comes twice.
