@@ -106,22 +106,14 @@ scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
     for (scenario::RandomGroup& group : selector.groups) scale_count(group.count);
     scale_count(selector.count);
   };
-  const auto scale_sides = [&](auto& pairs) {
-    for (auto& pair : pairs) {
-      scale(pair.a);
-      scale(pair.b);
-    }
-  };
   for (scenario::Fault& fault : scenario.faults) {
     scale_totals(fault, size.product() / size_of(scenario).product());
-    scale(fault.from);
-    scale(fault.to);
-    for (auto& [name, value] : fault.parameters) {
-      if (auto* selector = std::get_if<scenario::Selector>(&value)) scale(*selector);
-      if (auto* sides = std::get_if<std::vector<scenario::PartitionSides>>(&value)) scale_sides(*sides);
-    }
+    for (scenario::Selector* selector : scenario::selectors_in(fault)) scale(*selector);
   }
-  scale_sides(scenario.network.groups);
+  for (scenario::LatencyGroup& group : scenario.network.groups) {
+    scale(group.a);
+    scale(group.b);
+  }
   scale(scenario.publish.writers);
   scenario.publish.fanout = std::min(scenario.publish.fanout, size.nodes);
   if (scenario.gossip.has("fanout")) scenario.gossip.parameters["fanout"] = size.fanout;

@@ -9,7 +9,6 @@
 #include "runner/listening.hpp"
 #include "runner/runs_at_once.hpp"
 #include "runner/worlds.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -54,9 +53,7 @@ class OverloadWatch final : public ForwardingObserver<> {
 };
 
 metrics::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer) {
-  metrics::Outcome outcome = world_named(scenario.world).run(scenario, observer);
-  outcome.run_values = verdict::run_values_of(scenario, outcome);
-  return outcome;
+  return noting_run_values(world_named(scenario.world).run)(scenario, observer);
 }
 
 /// The runs of `run_each`.

@@ -72,7 +72,8 @@ bool ProgressLine::is_due() const {
 void ProgressLine::say(const std::string& text, double done) {
   if (!is_due()) return;
   shown_ = stopwatch_.passed();
-  listener_.progress(text + (done > 0 ? fmt::format(", {} left", stopwatch_.time_for(1 - done, done)) : ""));
+  listener_.progress(
+      text + (done > 0 ? fmt::format(", {} left", in_words(seconds(*shown_) * (1 - done) / done)) : ""));
 }
 
 Completion WorkPlan::completion() const {

@@ -17,17 +17,11 @@ namespace hearsay::runner {
 /// "1 min 2 s": the two largest units that are not zero.
 std::string in_words(double seconds);
 
-/// Estimates how long work will take, from the time since its construction.
+/// Measures the time since its construction.
 class Stopwatch {
  public:
   Duration passed() const {
     return (std::chrono::steady_clock::now() - begin_) / std::chrono::microseconds(1);
-  }
-
-  /// The time for `left` units of work, in words, if `done` units are done. `done` must not be 0.
-  std::string time_for(auto left, auto done) const {
-    const std::chrono::duration<double> spent = std::chrono::steady_clock::now() - begin_;
-    return in_words(spent.count() * static_cast<double>(left) / static_cast<double>(done));
   }
 
  private:

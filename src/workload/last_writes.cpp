@@ -54,9 +54,8 @@ Tick LastWrites::due(NodeId node) const {
 }
 
 NodeId LastWrites::nodes() const {
-  NodeId count = 0;
-  for (const NodeId node : asked_) count += history_.is_up(node) ? 1 : 0;
-  return count;
+  return static_cast<NodeId>(
+      std::ranges::count_if(asked_, [this](NodeId node) { return history_.is_up(node); }));
 }
 
 Tick LastWrites::next() const {
