@@ -51,7 +51,8 @@ std::uint64_t commits(const Setting& setting) {
 }
 
 double probability(const Setting& s) {
-  return static_cast<double>(theory::push_reaches_all(s.nodes, s.fanout, s.rounds, s.loss, s.publish_fanout));
+  return static_cast<double>(
+      theory::push_final_reach(s.nodes, s.fanout, s.rounds, s.loss, s.publish_fanout).back());
 }
 
 double p_value(std::uint64_t committed, const Setting& setting) {

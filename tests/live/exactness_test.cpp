@@ -17,7 +17,7 @@ namespace {
 
 using metrics::VersionEnd;
 using testing::two_sided_p_value;
-using theory::push_reaches_all;
+using theory::push_final_reach;
 
 constexpr double kAlpha = 1e-6;
 constexpr std::uint64_t kVersions = 1000;
@@ -60,7 +60,7 @@ TEST_P(PushLiveStatistics, AgreeWithTheExactLaw) {
   ASSERT_EQ(outcome.versions.size(), kVersions);
 
   const auto law =
-      push_reaches_all(setting.nodes, setting.fanout, setting.rounds, setting.loss, setting.fanout);
+      push_final_reach(setting.nodes, setting.fanout, setting.rounds, setting.loss, setting.fanout).back();
   EXPECT_GE(two_sided_p_value(committed(outcome), kVersions, static_cast<double>(law)), kAlpha)
       << committed(outcome) << " of " << kVersions << " committed; the law says " << law;
 

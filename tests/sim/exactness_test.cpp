@@ -157,7 +157,7 @@ TEST(ExactnessStatistics, RefuteAnotherLoss) {
   const Setting setting{20, 2, 5, 0.6};
   const std::uint64_t committed = metrics::summarize(run_setting(setting)).committed;
   const auto law =
-      theory::push_reaches_all(setting.nodes, setting.fanout, setting.rounds, 0.62, setting.fanout);
+      theory::push_final_reach(setting.nodes, setting.fanout, setting.rounds, 0.62, setting.fanout).back();
   EXPECT_LT(two_sided_p_value(committed, kVersions, static_cast<double>(law)), kAlpha);
 }
 

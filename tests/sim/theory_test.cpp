@@ -119,7 +119,8 @@ TEST(TheoryStatistics, AllAreReachedAsOftenAsTheExactLawSays) {
                     "publish = {{ versions = {}, fanout = 1, interval = \"50ms\", deadline = \"1h\" }}\n",
                     spread.nodes, spread.fanout, kTrials));
     const std::uint64_t committed = metrics::summarize(outcome).committed;
-    const auto exact = static_cast<double>(theory::push_reaches_all(spread.nodes, spread.fanout, 1, 0, 1));
+    const auto exact =
+        static_cast<double>(theory::push_final_reach(spread.nodes, spread.fanout, 1, 0, 1).back());
     const double p_value = testing::two_sided_p_value(committed, kTrials, exact);
     const double c = spread.fanout - std::log(spread.nodes);
     fmt::print(

@@ -35,7 +35,7 @@ TEST(CommitChance, DelaysHaveNoSay) {
 
 TEST(CommitChance, FanoutsAreThoseOfTheScenario) {
   EXPECT_EQ(chance("gossip = { fanout = 4, rounds = 2 }\npublish.fanout = 1\n"),
-            push_reaches_all(50, 4, 2, 0, 1));
+            push_final_reach(50, 4, 2, 0, 1).back());
 }
 
 TEST(CommitChance, IsNotKnownForAnythingElse) {

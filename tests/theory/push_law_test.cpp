@@ -173,11 +173,11 @@ TEST(PushLawStatistics, SimulationRefutesOtherLaws) {
 }
 
 TEST(PushLaw, Limits) {
-  EXPECT_EQ(push_reaches_all(7, 3, 5, 1.0, 3), 0);
+  EXPECT_EQ(push_final_reach(7, 3, 5, 1.0, 3).back(), 0);
   EXPECT_EQ(push_final_reach(7, 3, 5, 1.0, 3)[0], 1);
-  EXPECT_EQ(push_reaches_all(7, 7, 1, 0.0, 1), 1);
+  EXPECT_EQ(push_final_reach(7, 7, 1, 0.0, 1).back(), 1);
   EXPECT_EQ(push_final_reach(7, 7, 0, 0.0, 4)[4], 1);
-  EXPECT_NEAR(static_cast<double>(push_reaches_all(1, 1, 5, 0.3, 1)), 0.7, 1e-15);
+  EXPECT_NEAR(static_cast<double>(push_final_reach(1, 1, 5, 0.3, 1).back()), 0.7, 1e-15);
 }
 
 TEST(PushLaw, IsADistribution) {

@@ -89,9 +89,4 @@ std::vector<double> push_final_reach(unsigned nodes, unsigned fanout, unsigned r
   return reach;
 }
 
-double push_reaches_all(unsigned nodes, unsigned fanout, unsigned rounds, double loss,
-                        unsigned publish_fanout) {
-  return push_final_reach(nodes, fanout, rounds, loss, publish_fanout).back();
-}
-
 }  // namespace hearsay::theory

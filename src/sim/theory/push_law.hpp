@@ -22,8 +22,4 @@ namespace hearsay::theory {
 std::vector<double> push_final_reach(unsigned nodes, unsigned fanout, unsigned rounds, double loss,
                                      unsigned publish_fanout);
 
-/// The probability that a version reaches all nodes: the last element of push_final_reach.
-double push_reaches_all(unsigned nodes, unsigned fanout, unsigned rounds, double loss,
-                        unsigned publish_fanout);
-
 }  // namespace hearsay::theory
