@@ -51,13 +51,7 @@ void ClusterControl::update_viewers() {
 
 page::Feed::Now ClusterControl::state() {
   const control::Status now = status();
-  return {.at = now.now,
-          .published = now.published,
-          .committed = now.committed,
-          .down = now.down,
-          .messages = now.messages,
-          .hits = fault_hits(),
-          .latencies = &latencies()};
+  return {.at = now.now, .down = now.down, .hits = fault_hits(), .latencies = &latencies()};
 }
 
 control::Status ClusterControl::status() {

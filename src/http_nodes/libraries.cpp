@@ -1,8 +1,10 @@
 #include "http_nodes/libraries.hpp"
 
+#include <curl/curl.h>
 #include <event2/event.h>
 
 #include <cstdlib>
+#include <cstring>
 #include <exception>
 #include <new>
 #include <string>

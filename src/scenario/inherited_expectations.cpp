@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 
 namespace hearsay::scenario {

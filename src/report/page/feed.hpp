@@ -24,10 +24,7 @@ class Feed {
   /// The status of the cluster at one moment.
   struct Now {
     Tick at = 0;
-    std::uint64_t published = 0;
-    std::uint64_t committed = 0;
     std::vector<NodeId> down = {};
-    metrics::MessageCounts messages = {};
     std::vector<metrics::FaultHits> hits = {};  ///< also of faults that are gone
     const metrics::CommitLatencies* latencies = nullptr;
   };
