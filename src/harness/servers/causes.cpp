@@ -53,7 +53,6 @@ std::vector<FailureCauses::Shared> FailureCauses::shared() const {
   for (const auto paths : {&host::net::Remarks::bound, &host::net::Remarks::written})
     for (const host::net::Stack* stack : cluster_.stacks())
       for (const std::string& path : stack->remarks.*paths) {
-        if (path.ends_with(".gcda")) continue;  // gcov adds the counters of all processes to one file.
         if (scenario::is_private(cluster_.server(static_cast<NodeId>(stack->machine())), path)) continue;
         if (const std::size_t first = users.try_emplace(path, stack->machine()).first->second;
             first != stack->machine() && is_in_a_folder(path))
@@ -80,6 +79,16 @@ std::string FailureCauses::collision() const {
       "{{dir}}{}",
       all.front().one, all.front().other, printable(all.front().path),
       folders.empty() ? "" : fmt::format(", or with private = [{}] in [nodes]", quote(*folders.begin())));
+}
+
+std::string FailureCauses::spared_file() const {
+  for (const host::net::Stack* stack : cluster_.stacks())
+    if (!stack->remarks.reread.empty())
+      return fmt::format(
+          "node {} should have lost data, but read {} again, which no fault can take. Let it keep that file "
+          "in its data directory {{dir}}, or name its folder in \"private\" in [nodes]",
+          stack->machine(), printable(*stack->remarks.reread.begin()));
+  return "";
 }
 
 std::string FailureCauses::only_localhost() const {

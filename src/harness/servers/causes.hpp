@@ -33,6 +33,7 @@ class FailureCauses {
   /// Each of these is a sentence without its full stop, or empty.
   std::string lacking() const;
   std::string collision() const;
+  std::string spared_file() const;
   std::string only_localhost() const;
   std::string other_localhost(bool has_any_packet) const;
 

@@ -35,6 +35,7 @@ class Packets final : public Transport {
         lifecycles_(parts.history.lifecycles()),
         has_no_faults_(parts.scenario.faults.empty()),
         has_baseline_(parts.scenario.programs.has_baseline),
+        has_clients_(!scenario::makes_messages(parts.scenario)),
         has_containers_(scenario::has_containers(parts.scenario.programs)),
         causes_(parts.scenario.programs.server.value(), parts.cluster),
         client_(parts.scenario, parts.cluster, parts.history, parts.inspector, parts.network.faults(),
@@ -115,7 +116,10 @@ class Packets final : public Transport {
     add_traffic(found.traffic);
     if (has_containers_) add_services(found.traffic.services);
     if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
-    if (checks::mistakes_in(found).empty()) return;
+    if (checks::mistakes_in(found).empty()) {
+      if (found.description_error.empty()) found.description_error = causes_.spared_file();
+      return;
+    }
     for (const std::string& cause : {causes_.lacking(), causes_.collision(), causes_.only_localhost()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
     if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty())
@@ -197,17 +201,22 @@ class Packets final : public Transport {
       phrases_.emplace(phrase);
   }
 
-  /// A node cannot know a version of another one unless some packet came.
+  /// A node cannot know a version of another one unless a packet came after it. But a client may follow a
+  /// redirect, and a program may log its own message late. So it also takes a file that nodes share, or a
+  /// node to which nobody has ever sent.
   void refuse_shared_data() const {
-    for (NodeId node = 0; cluster_.stacks().size() > 1 && node < observed_.nodes(); ++node)
-      for (VersionIndex index = 0; !packet_network_.is_addressed(node) && index < observed_.versions();
-           ++index)
-        if (observed_.write(index).node != node && observed_.trail(index, node).seen != kNever)
-          throw CannotRun(
-              fmt::format("node {} shows write {}, which a client made at node {}, though no packet was ever "
-                          "sent to it. So nodes share a file or a Unix socket, where no fault can hit. Give "
-                          "each its own, in its data directory {{dir}}",
-                          node, index + 1, observed_.write(index).node));
+    const bool share_a_file = has_clients_ && !causes_.collision().empty();
+    for (NodeId node = 0; cluster_.stacks().size() > 1 && node < observed_.nodes(); ++node) {
+      if (!share_a_file && packet_network_.is_addressed(node)) continue;
+      for (VersionIndex index = 0; index < observed_.versions(); ++index)
+        if (const Tick reached = index < reached_[node].size() ? reached_[node][index] : kNever;
+            observed_.write(index).node != node && observed_.trail(index, node).seen < reached)
+          throw CannotRun(fmt::format(
+              "node {} shows write {}, which a client made at node {}, though no packet had "
+              "reached it since. So nodes share a file or a Unix socket, where no fault can hit. Give "
+              "each its own, in its data directory {{dir}}",
+              node, index + 1, observed_.write(index).node));
+    }
   }
 
   PacketNetwork::Hooks hooks(const TransportContext& parts) {
@@ -228,6 +237,7 @@ class Packets final : public Transport {
             },
         .arrived =
             [this, &history](NodeId from, NodeId to, FaultId damaged_by) {
+              reached_[to].resize(observed_.versions(), cluster_.run_time());
               history.add(history::Message{.at = cluster_.run_time(),
                                            .from = from,
                                            .to = to,
@@ -251,6 +261,7 @@ class Packets final : public Transport {
   const history::NodeLifecycles& lifecycles_;
   bool has_no_faults_;
   bool has_baseline_;
+  bool has_clients_;
   bool has_containers_;
   std::map<NodeId, std::map<std::string, std::string>> answers_;
   FailureCauses causes_;
@@ -258,6 +269,8 @@ class Packets final : public Transport {
   PacketNetwork packet_network_;
   std::set<std::string, std::less<>> phrases_;
   std::vector<Tick> spoke_ = std::vector<Tick>(cluster_.nodes());  // when each node last sent bytes
+  /// For each node and version: when the first packet came after that write.
+  std::vector<std::vector<Tick>> reached_ = std::vector<std::vector<Tick>>(cluster_.nodes());
 };
 
 /// Runs that may go on side by side differ in one of these.

@@ -24,6 +24,7 @@
 
 #include "host/disk.hpp"
 #include "host/syscalls/files.hpp"
+#include "host/syscalls/network/network.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -106,6 +107,15 @@ std::optional<off_t> end_of_write(const Syscall& call, bool appends) {
   return static_cast<off_t>(end);
 }
 
+/// A file that gets a new name is written there.
+SyscallResult on_rename(Syscall& call) {
+  const bool has_folders = call.number() != SYS_rename;
+  const OpenRequest target = {has_folders ? call.integer(2) : AT_FDCWD, call.argument(has_folders ? 3 : 1),
+                              O_WRONLY | O_TRUNC};
+  if (call.machine.network == nullptr) return SyscallResult::go_on();
+  return mind_opening(call, call.process.text_at(target.path), target).value_or(SyscallResult::go_on());
+}
+
 SyscallResult on_io_setup(Syscall& call) {
   if (Disk* disk = call.machine.disk)
     disk->keep_all("it uses asynchronous I/O, whose syncs Hearsay cannot see");
@@ -164,9 +174,9 @@ SyscallFamily disk_calls() {
           about_files(HEARSAY_CALL(pwritev), OnFiles::changes),
           about_files(HEARSAY_CALL(truncate), OnFiles::changes, on_resize),
           about_files(HEARSAY_CALL(ftruncate), OnFiles::changes, on_resize),
-          about_files(HEARSAY_CALL(rename), OnFiles::names),
-          about_files(HEARSAY_CALL(renameat), OnFiles::names),
-          about_files(HEARSAY_CALL(renameat2), OnFiles::names),
+          about_files(HEARSAY_CALL(rename), OnFiles::names, on_rename),
+          about_files(HEARSAY_CALL(renameat), OnFiles::names, on_rename),
+          about_files(HEARSAY_CALL(renameat2), OnFiles::names, on_rename),
           about_files(HEARSAY_CALL(link), OnFiles::names),
           about_files(HEARSAY_CALL(linkat), OnFiles::names),
           about_files(HEARSAY_CALL(unlink), OnFiles::changes),

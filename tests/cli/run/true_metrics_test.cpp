@@ -107,7 +107,7 @@ TEST_F(Answers, AsManyNodesMustTakeWritesAsWithoutFaults) {
 
 TEST_F(Answers, ASharedFileIsNoGossip) {
   EXPECT_THAT(error_of(server("shares", kFromLog)),
-              AllOf(HasSubstr("no packet was ever sent to it"), HasSubstr("{dir}")));
+              AllOf(HasSubstr("no packet had reached it since"), HasSubstr("{dir}")));
 }
 
 TEST_F(Answers, CausesAreThoseThatTheRunShows) {

@@ -115,6 +115,7 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
                                           const OpenRequest& opening) {
   constexpr std::size_t kMaxRead = 4'096;
   constexpr std::array kOfSystem = {"/usr/", "/lib", "/proc/", "/sys/", "/dev/"};
+  constexpr std::array kOfTools = {"/__pycache__/", "/.cache/", ".gcda", ".profraw"};  // caches, and coverage
   const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
   const auto has_it = [&](const char* folder) { return path.starts_with(folder); };
   if (opening.folder != AT_FDCWD && !path.starts_with('/')) return {};
@@ -126,6 +127,10 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
           ? ""
           : std::filesystem::read_symlink(fmt::format("/proc/{}/cwd", call.process.id()), error);
   const std::string whole = (from / path).lexically_normal();
+  if ((opening.flags & O_TRUNC) != 0) stack.remarks.spared.erase(whole);
+  if ((opening.flags & O_ACCMODE) != O_WRONLY && !call.machine.is_client &&
+      stack.remarks.spared.contains(whole))
+    stack.remarks.reread.insert(whole);
   if (reads) {
     net::Remarks::add(stack.remarks.read, whole, kMaxRead);
     return {};
@@ -138,10 +143,9 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
     stack.lacks(fmt::format("settings of the kernel that can be changed ({})", printable(whole)));
     return SyscallResult::give(-EROFS);
   }
-  const bool is_cache =
-      whole.find("/__pycache__/") != std::string::npos || whole.find("/.cache/") != std::string::npos;
-  if (!call.machine.container && !is_cache && !whole.starts_with("/dev/") && !whole.starts_with("/proc/") &&
-      !whole.starts_with(call.machine.folder))
+  const auto is_part = [&](const char* part) { return whole.find(part) != std::string::npos; };
+  if (!call.machine.container && std::ranges::none_of(kOfTools, is_part) && !whole.starts_with("/dev/") &&
+      !whole.starts_with("/proc/") && !whole.starts_with(call.machine.folder))
     net::Remarks::add(stack.remarks.written, whole);
   return {};
 }
