@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <fstream>
-#include <sstream>
 
 #include "base/errors.hpp"
 #include "base/shell.hpp"
@@ -15,6 +14,7 @@
 #include "base/units.hpp"
 #include "host/image_root.hpp"
 #include "host/own_files.hpp"
+#include "scenario/words.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -26,9 +26,8 @@ std::vector<std::string> account_in(const images::Image& image, const char* file
   std::error_code error;
   std::ifstream lines(fs::is_regular_file(image.place_of(file), error) ? image.place_of(file) : "");
   for (std::string line; std::getline(lines, line);) {
-    std::vector<std::string> fields;
-    std::istringstream parts(line);
-    for (std::string field; std::getline(parts, field, ':');) fields.push_back(field);
+    const std::vector<std::string_view> parts = scenario::split(line, ':');
+    std::vector<std::string> fields(parts.begin(), parts.end());
     fields.resize(7);
     if (fields[0] == name || fields[2] == name) return fields;
   }

@@ -20,9 +20,7 @@ namespace hearsay::harness {
 ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
                            Inspector& inspector, const faults::FaultLayer& faults,
                            const std::function<bool()>& is_right)
-    : has_damage_(std::ranges::count(scenario.faults, scenario::Effect::damages, &scenario::Fault::effect) >
-                  0),
-      scenario_(scenario),
+    : scenario_(scenario),
       programs_(scenario.programs),
       server_(programs_.server.value()),
       cluster_(cluster),
@@ -315,7 +313,7 @@ std::string ServerClient::why_blind() const {
 }
 
 bool ServerClient::do_writes_fail() const {
-  const std::optional<scenario::RequestSpec>& write = programs_.server.value().write;
+  const std::optional<scenario::RequestSpec>& write = server_.write;
   return write && write->form == scenario::RequestSpec::Form::http &&
          history_.observed_versions().acknowledged() == 0 && !requests_.was_denied("write");
 }
@@ -373,7 +371,9 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
                        "it gets from others, add own = false to \"read\" in [nodes]",
                .kind = checks::kOwnUnseen});
   // A damaged datagram may have given a node that address.
-  if (const std::string text = outside(); !text.empty() && !has_damage_)
+  const bool has_damage =
+      std::ranges::count(scenario_.faults, scenario::Effect::damages, &scenario::Fault::effect) > 0;
+  if (const std::string text = outside(); !text.empty() && !has_damage)
     found.add(checks::kWarning, {.text = text.substr(2), .kind = checks::kOutside});
 }
 

@@ -79,7 +79,6 @@ class ServerClient final : public workload::Client {
   std::string outside() const;
   std::string command_of(NodeId node) const;
 
-  bool has_damage_;  // Some fault damages datagrams.
   const scenario::Scenario& scenario_;
   const scenario::ProgramConfig& programs_;
   const scenario::Server& server_;

@@ -19,7 +19,6 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
                    history::History& history)
     : scenario_(scenario),
       cluster_(cluster),
-      has_deletes_(scenario.programs.server.value().erase.has_value()),
       requests_(requests),
       history_(history),
       watcher_("read", Watcher::single(&scenario::Server::read), cluster, requests,
@@ -285,7 +284,7 @@ std::vector<NodeId> Versions::mute() const {
 std::string Versions::why_nothing() const {
   const bool has_none = history_.observed_versions().acknowledged() == 0;
   if (has_none && own_ && has_load()) return own_->why_none();
-  if ((has_none || (!has_read_ && has_deletes_)) && !refusal_.empty())
+  if ((has_none || (!has_read_ && scenario_.programs.server.value().erase)) && !refusal_.empty())
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return "";

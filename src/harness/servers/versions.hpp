@@ -74,7 +74,6 @@ class Versions {
 
   const scenario::Scenario& scenario_;
   const Cluster& cluster_;
-  bool has_deletes_;
   Version unused_ = static_cast<Version>(scenario_.programs.unused_numbers);
   bool may_lose_ = scenario::is_map(scenario_) || scenario::asks_recovery(scenario_);
   Requests& requests_;
