@@ -95,6 +95,11 @@ inline MetricSpec of_usage(MetricSpec metric) {
   return metric;
 }
 
+/// The time in which a count was taken. It only serves the metrics that name it in `per`.
+inline MetricSpec time_of_count(std::string_view name) {
+  return {.name = name, .meaning = "", .unit = MetricSpec::Unit::time, .zero = MetricSpec::Zero::never};
+}
+
 /// For Kind::make.
 template <typename Made>
 std::unique_ptr<Check> make(const Context& context) {

@@ -101,7 +101,7 @@ class Crashes final : public Check {
     const bool is_again =
         !message.carried.empty() &&
         history_.observed_versions().trail(message.carried.back(), message.to).is_told_again;
-    if (is_again || !last.is_again || message.at - last.at >= crash_within_)
+    if (is_again || !last.is_again || message.at - last.at >= history_.crash_within())
       last = {message.from, std::string(message.line), message.at, is_again};
   }
 
@@ -111,7 +111,7 @@ class Crashes final : public Check {
     finding.takes_out = crash.node;
 
     if (const auto found = last_.find(crash.node);
-        found != last_.end() && crash.at - found->second.at < crash_within_) {
+        found != last_.end() && crash.at - found->second.at < history_.crash_within()) {
       const Last& last = found->second;
       const nlohmann::json body = nlohmann::json::parse(last.line)["body"];
       finding.text +=
@@ -125,7 +125,6 @@ class Crashes final : public Check {
 
   Context context_;
   const history::History& history_;
-  Duration crash_within_ = history_.crash_within();
   std::map<NodeId, Last> last_;
 };
 

@@ -84,10 +84,7 @@ Kind load() {
                       metric_of_load(kConnectionsOfLoad,
                                      "the connections that servers try to open to each other in that time",
                                      "connections under load", 5),
-                      {.name = kTimeOfLoad,
-                       .meaning = "",
-                       .unit = MetricSpec::Unit::time,
-                       .zero = MetricSpec::Zero::never}},
+                      time_of_count(kTimeOfLoad)},
           .applies = scenario::never_rests,
           .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
           .make = make<TrafficOfLoad>};

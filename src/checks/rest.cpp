@@ -159,19 +159,17 @@ class Rest final : public Check {
       if (counts(each)) ++by_link[{each.from, each.to}];
     const auto [link, max] =
         *std::ranges::max_element(by_link, {}, [](const auto& each) { return each.second; });
-    metrics::Finding finding = {
-        .text = fmt::format("a traffic storm: {} after the faults, {} still send {} in {}, {} of them "
-                            "{}to node {}. Without faults {} send {}",
-                            format_time((now - end_.fault_free_since) / kSecond * kSecond),
-                            absent_.empty() ? "nodes" : "the remaining nodes",
-                            format_count(counted_, "packet"), format_time(kWindow), max,
-                            link.first == kInitiator ? "" : fmt::format("from node {} ", link.first),
-                            link.second, absent_.empty() ? "they" : "all nodes",
-                            usual() == 0 ? "none" : fmt::format("at most {}", usual())),
-        .kind = {"storm", "a node should stop sending what all others have"},
-        .node = link.first,
-        .at = end_.at};
-    return finding;
+    return {.text = fmt::format("a traffic storm: {} after the faults, {} still send {} in {}, {} of them "
+                                "{}to node {}. Without faults {} send {}",
+                                format_time((now - end_.fault_free_since) / kSecond * kSecond),
+                                absent_.empty() ? "nodes" : "the remaining nodes",
+                                format_count(counted_, "packet"), format_time(kWindow), max,
+                                link.first == kInitiator ? "" : fmt::format("from node {} ", link.first),
+                                link.second, absent_.empty() ? "they" : "all nodes",
+                                usual() == 0 ? "none" : fmt::format("at most {}", usual())),
+            .kind = {"storm", "a node should stop sending what all others have"},
+            .node = link.first,
+            .at = end_.at};
   }
 
   /// Only the quietest window counts, so a slow timer is no exchange.

@@ -67,10 +67,7 @@ Kind since_fault() {
                           "packets since the first fault", "packets"),
                       metric_since_fault(kBytesSinceFault, "the bytes of these packets, without headers",
                                          "bytes since the first fault", "bytes"),
-                      {.name = kTimeSinceFault,
-                       .meaning = "",
-                       .unit = MetricSpec::Unit::time,
-                       .zero = MetricSpec::Zero::never}},
+                      time_of_count(kTimeSinceFault)},
           .applies = scenario::never_rests,
           .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
           .make = make<TrafficSinceFault>};

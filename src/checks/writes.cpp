@@ -84,7 +84,7 @@ class Writes final : public Check {
       return;
     }
     const NodeId before = history_.phase().writers;
-    if (before == 0 && takers_.empty() && !errors_.empty())
+    if (before == 0 && takers_.empty())
       found.add(kWarning,
                 {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
                                      why(errors_.begin()->second)),

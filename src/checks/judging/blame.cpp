@@ -18,15 +18,14 @@ using history::ObservedVersions;
 using history::Outages;
 
 Blame::Blame(const Context& context)
-    : history_(context.history),
+    : programs_(context.scenario.programs),
+      history_(context.history),
       observed_(history_.observed_versions()),
       outages_(history_.outages()),
       hints_fit_(observed_.hints_fit()),
       forgets_all_(forgets_all()),
-      expires_(context.scenario.programs.expires.has_value()),
       has_initiator_(scenario::makes_messages(context.scenario) &&
-                     scenario::has_one_process(context.scenario)),
-      can_have_owners_(context.scenario.programs.server && !context.scenario.programs.owned) {}
+                     scenario::has_one_process(context.scenario)) {}
 
 /// Clients of some workloads write another number than that of the version. `noun_of_number` is for those
 /// that write the number itself, which a description calls {version}.
@@ -61,7 +60,7 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
     return finding(
         fmt::format("at the end no node has {}. Node {} lacks it: {}", name_of(index), node, seen.text), seen,
         index, write.node);
-  if (observed_.trail(index, write.node).lacked != kNever && has_spread(index) && !expires_)
+  if (observed_.trail(index, write.node).lacked != kNever && has_spread(index) && !programs_.expires)
     seen.text += ". If writes expire by design, set \"expires\" in [nodes]";
   if (may_be_owned(index))
     seen.text +=
@@ -243,7 +242,7 @@ Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
 /// Whether a node that stayed up has dropped the version after its writer went down.
 bool Blame::may_be_owned(VersionIndex index) const {
   const Tick killed = observed_.trail(index, observed_.write(index).node).killed;
-  for (NodeId node = 0; can_have_owners_ && node < observed_.nodes(); ++node)
+  for (NodeId node = 0; programs_.server && !programs_.owned && node < observed_.nodes(); ++node)
     if (const Tick lacked = observed_.trail(index, node).lacked; lacked != kNever && lacked >= killed)
       return true;
   return false;

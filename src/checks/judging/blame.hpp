@@ -48,14 +48,13 @@ class Blame {
   std::string name_of(VersionIndex index, std::string_view noun_of_number = "write") const;
   metrics::Finding finding(const std::string& text, const Seen& seen, VersionIndex index, NodeId node) const;
 
+  const scenario::ProgramConfig& programs_;
   const history::History& history_;
   const history::ObservedVersions& observed_;
   const history::Outages& outages_;
   bool hints_fit_;
   bool forgets_all_;
-  bool expires_;
   bool has_initiator_;
-  bool can_have_owners_;
 };
 
 /// Tells when a node showed a version, and names each fault that hit it or the writer meanwhile. With kNever,

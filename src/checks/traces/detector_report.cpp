@@ -67,10 +67,9 @@ Place place_in(ReportLines lines) {
     if (const std::optional<Frame> frame = frame_in(*line)) {
       place = {frame->function, frame->source};
       own = own_frame_in({&*frame, 1});
-    } else if (const std::vector<std::string_view> name = frame_of_go.all_in(*line);
+    } else if (const std::string_view name = frame_of_go.first_in(*line);
                !name.empty() && line + 1 != lines.end()) {
-      const std::vector<std::string_view> source = source_of_go.all_in(line[1]);
-      place = {std::string(name.front()), source.empty() ? "" : std::string(source.front())};
+      place = {std::string(name), std::string(source_of_go.first_in(line[1]))};
       own = own_function_of_go(trimmed(*line));
     } else {
       has_begun |= line->find("failed to restore the stack") != std::string::npos;
