@@ -33,7 +33,7 @@ bool has_bounds(const scenario::Scenario& scenario) {
 template <bool kWarns>
 class Actions final : public Check {
  public:
-  explicit Actions(const Context& context) : context_(context) {
+  explicit Actions(const Context& context) : Check(context) {
     for (const std::string& name : timed_actions_in(context.scenario, kWarns))
       bounds_.miss(bound_of_action(name), "no node ran the action " + quoted_output(name));
   }
@@ -82,7 +82,6 @@ class Actions final : public Check {
  private:
   static constexpr std::string_view kMetric = kWarns ? kSlowActions : kLateActions;
 
-  Context context_;
   std::set<std::pair<std::string, NodeId>> marks_;
   JudgedBounds bounds_;
 };

@@ -17,7 +17,7 @@ constexpr std::string_view kBytesAfterLoad = "bytes_after";
 
 class TrafficAfterLoad final : public Check {
  public:
-  explicit TrafficAfterLoad(const Context& context) : history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (history::enters(record, history::Phase::wait) && end_ == kNever)
@@ -35,7 +35,6 @@ class TrafficAfterLoad final : public Check {
   }
 
  private:
-  const history::History& history_;
   Tick end_ = kNever;
   bool is_whole_ = false;
   TrafficCount count_;

@@ -167,7 +167,7 @@ class Circle {
 
 class Agreement final : public Check {
  public:
-  explicit Agreement(const Context& context) : history_(context.history), time_(context) {
+  explicit Agreement(const Context& context) : Check(context), time_(context) {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.duties(node).agrees_with == node) circles_.emplace_back(history_, node);
   }
@@ -196,7 +196,6 @@ class Agreement final : public Check {
   }
 
  private:
-  const history::History& history_;
   std::vector<Circle> circles_;
   TimeToHold time_;
 };

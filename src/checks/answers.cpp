@@ -20,7 +20,7 @@ namespace {
 
 class Answers final : public Check {
  public:
-  explicit Answers(const Context& context) : context_(context), history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     const auto* operation = std::get_if<Operation>(&record);
@@ -81,8 +81,6 @@ class Answers final : public Check {
                        .at = first.invoked});
   }
 
-  Context context_;
-  const history::History& history_;
   std::map<std::uint64_t, Operation> open_;    // by number
   std::string refusal_;                        // the first answer that refused a write
   std::map<NodeId, std::string> last_errors_;  // of the latest last read of each node

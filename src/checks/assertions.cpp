@@ -48,9 +48,7 @@ bool guards_an_assertion(const scenario::Scenario& scenario) {
 class Assertions final : public Check {
  public:
   explicit Assertions(const Context& context)
-      : history_(context.history),
-        found_(context.found),
-        may_have_none_(guards_an_assertion(context.scenario)) {}
+      : Check(context), may_have_none_(guards_an_assertion(context.scenario)) {}
 
   void observe(const history::HistoryEvent& record) override {
     const auto* line = std::get_if<history::Assertion>(&record);
@@ -133,8 +131,6 @@ class Assertions final : public Check {
     found_.add(kWarning, {.text = "not checked: " + text, .kind = kUnreadAssertion, .node = line.node});
   }
 
-  const history::History& history_;
-  metrics::ProgramResult& found_;
   bool may_have_none_;
   std::set<std::string> messages_;  // of those that are broken
   std::map<std::string, bool> sometimes_;

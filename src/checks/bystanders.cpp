@@ -18,7 +18,7 @@ constexpr std::string_view kBystanders = "bystanders";
 
 class Bystanders final : public Check {
  public:
-  explicit Bystanders(const Context& context) : history_(context.history) {
+  explicit Bystanders(const Context& context) : Check(context) {
     for (NodeId node = 0; node < history_.nodes(); ++node) troubled_.insert(node);
   }
 
@@ -57,7 +57,6 @@ class Bystanders final : public Check {
   }
 
  private:
-  const history::History& history_;
   std::set<NodeId> troubled_;  // the nodes that are an end of every link that was ever cut
   NodeId cut_ = 0;             // links
   bool was_half_cut_ = false;

@@ -17,7 +17,7 @@ constexpr std::string_view kOverdue = "overdue";
 
 class Changes final : public Check {
  public:
-  explicit Changes(const Context& context) : context_(context) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     const auto* change = std::get_if<history::NodeChange>(&record);
@@ -40,28 +40,26 @@ class Changes final : public Check {
   void finish(metrics::ProgramResult& found) const override {
     if (asked_.empty()) found.cannot_judge(kOverdue, "no node was asked to leave");
     using Cause = history::Excuse::Cause;
-    const history::History& history = context_.history;
-    if (!history.excuses().has(Cause::damage))
+    if (!history_.excuses().has(Cause::damage))
       found.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
-    if (!history.excuses().has(Cause::outsider) && !history.excuses().has(Cause::failed_join))
+    if (!history_.excuses().has(Cause::outsider) && !history_.excuses().has(Cause::failed_join))
       found.inapplicable.emplace(kOutsiders, "no node had to rejoin");
     if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
     if (!context_.scenario.programs.durable)
       found.inapplicable.emplace(kUnsynced, "with durable = false, a node may lose its data");
-    if (!history.excuses().has(Cause::lost_memory))
+    if (!history_.excuses().has(Cause::lost_memory))
       found.inapplicable.emplace(kUnrelayed, "no node went down with durable = false");
     bool has_newcomer = false;
-    for (NodeId node = 0; node < history.nodes(); ++node)
-      has_newcomer |= history.lifecycles().of(node).entered != kNever;
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      has_newcomer |= history_.lifecycles().of(node).entered != kNever;
     const std::optional<scenario::Server>& server = context_.scenario.programs.server;
     if (!has_newcomer)
       found.inapplicable.emplace(kBehind, "no node entered the cluster as a new member");
-    else if (history.observed_versions().acknowledged() == 0 && !(server && server->agree))
+    else if (history_.observed_versions().acknowledged() == 0 && !(server && server->agree))
       found.inapplicable.emplace(kBehind, "the cluster had no data");
   }
 
  private:
-  Context context_;
   std::map<NodeId, Tick> asked_;
   bool has_lost_power_ = false;
 };

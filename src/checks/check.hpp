@@ -15,8 +15,20 @@ namespace hearsay::checks {
 
 using scenario::MetricSpec;
 
+/// What a check is made from. All outlive it. The history has taken a record in before the check hears it.
+struct Context {
+  const scenario::Scenario& scenario;
+  const history::History& history;
+
+  /// Takes at once what is wrong whenever it happens. A metric without findings has held, unless the check
+  /// calls `cannot_judge`.
+  metrics::ProgramResult& found;
+};
+
 class Check : public history::Observer {
  public:
+  explicit Check(const Context& context) : context_(context) {}
+
   void observe(const history::HistoryEvent& /*record*/) override {}
 
   /// From when on the run may end, unless something changes. kNever: something is not right now. The run
@@ -44,16 +56,13 @@ class Check : public history::Observer {
 
   /// Adds what it has learned after the end. Every run calls it last.
   virtual void finish(metrics::ProgramResult& /*found*/) const {}
-};
 
-/// What a check is made from. All outlive it. The history has taken a record in before the check hears it.
-struct Context {
-  const scenario::Scenario& scenario;
-  const history::History& history;
-
-  /// Takes at once what is wrong whenever it happens. A metric without findings has held, unless the check
-  /// calls `cannot_judge`.
-  metrics::ProgramResult& found;
+ protected:
+  Context context_;
+  const scenario::Scenario& scenario_ = context_.scenario;
+  const history::History& history_ = context_.history;
+  const history::ObservedVersions& observed_ = history_.observed_versions();
+  metrics::ProgramResult& found_ = context_.found;
 };
 
 struct Kind {

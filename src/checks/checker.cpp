@@ -15,7 +15,7 @@ Kind checker() {
                     "a command that reads the history of a run, and exits with 1 if that is wrong"}},
           .applies = [](const scenario::Scenario& scenario) { return scenario.programs.checks.has("check"); },
           .needs = "there is no checker; this needs \"check\" in [nodes]",
-          .make = [](const Context&) { return std::make_unique<Check>(); },
+          .make = make<Check>,
           .subject = "your checker"};
 }
 

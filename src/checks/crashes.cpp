@@ -23,7 +23,7 @@ namespace {
 
 class Crashes final : public Check {
  public:
-  explicit Crashes(const Context& context) : context_(context), history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
@@ -123,8 +123,6 @@ class Crashes final : public Check {
     return finding;
   }
 
-  Context context_;
-  const history::History& history_;
   std::map<NodeId, Last> last_;
 };
 

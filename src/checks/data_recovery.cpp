@@ -21,11 +21,7 @@ constexpr std::string_view kSlowData = "slow_data";
 
 class DataRecovery final : public Check {
  public:
-  explicit DataRecovery(const Context& context)
-      : context_(context),
-        scenario_(context.scenario),
-        history_(context.history),
-        observed_(history_.observed_versions()) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record);
@@ -283,10 +279,6 @@ class DataRecovery final : public Check {
             .scope = {{metrics::Symptom::lack}, {{observed_.write(index).node}, {node}}, from, until}};
   }
 
-  Context context_;
-  const scenario::Scenario& scenario_;
-  const history::History& history_;
-  const history::ObservedVersions& observed_;
   bool has_whole_reads_ = false;
   Tick last_belief_ = 0;
   Duration longest_ = 0;  // An earlier round has needed so long.

@@ -22,17 +22,15 @@ namespace {
 
 class Delivery final : public Check {
  public:
-  explicit Delivery(const Context& context)
-      : context_(context), observed_(context.history.observed_versions()) {}
+  using Check::Check;
 
   /// Returns 0 once each node has shown all writes that it owes, else kNever.
   Tick settles() const override {
-    const history::History& history = context_.history;
     if (observed_.acknowledged() == 0) return kNever;
-    const Tick first = history.awaits_earlier_writes() ? 0 : history.lifecycles().last_gap();
-    for (NodeId node = 0; node < history.nodes(); ++node)
-      if (history.serves_versions(node) &&
-          (observed_.holder(node).blind_until == kNever || history.required_writes().lacks_any(node, first)))
+    const Tick first = history_.awaits_earlier_writes() ? 0 : history_.lifecycles().last_gap();
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (history_.serves_versions(node) &&
+          (observed_.holder(node).blind_until == kNever || history_.required_writes().lacks_any(node, first)))
         return kNever;
     return 0;
   }
@@ -101,12 +99,11 @@ class Delivery final : public Check {
   /// Whether the run would fail if the nodes that have not shown the version lacked it.
   bool must_be_shown(VersionIndex index, const history::LackingNodes& lack) const {
     if (lack.unshown.empty()) return false;
-    const history::History& history = context_.history;
-    const metrics::Finding finding = {.at = history.phase().at,
-                                      .scope = history.required_writes().scope_of(index, lack.unshown)};
+    const metrics::Finding finding = {.at = history_.phase().at,
+                                      .scope = history_.required_writes().scope_of(index, lack.unshown)};
     const MetricSpec& metric = *metric_named(finding.scope.is_repairable ? kMissing : kGone);
     std::vector<history::Excuse> excuses;
-    std::ranges::remove_copy_if(history.excuses().all(), std::back_inserter(excuses),
+    std::ranges::remove_copy_if(history_.excuses().all(), std::back_inserter(excuses),
                                 &history::Excuse::has_rejoined);
     return status_of_count(1, metric, context_.scenario) == FindingStatus::fails &&
            excuses_for(finding, excuses).empty();
@@ -156,9 +153,6 @@ class Delivery final : public Check {
         .at = lifecycle.started};
     found.add(kBehind, std::move(finding));
   }
-
-  Context context_;
-  const history::ObservedVersions& observed_;
 };
 
 }  // namespace

@@ -25,8 +25,7 @@ std::string words_of(const DetectorReport::Place& place) {
 
 class Detectors final : public Check {
  public:
-  explicit Detectors(const Context& context)
-      : scenario_(context.scenario), history_(context.history), found_(context.found) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (const std::optional<history::PrintedLine> line = printed_in(record, scenario_)) take(*line);
@@ -190,9 +189,6 @@ class Detectors final : public Check {
       }
   }
 
-  const scenario::Scenario& scenario_;
-  const history::History& history_;
-  metrics::ProgramResult& found_;
   std::map<Writer, Pending> open_;
   std::map<NodeId, std::vector<std::pair<int, std::string>>> relayed_;  // headings that a wrapper may copy
   std::map<NodeId, Last> last_;

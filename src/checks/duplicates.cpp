@@ -25,8 +25,7 @@ constexpr std::string_view kDuplicates = "duplicates";
 
 class Duplicates final : public Check {
  public:
-  explicit Duplicates(const Context& context)
-      : context_(context), observed_(context.history.observed_versions()), shown_(observed_.nodes()) {}
+  explicit Duplicates(const Context& context) : Check(context), shown_(observed_.nodes()) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* change = history::going_down(record)) forget(change->node);
@@ -118,8 +117,6 @@ class Duplicates final : public Check {
 
   void forget(NodeId node) { add(std::exchange(shown_[node], {}), ranges_); }
 
-  Context context_;
-  const history::ObservedVersions& observed_;
   std::vector<std::map<VersionIndex, Shown>>
       shown_;                                     // by node: in its last whole read, or since it is followed
   std::vector<Instant> instants_{shown_.size()};  // by node: when it last showed a version

@@ -14,8 +14,7 @@ namespace {
 
 class DurableOwners final : public Check {
  public:
-  explicit DurableOwners(const Context& context)
-      : history_(context.history), observed_(history_.observed_versions()) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* change = history::going_down(record);
@@ -79,8 +78,6 @@ class DurableOwners final : public Check {
            history_.serves_versions(write.node) && observed_.holder(write.node).blind_until != kNever;
   }
 
-  const history::History& history_;
-  const history::ObservedVersions& observed_;
   std::map<NodeId, Tick> wiped_;
 };
 

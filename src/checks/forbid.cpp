@@ -20,9 +20,7 @@ namespace {
 class Forbid final : public Check {
  public:
   explicit Forbid(const Context& context)
-      : history_(context.history),
-        found_(context.found),
-        pattern_(context.scenario.programs.checks.get<std::string>("forbid")) {}
+      : Check(context), pattern_(context.scenario.programs.checks.get<std::string>("forbid")) {}
 
   void observe(const history::HistoryEvent& record) override {
     const auto* line = std::get_if<history::LogLine>(&record);
@@ -58,8 +56,6 @@ class Forbid final : public Check {
   }
 
   std::set<NodeId> in_backtrace_;
-  const history::History& history_;
-  metrics::ProgramResult& found_;
   scenario::Pattern pattern_;
   std::map<NodeId, std::set<std::string>> have_logged_;  // the marks of the lines
   std::map<NodeId, scenario::LineWindow> windows_;

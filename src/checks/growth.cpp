@@ -49,7 +49,7 @@ constexpr std::array<Resource, 6> kResources = {
 class Growth final : public Check {
  public:
   explicit Growth(const Context& context)
-      : context_(context), usage_(context.history.nodes()), last_hits_(context.scenario.faults.size() + 1) {}
+      : Check(context), usage_(context.history.nodes()), last_hits_(context.scenario.faults.size() + 1) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record);
@@ -145,14 +145,13 @@ class Growth final : public Check {
 
   /// Writes make packets grow, too. A detector keeps the memory that its program has freed.
   void add_first_to_grow(const Resource& resource) {
-    const history::History& history = context_.history;
-    if (resource.metric == kBloat && history.observed_versions().versions() > 0) return;
+    if (resource.metric == kBloat && history_.observed_versions().versions() > 0) return;
     if (resource.amount == &metrics::ResourceUsage::memory &&
         context_.found.builds.contains(SanitizerBuild::with_detector))
       return;
-    for (NodeId node = 0; node < history.nodes(); ++node)
+    for (NodeId node = 0; node < history_.nodes(); ++node)
       if (const std::optional<Marks> marks = marks_of(usage_[node], resource);
-          history.outages().absence(node, fault_->window.at) == nullptr && marks &&
+          history_.outages().absence(node, fault_->window.at) == nullptr && marks &&
           grows(*marks, resource, repeats_))
         return grown_.push_back({&resource, node, *marks});
   }
@@ -199,7 +198,6 @@ class Growth final : public Check {
             .at = fault_->window.at};
   }
 
-  Context context_;
   std::vector<std::vector<metrics::ResourceUsage>> usage_;       // by node
   std::vector<Tick> last_hits_;                                  // by FaultId
   std::vector<std::vector<metrics::ResourceUsage>> fault_free_;  // by node; empty: it is not known

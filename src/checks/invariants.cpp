@@ -78,8 +78,7 @@ bool must_always_hold(const scenario::RequestSpec& request) {
 /// The invariants that must hold when the cluster has settled.
 class Settled final : public Check {
  public:
-  explicit Settled(const Context& context)
-      : scenario_(context.scenario), history_(context.history), time_(context) {}
+  explicit Settled(const Context& context) : Check(context), time_(context) {}
 
   void observe(const history::HistoryEvent& record) override {
     time_.observe(record);
@@ -172,8 +171,6 @@ class Settled final : public Check {
     relapses_.try_emplace(name, Relapse{std::move(finding)});
   }
 
-  const scenario::Scenario& scenario_;
-  const history::History& history_;
   TimeToHold time_;
   std::optional<Tick> broken_at_;  // The last violation in the recovery period.
   std::map<std::string_view, Relapse> relapses_;
@@ -184,7 +181,7 @@ class Settled final : public Check {
 template <bool kWarns>
 class Always final : public Check {
  public:
-  explicit Always(const Context& context) : context_(context) {
+  explicit Always(const Context& context) : Check(context) {
     for (NodeId node = 0; node < context.scenario.cluster.nodes; ++node)
       for (const auto& [name, ask] : invariants_of(context.scenario, node))
         if (must_always_hold<kWarns>(ask))
@@ -267,7 +264,6 @@ class Always final : public Check {
     found.bounds.try_emplace("the invariant " + quote(name), why);
   }
 
-  Context context_;
   std::map<std::string_view, std::string> unjudged_;                   // why, by name
   std::map<std::pair<std::string_view, NodeId>, std::string> silent_;  // why the last request got no answer
   std::set<std::pair<std::string, NodeId>> have_broken_;               // by mark

@@ -18,7 +18,7 @@ constexpr std::string_view kIslands = "islands";
 
 class Islands final : public Check {
  public:
-  explicit Islands(const Context& context) : context_(context), history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record))
@@ -77,8 +77,6 @@ class Islands final : public Check {
     return "";
   }
 
-  Context context_;
-  const history::History& history_;
   std::vector<NodeId> apart_;
   Tick since_ = 0;
   Tick now_ = 0;

@@ -29,7 +29,7 @@ Tick end_of_load(const scenario::Scenario& scenario) {
 class TrafficOfLoad final : public Check {
  public:
   explicit TrafficOfLoad(const Context& context)
-      : scenario_(context.scenario),
+      : Check(context),
         end_(scenario::makes_messages(context.scenario) ? kNever : end_of_load(context.scenario)) {}
 
   void observe(const history::HistoryEvent& record) override {
@@ -51,7 +51,6 @@ class TrafficOfLoad final : public Check {
   }
 
  private:
-  const scenario::Scenario& scenario_;
   Tick end_;
   Tick last_write_ = 0;
   TrafficCount count_;

@@ -14,8 +14,7 @@ namespace {
 
 class MaelstromMetrics final : public Check {
  public:
-  explicit MaelstromMetrics(const Context& context)
-      : context_(context), history_(context.history), is_final_(history_.nodes()) {}
+  explicit MaelstromMetrics(const Context& context) : Check(context), is_final_(history_.nodes()) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (history::enters(record, history::Phase::end)) conclude_metrics();
@@ -74,15 +73,14 @@ class MaelstromMetrics final : public Check {
   /// until the last read that missed it was sent. So it depends on how often clients read, and it is shorter
   /// than the time until the last node has the value.
   void add_latencies(metrics::MaelstromMetrics& metrics) const {
-    const history::ObservedVersions& observed = history_.observed_versions();
     std::vector<NodeId> nodes = history_.witnesses();
-    std::erase_if(nodes, [&](NodeId node) { return !observed.holder(node).shows_all; });
+    std::erase_if(nodes, [&](NodeId node) { return !observed_.holder(node).shows_all; });
     std::vector<Duration> latencies;
-    for (VersionIndex index = 0; index < observed.versions() && !nodes.empty(); ++index) {
-      if (!observed.is_acknowledged(index)) continue;
+    for (VersionIndex index = 0; index < observed_.versions() && !nodes.empty(); ++index) {
+      if (!observed_.is_acknowledged(index)) continue;
       const Value value = index < values_.size() ? values_[index] : Value();
-      const Tick known = std::min(value.shown, observed.write(index).acknowledged);
-      if (observed.lack_of(index, nodes).sure.empty())
+      const Tick known = std::min(value.shown, observed_.write(index).acknowledged);
+      if (observed_.lack_of(index, nodes).sure.empty())
         latencies.push_back(std::max<Duration>(value.missed - known, 0) / kMillisecond * kMillisecond);
       else
         ++metrics.lost;
@@ -98,8 +96,6 @@ class MaelstromMetrics final : public Check {
     metrics.max = latencies.back();
   }
 
-  Context context_;
-  const history::History& history_;
   metrics::MaelstromMetrics metrics_;
   Tick counts_until_ = kNever;
   bool has_last_read_ = false;

@@ -22,11 +22,7 @@ namespace {
 
 class Maps final : public Check {
  public:
-  explicit Maps(const Context& context)
-      : context_(context),
-        history_(context.history),
-        observed_(history_.observed_versions()),
-        entries_(history_.entries()) {}
+  explicit Maps(const Context& context) : Check(context), entries_(history_.entries()) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (std::holds_alternative<history::Sample>(record) ||
@@ -293,9 +289,6 @@ class Maps final : public Check {
     return newcomer;
   }
 
-  Context context_;
-  const history::History& history_;
-  const history::ObservedVersions& observed_;
   const history::Entries& entries_;
   history::RequiredWrites required_ = history_.required_writes();
   mutable std::optional<bool> is_right_;  // nothing: something has changed

@@ -27,7 +27,7 @@ bool tells_only_news(const scenario::Scenario& scenario) {
 class Membership final : public Check {
  public:
   explicit Membership(const Context& context)
-      : context_(context),
+      : Check(context),
         beliefs_(context.history.nodes(), tells_only_news(context.scenario),
                  scenario::has_partial_views(context.scenario)) {
     for (NodeId node = 0; node < context.history.nodes(); ++node)
@@ -139,7 +139,6 @@ class Membership final : public Check {
       beliefs_.set_paused(change.node, change.what == Type::paused, change.at);
   }
 
-  Context context_;
   Beliefs beliefs_;
   std::vector<NodeId> mute_;
   std::vector<history::GhostBelief> ghosts_;

@@ -14,17 +14,16 @@ namespace {
 
 class Monotonic final : public Check {
  public:
-  explicit Monotonic(const Context& context) : history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
-    const history::ObservedVersions& observed = history_.observed_versions();
     const auto* sample = std::get_if<history::Sample>(&record);
-    const std::optional<VersionIndex> lost = observed.change().lost;
+    const std::optional<VersionIndex> lost = observed_.change().lost;
     if (sample == nullptr || !sample->follows || !lost || first_) return;
     first_ = {
         .text = fmt::format("reads go backwards: node {} served the value {} at {}, but not at {}",
-                            sample->node, observed.write(*lost).value,
-                            format_time(observed.trail(*lost, sample->node).kept), format_time(sample->at)),
+                            sample->node, observed_.write(*lost).value,
+                            format_time(observed_.trail(*lost, sample->node).kept), format_time(sample->at)),
         .kind = kReadsGoBack,
         .version = Version{*lost} + 1,
         .node = sample->node,
@@ -36,7 +35,6 @@ class Monotonic final : public Check {
   }
 
  private:
-  const history::History& history_;
   std::optional<metrics::Finding> first_;
 };
 

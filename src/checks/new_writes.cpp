@@ -23,8 +23,7 @@ std::vector<metrics::Symptom> symptoms_of_a_miss(const scenario::Scenario& scena
 
 class NewWrites final : public Check {
  public:
-  explicit NewWrites(const Context& context)
-      : scenario_(context.scenario), history_(context.history), arrivals_(history_.arrivals()) {}
+  explicit NewWrites(const Context& context) : Check(context), arrivals_(history_.arrivals()) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* fault_free = std::get_if<history::FaultFreeWrites>(&record)) fault_free_ = *fault_free;
@@ -127,17 +126,16 @@ class NewWrites final : public Check {
   /// versions.
   void judge_versions(metrics::ProgramResult& found) const {
     constexpr std::uint32_t kSeveral = 5;
-    const history::ObservedVersions& observed = history_.observed_versions();
     if (!scenario_.faults.empty() || history_.witnesses().size() < 2)
       return found.cannot_judge(kUndelivered,
                                 "for a Maelstrom program, this needs several nodes and no faults");
     std::map<NodeId, std::uint32_t> taken;
     std::set<NodeId> heard;
-    for (VersionIndex index = 0; index < observed.versions(); ++index) {
-      const NodeId writer = observed.write(index).node;
-      taken[writer] += observed.is_acknowledged(index) ? 1U : 0U;
-      for (NodeId node = 0; node < observed.nodes(); ++node)
-        if (node != writer && observed.trail(index, node).seen != kNever) heard.insert(writer);
+    for (VersionIndex index = 0; index < observed_.versions(); ++index) {
+      const NodeId writer = observed_.write(index).node;
+      taken[writer] += observed_.is_acknowledged(index) ? 1U : 0U;
+      for (NodeId node = 0; node < observed_.nodes(); ++node)
+        if (node != writer && observed_.trail(index, node).seen != kNever) heard.insert(writer);
     }
     for (const auto& [writer, count] : taken)
       if (count < kSeveral && !heard.contains(writer))
@@ -151,8 +149,6 @@ class NewWrites final : public Check {
                    .needs_a_fault = false});
   }
 
-  const scenario::Scenario& scenario_;
-  const history::History& history_;
   const history::Arrivals& arrivals_;
   std::optional<history::FaultFreeWrites> fault_free_;
   Tick began_ = kNever;

@@ -12,8 +12,7 @@ namespace {
 
 class Owners final : public Check {
  public:
-  explicit Owners(const Context& context)
-      : history_(context.history), observed_(history_.observed_versions()) {}
+  using Check::Check;
 
   Tick settles() const override {
     for (VersionIndex index = 0; index < observed_.versions(); ++index)
@@ -57,9 +56,6 @@ class Owners final : public Check {
         .scope = {.symptoms = {metrics::Symptom::lack}, .sides = {{owner}, keepers}, .is_repairable = true},
         .mark = is_back ? "of an earlier life" : "of a dead owner"};
   }
-
-  const history::History& history_;
-  const history::ObservedVersions& observed_;
 };
 
 }  // namespace

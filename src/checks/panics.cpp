@@ -21,7 +21,7 @@ constexpr std::string_view kPanics = "panics";
 
 class Panics final : public Check {
  public:
-  explicit Panics(const Context& context) : context_(context) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (const std::optional<history::PrintedLine> line = printed_in(record, context_.scenario)) take(*line);
@@ -85,7 +85,6 @@ class Panics final : public Check {
     }
   }
 
-  Context context_;
   std::map<std::pair<NodeId, int>, Pending> open_;  // by the node and its thread
   mutable std::set<std::string> signatures_;
 };

@@ -19,8 +19,7 @@ constexpr std::string_view kStalled = "stalled";
 
 class Progress final : public Check {
  public:
-  explicit Progress(const Context& context)
-      : history_(context.history), observed_(history_.observed_versions()) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record);
@@ -103,8 +102,6 @@ class Progress final : public Check {
     }
   }
 
-  const history::History& history_;
-  const history::ObservedVersions& observed_;
   std::map<NodeId, Pause> paused_;
   std::vector<Pause> pauses_;
   Stall longest_;

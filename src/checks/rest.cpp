@@ -34,7 +34,7 @@ constexpr std::string_view kSteadyTraffic = "steady_traffic";
 
 class Rest final : public Check {
  public:
-  explicit Rest(const Context& context) : context_(context), history_(context.history) {
+  explicit Rest(const Context& context) : Check(context) {
     for (const scenario::Fault& fault : context.scenario.faults)
       first_fault_ = std::min(first_fault_, fault.window.at);
   }
@@ -202,8 +202,6 @@ class Rest final : public Check {
             .node = exchange.nodes.first};
   }
 
-  Context context_;
-  const history::History& history_;
   std::deque<Sent> sent_;           // in the last window
   std::deque<Sent> earlier_;        // in the two windows before it
   std::set<NodeId> absent_;         // These are down at the end, or may be outside.

@@ -17,7 +17,7 @@ namespace {
 
 class Restarts final : public Check {
  public:
-  explicit Restarts(const Context& context) : context_(context), history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     const auto* const exit = std::get_if<history::NodeChange>(&record);
@@ -75,8 +75,6 @@ class Restarts final : public Check {
     return last[0].at + 3 * gap;
   }
 
-  Context context_;
-  const history::History& history_;
   std::map<NodeId, std::vector<history::NodeChange>> exits_;  // since a fault last took the node down
   bool has_warned_ = false;
 };

@@ -23,7 +23,7 @@ namespace {
 
 class Retries final : public Check {
  public:
-  explicit Retries(const Context& context) : context_(context), history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     constexpr Duration kMinQuiet = 10 * kSecond;
@@ -63,8 +63,6 @@ class Retries final : public Check {
     std::uint32_t repeated = 0;                            // bodies that were sent kTimes
   };
 
-  Context context_;
-  const history::History& history_;
   Duration quiet_ = 0;
   std::map<std::pair<NodeId, NodeId>, Link> links_;
 };

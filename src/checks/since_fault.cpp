@@ -15,7 +15,7 @@ constexpr std::string_view kTimeSinceFault = "time_since_fault";
 
 class TrafficSinceFault final : public Check {
  public:
-  explicit TrafficSinceFault(const Context& context) : history_(context.history) {
+  explicit TrafficSinceFault(const Context& context) : Check(context) {
     for (const scenario::Fault& fault : context.scenario.faults)
       if (!fault.when) begin_ = std::min(begin_, fault.window.at);
     if (context.scenario.faults.empty()) begin_ = 0;
@@ -38,7 +38,6 @@ class TrafficSinceFault final : public Check {
   }
 
  private:
-  const history::History& history_;
   Tick begin_ = kNever;
   Tick end_ = 0;
   TrafficCount count_;

@@ -15,8 +15,7 @@ namespace {
 
 class SlowestWrite final : public Check {
  public:
-  explicit SlowestWrite(const Context& context)
-      : context_(context), observed_(context.history.observed_versions()) {}
+  using Check::Check;
 
   void conclude(metrics::ProgramResult& found) const override {
     const std::vector<NodeId> nodes = context_.history.witnesses();
@@ -72,9 +71,6 @@ class SlowestWrite final : public Check {
     return context_.scenario.cluster.commit == scenario::CommitRule::alive && absence != nullptr &&
            absence->from <= at;
   }
-
-  Context context_;
-  const history::ObservedVersions& observed_;
 };
 
 }  // namespace

@@ -11,7 +11,7 @@ namespace {
 
 class Startup final : public Check {
  public:
-  explicit Startup(const Context& context) : history_(context.history) {}
+  using Check::Check;
 
   /// The least time is a microsecond, since no ratio compares with 0.
   void observe(const history::HistoryEvent& record) override {
@@ -29,7 +29,6 @@ class Startup final : public Check {
   }
 
  private:
-  const history::History& history_;
   std::map<NodeId, Tick> started_;
   metrics::MetricStats times_;
 };

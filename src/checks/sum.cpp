@@ -25,8 +25,7 @@ namespace {
 class Sums final : public Check {
  public:
   explicit Sums(const Context& context)
-      : history_(context.history),
-        observed_(history_.observed_versions()),
+      : Check(context),
         only_grows_(workload::kind_of(context.scenario).only_grows()),
         is_distinct_(workload::has_distinct_deltas(workload::kind_of(context.scenario), context.scenario)) {}
 
@@ -177,8 +176,6 @@ class Sums final : public Check {
                        fmt::join(adds, ", "), more == 0 ? "" : fmt::format(" and {} more", more));
   }
 
-  const history::History& history_;
-  const history::ObservedVersions& observed_;
   bool only_grows_;
   bool is_distinct_;
   std::map<NodeId, Sum> sums_;                        // since each node came up

@@ -24,7 +24,7 @@ bool is_timed_invariant(const scenario::RequestSpec& request) {
 template <bool kWarns>
 class TimedInvariants final : public Check {
  public:
-  explicit TimedInvariants(const Context& context) : context_(context), history_(context.history) {
+  explicit TimedInvariants(const Context& context) : Check(context) {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       for (const auto& [name, ask] : invariants_of(context.scenario, node))
         if (is_timed_invariant<kWarns>(ask)) decided_[{name, node}] = kEver;
@@ -136,8 +136,6 @@ class TimedInvariants final : public Check {
     has_new_death_ = false;
   }
 
-  Context context_;
-  const history::History& history_;
   std::map<Asked, Tick> decided_;  // The last question came then, if it held or was due. Else this is kEver.
   std::set<std::pair<Asked, Tick>> late_;  // Each wait gives one finding for each node and invariant.
   std::map<Asked, Tick> broken_;           // The last question that found it broken came at this time.

@@ -16,7 +16,7 @@ namespace {
 
 class TrafficParts final : public Check {
  public:
-  explicit TrafficParts(const Context& context) : scenario_(context.scenario), history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     if (!history_.has_begun() || history_.phase().phase == history::Phase::after) return;
@@ -65,8 +65,6 @@ class TrafficParts final : public Check {
     return port == own || port < kFirstChosenPort ? fmt::format("{} port {}", protocol, port) : protocol;
   }
 
-  const scenario::Scenario& scenario_;
-  const history::History& history_;
   std::map<std::pair<TrafficTime, std::string>, TrafficCount> counts_;
   std::map<TrafficTime, Duration> lengths_;
   TrafficTime time_ = TrafficTime::before_faults;  // It has lasted since `now_`.

@@ -20,7 +20,7 @@ bool may_be_waived(const scenario::RequestSpec& request) {
 
 class Waivers final : public Check {
  public:
-  explicit Waivers(const Context& context) : scenario_(context.scenario), history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     const auto* const reply = std::get_if<history::InvariantReply>(&record);
@@ -59,8 +59,6 @@ class Waivers final : public Check {
     std::string why;
   };
 
-  const scenario::Scenario& scenario_;
-  const history::History& history_;
   std::map<std::pair<std::string_view, NodeId>, Waiver> waived_;
 };
 

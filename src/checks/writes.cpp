@@ -23,7 +23,7 @@ constexpr std::string_view kStaysReadOnly = "read_only";
 
 class Writes final : public Check {
  public:
-  explicit Writes(const Context& context) : context_(context), history_(context.history) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     using Result = history::Operation::Result;
@@ -110,8 +110,6 @@ class Writes final : public Check {
  private:
   static std::string why(const std::string& error) { return error.empty() ? "no answer comes" : error; }
 
-  Context context_;
-  const history::History& history_;
   std::uint64_t sent_ = 0;
   std::optional<history::Operation> first_refusal_;
   std::vector<history::Operation> failed_deletes_;

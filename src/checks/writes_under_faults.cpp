@@ -17,7 +17,7 @@ std::string name_of_meeting(const scenario::Fault& fault) { return "meets_a_writ
 
 class WritesUnderFaults final : public Check {
  public:
-  explicit WritesUnderFaults(const Context& context) : context_(context) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     const auto* open = std::get_if<history::OpenFaults>(&record);
@@ -44,22 +44,19 @@ class WritesUnderFaults final : public Check {
   };
 
   bool has_write_under_way(Span span) const {
-    const history::History& history = context_.history;
-    const history::ObservedVersions& observed = history.observed_versions();
-    for (VersionIndex index = 0; index < observed.versions() && observed.write(index).asked < span.until;
+    for (VersionIndex index = 0; index < observed_.versions() && observed_.write(index).asked < span.until;
          ++index)
-      for (NodeId node = 0; node < history.nodes(); ++node)
-        if (const history::ObservedVersions::Trail& trail = observed.trail(index, node);
-            observed.write(index).asked >= span.from ||
-            (history.serves_versions(node) &&
-             (trail.seen == kNever ? history.lifecycles().of(node).started <= observed.write(index).asked &&
-                                         history.lifecycles().runs(node)
+      for (NodeId node = 0; node < history_.nodes(); ++node)
+        if (const history::ObservedVersions::Trail& trail = observed_.trail(index, node);
+            observed_.write(index).asked >= span.from ||
+            (history_.serves_versions(node) &&
+             (trail.seen == kNever ? history_.lifecycles().of(node).started <= observed_.write(index).asked &&
+                                         history_.lifecycles().runs(node)
                                    : trail.unseen >= span.from)))
           return true;
     return false;
   }
 
-  Context context_;
   std::map<FaultId, std::vector<Span>> windows_;
 };
 
