@@ -1,15 +1,10 @@
 #include "host/dotnet_runtime.hpp"
 
 #include <elf.h>
-#include <fmt/format.h>
-#include <sys/stat.h>
 
 #include <array>
-#include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
-#include <tuple>
 
 #include "host/elf_file.hpp"
 #include "host/proc.hpp"
@@ -37,17 +32,7 @@ std::uint64_t start_of_environment(const Process& process) {
 
 }  // namespace
 
-/// Reads each file once.
-bool runs_dotnet(pid_t process) {
-  static std::mutex mutex;
-  static std::map<std::tuple<dev_t, ino_t, Nanos>, bool> known;
-  struct stat is = {};
-  if (stat(fmt::format("/proc/{}/exe", process).c_str(), &is) != 0) return false;
-  const std::scoped_lock lock(mutex);
-  const auto [found, is_new] = known.try_emplace({is.st_dev, is.st_ino, nanos(is.st_mtim)});
-  if (is_new) found->second = is_of_dotnet(ElfFile(process));
-  return found->second;
-}
+bool runs_dotnet(pid_t process) { return read_once<bool, is_of_dotnet>(process); }
 
 /// The environment grows by two pointers, over the first entry of the auxiliary vector. That entry replaces
 /// AT_FLAGS, which is always 0. The texts replace the section headers of the vDSO, which no program reads.

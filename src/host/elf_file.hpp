@@ -1,13 +1,18 @@
 #pragma once
 
 #include <elf.h>
+#include <sys/stat.h>
 #include <sys/types.h>
 
+#include <map>
+#include <mutex>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "host/descriptor.hpp"
+#include "host/virtual_clock.hpp"
 
 namespace hearsay::host {
 
@@ -32,5 +37,18 @@ class ElfFile {
   std::vector<Elf64_Shdr> sections_;
   std::string names_;
 };
+
+/// What `kRead` finds in the program that a process runs. Reads each file once.
+template <typename Result, Result (*kRead)(const ElfFile&)>
+Result read_once(pid_t process) {
+  static std::mutex mutex;
+  static std::map<std::tuple<dev_t, ino_t, Nanos>, Result> known;
+  struct stat is = {};
+  if (stat(("/proc/" + std::to_string(process) + "/exe").c_str(), &is) != 0) return {};
+  const std::scoped_lock lock(mutex);
+  const auto [found, is_new] = known.try_emplace({is.st_dev, is.st_ino, nanos(is.st_mtim)});
+  if (is_new) found->second = kRead(ElfFile(process));
+  return found->second;
+}
 
 }  // namespace hearsay::host

@@ -12,7 +12,7 @@ namespace hearsay::host {
 
 void StreamEnd::give(std::string_view bytes) {
   if (is_closed_ || unsent().size() > kMaxUnsent) return;
-  unsent_ += bytes;
+  unsent_.push(bytes);
   has_news_ = true;
 }
 
@@ -38,11 +38,6 @@ void StreamEnd::drop_middle() {
 void StreamEnd::connect(Descriptor input, Descriptor output) {
   input_ = std::move(input);
   output_ = std::move(output);
-}
-
-void StreamEnd::sent(std::size_t bytes) {
-  sent_ += bytes;
-  if (2 * sent_ >= unsent_.size()) unsent_.erase(0, std::exchange(sent_, 0));
 }
 
 void StreamEnd::flush() {

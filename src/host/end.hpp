@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "host/descriptor.hpp"
+#include "host/net/tcp_segment.hpp"
 
 namespace hearsay::host {
 
@@ -67,8 +68,8 @@ class StreamEnd {
   /// The short way, past the pipes. Input may take it only if its pipe is empty.
   bool is_pipe_empty();
   bool is_closed() const { return is_closed_; }
-  std::string_view unsent() const { return std::string_view(unsent_).substr(sent_); }
-  void sent(std::size_t bytes);
+  std::string_view unsent() const { return unsent_.view(); }
+  void sent(std::size_t bytes) { unsent_.pop(bytes); }
 
   /// Keeps what the node wrote, unless this is full. `written` counts all bytes.
   void receive(std::string_view bytes);
@@ -79,8 +80,7 @@ class StreamEnd {
  private:
   Descriptor input_;
   Descriptor output_;
-  std::string unsent_;
-  std::size_t sent_ = 0;  // of `unsent_`
+  net::ByteQueue unsent_;
   std::string received_;
   std::size_t taken_ = 0;     // of `received_`
   std::size_t searched_ = 0;  // `received_` has no line end between `taken_` and here

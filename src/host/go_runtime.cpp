@@ -1,16 +1,11 @@
 #include "host/go_runtime.hpp"
 
-#include <fmt/format.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
-#include <map>
-#include <mutex>
 #include <string>
-#include <tuple>
 
 #include "host/arch/processor.hpp"
 #include "host/elf_file.hpp"
@@ -37,19 +32,6 @@ GoProgram read_go_program(const ElfFile& file) {
   return {true, at ? static_cast<std::int64_t>(text->sh_addr + *at - file.entry()) : 0};
 }
 
-/// Reads each file once.
-GoProgram go_program_of(pid_t process) {
-  static std::mutex mutex;
-  static std::map<std::tuple<dev_t, ino_t, Nanos>, GoProgram> known;
-  const std::string path = fmt::format("/proc/{}/exe", process);
-  struct stat is = {};
-  if (stat(path.c_str(), &is) != 0) return {};
-  const std::scoped_lock lock(mutex);
-  const auto [found, is_new] = known.try_emplace({is.st_dev, is.st_ino, nanos(is.st_mtim)});
-  if (is_new) found->second = read_go_program(ElfFile(process));
-  return found->second;
-}
-
 bool oversleeps(const Thread& thread) {
   return thread.state == Thread::State::waiting && thread.wait.asked_until < thread.wait.until;
 }
@@ -61,7 +43,7 @@ int processors_of_go(const Machine& machine) {
 }
 
 bool prepare_go(Process& process, std::uint64_t entry) {
-  const GoProgram program = go_program_of(process.id());
+  const GoProgram program = read_once<GoProgram, read_go_program>(process.id());
   if (program.cycles == 0) return program.is_go;
   const std::string code = code_in_place_of_cycles(process.draw()[0] >> 1);
   process.write(entry + static_cast<std::uint64_t>(program.cycles), code.data(), code.size());
@@ -69,7 +51,7 @@ bool prepare_go(Process& process, std::uint64_t entry) {
 }
 
 bool is_panic_of_go(pid_t thread, int status) {
-  return WIFEXITED(status) && WEXITSTATUS(status) == 2 && go_program_of(thread).is_go;
+  return WIFEXITED(status) && WEXITSTATUS(status) == 2 && read_once<GoProgram, read_go_program>(thread).is_go;
 }
 
 void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, SyscallWait& wait) {

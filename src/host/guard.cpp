@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/units.hpp"
 #include "host/descriptor.hpp"
 #include "host/file_limit.hpp"
 #include "host/launch.hpp"
@@ -74,9 +75,7 @@ std::vector<pid_t> descendants() {
   std::unordered_map<pid_t, pid_t> parents;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator("/proc", error)) {
-    const std::string name = entry.path().filename();
-    pid_t process = 0;
-    std::from_chars(name.data(), name.data() + name.size(), process);
+    const pid_t process = parse_number<pid_t>(entry.path().filename().native()).value_or(0);
     if (process > 0) parents[process] = parent_of(process);
   }
   std::unordered_set<pid_t> ours = {getpid()};

@@ -42,14 +42,13 @@ bool is_of_stack_trace(std::string_view line) {
 std::vector<std::string> end_of(std::istream& log) {
   constexpr std::size_t kMaxLines = 20;
   constexpr std::size_t kBefore = 3;  // a panic
-  constexpr std::size_t kMaxBytes = kMaxWords;
   std::deque<std::string> lines;
   std::optional<std::size_t> left;  // to take after a panic
   for (std::string line; std::getline(log, line);) {
     if (is_panic(line)) left = kMaxLines - kBefore;
     if (trimmed(line).empty() || (left && *left == 0)) continue;
     if (left) --*left;
-    lines.push_back(line.substr(0, kMaxBytes));
+    lines.push_back(line.substr(0, kMaxWords));
     if (lines.size() > kMaxLines) lines.pop_front();
   }
   return {lines.begin(), lines.end()};

@@ -75,7 +75,6 @@ Stacks Node::dump_stacks(Tick now) {
   const pid_t process = main_process();
   const bool is_go = std::ranges::any_of(
       machine.processes, [process](const auto& each) { return each->id() == process && each->is_go; });
-  // The runtimes of Go and Java print their own stacks on a signal.
   if (!is_go && !program_of(process).ends_with("/java")) return traced_stacks(*supervisor_, process);
 
   machine.stalls.clear();
