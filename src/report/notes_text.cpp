@@ -4,7 +4,6 @@
 #include <array>
 #include <utility>
 
-#include "base/formatting.hpp"
 #include "report/layout.hpp"
 #include "report/markdown.hpp"
 #include "report/xml_text.hpp"

@@ -24,12 +24,6 @@ End end_of(const verdict::ExpectationResult& judged) {
   return judged.verdict == Verdict::fail ? End::fail : End::error;
 }
 
-std::string lines(const std::vector<std::string>& sentences) {
-  std::string text;
-  for (const std::string& sentence : sentences) text += sentence + '\n';
-  return text;
-}
-
 std::vector<std::pair<std::string, std::string>> properties(const Result& result) {
   const metrics::Outcome& outcome = result.outcome;
   std::vector<std::pair<std::string, std::string>> all = {
@@ -79,7 +73,7 @@ TestCase evidence_case(const verdict::ScenarioResult& judgement, const Location&
   shown.end = End::error;
   shown.type = bug ? "bug" : "inconclusive";
   shown.message = bug ? judgement.bugs.front() : judgement.reasons.front();
-  shown.details = lines(judgement.reasons);
+  for (const std::string& reason : judgement.reasons) shown.details += reason + '\n';
   for (const std::string& found : judgement.bugs) shown.details += bug_report(found) + '\n';
   shown.details += to_repeat(command);
   return shown;

@@ -8,7 +8,7 @@
 #include <map>
 #include <set>
 
-#include "base/formatting.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "regression/samples.hpp"

@@ -10,20 +10,19 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 Json limit_rows(const LimitResult& limit) {
-  Json all = Json::array();
-  for (const LimitRow& row : limit.rows)
-    all.push_back({{"value", row.value},
-                   {"runs", row.runs},
-                   {"versions", row.versions},
-                   {"committed", row.committed},
-                   {"never_entered", row.never_entered},
-                   {"verdict", verdict::to_string(row.verdict)},
-                   {"sure", row.sure},
-                   {"measured_loss", losses_object(row.total_losses)},
-                   {"clock_wait_ms", milliseconds(row.clock_wait)},
-                   {"held", limit.of_runs ? Json(row.held) : Json()},
-                   {"watched_ms", limit.of_runs ? Json(milliseconds(row.watched)) : Json()}});
-  return all;
+  return array_of(limit.rows, [&](const LimitRow& row) -> Json {
+    return {{"value", row.value},
+            {"runs", row.runs},
+            {"versions", row.versions},
+            {"committed", row.committed},
+            {"never_entered", row.never_entered},
+            {"verdict", verdict::to_string(row.verdict)},
+            {"sure", row.sure},
+            {"measured_loss", losses_object(row.total_losses)},
+            {"clock_wait_ms", milliseconds(row.clock_wait)},
+            {"held", limit.of_runs ? Json(row.held) : Json()},
+            {"watched_ms", limit.of_runs ? Json(milliseconds(row.watched)) : Json()}};
+  });
 }
 
 Json next(const LimitResult& limit) {

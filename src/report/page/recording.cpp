@@ -55,13 +55,11 @@ Scale scale_of(const Outcome& run, const Recorder& recorder) {
 }
 
 Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& scale) {
-  Json all = Json::array();
-  for (const VersionRecord& record : run.versions) {
+  return report::array_of(run.versions, [&](const VersionRecord& record) {
     const auto spread = recorder.spreads().find(record.version);
-    all.push_back(
-        version_object(record, spread == recorder.spreads().end() ? VersionSpread() : spread->second, scale));
-  }
-  return all;
+    return version_object(record, spread == recorder.spreads().end() ? VersionSpread() : spread->second,
+                          scale);
+  });
 }
 
 /// Null if no version is committed or lost. A quantile that falls on a lost version is null.

@@ -67,7 +67,7 @@ Json messages_object(const metrics::MessageCounts& messages, const Summary& summ
           {"bytes", messages.bytes}};
 }
 
-Json fault_object(const metrics::FaultHits& fault) {
+Json fault_object(const metrics::FaultHits& fault, const Result& result) {
   const auto interval = hit_interval(fault);
   Json object = {{"name", fault.name},
                  {"kind", fault.kind},
@@ -89,14 +89,8 @@ Json fault_object(const metrics::FaultHits& fault) {
                            {"packets", units.packets},
                            {"requests", units.requests},
                            {"responses", units.responses}};
+  object["description"] = description_of(fault, result);
   return object;
-}
-
-Json fault_objects(const Result& result) {
-  Json all = array_of(result.outcome.faults, fault_object);
-  for (std::size_t i = 0; i < all.size(); ++i)
-    all[i]["description"] = description_of(result.outcome.faults[i], result);
-  return all;
 }
 
 Json expectation_object(const verdict::ExpectationResult& judged) {
@@ -193,7 +187,8 @@ Json result_object(const Result& result) {
           {"messages", messages_object(outcome.messages, summary)},
           {"measured_loss", losses_object(losses_of(result))},
           {"dropping_faults", dropping_faults(result)},
-          {"faults", fault_objects(result)},
+          {"faults",
+           array_of(result.outcome.faults, [&](const auto& fault) { return fault_object(fault, result); })},
           {"expectations", array_of(result.judgement.expectations, expectation_object)},
           {"verdict", verdict::to_string(result.judgement.verdict)},
           {"trace_digest", outcome.trace_digest ? Json(to_string(*outcome.trace_digest)) : Json()},

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include "base/unicode.hpp"
-#include "report/loss_words.hpp"
 #include "report/markdown.hpp"
 #include "report/notes_text.hpp"
 #include "report/run/result_tables.hpp"
