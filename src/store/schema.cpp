@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -276,8 +275,7 @@ Schema schema_of(Database& database) {
 
 bool has_our_tables(Database& database, Schema schema) {
   if (schema != Schema::present) return tables_in(database, "name") == earlier_tables(schema);
-  const std::vector<std::string> tables = tables_in(database, "sql");
-  return std::equal(tables.begin(), tables.end(), std::begin(kTables), std::end(kTables));
+  return std::ranges::equal(tables_in(database, "sql"), kTables);
 }
 
 }  // namespace

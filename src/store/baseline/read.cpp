@@ -61,6 +61,12 @@ class Rows {
     return *std::move(found);
   }
 
+  /// Reads the row of each key of the object.
+  void read_all(const Object& object, std::map<std::string, regression::Samples::PerRun>& all,
+                bool may_have_gaps = false) {
+    for (const std::string& key : object.keys()) all[key] = read(object, key, may_have_gaps);
+  }
+
  private:
   std::uint64_t runs_;
   std::uint64_t& left_;  // numbers of the whole file
@@ -82,21 +88,12 @@ void read_rows(const Object& object, Rows rows, regression::Samples& samples) {
   const Object within = object.object("within");
   for (const std::string& time : within.keys())
     samples.within[within.duration(time, time)] = rows.read(within, time);
-  const Object expected = object.object("expected");
-  for (const std::string& that : expected.keys()) samples.held_bounds[that] = rows.read(expected, that);
-  for (const char* key : {"members", "figures"}) {
-    if (!object.has(key)) continue;
-    const Object named = object.object(key);
-    for (const std::string& name : named.keys()) samples.named[name] = rows.read(named, name, true);
-  }
-  if (object.has("rates")) {
-    const Object rates = object.object("rates");
-    for (const std::string& that : rates.keys()) samples.rates[that] = rows.read(rates, that, true);
-  }
+  rows.read_all(object.object("expected"), samples.held_bounds);
+  for (const char* key : {"members", "figures"})
+    if (object.has(key)) rows.read_all(object.object(key), samples.named, true);
+  if (object.has("rates")) rows.read_all(object.object("rates"), samples.rates, true);
   if (object.has("findings")) {
-    const Object findings = object.object("findings");
-    std::map<std::string, regression::Samples::PerRun>& all = samples.findings.emplace();
-    for (const std::string& signature : findings.keys()) all[signature] = rows.read(findings, signature);
+    rows.read_all(object.object("findings"), samples.findings.emplace());
     samples.slowest = rows.read(object, "slowest");
   }
   if (!object.has("signatures")) return;
