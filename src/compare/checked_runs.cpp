@@ -54,11 +54,10 @@ bool CheckedRuns::begin() {
   return extend_to(work_.runs);
 }
 
-bool CheckedRuns::scout(std::uint32_t runs, const LastingFindings& lasting) {
+void CheckedRuns::scout(std::uint32_t runs, const LastingFindings& lasting) {
   borrowed_ = &lasting;
-  const bool is_done = extend_to(runs);
+  extend_to(runs);
   borrowed_ = nullptr;
-  return is_done;
 }
 
 bool CheckedRuns::extend_to(std::uint32_t runs) {

@@ -13,8 +13,8 @@ namespace hearsay::compare {
 /// The stems of the signatures that have outlasted a full wait, and are new to their baseline.
 using LastingFindings = std::set<std::string>;
 
-/// The runs of one scenario, and those of the older program if there is no baseline. Each function that runs
-/// returns false if it is interrupted. The whole runs so far stay.
+/// The runs of one scenario, and those of the older program if there is no baseline. `begin` and `extend_to`
+/// return false if they are interrupted. The whole runs so far stay.
 class CheckedRuns {
  public:
   /// The plan has one part for each scenario.
@@ -25,7 +25,7 @@ class CheckedRuns {
   bool begin();
 
   /// Makes only a few of them. These do not wait in full for what `lasting` has.
-  bool scout(std::uint32_t runs, const LastingFindings& lasting);
+  void scout(std::uint32_t runs, const LastingFindings& lasting);
 
   /// Whether its next runs are those of `scenario_to_check` without lasting findings.
   bool waits_in_full() const { return lasting_.empty() && !has_shortened_runs(); }

@@ -8,6 +8,7 @@
 #include <cmath>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "base/text.hpp"
@@ -65,7 +66,6 @@ verdict::Condition condition_of(const std::string& until, const scenario::Scenar
 struct Tried {
   verdict::RateEvidence demand;
   std::uint64_t runs;
-  std::uint64_t never_entered;
   std::uint64_t messages;
 
   Tried& operator+=(const Tried& more) {
@@ -73,7 +73,6 @@ struct Tried {
     demand.at_worst += more.demand.at_worst;
     demand.at_best += more.demand.at_best;
     runs += more.runs;
-    never_entered += more.never_entered;
     messages += more.messages;
     return *this;
   }
@@ -136,7 +135,6 @@ class LimitSearch {
       shown.versions = rate.versions();
       shown.committed = rate.committed();
       shown.verdict = verdict_at(row);
-      shown.never_entered = tried.never_entered;
       shown.sure = is_sure(row);
     }
     return all;
@@ -328,10 +326,8 @@ class LimitSearch {
   }
 
   std::vector<std::size_t> tried_rows() const {
-    std::vector<std::size_t> rows;
-    rows.reserve(tried_.size());
-    for (const auto& [row, tried] : tried_) rows.push_back(row);
-    return rows;
+    const auto rows = std::views::keys(tried_);
+    return {rows.begin(), rows.end()};
   }
 
   /// The two rows between which the verdict changes, if it changes once.
@@ -373,9 +369,9 @@ class LimitSearch {
     if (!outcome) throw Interruption();
     are_coupled_ |= outcome->unit == metrics::SamplingUnit::run;
     share_fate_ |= std::ranges::any_of(outcome->faults, &metrics::FaultHits::shared);
-    const Tried more = {verdict::demand(condition_, *outcome), runs,
-                        metrics::summarize(*outcome).never_entered, outcome->messages.sent};
+    const Tried more = {verdict::demand(condition_, *outcome), runs, outcome->messages.sent};
     add_batch(scenario, *outcome, batches_[row]);
+    batches_[row].never_entered += metrics::summarize(*outcome).never_entered;
     if (before == tried_.end())
       tried_.emplace(row, more);
     else

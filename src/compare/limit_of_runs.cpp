@@ -6,6 +6,7 @@
 #include <map>
 #include <numeric>
 #include <optional>
+#include <ranges>
 
 #include "base/errors.hpp"
 #include "checks/kinds.hpp"
@@ -39,10 +40,8 @@ class SearchOfRuns {
   }
 
   std::vector<report::LimitRow> rows() const {
-    std::vector<report::LimitRow> all;
-    all.reserve(tried_.size());
-    for (const auto& [row, tried] : tried_) all.push_back(tried);
-    return all;
+    const auto all = std::views::values(tried_);
+    return {all.begin(), all.end()};
   }
 
  private:
