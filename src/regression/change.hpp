@@ -138,11 +138,10 @@ struct Change {
     return kind == Kind::signature && status == Status::same && now == 0 && runs_now < runs_before &&
            before * static_cast<double>(runs_before) > kMinFailingRuns;
   }
-  bool is_open() const {
-    return reason != Reason::other_method &&
+  bool wants_more_runs() const {
+    return !statistics.lacks_old_runs && reason != Reason::other_method &&
            (statistics.loss > Strength::none || (is_undecided() && statistics.runs_to_decide > 0));
   }
-  bool wants_more_runs() const { return !statistics.lacks_old_runs && is_open(); }
 };
 
 }  // namespace hearsay::regression
