@@ -204,8 +204,8 @@ Duration Confirmer::to_show(const std::string& stem) const {
   return mended_after_.contains(stem) ? triage::to_show_again(mended_after_.at(stem)) : triage::kToShowAgain;
 }
 
-triage::ShrinkHints Confirmer::hints_for(const std::string& stem) const {
-  triage::ShrinkHints hints = {.to_show = to_show(stem),
+triage::ShrinkHints Confirmer::hints_for(const metrics::Finding& finding) const {
+  triage::ShrinkHints hints = {.to_show = to_show(checks::stem_of(finding)),
                                .has_short_hangs = request_for(Purpose::candidate).has_short_hangs,
                                .computes_long = computes_long_};
   for (const auto& [signature, is_new] : seen_) hints.seen.insert(signature);

@@ -85,8 +85,8 @@ class Confirmer {
   /// Whether a node has outlasted the short bound of a hang, but not the full one.
   bool computes_long() const { return computes_long_; }
 
-  /// Returns what the minimizer may assume for a failure with this stem of a signature.
-  triage::ShrinkHints hints_for(const std::string& stem) const;
+  /// Returns what the minimizer may assume for a failure with this finding.
+  triage::ShrinkHints hints_for(const metrics::Finding& finding) const;
 
  private:
   std::optional<TestResult> with_true_hangs(const Test& entry, RunRequest& request, TestResult result);

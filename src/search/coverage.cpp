@@ -13,7 +13,6 @@
 #include "faults/fault_generator.hpp"
 #include "faults/kinds.hpp"
 #include "scenario/groups.hpp"
-#include "search/suite/profile.hpp"
 #include "search/test_text.hpp"
 #include "testgen/deaths.hpp"
 #include "verdict/caveats.hpp"

@@ -210,7 +210,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
       reproducer.thresholds.push_back(against_maelstrom(program.profile().beyond(failure.smallest->steps)));
     reproducer.timeline = failure.smallest->timeline;
     reproducer.scenario = failure.smallest->toml;
-    if (failure.has_untested_blame) {
+    if (failure.finding.has_untested_blame) {  // The smallest run has tested it.
       reproducer.text = failure.smallest->failure.text();
       reproducer.kind = failure.smallest->failure.finding.kind.name;
     }
@@ -239,7 +239,7 @@ bool examine_next_failure(Tester& tester) {
   const runner::Stopwatch stopwatch;
   examine(tester.runner, tester.program, *failure,
           failure->further ? *failure->further : *tester.recorder.reproducer_of(failure->bug),
-          tester.listener, kToExamine, tester.confirmer.hints_for(failure->stem));
+          tester.listener, kToExamine, tester.confirmer.hints_for(failure->finding));
   tester.work_of_shrinking += failure->notes.work;
   if (failure->is_examined && !join_earlier_failure(tester, *failure)) {
     if (failure->further)

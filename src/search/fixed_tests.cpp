@@ -24,7 +24,6 @@
 #include "search/pair.hpp"
 #include "search/releases.hpp"
 #include "search/standard.hpp"
-#include "search/suite/profile.hpp"
 #include "search/test_text.hpp"
 
 namespace hearsay::search {

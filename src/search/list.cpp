@@ -8,6 +8,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "runner/load.hpp"
+#include "scenario/words.hpp"
 #include "search/releases.hpp"
 #include "search/suite/profile.hpp"
 #include "testgen/deaths.hpp"
@@ -156,9 +157,7 @@ Test test_named(std::string_view name, ProgramUnderTest program, std::uint64_t s
 Test test_among(const std::vector<Test>& tests, std::string_view name) {
   const auto found = std::ranges::find(tests, name, &Test::name);
   if (found != tests.end()) return *found;
-  std::vector<std::string_view> names;
-  names.reserve(tests.size() + 1);
-  for (const Test& test : tests) names.emplace_back(test.name);
+  std::vector<std::string_view> names = scenario::names_of(tests, &Test::name);
   names.push_back(kSearch);
   throw InputError(
       fmt::format("there is no test {} for this program and these options; there are {}. `list tests` says "

@@ -13,7 +13,6 @@
 #include "scenario/written.hpp"
 #include "search/coverage.hpp"
 #include "search/releases.hpp"
-#include "search/suite/profile.hpp"
 #include "search/test_text.hpp"
 #include "triage/target.hpp"
 
@@ -29,10 +28,7 @@ record::Reproducer::Urgency urgency_of(const metrics::Finding* finding, const Pr
   if (finding == nullptr) return Urgency::usual;
   if (finding->excused) return Urgency::expected;
   if (!finding->request.empty()) return Urgency::broken;
-  const auto allows_it = [&](const scenario::Expectation& each) {
-    return each.condition.spec->name == finding->metric && each.severity == scenario::Severity::warn;
-  };
-  return std::ranges::any_of(program.expectations, allows_it) ? Urgency::expected : Urgency::usual;
+  return expects_only_a_warning(program, finding->metric) ? Urgency::expected : Urgency::usual;
 }
 
 record::CoverageItem item_of(const verdict::Failure& bug) {
@@ -92,10 +88,8 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
   Counterexample failure = {.test = test,
                             .bug = item_of(bug),
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
-                            .has_untested_blame = bug.finding.has_untested_blame,
                             .work = run.result.found().work,
                             .outcome = triage::bare_copy_of(run.result.outcome),
-                            .stem = checks::stem_of(bug.finding),
                             .finding = bug.finding,
                             .run = runs_noted};
   for (const metrics::Finding& each : run.result.found().findings)
@@ -168,7 +162,7 @@ bool Tester::note_bugs(const Confirmation& run) {
   for (const verdict::Failure& bug : bugs) {
     Counterexample failure = counterexample_of(bug, run);
     record::Reproducer reproducer = {
-        .kind = bug.is_loss && failure.has_untested_blame ? "" : bug.finding.kind.name,
+        .kind = bug.is_loss && bug.finding.has_untested_blame ? "" : bug.finding.kind.name,
         .text = lead_of(test) + what_failed(bug, run.result),
         .why_known = bug.is_new() ? "" : program.file.search.known.at(bug.entry)};
     reproducer.check = check_of(bug.finding);

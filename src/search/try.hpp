@@ -46,10 +46,8 @@ struct Counterexample {
   record::CoverageItem bug = {};
   bool names_a_symptom = false;         ///< so other bugs may have its signature
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
-  bool has_untested_blame = false;      ///< The smallest run then gives the example its text and its kind.
   std::uint64_t work = 0;               ///< of the run that failed
   std::shared_ptr<const metrics::Outcome> outcome = {};  ///< of that run, until the failure is examined
-  std::string stem = {};                                 ///< of the signature
   std::string original = {};                             ///< The scenario of the run that failed.
   bool can_shrink = true;
   bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun

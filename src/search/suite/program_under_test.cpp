@@ -19,12 +19,6 @@ bool may_lose_without_faults(const ProgramUnderTest& program) {
   return !program.is_known_server && !workload::kind_named(program.workload).is_sum();
 }
 
-bool expects_only_a_warning(const ProgramUnderTest& program, std::string_view metric) {
-  return std::ranges::any_of(program.expectations, [metric](const scenario::Expectation& each) {
-    return each.severity == scenario::Severity::warn && each.condition.spec->name == metric;
-  });
-}
-
 void sort_expectations(const scenario::Scenario& scenario, ProgramUnderTest& program) {
   std::vector<const checks::MetricSpec*> of_fault_free =
       checks::metrics_that_are(Zero::without_faults, scenario);
@@ -47,6 +41,12 @@ const TestProfile& ProgramUnderTest::profile() const {
 }
 
 Duration ProgramUnderTest::quiet() const { return std::max(profile().quiet, file.clients.quiet.value_or(0)); }
+
+bool expects_only_a_warning(const ProgramUnderTest& program, std::string_view metric) {
+  return std::ranges::any_of(program.expectations, [metric](const scenario::Expectation& each) {
+    return each.severity == scenario::Severity::warn && each.condition.spec->name == metric;
+  });
+}
 
 bool ProgramUnderTest::promises_delivery() const { return !expects_only_a_warning(*this, checks::kMissing); }
 

@@ -57,6 +57,8 @@ struct ProgramUnderTest {
 /// The program of a scenario.
 ProgramUnderTest program_of(const scenario::Scenario& scenario);
 
+bool expects_only_a_warning(const ProgramUnderTest& program, std::string_view metric);
+
 /// Returns what a run expects besides what all programs must hold. Without faults, no node may seem dead, and
 /// a known server must deliver each version.
 std::vector<scenario::Expectation> expectations_of(const ProgramUnderTest& program, bool has_faults,

@@ -59,10 +59,9 @@ class ServerTests {
     if (!is_one) {
       std::ranges::move(outage_tests(program_, blank_, members_), std::back_inserter(tests_));
       std::ranges::move(action_tests(program_, blank_), std::back_inserter(tests_));
-    }
-    if (!is_one)
       add("slow threads", "Single threads of all nodes are delayed at their system calls.", kHalfMinute,
           {step_of("stalls", "stall", "", 0, kHalfMinute)});
+    }
     add("resets", "Connections break.", kMinute,
         {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
         .if_idle = "nothing over TCP";
