@@ -72,7 +72,7 @@ class EventSink {
   virtual void happened(const Event& event) = 0;
 
   /// All events before `now` have been told.
-  virtual void reached(Tick now) = 0;
+  virtual void reached(Tick /*now*/) {}
 };
 
 }  // namespace hearsay::metrics

@@ -21,7 +21,6 @@ class EventDigest final : public EventSink {
     for (const Version version : event.more) add(static_cast<std::uint64_t>(version), 0);
     digest_.add(hash);
   }
-  void reached(Tick) override {}
 
   const Digest& digest() const { return digest_; }
 

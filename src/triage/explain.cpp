@@ -51,7 +51,6 @@ class Witness final : public metrics::EventSink {
     if (taken || garbled || event.kind == Event::Kind::fail)
       missed_.push_back({event.at, event.from, event.to, event.fault, garbled});
   }
-  void reached(Tick) override {}
 
   Version version_;
   std::map<NodeId, Incarnation> holders_;

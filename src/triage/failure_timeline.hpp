@@ -20,7 +20,6 @@ class FailureTimeline final : public metrics::EventSink {
   static constexpr std::size_t kMaxLines = 16;
 
   void happened(const metrics::Event& event) override;
-  void reached(Tick) override {}
 
   /// What happened to the node and the version of `finding`, in the order of time, in about kMaxLines lines
   /// of at most kWidth columns. Messages that repeat share a sentence. What matters least is left out, but
