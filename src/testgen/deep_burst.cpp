@@ -81,14 +81,13 @@ class DeepBurstGenerator {
                : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
   }
 
-  NodeId any_node(const RandomSource& random) const { return builder_.any_node(random, "node"); }
   NodeId other_than(NodeId node) const { return node == burst_.focus ? burst_.peer : burst_.focus; }
   NodeId node(const RandomSource& random) const {
     const std::uint64_t which =
         random.number("which node", 1, odds().on_focus + odds().on_peer + odds().on_any);
     return which <= odds().on_focus                    ? burst_.focus
            : which <= odds().on_focus + odds().on_peer ? burst_.peer
-                                                       : any_node(random);
+                                                       : builder_.any_node(random, "node");
   }
 
   /// Just after the start of an earlier step, amid it, or after its end. Mostly that step is the last one.

@@ -141,11 +141,9 @@ const scenario::Node* TestCase::choice_of(const Knob& knob) const {
 }
 
 TestCase& TestCase::pin(const Knob& knob, const scenario::Node& choice) {
-  scenario::Table* owner = &section_of(rest, "nodes");
-  if (knob.group)
-    owner = &std::get<scenario::Table>(
-        std::get<scenario::Array>(owner->find("group")->node.value).at(*knob.group).value);
-  section_of(*owner, "values").set(knob.name, choice.value);
+  scenario::Table& of_all = rest.table_at("nodes");
+  scenario::Table& owner = knob.group ? *of_all.entries_of("group").at(*knob.group) : of_all;
+  owner.table_at("values").set(knob.name, choice.value);
   return *this;
 }
 

@@ -51,14 +51,13 @@ class Narration {
     const bool lasts = metric != nullptr && metric->timeline == checks::MetricSpec::TimelineKind::members;
     if (version_ == 0 && !lasts) end_ = finding.at;
     if (scenario.programs.command.empty()) find_who_lacks();
-    for (const Event& event : events)
-      if (is_write(event) && event.version == version_) key_ = event.key;
     for (const Event& event : events) {
       if (event.kind == Event::Kind::down || event.kind == Event::Kind::up)
         changes_[event.to].push_back(&event);
       if (is_write(event) && version_ != 0 && event.version == version_) {
         written_ = std::min(written_, event.at);
         writer_ = event.to;
+        key_ = event.key;
       }
       writes_ += is_write(event) ? 1 : 0;
       is_told_ |= is_send(event) && event.to == node_ && tells(event);

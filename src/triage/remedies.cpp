@@ -15,6 +15,7 @@
 #include "gossip/protocol/protocols.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
+#include "scenario/words.hpp"
 #include "scenario/written.hpp"
 #include "workload/kinds.hpp"
 
@@ -216,9 +217,7 @@ std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scen
     return std::ranges::count_if(
         unsaved, [&](Version version) { return !std::ranges::binary_search(still, version); });
   };
-  std::vector<std::string_view> names;
-  names.reserve(scenario.faults.size());
-  for (const scenario::Fault& fault : scenario.faults) names.emplace_back(fault.name);
+  std::vector<std::string_view> names = scenario::names_of(scenario.faults, &scenario::Fault::name);
   const std::ptrdiff_t max = saved_without(names);
   if (max == 0) return {};
   for (const scenario::Fault& fault : scenario.faults) {
