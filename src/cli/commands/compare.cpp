@@ -67,9 +67,6 @@ std::string command_of(const CompareOptions& options) {
 std::string command_to_show(const Variant& variant, const std::vector<std::string>& added,
                             const CompareOptions& options) {
   Overrides alone = options.overrides;
-  alone.world =
-      variant.scenario.programs.command.empty() ? std::optional(variant.scenario.world) : std::nullopt;
-  alone.seed.reset();
   for (const Setting& setting : variant.settings)
     if (setting.key != report::kBuildKey) alone.set.push_back(setting.key + '=' + setting.value);
   if (report::build_in(variant.settings) == report::kOldBuild) {
@@ -80,8 +77,7 @@ std::string command_to_show(const Variant& variant, const std::vector<std::strin
     if (std::ranges::any_of(scenario::commands_in(older), is_further)) return "";
     alone.set.push_back("nodes.command=" + scenario::toml_string(older.programs.command));
   }
-  alone.set.insert(alone.set.end(), added.begin(), added.end());
-  return program_name() + " run " + shell_file(variant.scenario.file) + alone.options(true) + " --repeat 1";
+  return command_of_one_seed(variant.scenario, std::move(alone), added);
 }
 
 /// Whether runs are added until the rows are decided. Simulations are cheap, and use their whole budget at

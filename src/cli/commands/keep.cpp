@@ -153,8 +153,7 @@ class Keeper {
       return member == nullptr ? "" : scenario::toml_lines({{*member}});
     };
     std::vector<std::string_view> keys;
-    if (!description_ || description_->programs.command.empty() || failure_.programs.command.empty())
-      return keys;
+    if (!description_) return keys;
     if (description_->programs.command != failure_.programs.command) keys.emplace_back("command");
     for (const std::string_view key : {"env", "files", "dir"})
       if (text_of(*description_, key) != text_of(failure_, key)) keys.push_back(key);

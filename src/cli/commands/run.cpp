@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -67,9 +66,7 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
 }
 
 scenario::DebugStop stop_of(const std::string& text) {
-  std::uint64_t message = 0;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, message).ptr == end && message > 0) return {.message = message};
+  if (const auto message = parse_number<std::uint64_t>(text); message > 0U) return {.message = *message};
   if (const std::optional<Duration> at = parse_duration(text)) return {.at = *at};
   throw InputError(
       "--stop-at takes a time, such as 1.5s, or the number of a message in messages.jsonl; not " +

@@ -4,14 +4,11 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
-#include <filesystem>
 #include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <vector>
 
 #include "base/errors.hpp"
@@ -70,11 +67,11 @@ void check_workload(const std::string& name) {
 std::uint32_t clients_of(const std::string& concurrency, NodeId nodes) {
   constexpr std::uint64_t kMax = 10'000;
   const bool is_for_each = concurrency.ends_with('n');
-  const char* const end = concurrency.data() + concurrency.size() - (is_for_each ? 1 : 0);
-  std::uint32_t number = 0;
-  const bool is_number = std::from_chars(concurrency.data(), end, number).ptr == end;
+  const std::uint32_t number =
+      parse_number<std::uint32_t>(concurrency.substr(0, concurrency.size() - (is_for_each ? 1 : 0)))
+          .value_or(0);
   const std::uint64_t clients = std::uint64_t{number} * (is_for_each ? nodes : 1);
-  if (!is_number || clients == 0 || clients > kMax)
+  if (clients == 0 || clients > kMax)
     throw InputError(
         fmt::format("--concurrency takes 1 to {} clients, such as 10, or 2n for two on each "
                     "node; not {}",

@@ -30,7 +30,6 @@
 #include "scenario/secret_references.hpp"
 #include "scenario/written.hpp"
 #include "search/list.hpp"
-#include "search/suite/profile.hpp"
 #include "search/suite/table.hpp"
 #include "search/try.hpp"
 

@@ -2,7 +2,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 #include <fstream>
 #include <functional>
@@ -127,7 +126,6 @@ class Printer final : public engine::Observer, private metrics::EventSink {
         return;
     }
   }
-  void reached(Tick) override {}
 
   /// Warns each time the lag has doubled. Else users would blame their gossip for the versions that are lost.
   void warn_of_lag(Duration lag) {
@@ -262,13 +260,11 @@ std::uint16_t control_port(const std::string& address) {
   const std::size_t colon = address.rfind(':');
   const std::string host = colon == std::string::npos ? "127.0.0.1" : address.substr(0, colon);
   const std::string digits = colon == std::string::npos ? address : address.substr(colon + 1);
-  std::uint16_t port = 0;
-  const auto [end, wrong] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  const bool right = wrong == std::errc() && end == digits.data() + digits.size();
-  if (!right || (host != "127.0.0.1" && host != "localhost"))
+  const std::optional<std::uint16_t> port = parse_number<std::uint16_t>(digits);
+  if (!port || (host != "127.0.0.1" && host != "localhost"))
     throw InputError(fmt::format(
         "--control {}: must be 127.0.0.1:PORT, with a port from 0 (a free one) to 65535", address));
-  return port;
+  return *port;
 }
 
 /// The token must fit into an HTTP header, or nobody could send it.

@@ -129,12 +129,11 @@ std::string overview() {
 }
 
 std::string too_short(const CLI::App& app) {
-  const std::string name =
-      app.get_subcommands().empty() ? "hearsay" : app.get_subcommands().back()->get_name();
+  const CLI::App* const command = app.get_subcommands().empty() ? nullptr : app.get_subcommands().back();
+  const std::string name = command == nullptr ? "hearsay" : command->get_name();
   const auto example = std::ranges::find(kExamples, name, name_of);
   std::string lacking = "more arguments";
-  if (const CLI::App* command = app.get_subcommands().empty() ? nullptr : app.get_subcommands().back();
-      command != nullptr && command->count_all() > 1)
+  if (command != nullptr && command->count_all() > 1)
     for (const CLI::Option* option : command->get_options())
       if (option->get_required() && option->empty() && option->nonpositional())
         lacking = fmt::format("{} {}", option->get_name(),

@@ -6,22 +6,14 @@
 #include <algorithm>
 #include <string_view>
 
-#include "base/unicode.hpp"
 #include "runner/load.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
 
+using scenario::toml_string;  // It is also a string of JSON.
 using ListedTables = std::vector<scenario::ListedTable>;
-
-std::string in_json(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char letter : text) {
-    if (letter == '"' || letter == '\\') quoted += '\\';
-    quoted += letter;
-  }
-  return printable(quoted) + '"';
-}
 
 std::string schema_of(const scenario::ListedKey& listed, const ListedTables& all);
 
@@ -31,7 +23,7 @@ std::string properties_of(const scenario::ListedTable& table, std::string_view v
   std::vector<std::string> keys;
   for (const scenario::ListedKey& each : table.keys)
     if (each.key.is_in(variant))
-      keys.push_back(fmt::format("{}: {}", in_json(each.key.name), schema_of(each, all)));
+      keys.push_back(fmt::format("{}: {}", toml_string(each.key.name), schema_of(each, all)));
   return fmt::format("\"additionalProperties\": false, \"properties\": {{\n{}}}", fmt::join(keys, ",\n"));
 }
 
@@ -46,14 +38,15 @@ std::string schema_of(const scenario::ListedKey& listed, const ListedTables& all
   const auto inner =
       about.holds.empty() ? all.end() : std::ranges::find(all, about.holds, &scenario::ListedTable::path);
   if (listed.meanings.empty()) return inner == all.end() ? "{}" : schema_of(*inner, all);
-  std::string text = "{\"description\": " + in_json(fmt::format("{}", fmt::join(described(listed), "\n")));
+  std::string text =
+      "{\"description\": " + toml_string(fmt::format("{}", fmt::join(described(listed), "\n")));
   if (inner != all.end()) {
     const std::string keys = properties_of(*inner, about.variant, all);
     text += about.is_by_name ? fmt::format(", \"additionalProperties\": {{{}}}", keys) : ", " + keys;
   }
   std::string words;
   for (const std::string_view word : listed.allowed.words)
-    words += (words.empty() ? "" : ", ") + in_json(word);
+    words += (words.empty() ? "" : ", ") + toml_string(word);
   return text + (words.empty() ? "" : fmt::format(", \"enum\": [{}]", words)) + '}';
 }
 

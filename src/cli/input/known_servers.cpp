@@ -14,6 +14,7 @@
 #include "discovery/shipped.hpp"
 #include "runner/load.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/words.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -24,9 +25,7 @@ using discovery::KnownServer;
 using discovery::shipped_tree;
 
 std::string& command_in(scenario::Table& tree) {
-  return std::get<scenario::Text>(
-             std::get<scenario::Table>(tree.find("nodes")->node.value).find("command")->node.value)
-      .text;
+  return std::get<scenario::Text>(tree.table_at("nodes").find("command")->node.value).text;
 }
 
 /// Changes the program of each request and of each group.
@@ -71,10 +70,7 @@ std::string notice_on_namesake(const std::string& word, const KnownServer& known
 }  // namespace
 
 std::vector<std::string_view> known_servers() {
-  std::vector<std::string_view> names;
-  names.reserve(kKnownServers.size());
-  for (const KnownServer& known : kKnownServers) names.push_back(known.program);
-  return names;
+  return scenario::names_of(kKnownServers, &KnownServer::program);
 }
 
 bool has_common_name(const std::string& word) {

@@ -51,9 +51,7 @@ std::string notice_on_pairs(const scenario::Fault& fault) {
 }
 
 std::string notice_on_world(const scenario::Scenario& scenario) {
-  const scenario::Member* world = scenario.written->find("world");
-  const auto text = world == nullptr ? nullptr : world->node.as<scenario::Text>();
-  if (text == nullptr || text->text != "live" || scenario.programs.command.empty() ||
+  if ((*scenario.written)["world"].text() != "live" || scenario.programs.command.empty() ||
       scenario.programs.time == "real")
     return "";
   return fmt::format(
@@ -75,17 +73,13 @@ std::string notice_on_list(std::string_view text, bool is_command) {
 void add_notices_on_lists(const scenario::Node& node, std::string_view key, std::vector<std::string>& all) {
   if (const auto text = node.as<scenario::Text>())
     all.push_back(notice_on_list(text->text, key == "command" || key == "run"));
-  if (const auto array = node.as<scenario::Array>())
-    for (const scenario::Node& each : *array) add_notices_on_lists(each, key, all);
-  if (const auto table = node.as<scenario::Table>())
-    for (const scenario::Member& each : table->members) add_notices_on_lists(each.node, each.key, all);
+  for (const scenario::Node& each : node.array()) add_notices_on_lists(each, key, all);
+  for (const scenario::Member& each : node.table().members) add_notices_on_lists(each.node, each.key, all);
 }
 
 std::vector<std::string> notices_on_lists(const scenario::Scenario& scenario) {
   std::vector<std::string> all;
-  if (const scenario::Member* nodes = scenario.written->find("nodes");
-      nodes != nullptr && scenario.programs.server)
-    add_notices_on_lists(nodes->node, nodes->key, all);
+  if (scenario.programs.server) add_notices_on_lists((*scenario.written)["nodes"], "nodes", all);
   return all;
 }
 

@@ -30,6 +30,17 @@ std::filesystem::path executable_file(const std::string& program, const std::fil
   return {};
 }
 
+/// Whether `program` is an interpreter, and may take `file` for its script. It goes only by their names.
+bool interprets(const std::filesystem::path& program, const std::filesystem::path& file = {}) {
+  static const Pattern interpreter(
+      R"(^(?:env|python|pypy|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
+  // Many servers are called "node", too, and their first file is a configuration.
+  static const Pattern node(R"(^node[\d.]*$)");
+  static const Pattern of_javascript(R"(^(?:\.[cm]?[jt]sx?)?$)");
+  const std::string name = program.filename();
+  return node.is_in(name) ? of_javascript.is_in(file.extension().string()) : interpreter.is_in(name);
+}
+
 /// Reads a command as a shell would run it, and keeps the program that fits best.
 class ProgramFinder {
  public:
@@ -185,16 +196,6 @@ void add_nested_words(std::string_view part, std::size_t offset, std::vector<She
 std::filesystem::path installed_file(const std::string& program) {
   const char* const path = std::getenv("PATH");
   return executable_file(program, "", path == nullptr ? kUsualPath : path);
-}
-
-bool interprets(const std::filesystem::path& program, const std::filesystem::path& file) {
-  static const Pattern interpreter(
-      R"(^(?:env|python|pypy|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
-  // Many servers are called "node", too, and their first file is a configuration.
-  static const Pattern node(R"(^node[\d.]*$)");
-  static const Pattern of_javascript(R"(^(?:\.[cm]?[jt]sx?)?$)");
-  const std::string name = program.filename();
-  return node.is_in(name) ? of_javascript.is_in(file.extension().string()) : interpreter.is_in(name);
 }
 
 StartedProgram program_started_by(const std::string& command, const std::string& folder,

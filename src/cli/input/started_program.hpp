@@ -12,9 +12,6 @@ namespace hearsay::cli {
 /// The file of a program, as the shell finds it. Empty if there is none.
 std::filesystem::path installed_file(const std::string& program);
 
-/// Whether `program` is an interpreter, and may take `file` for its script. It goes only by their names.
-bool interprets(const std::filesystem::path& program, const std::filesystem::path& file = {});
-
 struct NamedFile {
   std::string name = {};            ///< The command calls it so.
   std::filesystem::path path = {};  ///< This is empty if there is no such file.

@@ -27,8 +27,6 @@ namespace fs = std::filesystem;
 
 constexpr const char* kStdout = "-";
 
-std::string destination(const std::string& name) { return name == kStdout ? "to standard output" : name; }
-
 std::string why() { return std::generic_category().message(errno); }
 
 /// If a name such as /dev/stderr or /dev/fd/3 stands for an open file or pipe, returns its descriptor. Else
@@ -177,16 +175,13 @@ void Outputs::check(const std::vector<std::string>& inputs) const {
   }
 }
 
-bool Outputs::to_stdout() const {
-  const std::vector<std::string> names = asked_for();
-  return std::find(names.begin(), names.end(), kStdout) != names.end();
-}
+bool Outputs::to_stdout() const { return std::ranges::count(asked_for(), kStdout) > 0; }
 
 bool Outputs::is_regular(std::size_t format) const {
   return files_.at(format) != kStdout && is_or_gets_regular(files_.at(format));
 }
 
-std::string Outputs::trace_name() const { return destination(trace_); }
+std::string Outputs::trace_name() const { return trace_ == kStdout ? "to standard output" : trace_; }
 
 File Outputs::open_trace() const {
   File file = open_to_write(trace_);

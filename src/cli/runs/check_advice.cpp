@@ -94,14 +94,6 @@ std::string command_of(const CheckOptions& options, std::uint64_t runs) {
   return command + (runs > 0 ? fmt::format(" --repeat {}", runs) : "");
 }
 
-std::string command_to_show(const CheckJob& work, const CheckOptions& options) {
-  Overrides alone = options.overrides;
-  alone.world = work.scenario.programs.command.empty() ? std::optional(work.scenario.world) : std::nullopt;
-  alone.seed.reset();
-  alone.set.insert(alone.set.end(), work.set.begin(), work.set.end());
-  return program_name() + " run " + shell_file(work.scenario.file) + alone.options(true) + " --repeat 1";
-}
-
 std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const report::CheckResults& checks,
                                          const report::Conclusion& conclusion, const CheckOptions& options) {
   std::uint64_t advised = 0;

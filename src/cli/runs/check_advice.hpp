@@ -27,9 +27,6 @@ struct CheckOptions : compare::CheckTerms, SuiteOptions {
 /// The command that repeats the check.
 std::string command_of(const CheckOptions& options, std::uint64_t runs = 0);
 
-/// The command that shows a run of the scenario, without its seed.
-std::string command_to_show(const compare::CheckJob& work, const CheckOptions& options);
-
 /// Returns the commands that repeat the check, decide it, accept its changes, and add new scenarios. The new
 /// baseline must have each seed that failed, or that failure would be new again.
 std::vector<report::NextStep> next_steps(const std::vector<compare::CheckJob>& all,

@@ -19,16 +19,13 @@ namespace {
 
 /// The names that `--reference` takes for a row.
 std::vector<std::string> names_of(const Variant& variant) {
-  std::vector<std::string> all = {variant.scenario.file, variant.scenario.name};
-  for (const Setting& setting : variant.settings) all.push_back(setting.key + "=" + setting.value);
-  return all;
+  return with_row({variant.scenario.file, variant.scenario.name}, variant.settings);
 }
 
 bool has_names(const Variant& variant, const std::vector<std::string>& asked) {
   const std::vector<std::string> own = names_of(variant);
-  return std::all_of(asked.begin(), asked.end(), [&](const std::string& name) {
-    return std::find(own.begin(), own.end(), name) != own.end();
-  });
+  return std::ranges::all_of(asked,
+                             [&](const std::string& name) { return std::ranges::count(own, name) > 0; });
 }
 
 }  // namespace

@@ -11,7 +11,6 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "cli/exit_code.hpp"
 #include "cli/output/secrets.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/given_secrets.hpp"

@@ -30,8 +30,7 @@ const scenario::Table& written_description(const search::ProgramUnderTest& progr
 }
 
 const scenario::Table& written_nodes(const search::ProgramUnderTest& program) {
-  const scenario::Member* const nodes = written_description(program).find("nodes");
-  return nodes != nullptr ? std::get<scenario::Table>(nodes->node.value) : program.keys;
+  return written_description(program)["nodes"].table();
 }
 
 /// Returns all that a key says, with the values of its description filled in.

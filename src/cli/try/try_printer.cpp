@@ -109,25 +109,26 @@ void TryPrinter::progress(const std::string& line) { heartbeat_.progress(line); 
 void TryPrinter::takes_long(const std::string& sentence) { heartbeat_.notice(sentence); }
 
 void print_heading(const std::string& command, const ProbeResult& probed, const TryOptions& options) {
+  const auto say = [&options](const std::string& text) {
+    options.outputs.say(report::wrapped(text, 2, columns_of(1)) + '\n');
+  };
   const search::ProgramUnderTest& program_under_test = probed.program;
   std::string heading =
       fmt::format("{}: {}", command, program_under_test.profile().title(program_under_test));
   for (const std::string& other : probed.other_workloads)
     heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
   if (!program_under_test.from.empty()) heading += "; the old release is " + options.program.from;
-  options.outputs.say(report::wrapped(fmt::format("{}; seed {}", heading, options.seed), 2, columns_of(1)) +
-                      '\n');
+  say(fmt::format("{}; seed {}", heading, options.seed));
   if (const std::string program = program_under_test.server()
                                       ? name_and_version(program_under_test.file, program_under_test.command)
                                       : "";
       !program.empty())
-    options.outputs.say(report::wrapped("program: " + program, 2, columns_of(1)) + '\n');
+    say("program: " + program);
   if (!program_under_test.left_out.empty())
-    options.outputs.say(report::wrapped(fmt::format("These expectations hold for the file's own faults, so "
-                                                    "the tests with other faults leave them out: {}.",
-                                                    fmt::join(program_under_test.left_out, ", ")),
-                                        2, columns_of(1)) +
-                        '\n');
+    say(
+        fmt::format("These expectations hold for the file's own faults, so the tests with other faults leave "
+                    "them out: {}.",
+                    fmt::join(program_under_test.left_out, ", ")));
   options.outputs.say("\n");
 }
 
