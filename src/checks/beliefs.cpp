@@ -245,10 +245,9 @@ bool Beliefs::has_unknown_belief() const {
 }
 
 void Beliefs::find_parts() {
-  std::vector<bool> runs(count());
-  for (NodeId node = 0; node < count(); ++node) runs[node] = nodes_[node].runs;
   is_apart_ = history::apart_from_most(
-      runs, [this](NodeId node, NodeId about) { return pair(node, about).is_alive; });
+      count(), [this](NodeId node) { return nodes_[node].runs; },
+      [this](NodeId node, NodeId about) { return pair(node, about).is_alive; });
 }
 
 void Beliefs::look(Tick now) {

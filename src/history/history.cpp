@@ -102,10 +102,9 @@ std::vector<NodeId> History::witnesses() const {
 }
 
 std::vector<NodeId> History::islands_since(Tick since) const {
-  std::vector<bool> up(nodes());
-  for (NodeId node = 0; node < nodes(); ++node) up[node] = is_up(node);
   const std::vector<bool> apart = apart_from_most(
-      up, [&](NodeId from, NodeId to) { return delivered_[std::size_t{from} * nodes() + to] >= since; });
+      nodes(), std::bind_front(&History::is_up, this),
+      [&](NodeId from, NodeId to) { return delivered_[std::size_t{from} * nodes() + to] >= since; });
   std::vector<NodeId> members;
   for (NodeId node = 0; node < nodes(); ++node)
     if (apart[node] && duties_[node].is_member) members.push_back(node);

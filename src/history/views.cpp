@@ -4,10 +4,11 @@
 
 namespace hearsay::history {
 
-std::vector<bool> apart_from_most(const std::vector<bool>& in,
+std::vector<bool> apart_from_most(NodeId count, const std::function<bool(NodeId node)>& is_in,
                                   const std::function<bool(NodeId node, NodeId about)>& has_in_view) {
-  const auto count = static_cast<NodeId>(in.size());
-  std::vector<bool> is_open = in;
+  std::vector<bool> apart(count);
+  for (NodeId node = 0; node < count; ++node) apart[node] = is_in(node);
+  std::vector<bool> is_open = apart;
   std::vector<NodeId> largest;
   for (NodeId first = 0; first < count; ++first) {
     if (!is_open[first]) continue;
@@ -21,7 +22,6 @@ std::vector<bool> apart_from_most(const std::vector<bool>& in,
         }
     if (part.size() > largest.size()) largest = std::move(part);
   }
-  std::vector<bool> apart = in;
   for (const NodeId node : largest) apart[node] = false;
   return apart;
 }

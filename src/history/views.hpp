@@ -9,9 +9,9 @@
 
 namespace hearsay::history {
 
-/// Of the nodes that are `in`, those that views do not connect with the largest part. One node that has
-/// another in its view connects the two.
-std::vector<bool> apart_from_most(const std::vector<bool>& in,
+/// Of the nodes that `is_in` accepts, those that views do not connect with the largest part. One node that
+/// has another in its view connects the two.
+std::vector<bool> apart_from_most(NodeId count, const std::function<bool(NodeId node)>& is_in,
                                   const std::function<bool(NodeId node, NodeId about)>& has_in_view);
 
 }  // namespace hearsay::history

@@ -21,10 +21,9 @@ Members::Members(const scenario::Server& server, const Cluster& cluster, Request
                {[this](const Matches& matches) { see(matches); }}) {}
 
 std::vector<bool> Members::apart() const {
-  std::vector<bool> has_joined(cluster_.nodes());
-  for (NodeId node = 0; node < cluster_.nodes(); ++node) has_joined[node] = is_in(node);
   return history::apart_from_most(
-      has_joined, [this](NodeId node, NodeId about) { return history_.believes_alive(node, about); });
+      cluster_.nodes(), [this](NodeId node) { return is_in(node); },
+      [this](NodeId node, NodeId about) { return history_.believes_alive(node, about); });
 }
 
 bool Members::has_formed() const {
