@@ -47,8 +47,7 @@ bool guards_an_assertion(const scenario::Scenario& scenario) {
 
 class Assertions final : public Check {
  public:
-  explicit Assertions(const Context& context)
-      : Check(context), may_have_none_(guards_an_assertion(context.scenario)) {}
+  using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
     const auto* line = std::get_if<history::Assertion>(&record);
@@ -70,7 +69,8 @@ class Assertions final : public Check {
   }
 
   void finish(metrics::ProgramResult& found) const override {
-    if (!has_any_ && !may_have_none_) found.cannot_judge(kViolations, "no node wrote an assertion");
+    if (!has_any_ && !guards_an_assertion(scenario_))
+      found.cannot_judge(kViolations, "no node wrote an assertion");
     found.sometimes = sometimes_;
   }
 
@@ -131,7 +131,6 @@ class Assertions final : public Check {
     found_.add(kWarning, {.text = "not checked: " + text, .kind = kUnreadAssertion, .node = line.node});
   }
 
-  bool may_have_none_;
   std::set<std::string> messages_;  // of those that are broken
   std::map<std::string, bool> sometimes_;
   bool has_any_ = false;

@@ -36,7 +36,6 @@ class Writes final : public Check {
       return;
     }
     if (write->result == Result::ok) taken_[write->node] = write->invoked;
-    sent_ += write->result == Result::open ? 1 : 0;
     if (write->deletes && write->result == Result::ok) has_deleted_ = true;
     if (write->result == Result::failed && write->deletes)
       failed_deletes_.push_back(*write);
@@ -66,8 +65,8 @@ class Writes final : public Check {
       finding.node = first_refusal_->node;
       finding.at = first_refusal_->invoked;
     }
-    if (sent_ < context_.scenario.publish.versions)
-      finding.text += fmt::format(". Clients had the time to send only {}", sent_);
+    if (observed_.versions() < context_.scenario.publish.versions)
+      finding.text += fmt::format(". Clients had the time to send only {}", observed_.versions());
     found.add(kRefused, finding);
     finding.text = "without any fault, " + finding.text;
     if (taken > 0 && first_refusal_ && context_.scenario.faults.empty()) found.add(kWarning, finding);
@@ -110,7 +109,6 @@ class Writes final : public Check {
  private:
   static std::string why(const std::string& error) { return error.empty() ? "no answer comes" : error; }
 
-  std::uint64_t sent_ = 0;
   std::optional<history::Operation> first_refusal_;
   std::vector<history::Operation> failed_deletes_;
   bool has_deleted_ = false;
