@@ -70,10 +70,7 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
     return checks::judge(scenario_, run_.outcome).gravest();
   }
 
-  const std::string& why_blind() const { return run_.why_blind; }
-  bool do_writes_fail() const { return run_.do_writes_fail; }
-  bool has_ends() const { return run_.has_ends; }
-  std::optional<std::int64_t> later_date() const { return run_.later_date; }
+  const OneRun& shown() const { return run_; }
   bool passes() {
     return is_whole() && !has_lost_versions(run_.outcome) && run_.why_blind.empty() &&
            found().description_error.empty() && standing() != checks::FindingStatus::fails;
@@ -193,14 +190,14 @@ class OneSeed {
     if (stop_ && !is_virtual_)
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
     BufferedRun reported = judged_run();
-    if (const auto date = reported.later_date(); date && is_virtual_ && !reported.passes())
+    if (const auto date = reported.shown().later_date; date && is_virtual_ && !reported.passes())
       check_date(reported, *date);
     if (metrics::Finding* const loss = loss_by_restart(reported);
         loss != nullptr && !reported.found().has_growing_files)
       reported = run_as_in_memory(reported);
     else if (loss != nullptr)
       loss->text += ". If the nodes keep their data only in memory, set durable = false in [nodes]";
-    if (!reported.why_blind().empty()) check_description(reported);
+    if (!reported.shown().why_blind.empty()) check_description(reported);
     if (!is_virtual_ || reported.outcome().interrupted || scenario_.programs.is_second_run ||
         checks::storm_in(reported.outcome()) != nullptr)
       return reported.report(observer_);
@@ -239,7 +236,7 @@ class OneSeed {
   /// Returns a failure that may come only from the lack of durable = false, if the run has one.
   metrics::Finding* loss_by_restart(BufferedRun& run) const {
     if (!scenario_.programs.is_durable_by_default || scenario_.programs.is_second_run || !run.is_whole() ||
-        !run.has_ends())
+        !run.shown().has_ends)
       return nullptr;
     for (const checks::JudgedFinding& each : checks::judge(scenario_, run.outcome()).all)
       if (each.status == checks::FindingStatus::fails && each.spec->may_mend)
@@ -276,9 +273,9 @@ class OneSeed {
   /// Throws CannotRun if clients see nothing even without faults.
   void check_description(BufferedRun& blind) {
     SecondRuns controls(scenario_, unobserved_runs(observer_, is_virtual_, kNever));
-    const std::string why = scenario_.faults.empty() ? blind.why_blind() : controls.why_blind();
+    const std::string why = scenario_.faults.empty() ? blind.shown().why_blind : controls.why_blind();
     controls.report(blind.found());
-    if (scenario_.faults.empty() && blind.do_writes_fail()) throw WritesFail(why);
+    if (scenario_.faults.empty() && blind.shown().do_writes_fail) throw WritesFail(why);
     if (!why.empty()) throw CannotRun(why);
   }
 

@@ -255,13 +255,12 @@ void Watcher::ended(NodeId node, const std::string& failure) {
   if (!failure.empty()) {
     watched.stirred = std::min(watched.stirred, watched.answer.stirred);
     watched.sooner = kNever;
-  }
-  if (!failure.empty())
     last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
-  else if (follows(node))
+  } else if (follows(node)) {
     saw_an_end_ = true;
-  else if (hooks_.saw)
+  } else if (hooks_.saw) {
     hooks_.saw(watched.answer);
+  }
 }
 
 std::string Watcher::doubt_of_gone() const {
