@@ -76,8 +76,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
     return kBadUsage;
   }
   CLI::App app("Fault-injection chaos testing for gossip protocols", program_name());
-  const std::string program = fmt::format("hearsay {} ({})", version, commit);
-  set_own_release(program);
+  set_own_release(fmt::format("hearsay {} ({})", version, commit));
   app.set_version_flag("--version", fmt::format("hearsay {} ({}, {})", version, commit, kCompiler));
   app.require_subcommand(1);
   shape_help(app);
@@ -87,10 +86,10 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
       "hearsay, 130 interrupted.");
   int exit_code = kPass;
   add_run(app, exit_code);
-  add_check(app, exit_code, program);
+  add_check(app, exit_code);
   add_compare(app, exit_code);
   group_commands(app, "Run scenarios, guard CI, compare loss rates");
-  add_try(app, exit_code, program);
+  add_try(app, exit_code);
   add_init(app, exit_code);
   add_up(app, exit_code);
   group_commands(app, "Get started");
@@ -98,9 +97,9 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
   add_shrink(app, exit_code);
   add_keep_command(app, exit_code);
   add_limit(app, exit_code);
-  add_sweep(app, exit_code, program);
-  add_report(app, exit_code, program);
-  add_merge(app, exit_code, program);
+  add_sweep(app, exit_code);
+  add_report(app, exit_code);
+  add_merge(app, exit_code);
   add_test(app, exit_code);
   add_list(app, exit_code);
   group_commands(app, "Other commands");

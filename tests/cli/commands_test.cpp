@@ -102,16 +102,16 @@ class AllCommands {
   AllCommands() {
     add_run(app_, exit_code_);
     add_compare(app_, exit_code_);
-    add_check(app_, exit_code_, "");
-    add_sweep(app_, exit_code_, "");
-    add_report(app_, exit_code_, "hearsay");
+    add_check(app_, exit_code_);
+    add_sweep(app_, exit_code_);
+    add_report(app_, exit_code_);
     add_limit(app_, exit_code_);
     add_up(app_, exit_code_);
     add_list(app_, exit_code_);
     add_init(app_, exit_code_);
-    add_try(app_, exit_code_, "");
+    add_try(app_, exit_code_);
     add_test(app_, exit_code_);
-    add_merge(app_, exit_code_, "");
+    add_merge(app_, exit_code_);
   }
 
   /// Calls `each` with every option of every command, with the name of the command.

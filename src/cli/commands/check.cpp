@@ -238,9 +238,9 @@ std::string file_given(const std::string& file) {
 
 }  // namespace
 
-void add_check(CLI::App& app, int& exit_code, const std::string& program) {
+void add_check(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<CheckOptions>();
-  options->program = program;
+  options->program = own_release();
   CLI::App& command = *app.add_subcommand("check", "Check whether scenarios got worse");
   options->add_suite_to(command);
   command

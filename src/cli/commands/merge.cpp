@@ -151,7 +151,7 @@ int merge_search(const MergeOptions& options) {
   return worse(exit_code, written);
 }
 
-int merge_parts(MergeOptions options, const std::string& program) {
+int merge_parts(MergeOptions options) {
   if (options.nights.empty() && (options.parts.empty() || options.store.empty()))
     throw InputError(fmt::format("merge needs {}, for example: hearsay merge my.*-of-4.db --store all.db",
                                  options.parts.empty() ? "the parts" : "--store FILE or --nights FILE"));
@@ -173,12 +173,12 @@ int merge_parts(MergeOptions options, const std::string& program) {
   });
   if (options.parts.empty()) throw InputError("--store must name another file than the parts");
   const bool is_whole = merge_sweep(options.parts, options.store, options.rows.outputs);
-  return worse(is_whole ? kPass : kInconclusive, show_store(options.store, options.rows, program));
+  return worse(is_whole ? kPass : kInconclusive, show_store(options.store, options.rows));
 }
 
 }  // namespace
 
-void add_merge(CLI::App& app, int& exit_code, const std::string& program) {
+void add_merge(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<MergeOptions>();
   CLI::App& command = *app.add_subcommand(
       "merge", "Merge the parts of a sweep or a search, and keep a history of nightly searches");
@@ -205,7 +205,7 @@ void add_merge(CLI::App& app, int& exit_code, const std::string& program) {
   command.footer(
       "If parts are missing, merge names them, and ends with exit code 2. If a part of a search has found a "
       "failure, the exit code is 1.");
-  command.callback([options, program, &exit_code] { exit_code = merge_parts(*options, program); });
+  command.callback([options, &exit_code] { exit_code = merge_parts(*options); });
 }
 
 }  // namespace hearsay::cli

@@ -15,21 +15,21 @@ struct ReportOptions {
   ComparisonOptions rows;
 };
 
-int report_on(const ReportOptions& options, const std::string& program) {
+int report_on(const ReportOptions& options) {
   options.rows.outputs.check(files_of_store(options.path));
-  return show_store(options.path, options.rows, program);
+  return show_store(options.path, options.rows);
 }
 
 }  // namespace
 
-void add_report(CLI::App& app, int& exit_code, const std::string& program) {
+void add_report(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ReportOptions>();
   CLI::App& command = *app.add_subcommand("report", "Show the results of a sweep");
   command.add_option("store", options->path, "The store of a sweep, finished or not")
       ->type_name("FILE.db")
       ->required();
   options->rows.add_to(command);
-  command.callback([options, program, &exit_code] { exit_code = report_on(*options, program); });
+  command.callback([options, &exit_code] { exit_code = report_on(*options); });
 }
 
 }  // namespace hearsay::cli

@@ -87,10 +87,9 @@ std::string unknown_program(const std::vector<Variant>& variants, const SweepOpt
   return fmt::format("; if the program has changed since, remove {} and start again", options.store);
 }
 
-store::SweepPlan plan_of(const SweepOptions& options, const std::string& program,
-                         const std::vector<Variant>& variants) {
+store::SweepPlan plan_of(const SweepOptions& options, const std::vector<Variant>& variants) {
   store::SweepPlan plan{
-      .program = program,
+      .program = own_release(),
       .command = scenario::concealed_options(command_of(options)),
       .file = options.path,
       .scenario = checksum_of_programs(variants) + text_of_sweep(options.path, options.overrides),
@@ -143,7 +142,7 @@ using KeepRow = std::function<void(std::size_t row, const store::StoredRow& meas
 
 /// Measures the rows that the store lacks: all of them, or those of the shard.
 void measure_missing(const SweepOptions& options, const std::vector<Variant>& variants,
-                     const store::Store& store, const std::string& program, const KeepRow& keep) {
+                     const store::Store& store, const KeepRow& keep) {
   std::size_t own = 0;
   std::vector<std::size_t> missing;
   std::vector<const scenario::Scenario*> scenarios;
@@ -161,7 +160,7 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& va
   const auto keep_outcome = [&](std::size_t i, metrics::Outcome outcome) {
     if (outcome.programs) remove_secrets(*scenarios[i], *outcome.programs);
     keep(missing[i],
-         {std::move(outcome), theory::commit_chance(*scenarios[i]), {program}, scenarios[i]->caveats});
+         {std::move(outcome), theory::commit_chance(*scenarios[i]), {own_release()}, scenarios[i]->caveats});
   };
   runner::LocalRunner(options.jobs, listener, guard_of_build(scenarios))
       .run_grid(scenarios, runs, keep_outcome, watch);
@@ -179,34 +178,31 @@ Failure try_filling(const std::function<void()>& fill) {
   }
 }
 
-std::string maker_of_rows(const std::vector<Variant>& variants, const std::string& program) {
+std::string maker_of_rows(const std::vector<Variant>& variants) {
   std::vector<std::string> commands;
   for (const Variant& variant : variants) {
     if (variant.scenario.programs.command.empty()) continue;
     scenario::Scenario scenario = variant.scenario;
     for (const std::string* command : scenario::commands_in(scenario)) commands.push_back(*command);
   }
-  return maker_of(program, commands, variants.front().scenario.programs.folder);
+  return maker_of(commands, variants.front().scenario.programs.folder);
 }
 
 /// Slurm's signal to end a task reaches the user's programs, too. So rows that end after it do not count.
 int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variants,
                 const store::SweepPlan& plan) {
   const Shard shard = options.shards.shard.value();
-  store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of_rows(variants, plan.program)}));
+  store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of_rows(variants)}));
   options.rows.outputs.say_line(headline(plan, variants));
   const Failure filled = try_filling([&] {
-    measure_missing(
-        options, variants, part.store(), plan.program,
-        [&](std::size_t row, const store::StoredRow& measured) {
-          if (measured.outcome.programs && measured.outcome.lag &&
-              variants[row].scenario.programs.time != "real")
-            throw CannotRun(
-                "the program has no virtual time on this machine, so its results would not fit those of "
-                "other "
-                "shards; to measure all rows in real time, add --set nodes.time=real");
-          if (!runner::interrupted()) part.keep(row, measured);
-        });
+    measure_missing(options, variants, part.store(), [&](std::size_t row, const store::StoredRow& measured) {
+      if (measured.outcome.programs && measured.outcome.lag && variants[row].scenario.programs.time != "real")
+        throw CannotRun(
+            "the program has no virtual time on this machine, so its results would not fit those of "
+            "other "
+            "shards; to measure all rows in real time, add --set nodes.time=real");
+      if (!runner::interrupted()) part.keep(row, measured);
+    });
   });
   part.save();
   std::size_t own = 0;
@@ -220,17 +216,16 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variant
   return worse(filled.exit_code == kPass && finished < own ? kInterrupted : filled.exit_code, shown);
 }
 
-Failure fill_store(const SweepOptions& options, const std::vector<Variant>& variants, store::Store& store,
-                   const std::string& program) {
+Failure fill_store(const SweepOptions& options, const std::vector<Variant>& variants, store::Store& store) {
   if (store.finished() == variants.size()) return {kPass, ""};
   const Failure filled = try_filling([&] {
     if (!options.shards.on_slurm)
       return measure_missing(
-          options, variants, store, program,
+          options, variants, store,
           [&](std::size_t row, const store::StoredRow& measured) { store.keep(row, measured); });
-    sweep_on_slurm({"sweep " + shell_file(options.path) + options.measuring(), options.store,
-                    maker_of_rows(variants, program)},
-                   variants, store, options.shards, options.quiet);
+    sweep_on_slurm(
+        {"sweep " + shell_file(options.path) + options.measuring(), options.store, maker_of_rows(variants)},
+        variants, store, options.shards, options.quiet);
   });
   return filled.exit_code == kPass && store.finished() < variants.size() ? Failure{kInterrupted, ""} : filled;
 }
@@ -262,13 +257,13 @@ void refuse_other_setting(const store::SweepPlan& stored, const store::SweepPlan
       options.store, fmt::join(scenario::references_in(stored.scenario + asked.scenario), " or ")));
 }
 
-int sweep(const SweepOptions& options, const std::string& program) {
+int sweep(const SweepOptions& options) {
   if (options.shards.shard && !options.rows.judging().empty())
     throw InputError("a shard has only some of the rows; give --gate and --reference to `hearsay merge`");
   std::vector<Variant> variants = read_rows(options);
   print_notices(variants.front().scenario);
   const std::size_t reference = reference_of(variants, options.rows.reference);
-  const store::SweepPlan plan = plan_of(options, program, variants);
+  const store::SweepPlan plan = plan_of(options, variants);
   if (options.dry_run) {
     options.rows.outputs.say_line(sweep_in_force(plan, variants, options));
     for (const Variant& variant : variants) runner::check_that_it_fits(variant.scenario, plan.repeat);
@@ -289,19 +284,20 @@ int sweep(const SweepOptions& options, const std::string& program) {
           fmt::format("warning: the store does not keep the secret {}, so those rows may have had another "
                       "value. If that matters, use another --store.",
                       name));
-  for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
-  if (options.shards.on_slurm && store.finished() < variants.size() && !other_origins(store, program).empty())
+  for (const std::string& line : other_origins(store, own_release())) options.rows.outputs.say_line(line);
+  if (options.shards.on_slurm && store.finished() < variants.size() &&
+      !other_origins(store, own_release()).empty())
     throw InputError(options.store +
                      " is of another release; continue it without --on, or use another --store");
   if (options.rows.gate)
     for (Variant& variant : variants) compare::watch_traffic(variant.scenario);
-  const Failure filled = fill_store(options, variants, store, program);
+  const Failure filled = fill_store(options, variants, store);
   return worse(filled.exit_code, show(store, variants, reference, options.rows, filled.why));
 }
 
 }  // namespace
 
-void add_sweep(CLI::App& app, int& exit_code, const std::string& program) {
+void add_sweep(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<SweepOptions>();
   CLI::App& command =
       *app.add_subcommand("sweep", "Measure many settings; after an interruption, continue where it stopped");
@@ -316,12 +312,12 @@ void add_sweep(CLI::App& app, int& exit_code, const std::string& program) {
   options->add_measuring_to(command);
   options->rows.add_to(command);
   options->shards.add_to(command, "as many as give each about 30 s of work, and at most 1,000");
-  command.callback([options, program, &exit_code] {
+  command.callback([options, &exit_code] {
     if (options->store.empty() && options->shards.shard)
       options->store = options->shards.part_file(std::filesystem::path(options->path).stem(), ".db");
     if (options->store.empty())
       options->store = std::filesystem::path(options->path).filename().replace_extension(".db");
-    exit_code = sweep(*options, program);
+    exit_code = sweep(*options);
   });
 }
 

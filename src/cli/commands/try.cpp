@@ -112,7 +112,7 @@ std::string conditions_of(const search::ProgramUnderTest& program, const TryOpti
                                     program.nodes.value_or(0), program.crash, program.from));
 }
 
-int try_program(const TryOptions& options, const std::string& hearsay) {
+int try_program(const TryOptions& options) {
   const std::string command = tried_command(options.command);
   const ShardOptions& shards = options.shards;
   const std::optional<ProbeResult> probed = probe_program(command, options.program);
@@ -141,8 +141,8 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   const std::uint32_t count = shards.shard      ? shards.shard->count
                               : shards.on_slurm ? shards.tasks.value_or(kUsualTasksOfSearch)
                                                 : 1;
-  record::SearchRecord search = {{command, options_of(options), options.seed,
-                                  maker_of(hearsay, commands, programs.folder, description), count}};
+  record::SearchRecord search = {
+      {command, options_of(options), options.seed, maker_of(commands, programs.folder, description), count}};
   if ((!shards.shard && !shards.on_slurm) || !options.warning.empty())
     return try_here(plan, options, std::move(search));
 
@@ -156,7 +156,7 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
 
 }  // namespace
 
-void add_try(CLI::App& app, int& exit_code, const std::string& program) {
+void add_try(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<TryOptions>();
   CLI::App& command = *app.add_subcommand(
       "try", "Test your own program: run it as a cluster under faults, and say what it does wrong");
@@ -204,10 +204,9 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
       "nodes "
       "must get all writes, and know who is alive. In virtual time, they may take five minutes for that.");
   command.prefix_command();  // the words after the program are its own arguments
-  command.callback([options, program, &command, &exit_code] {
+  command.callback([options, &command, &exit_code] {
     complete_options(*options, command);
-    exit_code =
-        options->outputs.reporting_errors(options->command, [&] { return try_program(*options, program); });
+    exit_code = options->outputs.reporting_errors(options->command, [&] { return try_program(*options); });
   });
 }
 

@@ -11,6 +11,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "cli/input/arguments.hpp"
 #include "cli/output/secrets.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/given_secrets.hpp"
@@ -104,7 +105,7 @@ int show(store::Store& store, const std::vector<Variant>& variants, std::size_t 
   return exit_code;
 }
 
-int show_store(const std::string& path, const ComparisonOptions& options, const std::string& program) {
+int show_store(const std::string& path, const ComparisonOptions& options) {
   store::Store store(path);
   std::vector<Variant> variants =
       variants_of_text(scenario::upgraded_text(store.plan().scenario, store.plan().file,
@@ -113,7 +114,7 @@ int show_store(const std::string& path, const ComparisonOptions& options, const 
   for (const Variant& variant : variants) note_secrets(variant.scenario);
   const std::size_t reference = reference_of(variants, options.reference);
   options.outputs.say_line(headline(store.plan(), variants));
-  for (const std::string& line : other_origins(store, program)) options.outputs.say_line(line);
+  for (const std::string& line : other_origins(store, own_release())) options.outputs.say_line(line);
   return show(store, variants, reference, options);
 }
 

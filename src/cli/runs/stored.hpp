@@ -28,8 +28,8 @@ std::string headline(const store::SweepPlan& plan, const std::vector<Variant>& v
 int show(store::Store& store, const std::vector<Variant>& variants, std::size_t reference,
          const ComparisonOptions& options, const std::string& error = "");
 
-/// Opens a store, and shows it with its headline. `program` is this Hearsay's version.
-int show_store(const std::string& path, const ComparisonOptions& options, const std::string& program);
+/// Opens a store, and shows it with its headline.
+int show_store(const std::string& path, const ComparisonOptions& options);
 
 /// Returns one sentence for each release other than `program` that measured rows of the store.
 std::vector<std::string> other_origins(store::Store& store, const std::string& program);

@@ -93,13 +93,14 @@ std::string short_checksum(const std::string& text) {
   return checksum.text().substr(0, kDigitsOfName);
 }
 
-std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
-                     const std::string& folder, const std::string& description) {
+std::string maker_of(const std::vector<std::string>& commands, const std::string& folder,
+                     const std::string& description) {
   std::set<std::string> sums;  // paths may differ from machine to machine
   for (const std::filesystem::path& file : checksummed_files(commands, folder))
     sums.insert(short_checksum(read_file(file)));
-  std::string maker =
-      sums.empty() ? hearsay : fmt::format("{} with the program {}", hearsay, fmt::join(sums, "+"));
+  std::string maker = sums.empty()
+                          ? own_release()
+                          : fmt::format("{} with the program {}", own_release(), fmt::join(sums, "+"));
   if (!description.empty()) maker += " and the description " + short_checksum(description);
   const char* const wanted = std::getenv(runner::kMakerVariable);
   if (wanted != nullptr && wanted != maker)

@@ -35,10 +35,10 @@ struct ShardOptions {
 /// Returns a checksum of twelve digits.
 std::string short_checksum(const std::string& text);
 
-/// Who makes results: `hearsay`, which is its version, and checksums of the programs of `commands` and of
+/// Who makes results: this release of Hearsay, and checksums of the programs of `commands` and of
 /// their description. Parts belong together only if they have the same maker. In a task of Slurm, throws
 /// CannotRun if the submitting command had another one.
-std::string maker_of(const std::string& hearsay, const std::vector<std::string>& commands,
-                     const std::string& folder = "", const std::string& description = "");
+std::string maker_of(const std::vector<std::string>& commands, const std::string& folder = "",
+                     const std::string& description = "");
 
 }  // namespace hearsay::cli
