@@ -140,7 +140,6 @@ class BufferedRun final : private engine::Observer, private metrics::EventSink {
   std::optional<Duration> recall(const metrics::SearchHint& hint) override { return observer_->recall(hint); }
   metrics::EventSink* events() override { return sink_ == nullptr ? nullptr : this; }
   void happened(const metrics::Event& event) override { events_.push_back(event); }
-  void reached(Tick) override {}
 
   scenario::Scenario scenario_;
   engine::Observer* observer_;

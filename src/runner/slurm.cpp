@@ -87,14 +87,14 @@ std::size_t hash_of_file(const std::string& path) {
 class JobArray {
  public:
   JobArray(const SlurmPlan& plan, SlurmWork& work, Listener& listener)
-      : plan_(plan), work_(work), line_(listener), slurm_(plan.name) {}
+      : plan_(plan), work_(work), listener_(listener), line_(listener), slurm_(plan.name) {}
 
   void run() {
     for (const std::string& input : plan_.inputs) inputs_[input] = hash_of_file(input);
     queue_ = slurm_.queue();
     open_folder();
     if (!queue_.empty())
-      work_.notice(
+      listener_.notice(
           fmt::format("Slurm still has {} of the {} tasks of {}", queue_.size(), shards_, plan_.name));
     for (std::uint32_t task = 1; task <= shards_; ++task) open_.insert(task);
     while (!interrupted()) {
@@ -164,14 +164,14 @@ class JobArray {
     mind_inputs();
     const TaskLog log = read_task_log(log_of(task));
     if (log.machine.empty())
-      work_.notice(
+      listener_.notice(
           fmt::format("task {} ended without a log: it was cancelled, or its machine cannot write to {}",
                       task, std::filesystem::absolute(plan_.name).string()));
     else if (log.is_unfit)
       leave_out(log.machine, log.said);
     else
-      work_.notice(fmt::format("task {} ended early on {}{}{}", task, log.machine,
-                               log.said.empty() ? "" : ": ", log.said));
+      listener_.notice(fmt::format("task {} ended early on {}{}{}", task, log.machine,
+                                   log.said.empty() ? "" : ": ", log.said));
     failures_[task] = has_news ? 0 : failures_[task] + 1;
     if (failures_[task] < kMaxFailuresOfTask) return true;
     given_up_.insert(task);
@@ -188,7 +188,7 @@ class JobArray {
       if (!interrupted()) mind_inputs();
       const std::string machine = read_task_log(log_of(task)).machine;
       if (machine.empty())
-        work_.notice(refused.what());
+        listener_.notice(refused.what());
       else
         leave_out(machine, refused.what());
       return false;
@@ -208,7 +208,8 @@ class JobArray {
   }
 
   void leave_out(const std::string& machine, const std::string& why) {
-    if (unfit_.insert(machine).second) work_.notice(fmt::format("machine {} is left out: {}", machine, why));
+    if (unfit_.insert(machine).second)
+      listener_.notice(fmt::format("machine {} is left out: {}", machine, why));
   }
 
   /// A later --exclude replaces an earlier one, so ours repeats the user's.
@@ -238,8 +239,8 @@ class JobArray {
       remove_unused_folder();
       throw;
     }
-    work_.notice(fmt::format("submitted task{} {} of {} as {}", tasks.size() > 1 ? "s" : "", as_ranges(tasks),
-                             shards_, plan_.name));
+    listener_.notice(fmt::format("submitted task{} {} of {} as {}", tasks.size() > 1 ? "s" : "",
+                                 as_ranges(tasks), shards_, plan_.name));
     for (const std::uint32_t task : tasks) {
       started_.insert(task);
       queue_[task] = {true, ""};
@@ -287,7 +288,7 @@ class JobArray {
   /// Gives the tasks some seconds to save their parts.
   void cancel() {
     slurm_.cancel();
-    work_.notice("cancelled the tasks; the same command continues");
+    listener_.notice("cancelled the tasks; the same command continues");
     const Clock::time_point until = Clock::now() + std::chrono::seconds(5);
     while (Clock::now() < until && !slurm_.queue().empty())
       std::this_thread::sleep_for(std::chrono::milliseconds(200));
@@ -296,6 +297,7 @@ class JobArray {
 
   const SlurmPlan& plan_;
   SlurmWork& work_;
+  Listener& listener_;
   ProgressLine line_;
   SlurmClient slurm_;
   Clock::time_point begin_ = Clock::now();

@@ -40,9 +40,6 @@ class SlurmWork {
   /// Takes in the results of a part, and returns whether any were new. Throws InputError if the part is
   /// damaged or of other work.
   virtual bool collect(Shard shard, const std::string& part) = 0;
-
-  /// Hears a sentence for the user.
-  virtual void notice(const std::string& sentence) = 0;
 };
 
 /// Submits the shards that are neither done nor in Slurm's queue, until all are done. Then removes their

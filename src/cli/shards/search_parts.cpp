@@ -47,11 +47,6 @@ class SearchTasks final : public runner::SlurmWork {
     return progress() != before;
   }
 
-  void notice(const std::string& sentence) override {
-    progress_line().progress("");
-    print_notice(sentence + "\n");
-  }
-
   record::SearchRecord& search_;
 };
 

@@ -15,7 +15,6 @@
 #include "base/errors.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/started_program.hpp"
-#include "cli/print.hpp"
 #include "cli/runs/stored.hpp"
 #include "runner/local.hpp"
 #include "runner/slurm.hpp"
@@ -112,11 +111,6 @@ class SweepTasks final : public runner::SlurmWork {
     OpenPart part(path);
     part.must_belong_to(store_.plan(), sweep_.maker, "this sweep");
     return store::copy_rows(part.results, store_) > 0;
-  }
-
-  void notice(const std::string& sentence) override {
-    progress_line().progress("");
-    print_notice(sentence + "\n");
   }
 
   const SweepToShare& sweep_;

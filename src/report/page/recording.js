@@ -1,5 +1,7 @@
 // From a recording to a run that can be shown: times in ms, nodes in the order in which they heard.
 
+import { pointsBefore } from './rows.js';
+
 /** Later than all that happened, and sooner than never. */
 export const END = Number.MAX_VALUE;
 
@@ -167,16 +169,7 @@ export function knowing(life, time) {
 }
 
 /** How many of these ascending times are over. @param {number[]} ascending @param {number} time */
-export function countUntil(ascending, time) {
-  let low = 0;
-  let high = ascending.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (ascending[middle] <= time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+export const countUntil = (ascending, time) => pointsBefore(ascending, (at) => at > time);
 
 /**
  * When nodes were down or paused. A "wiped" event alone means that a node went down, or came back, without its

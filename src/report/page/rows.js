@@ -101,7 +101,7 @@ function placeRun(rows, first, size, room) {
   folds.push({ y: (top + rows.height) / 2, lasts, messages });
 }
 
-/** How many points come before the first one that passes the test. @param {Point[]} points @param {(point: Point) => boolean} passes */
+/** How many points come before the first one that passes the test. @template T @param {T[]} points @param {(point: T) => boolean} passes */
 export function pointsBefore(points, passes) {
   let [low, high] = [0, points.length];
   while (low < high) {
