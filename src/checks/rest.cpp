@@ -24,7 +24,6 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
-#include "checks/kinds.hpp"
 
 namespace hearsay::checks {
 namespace {

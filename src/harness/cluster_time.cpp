@@ -16,7 +16,6 @@
 
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
-#include "checks/judging/same_failure.hpp"
 #include "harness/cluster.hpp"
 #include "host/disk.hpp"
 #include "host/errors.hpp"

@@ -1,8 +1,5 @@
 #include "host/go_runtime.hpp"
 
-#include <sys/wait.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <string>

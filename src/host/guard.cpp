@@ -24,7 +24,6 @@
 #include "base/units.hpp"
 #include "host/descriptor.hpp"
 #include "host/file_limit.hpp"
-#include "host/launch.hpp"
 #include "host/own_files.hpp"
 #include "host/proc.hpp"
 

@@ -3,7 +3,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <variant>
 
 namespace hearsay::scenario {
 namespace {

@@ -9,7 +9,6 @@
 #include <set>
 #include <sstream>
 
-#include "base/errors.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/secrets.hpp"
 #include "store/fields.hpp"

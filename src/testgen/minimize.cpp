@@ -6,7 +6,6 @@
 #include <map>
 #include <utility>
 
-#include "faults/kinds.hpp"
 #include "scenario/groups.hpp"
 #include "testgen/candidates.hpp"
 #include "testgen/renumber.hpp"

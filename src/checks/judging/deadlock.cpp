@@ -13,7 +13,6 @@
 #include "checks/judging/excusing.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/judging/signature.hpp"
-#include "checks/kinds.hpp"
 #include "checks/traces/frames.hpp"
 #include "checks/traces/trace.hpp"
 #include "scenario/pattern.hpp"

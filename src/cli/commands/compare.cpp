@@ -33,7 +33,6 @@
 #include "scenario/groups.hpp"
 #include "scenario/written.hpp"
 #include "sim/theory/commit_chance.hpp"
-#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {

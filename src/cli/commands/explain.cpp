@@ -27,7 +27,6 @@
 #include "runner/local.hpp"
 #include "triage/explain.hpp"
 #include "triage/remedies.hpp"
-#include "verdict/verdict.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::cli {

@@ -11,7 +11,6 @@
 #include "base/unicode.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/input/load.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/output/secrets.hpp"

@@ -26,7 +26,6 @@
 #include "cli/print.hpp"
 #include "harness/maelstrom/probe.hpp"
 #include "host/folder.hpp"
-#include "host/guard.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"

@@ -16,7 +16,6 @@
 #include "cli/heartbeat.hpp"
 #include "cli/input/variants.hpp"
 #include "host/folder.hpp"
-#include "host/guard.hpp"
 #include "host/launch.hpp"
 #include "runner/interrupt.hpp"
 

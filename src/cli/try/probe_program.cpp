@@ -23,7 +23,6 @@
 #include "runner/load.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
-#include "search/suite/profile.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::cli {

@@ -10,7 +10,6 @@
 
 #include "base/json_text.hpp"
 #include "discovery/drafting/line_patterns.hpp"
-#include "harness/servers/names.hpp"
 #include "history/json_log.hpp"
 #include "scenario/filter.hpp"
 #include "scenario/pattern.hpp"

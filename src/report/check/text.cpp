@@ -5,7 +5,6 @@
 #include <set>
 
 #include "base/formatting.hpp"
-#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "report/check/change_table.hpp"
 #include "report/check/what_went_wrong.hpp"

@@ -11,7 +11,6 @@
 #include "base/units.hpp"
 #include "report/compare/cells.hpp"
 #include "report/compare/limit.hpp"
-#include "report/metric_cells.hpp"
 #include "report/notes_text.hpp"
 #include "report/table.hpp"
 

@@ -10,7 +10,6 @@
 #include "base/unicode.hpp"
 #include "scenario/container.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/types.hpp"
 
 namespace hearsay::scenario::compose {
 namespace {

@@ -12,7 +12,6 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "scenario/types.hpp"
 
 namespace hearsay::scenario::compose {
 namespace {

@@ -6,7 +6,6 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "search/suite/profile.hpp"
-#include "verdict/verdict.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::search {
