@@ -1,6 +1,5 @@
 #include "harness/container.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
 

@@ -126,7 +126,6 @@ struct SendCounter final : metrics::EventSink {
   void happened(const metrics::Event& event) override {
     if (event.kind == metrics::Event::Kind::send) ++(event.fault == kNoFault ? passed : dropped);
   }
-  void reached(Tick /*now*/) override {}
 
   std::uint64_t passed = 0;
   std::uint64_t dropped = 0;

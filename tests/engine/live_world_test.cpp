@@ -110,7 +110,6 @@ class SendCounter final : public Observer, private metrics::EventSink {
  private:
   metrics::EventSink* events() override { return this; }
   void happened(const metrics::Event& event) override { sent += event.kind == metrics::Event::Kind::send; }
-  void reached(Tick) override {}
 };
 
 /// A machine that hung for 10 s has 500 rounds of each node to make up for. It does so in small steps, and
@@ -144,7 +143,6 @@ class WindowCounter final : public Observer, private metrics::EventSink {
     opened += event.kind == metrics::Event::Kind::open;
     closed += event.kind == metrics::Event::Kind::close;
   }
-  void reached(Tick) override {}
 };
 
 /// A machine that hangs for up to 100 ms finds that nodes should have gone down and come up several times.

@@ -32,7 +32,6 @@ class Sent final : public Observer, private metrics::EventSink {
     at_.push_back(static_cast<double>(event.at) / kSecond);
     to_.push_back(event.to);
   }
-  void reached(Tick) override {}
 
   std::vector<double> at_;
   std::vector<NodeId> to_;

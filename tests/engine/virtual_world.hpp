@@ -63,7 +63,6 @@ class VirtualWorld final : private Observer, private metrics::EventSink {
  private:
   metrics::EventSink* events() override { return this; }
   void happened(const metrics::Event& event) override { events_.push_back(event); }
-  void reached(Tick) override {}
   void published(Version version) override { published_.push_back(version); }
   void learned(Version version, Tick at, NodeId holders, bool commits) override;
 

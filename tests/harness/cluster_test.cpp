@@ -55,7 +55,6 @@ TEST(EventLog, TellsThePublishOfAVersionFirst) {
   using metrics::Event;
   struct Kinds final : metrics::EventSink {
     void happened(const Event& event) override { all.push_back(event.kind); }
-    void reached(Tick) override {}
     std::vector<Event::Kind> all;
   } sink;
   EventLog events(&sink);

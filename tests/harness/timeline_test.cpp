@@ -46,7 +46,6 @@ class AsProgram final : public engine::Observer, metrics::EventSink {
   using Change = history::NodeChange;
 
   metrics::EventSink* events() override { return this; }
-  void reached(Tick) override {}
 
   void happened(const metrics::Event& event) override {
     using Kind = metrics::Event::Kind;

@@ -34,7 +34,6 @@ class Learnings final : public engine::Observer, private metrics::EventSink {
   void happened(const Event& event) override {
     if (event.kind == Event::Kind::learn) all.push_back(event);
   }
-  void reached(Tick) override {}
 };
 
 TEST(Pause, WhatReachesANodeWaitsForItToGoOnAndIsHandledInOrder) {

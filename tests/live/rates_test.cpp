@@ -60,7 +60,6 @@ class Sends final : public engine::Observer, public metrics::EventSink {
   void happened(const metrics::Event& event) override {
     if (event.kind == metrics::Event::Kind::send) all.push_back(event);
   }
-  void reached(Tick) override {}
 
   std::vector<metrics::Event> all;
 };

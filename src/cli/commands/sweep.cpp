@@ -199,8 +199,7 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variant
       if (measured.outcome.programs && measured.outcome.lag && variants[row].scenario.programs.time != "real")
         throw CannotRun(
             "the program has no virtual time on this machine, so its results would not fit those of "
-            "other "
-            "shards; to measure all rows in real time, add --set nodes.time=real");
+            "other shards; to measure all rows in real time, add --set nodes.time=real");
       if (!runner::interrupted()) part.keep(row, measured);
     });
   });
