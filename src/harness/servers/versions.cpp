@@ -230,12 +230,10 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
   if (value > 0 && value <= last && !history_.excuses().has(history::Excuse::Cause::damage))
     history_.add(history::Ambiguity{fmt::format(
         "{}node {} showed the number {}, which no client had written, so Hearsay cannot tell which writes "
-        "the nodes have. {}If the program makes such numbers "
-        "itself, send 9000{{version}} in \"write\", and give "
+        "the nodes have. If it is left from an earlier run, keep the data in the data directory {{dir}}. "
+        "If the program makes such numbers itself, send 9000{{version}} in \"write\", and give "
         "\"read\" match = '\\b9000(\\d+)'. Or let \"write\" follow the log; {}",
-        unused_ > 0 ? "in a run with larger numbers, " : "", node, value,
-        unused_ > 0 ? "" : "If it is left from an earlier run, keep the data in the data directory {dir}. ",
-        scenario::kOtherKindsOfProgram)});
+        unused_ > 0 ? "in a run with larger numbers, " : "", node, value, scenario::kOtherKindsOfProgram)});
   if (unused_ > 0 || !history_.ambiguity().empty()) return;
   if (strays_.size() == max || !strays_.insert(number).second) return;
   if (read.takes_any_number && scenario::is_map(scenario_) &&

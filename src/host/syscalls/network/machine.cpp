@@ -128,7 +128,7 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
           : std::filesystem::read_symlink(fmt::format("/proc/{}/cwd", call.process.id()), error);
   const std::string whole = (from / path).lexically_normal();
   if ((opening.flags & O_TRUNC) != 0) stack.remarks.spared.erase(whole);
-  if ((opening.flags & O_ACCMODE) != O_WRONLY && !call.machine.is_client &&
+  if ((opening.flags & (O_WRONLY | O_PATH)) == 0 && !call.machine.is_client &&
       stack.remarks.spared.contains(whole))
     stack.remarks.reread.insert(whole);
   if (reads) {
