@@ -69,7 +69,7 @@ void Transfer::issue_ticket() {
   static std::atomic<std::uint64_t> issued = 0;
   ticket_ = ticket_prefix() + std::to_string(++issued);
   const std::string ticket_header = fmt::format("{}: {}", kTicketHeader, ticket_);
-  std::unique_ptr<curl_slist, FreeList> headers(curl_slist_append(nullptr, "Content-Type: text/plain"));
+  decltype(headers_) headers(curl_slist_append(nullptr, "Content-Type: text/plain"), curl_slist_free_all);
   for (const char* line : {"Accept:", "Expect:", ticket_header.c_str()})
     if (headers == nullptr || curl_slist_append(headers.get(), line) == nullptr) throw std::bad_alloc();
   set(CURLOPT_HTTPHEADER, headers.get());

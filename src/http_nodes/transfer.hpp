@@ -59,10 +59,6 @@ class Transfer {
   std::uint64_t new_connections() const;
 
  private:
-  struct FreeList {
-    void operator()(curl_slist* list) const { curl_slist_free_all(list); }
-  };
-
   static std::size_t on_response_bytes(char* bytes, std::size_t size, std::size_t count, void* self) noexcept;
   static std::size_t on_body_needed(char* into, std::size_t size, std::size_t count, void* self);
   static int on_connected(void* self, char*, char*, int, int);
@@ -73,7 +69,7 @@ class Transfer {
   Value get(CURLINFO info) const;
   void issue_ticket();
 
-  std::unique_ptr<curl_slist, FreeList> headers_;
+  std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers_{nullptr, curl_slist_free_all};
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> easy_;
   std::string ticket_;
   GossipRequest request_ = {};

@@ -1,6 +1,5 @@
 #include "scenario/bound.hpp"
 
-#include <algorithm>
 #include <optional>
 
 #include "base/text.hpp"

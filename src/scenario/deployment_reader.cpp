@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <utility>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
