@@ -340,16 +340,6 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
   return start;
 }
 
-/// No fault takes a file outside of the node's own folders.
-void Cluster::note_spared_files(NodeId node) {
-  if (!of(node).stack) return;
-  host::net::Remarks& remarks = stack(node).remarks;
-  for (const std::string& path : remarks.written)
-    if (std::error_code error;
-        !scenario::is_private(server(node), path) && std::filesystem::file_size(path, error) > 0 && !error)
-      remarks.spared.insert(path);
-}
-
 void Cluster::kill(NodeId node, bool wipe) {
   Machine& machine = of(node);
   have_files_grown_ |= has_grown(machine);
@@ -360,7 +350,6 @@ void Cluster::kill(NodeId node, bool wipe) {
   identities_.give_up(node);
   directory_.set_running(first_of(node), false);
   if (!wipe) return;
-  note_spared_files(node);
   const host::WriteAccess of_run(folder_.path());
   host::remove_tree(machine.folder);
   if (machine.container) host::remove_tree(host::layer_of(machine.folder));
@@ -379,7 +368,6 @@ std::string Cluster::power_off(NodeId node, bool syncs_first) {
   kill(node, false);
   if (machine.stack) machine.stack->forget_connections();
   if (!machine.disk || syncs_first) return "";
-  note_spared_files(node);
   machine.disk->pass_time(now());
   return machine.disk->lose_power();
 }

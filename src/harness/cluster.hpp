@@ -310,7 +310,6 @@ class Cluster {
   Identities identities_;
   static std::uintmax_t bytes_in(const Machine& machine);
   static bool has_grown(const Machine& machine);
-  void note_spared_files(NodeId node);
 
   bool have_files_grown_ = false;  // on a machine that has gone down since
   std::vector<Machine> all_;

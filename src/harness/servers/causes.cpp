@@ -8,7 +8,6 @@
 #include <cmath>
 #include <ctime>
 #include <filesystem>
-#include <map>
 #include <utility>
 
 #include "base/text.hpp"
@@ -37,6 +36,22 @@ bool is_in_a_folder(const std::string& path) {
 
 void FailureCauses::hear(std::string_view line) {
   doubts_certificate_ = doubts_certificate_ || is_about_dates(line);
+}
+
+/// No fault takes a file outside of a node's own folders. Only one that has grown since the node was ready
+/// can hold a write, unlike a pid file.
+void FailureCauses::hear(const history::NodeChange& change) {
+  using Change = history::NodeChange;
+  const bool loses_data =
+      change.what == Change::Type::wiped || change.stop_mode == Change::StopMode::power_off;
+  host::net::Remarks& remarks = cluster_.stack(change.node).remarks;
+  for (const std::string& path : remarks.written) {
+    std::error_code error;
+    const std::uintmax_t size = std::filesystem::file_size(path, error);
+    if (error || scenario::is_private(cluster_.server(change.node), path)) continue;
+    if (change.what == Change::Type::ready) first_sizes_.try_emplace(path, size);
+    if (loses_data && change.was_up && size > first_sizes_[path]) remarks.spared[path] = size;
+  }
 }
 
 std::string FailureCauses::lacking() const {

@@ -4,6 +4,7 @@
 // log.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "harness/cluster.hpp"
+#include "history/history_event.hpp"
 
 namespace hearsay::harness {
 
@@ -20,8 +22,9 @@ class FailureCauses {
   FailureCauses(const scenario::Server& server, const Cluster& cluster)
       : server_(server), cluster_(cluster) {}
 
-  /// A line of any log.
+  /// A line of any log, and each change of a node.
   void hear(std::string_view line);
+  void hear(const history::NodeChange& change);
 
   /// The error of a run that could not be judged, with the causes that may explain it. If nodes
   /// `have_talked`, they probably work without what the machines lack, so that comes last.
@@ -60,6 +63,7 @@ class FailureCauses {
   const scenario::Server& server_;
   const Cluster& cluster_;
   bool doubts_certificate_ = false;
+  std::map<std::string, std::uintmax_t> first_sizes_;  // of files that nodes write outside of their folders
 };
 
 }  // namespace hearsay::harness

@@ -52,12 +52,11 @@ class Packets final : public Transport {
   workload::Client& client() override { return client_; }
 
   void observe(const history::HistoryEvent& record) override {
-    if (const auto* change = std::get_if<history::PhaseChange>(&record);
-        change != nullptr && change->phase == history::Phase::load)
-      packet_network_.begin(cluster_.now());
+    if (history::enters(record, history::Phase::load)) packet_network_.begin(cluster_.now());
     if (const auto* reply = std::get_if<history::InvariantReply>(&record);
         reply != nullptr && has_containers_ && reply->holds == true)
       answers_[reply->node].emplace(reply->invariant, reply->answer);
+    if (const auto* change = std::get_if<history::NodeChange>(&record)) causes_.hear(*change);
     if (const auto* line = std::get_if<history::LogLine>(&record)) {
       causes_.hear(line->text);
       note_phrase(line->text);

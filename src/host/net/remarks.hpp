@@ -3,6 +3,7 @@
 // What the programs of one machine did that may explain why they do not work.
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -20,8 +21,8 @@ struct Remarks {
   std::set<std::uint16_t> called = {};   ///< all ports of localhost that they tried
   std::set<std::string> foreign = {};    ///< addresses of IPv4 that they tried to bind, but do not have
   std::set<std::string> read = {};       ///< paths outside of the system's folders that they opened to read
-  std::set<std::string> spared = {};     ///< files of `written` that a loss of the node's data has left whole
-  std::set<std::string> reread = {};     ///< those of them that the server has then opened to read
+  std::set<std::string> reread = {};     ///< files of `spared` that the server has opened to read, unchanged
+  std::map<std::string, std::uintmax_t> spared = {};  ///< sizes of files that a loss of its data left whole
 
   template <typename T>
   static void add(std::set<T>& to, T what, std::size_t max = kMax) {

@@ -127,9 +127,10 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
           ? ""
           : std::filesystem::read_symlink(fmt::format("/proc/{}/cwd", call.process.id()), error);
   const std::string whole = (from / path).lexically_normal();
-  if ((opening.flags & O_TRUNC) != 0) stack.remarks.spared.erase(whole);
-  if ((opening.flags & (O_WRONLY | O_PATH)) == 0 && !call.machine.is_client &&
-      stack.remarks.spared.contains(whole))
+  if (const auto spared = stack.remarks.spared.find(whole);
+      spared != stack.remarks.spared.end() &&
+      (opening.flags & (O_WRONLY | O_APPEND | O_TRUNC | O_PATH)) == 0 && !call.machine.is_client &&
+      std::filesystem::file_size(whole, error) == spared->second)
     stack.remarks.reread.insert(whole);
   if (reads) {
     net::Remarks::add(stack.remarks.read, whole, kMaxRead);
