@@ -118,15 +118,13 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
   constexpr std::array kOfTools = {"/__pycache__/", "/.cache/", ".gcda", ".profraw"};  // caches, and coverage
   const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
   const auto has_it = [&](const char* folder) { return path.starts_with(folder); };
-  if (opening.folder != AT_FDCWD && !path.starts_with('/')) return {};
   if (reads && (call.machine.container || std::ranges::any_of(kOfSystem, has_it))) return {};
   net::Stack& stack = *call.machine.network;
   std::error_code error;
-  const std::filesystem::path from =
-      path.starts_with('/')
-          ? ""
-          : std::filesystem::read_symlink(fmt::format("/proc/{}/cwd", call.process.id()), error);
-  const std::string whole = (from / path).lexically_normal();
+  const std::string link = opening.folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", call.process.id())
+                                                      : path_of_file(call.process.id(), opening.folder);
+  const std::filesystem::path from = path.starts_with('/') ? "" : std::filesystem::read_symlink(link, error);
+  const std::string whole = (path.empty() ? from : from / path).lexically_normal();
   if (const auto spared = stack.remarks.spared.find(whole);
       spared != stack.remarks.spared.end() &&
       (opening.flags & (O_WRONLY | O_APPEND | O_TRUNC | O_PATH)) == 0 && !call.machine.is_client &&

@@ -87,7 +87,7 @@ void take_passed_files(Machine& machine);
 void signal_owners(Machine& machine);
 
 /// Refuses to open a file through which a program could change the real machine, and notes others that it
-/// writes.
+/// writes or reads. An empty path stands for the file `opening.folder` itself, which is already open.
 std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
                                           const OpenRequest& opening);
 
