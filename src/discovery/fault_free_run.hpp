@@ -23,7 +23,7 @@ struct RunTrouble {
   bool writes_fail = false;                      ///< See WritesFail.
   std::set<std::string> requests = {};           ///< These have shown the bugs.
   std::string why_cut_short = {};                ///< The run has found no bug, but has not judged all.
-  bool has_growing_files = false;                ///< The run has passed, and the files of a node have grown.
+  bool has_changed_files = false;  ///< The run has passed, and the files of a node have changed.
 
   bool has_run() const { return why.empty() || bug; }
 };

@@ -15,6 +15,7 @@
 #include <string>
 
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "base/formatting.hpp"
 #include "base/inherited_variables.hpp"
 #include "base/read_file.hpp"
@@ -33,7 +34,7 @@ namespace hearsay::harness {
 namespace {
 
 constexpr std::chrono::seconds kTimeOfChecker{60};
-constexpr std::uintmax_t kMaxOfChecker = std::uintmax_t{16} << 20;  // bytes of output
+constexpr off_t kMaxOfChecker = 16 << 20;  // bytes of output
 
 [[noreturn]] void refuse_checker(const std::string& why) {
   throw CannotRun(fmt::format(
@@ -60,8 +61,7 @@ int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
                      const std::function<bool()>& is_abandoned) {
   const auto end = std::chrono::steady_clock::now() + kTimeOfChecker;
   const auto is_too_long = [](const std::string& path) {
-    std::error_code error;
-    return std::filesystem::file_size(path, error) > kMaxOfChecker && !error;
+    return status_of_file(path).st_size > kMaxOfChecker;
   };
   siginfo_t ended = {};
   bool floods = false;

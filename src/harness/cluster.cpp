@@ -252,24 +252,27 @@ Tick Cluster::moment_of_start(Tick wanted) const {
   return wanted;
 }
 
-std::uintmax_t Cluster::bytes_in(const Machine& machine) {
+std::set<FileStamp> Cluster::stamps_in(const Machine& machine) {
   namespace fs = std::filesystem;
-  std::uintmax_t bytes = 0;
+  std::set<FileStamp> stamps;
   std::error_code error;
   for (const fs::path& folder : {fs::path(machine.folder), fs::path(host::layer_of(machine.folder))})
     for (fs::recursive_directory_iterator each(folder, error), end; !error && each != end;
          each.increment(error))
-      if (std::error_code unknown; each->is_regular_file(unknown) &&
-                                   !machine.files.contains(each->path().lexically_relative(machine.folder)))
-        if (const std::uintmax_t size = each->file_size(unknown); !unknown) bytes += size;
-  return bytes;
+      if (const struct stat is = status_of_file(each->path());
+          S_ISREG(is.st_mode) && is.st_size > 0 &&
+          !machine.files.contains(each->path().lexically_relative(machine.folder)))
+        stamps.insert(stamp_of(is));
+  return stamps;
 }
 
-bool Cluster::has_grown(const Machine& machine) {
-  return machine.first_bytes && bytes_in(machine) > *machine.first_bytes;
+bool Cluster::has_changed(const Machine& machine) {
+  return machine.first_stamps && !std::ranges::includes(*machine.first_stamps, stamps_in(machine));
 }
 
-bool Cluster::have_files_grown() const { return have_files_grown_ || std::ranges::any_of(all_, has_grown); }
+bool Cluster::have_files_changed() const {
+  return have_files_changed_ || std::ranges::any_of(all_, has_changed);
+}
 
 /// A program may have changed one of its files, so each is written only if it is missing or has a new text.
 /// A loss of power may have replaced folders, so each start has its own mounts.
@@ -342,8 +345,8 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
 
 void Cluster::kill(NodeId node, bool wipe) {
   Machine& machine = of(node);
-  have_files_grown_ |= has_grown(machine);
-  machine.first_bytes.reset();
+  have_files_changed_ |= has_changed(machine);
+  machine.first_stamps.reset();
   if (machine.program) machine.program->kill();
   machine.runs = false;
   machine.starts = kNever;

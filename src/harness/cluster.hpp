@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/file_status.hpp"
 #include "base/random.hpp"
 #include "gossip/engine/nodes.hpp"
 #include "harness/assertion_file.hpp"
@@ -128,10 +129,10 @@ class Cluster {
   NodeId end_of_machine(NodeId first) const { return options_.shares_machine ? nodes_ : first + 1; }
 
   /// Whether the data directory has a file with data that Hearsay did not put there.
-  bool has_own_files(NodeId node) const { return bytes_in(of(node)) > 0; }
+  bool has_own_files(NodeId node) const { return !stamps_in(of(node)).empty(); }
 
-  /// Whether the files of some node have grown between time 0 and its first end, or now.
-  bool have_files_grown() const;
+  /// Whether the files of some node have changed between time 0 and its first end, or now.
+  bool have_files_changed() const;
 
   /// On one host: the node that has a port.
   std::optional<NodeId> node_at(std::uint16_t port) const;
@@ -256,8 +257,7 @@ class Cluster {
     std::string folder;
     std::string command;
     AssertionFile assertions{host::assertions_of(folder)};
-    std::optional<std::uintmax_t> first_bytes =
-        {};  // of its files at time 0; nothing: it has gone down since
+    std::optional<std::set<FileStamp>> first_stamps = {};  // at time 0; nothing: it has gone down since
     std::unique_ptr<host::Disk> disk = {};
     std::optional<Container> container = {};
     std::shared_ptr<const host::PrivatePaths> private_paths = {};
@@ -308,10 +308,10 @@ class Cluster {
   host::net::NameServer name_server_{directory_};
   host::net::OneHost host_;
   Identities identities_;
-  static std::uintmax_t bytes_in(const Machine& machine);
-  static bool has_grown(const Machine& machine);
+  static std::set<FileStamp> stamps_in(const Machine& machine);
+  static bool has_changed(const Machine& machine);
 
-  bool have_files_grown_ = false;  // on a machine that has gone down since
+  bool have_files_changed_ = false;  // on a machine that has gone down since
   std::vector<Machine> all_;
 };
 

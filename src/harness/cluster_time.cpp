@@ -44,7 +44,7 @@ void Cluster::begin() {
   began_ = now();
   for (Machine& machine : all_) {
     machine.log->begin(began_);
-    if (machine.runs) machine.first_bytes = bytes_in(machine);
+    if (machine.runs) machine.first_stamps = stamps_in(machine);
   }
 }
 

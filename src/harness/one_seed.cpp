@@ -192,7 +192,7 @@ class OneSeed {
     if (const auto date = reported.shown().later_date; date && is_virtual_ && !reported.passes())
       check_date(reported, *date);
     if (metrics::Finding* const loss = loss_by_restart(reported);
-        loss != nullptr && !reported.found().has_growing_files)
+        loss != nullptr && !reported.found().has_changed_files)
       reported = run_as_in_memory(reported);
     else if (loss != nullptr)
       loss->text += ". If the nodes keep their data only in memory, set durable = false in [nodes]";
@@ -253,7 +253,7 @@ class OneSeed {
     second.found().effort += failed.found().effort;
     if (!checks::judge(scenario_, second.outcome()).has_new_failure())
       second.found().description_error = fmt::format(
-          "{}. The files of the nodes did not grow, so they may keep their data in memory. If they do, set "
+          "{}. The files of the nodes did not change, so they may keep their data in memory. If they do, set "
           "durable = false in [nodes], and this run passes. With durable = true, it fails",
           loss);
     return second;

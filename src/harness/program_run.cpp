@@ -297,7 +297,7 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
       .at = end, .phase = Phase::end, .fault_free_since = std::max(fault_free_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
   found_.has_fallen = has_fallen();
-  found_.has_growing_files = cluster_.have_files_grown();
+  found_.has_changed_files = cluster_.have_files_changed();
   if (is_whole) checks_.conclude();
   found_.unjudged_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {

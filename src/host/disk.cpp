@@ -7,17 +7,9 @@
 #include <system_error>
 #include <utility>
 
+#include "base/file_status.hpp"
+
 namespace hearsay::host {
-namespace {
-
-/// All is 0 if there is no such file.
-struct stat status_of_file(const std::filesystem::path& path) {
-  struct stat is = {};
-  stat(path.c_str(), &is);
-  return is;
-}
-
-}  // namespace
 
 Disk::Disk(NodeFolder folder, Tick now) : folder_(std::move(folder)), safe_(folder_.path()), marked_(now) {}
 

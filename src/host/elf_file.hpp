@@ -1,18 +1,16 @@
 #pragma once
 
 #include <elf.h>
-#include <sys/stat.h>
 #include <sys/types.h>
 
 #include <map>
 #include <mutex>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <vector>
 
+#include "base/file_status.hpp"
 #include "host/descriptor.hpp"
-#include "host/virtual_clock.hpp"
 
 namespace hearsay::host {
 
@@ -42,11 +40,11 @@ class ElfFile {
 template <typename Result, Result (*kRead)(const ElfFile&)>
 Result read_once(pid_t process) {
   static std::mutex mutex;
-  static std::map<std::tuple<dev_t, ino_t, Nanos>, Result> known;
-  struct stat is = {};
-  if (stat(("/proc/" + std::to_string(process) + "/exe").c_str(), &is) != 0) return {};
+  static std::map<FileStamp, Result> known;
+  const struct stat is = status_of_file("/proc/" + std::to_string(process) + "/exe");
+  if (is.st_ino == 0) return {};
   const std::scoped_lock lock(mutex);
-  const auto [found, is_new] = known.try_emplace({is.st_dev, is.st_ino, nanos(is.st_mtim)});
+  const auto [found, is_new] = known.try_emplace(stamp_of(is));
   if (is_new) found->second = kRead(ElfFile(process));
   return found->second;
 }

@@ -133,8 +133,8 @@ struct ProgramResult {
   /// So many nodes have crashed that no cluster was left to judge.
   bool has_fallen = false;
 
-  /// The files of some node have grown while clients wrote. Stores do not keep it.
-  bool has_growing_files = false;
+  /// The files of some node have changed while clients wrote. Stores do not keep it.
+  bool has_changed_files = false;
 
   /// It counts this run, and all further runs that its result has needed. Stores do not keep it.
   SearchEffort effort = {};

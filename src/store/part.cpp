@@ -4,12 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <string_view>
-#include <system_error>
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "base/replace_file.hpp"
 
 namespace hearsay::store {
@@ -67,8 +66,7 @@ void PartFile::keep(std::size_t row, const StoredRow& measured) {
 }
 
 void PartFile::save() {
-  std::error_code error;
-  if (std::filesystem::file_size(path_, error) > 0 && !error) {
+  if (status_of_file(path_).st_size > 0) {
     Store there(path_, Store::WithoutLocks{});
     if (difference(there.plan(), store_.plan()))
       throw CannotRun(path_ + " now holds other results; give each shard a --store of its own");

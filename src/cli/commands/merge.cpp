@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <sys/stat.h>
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
@@ -14,6 +13,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "base/formatting.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/output/annotate.hpp"
@@ -45,11 +45,6 @@ void allow_only(const Outputs& outputs, const std::vector<std::string_view>& all
     if (outputs.wants(format) && std::ranges::count(allowed, formats[format].name) == 0)
       throw InputError(fmt::format("--{} is not for {}, which has --{}", formats[format].name, whose,
                                    fmt::join(allowed, ", --")));
-}
-
-std::int64_t date_of(const std::string& path) {
-  struct stat status = {};
-  return stat(path.c_str(), &status) == 0 ? std::max<std::int64_t>(status.st_mtime, 0) : 0;
 }
 
 /// Each scenario gets the command that repeats it from the file of nights.
@@ -104,7 +99,7 @@ std::vector<record::Night> searches_in(const MergeOptions& options) {
   record::Nights given;
   for (const std::string& part : options.parts) {
     if (options.store.empty() || given.all.empty())
-      given.add({read_search(part), date_of(part), options.label});
+      given.add({read_search(part), std::max<time_t>(status_of_file(part).st_mtime, 0), options.label});
     else
       take_parts(given.all.front().record, part);
   }

@@ -1,16 +1,14 @@
 #include "cli/runs/one_build.hpp"
 
-#include <sys/stat.h>
-
 #include <filesystem>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <tuple>
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "cli/output/program_version.hpp"
 
 namespace hearsay::cli {
@@ -19,14 +17,14 @@ namespace {
 class BuildGuard {
  public:
   void add(const std::filesystem::path& file) {
-    if (!files_.contains(file)) files_[file] = {stamp_of(file), size_and_hash(file)};
+    if (!files_.contains(file)) files_[file] = {stamp_of(status_of_file(file)), size_and_hash(file)};
   }
 
   /// Reads a file again only if something has touched it.
   void check() {
     const std::scoped_lock lock(mutex_);
     for (auto& [file, known] : files_)
-      if (const Stamp stamp = stamp_of(file);
+      if (const FileStamp stamp = stamp_of(status_of_file(file));
           std::exchange(known.first, stamp) != stamp && size_and_hash(file) != known.second)
         changed_ = file;
     if (!changed_.empty())
@@ -36,16 +34,8 @@ class BuildGuard {
   }
 
  private:
-  using Stamp = std::tuple<ino_t, time_t, long>;
-
-  static Stamp stamp_of(const std::filesystem::path& file) {
-    struct stat status = {};
-    stat(file.c_str(), &status);
-    return {status.st_ino, status.st_ctim.tv_sec, status.st_ctim.tv_nsec};
-  }
-
   std::mutex mutex_;
-  std::map<std::filesystem::path, std::pair<Stamp, std::string>> files_;
+  std::map<std::filesystem::path, std::pair<FileStamp, std::string>> files_;
   std::filesystem::path changed_;
 };
 

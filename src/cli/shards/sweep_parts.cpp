@@ -9,10 +9,10 @@
 #include <filesystem>
 #include <optional>
 #include <set>
-#include <system_error>
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/started_program.hpp"
 #include "cli/runs/stored.hpp"
@@ -125,8 +125,7 @@ bool merge_sweep(const std::vector<std::string>& parts, const std::string& path,
   const OpenPart first(parts.front());
   for (std::size_t i = 1; i < parts.size(); ++i)
     OpenPart(parts[i]).must_belong_to(first.plan, first.mark.maker, "the sweep of " + first.path);
-  std::error_code error;
-  if (std::filesystem::file_size(path, error) > 0 && !error) {
+  if (status_of_file(path).st_size > 0) {
     store::Store before(path);
     if (const auto others = other_origins(before, first.plan.program); !others.empty())
       throw InputError(fmt::format("{} cannot take parts of {}. {} Use another --store.", path,

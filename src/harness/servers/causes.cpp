@@ -38,7 +38,7 @@ void FailureCauses::hear(std::string_view line) {
   doubts_certificate_ = doubts_certificate_ || is_about_dates(line);
 }
 
-/// No fault takes a file outside of a node's own folders. Only one that has grown since the node was ready
+/// No fault takes a file outside of a node's own folders. Only one that has changed since the node was ready
 /// can hold a write, unlike a pid file.
 void FailureCauses::hear(const history::NodeChange& change) {
   using Change = history::NodeChange;
@@ -46,11 +46,11 @@ void FailureCauses::hear(const history::NodeChange& change) {
       change.what == Change::Type::wiped || change.stop_mode == Change::StopMode::power_off;
   host::net::Remarks& remarks = cluster_.stack(change.node).remarks;
   for (const std::string& path : remarks.written) {
-    std::error_code error;
-    const std::uintmax_t size = std::filesystem::file_size(path, error);
-    if (error || scenario::is_private(cluster_.server(change.node), path)) continue;
-    if (change.what == Change::Type::ready) first_sizes_.try_emplace(path, size);
-    if (loses_data && change.was_up && size > first_sizes_[path]) remarks.spared[path] = size;
+    const struct stat is = status_of_file(path);
+    if (is.st_size == 0 || scenario::is_private(cluster_.server(change.node), path)) continue;
+    if (change.what == Change::Type::ready) stamps_when_ready_[path] = stamp_of(is);
+    if (loses_data && change.was_up && stamp_of(is) != stamps_when_ready_[path])
+      remarks.spared[path] = is.st_size;
   }
 }
 

@@ -63,7 +63,7 @@ class FailureCauses {
   const scenario::Server& server_;
   const Cluster& cluster_;
   bool doubts_certificate_ = false;
-  std::map<std::string, std::uintmax_t> first_sizes_;  // of files that nodes write outside of their folders
+  std::map<std::string, FileStamp> stamps_when_ready_;  // of files outside of the nodes' folders
 };
 
 }  // namespace hearsay::harness

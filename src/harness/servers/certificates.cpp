@@ -6,10 +6,11 @@
 
 #include <algorithm>
 #include <ctime>
-#include <filesystem>
 #include <map>
 #include <memory>
 #include <mutex>
+
+#include "base/file_status.hpp"
 
 namespace hearsay::harness {
 
@@ -37,14 +38,13 @@ std::int64_t read_start(const std::string& path) {
 
 /// A search asks after each failing run, and a bundle of authorities is slow to read.
 std::int64_t start_of_certificates(const std::string& path) {
-  constexpr std::uintmax_t kMaxBytes = 1 << 20;
+  constexpr off_t kMaxBytes = 1 << 20;
   static std::mutex mutex;
-  static std::map<std::string, std::pair<std::filesystem::file_time_type, std::int64_t>> known;
-  std::error_code error;
-  if (std::filesystem::file_size(path, error) > kMaxBytes) return 0;
-  const std::filesystem::file_time_type changed = std::filesystem::last_write_time(path, error);
+  static std::map<std::string, std::pair<FileStamp, std::int64_t>> known;
+  const struct stat is = status_of_file(path);
+  if (!S_ISREG(is.st_mode) || is.st_size > kMaxBytes) return 0;
   const std::scoped_lock lock(mutex);
-  if (known[path].first != changed) known[path] = {changed, read_start(path)};
+  if (known[path].first != stamp_of(is)) known[path] = {stamp_of(is), read_start(path)};
   return known[path].second;
 }
 

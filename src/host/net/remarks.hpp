@@ -10,7 +10,7 @@
 
 namespace hearsay::host::net {
 
-/// Each set has at most kMax entries.
+/// Each set has a limit, by default kMax entries.
 struct Remarks {
   static constexpr std::size_t kMax = 64;
 

@@ -12,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "host/net/stack.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/network/network.hpp"
 #include "host/syscalls/random.hpp"
@@ -63,8 +62,7 @@ std::optional<SyscallResult> read_timer(Syscall& call) {
 
 SyscallResult on_read(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
-  const bool may_be_spared = call.machine.network != nullptr && !call.machine.network->remarks.spared.empty();
-  if (may_be_spared && file && file->kind == File::Kind::plain)
+  if (call.machine.network != nullptr && file && file->kind == File::Kind::plain)
     mind_opening(call, "", {.folder = call.integer(0), .path = 0, .flags = O_RDONLY});
   if (!file || file->kind == File::Kind::plain || file->kind == File::Kind::output || call.argument(2) == 0)
     return SyscallResult::go_on();

@@ -17,6 +17,7 @@
 #include <string>
 
 #include "base/unicode.hpp"
+#include "host/command.hpp"
 #include "host/net/stack.hpp"
 #include "host/syscalls/network/interfaces.hpp"
 #include "host/syscalls/network/network.hpp"
@@ -113,13 +114,14 @@ std::optional<std::string> text_of_machine(const Syscall& call, const std::strin
 
 std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
                                           const OpenRequest& opening) {
-  constexpr std::size_t kMaxRead = 4'096;
+  constexpr std::size_t kMaxPaths = 4'096;
   constexpr std::array kOfSystem = {"/usr/", "/lib", "/proc/", "/sys/", "/dev/"};
   constexpr std::array kOfTools = {"/__pycache__/", "/.cache/", ".gcda", ".profraw"};  // caches, and coverage
   const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
   const auto has_it = [&](const char* folder) { return path.starts_with(folder); };
   if (reads && (call.machine.container || std::ranges::any_of(kOfSystem, has_it))) return {};
   net::Stack& stack = *call.machine.network;
+  if (path.empty() && stack.remarks.spared.empty()) return {};
   std::error_code error;
   const std::string link = opening.folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", call.process.id())
                                                       : path_of_file(call.process.id(), opening.folder);
@@ -131,7 +133,7 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
       std::filesystem::file_size(whole, error) == spared->second)
     stack.remarks.reread.insert(whole);
   if (reads) {
-    net::Remarks::add(stack.remarks.read, whole, kMaxRead);
+    net::Remarks::add(stack.remarks.read, whole, kMaxPaths);
     return {};
   }
   if (whole == "/dev/net/tun") {
@@ -144,8 +146,9 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
   }
   const auto is_part = [&](const char* part) { return whole.find(part) != std::string::npos; };
   if (!call.machine.container && std::ranges::none_of(kOfTools, is_part) && !whole.starts_with("/dev/") &&
-      !whole.starts_with("/proc/") && !whole.starts_with(call.machine.folder))
-    net::Remarks::add(stack.remarks.written, whole);
+      !whole.starts_with("/proc/") && !whole.starts_with(call.machine.folder + '/') &&
+      whole != assertions_of(call.machine.folder))
+    net::Remarks::add(stack.remarks.written, whole, kMaxPaths);
   return {};
 }
 
