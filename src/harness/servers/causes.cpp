@@ -50,7 +50,7 @@ void FailureCauses::hear(const history::NodeChange& change) {
     if (is.st_size == 0 || scenario::is_private(cluster_.server(change.node), path)) continue;
     if (change.what == Change::Type::ready) stamps_when_ready_[path] = stamp_of(is);
     if (loses_data && change.was_up && stamp_of(is) != stamps_when_ready_[path])
-      remarks.spared[path] = is.st_size;
+      remarks.spared[{is.st_ino, is.st_size}] = path;
   }
 }
 

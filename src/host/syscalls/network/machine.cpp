@@ -16,7 +16,9 @@
 #include <filesystem>
 #include <string>
 
+#include "base/file_status.hpp"
 #include "base/unicode.hpp"
+#include "host/build.hpp"
 #include "host/command.hpp"
 #include "host/net/stack.hpp"
 #include "host/syscalls/network/interfaces.hpp"
@@ -91,6 +93,17 @@ std::string stat_of(const Syscall& call) {
   return text + '\n';
 }
 
+/// Only the program that wrote a file loads data from it. Others, such as tail and gzip, handle a log.
+void note_rereading(const Syscall& call, const std::string& path) {
+  net::Remarks& remarks = call.machine.network->remarks;
+  if (remarks.spared.empty() || call.machine.is_client) return;
+  const struct stat is = status_of_file(path);
+  if (const auto spared = remarks.spared.find({is.st_ino, is.st_size});
+      spared != remarks.spared.end() &&
+      remarks.writers.contains({spared->second, program_of(call.process.id())}))
+    remarks.reread.insert(spared->second);
+}
+
 }  // namespace
 
 /// Without "search", resolvers would try each name in the domain of the host, too. They ask only DNS, so
@@ -127,11 +140,7 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
                                                       : path_of_file(call.process.id(), opening.folder);
   const std::filesystem::path from = path.starts_with('/') ? "" : std::filesystem::read_symlink(link, error);
   const std::string whole = (path.empty() ? from : from / path).lexically_normal();
-  if (const auto spared = stack.remarks.spared.find(whole);
-      spared != stack.remarks.spared.end() &&
-      (opening.flags & (O_WRONLY | O_APPEND | O_TRUNC | O_PATH)) == 0 && !call.machine.is_client &&
-      std::filesystem::file_size(whole, error) == spared->second)
-    stack.remarks.reread.insert(whole);
+  if ((opening.flags & (O_WRONLY | O_APPEND | O_TRUNC | O_PATH)) == 0) note_rereading(call, whole);
   if (reads) {
     net::Remarks::add(stack.remarks.read, whole, kMaxPaths);
     return {};
@@ -147,8 +156,10 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
   const auto is_part = [&](const char* part) { return whole.find(part) != std::string::npos; };
   if (!call.machine.container && std::ranges::none_of(kOfTools, is_part) && !whole.starts_with("/dev/") &&
       !whole.starts_with("/proc/") && !whole.starts_with(call.machine.folder + '/') &&
-      whole != assertions_of(call.machine.folder))
+      whole != assertions_of(call.machine.folder)) {
     net::Remarks::add(stack.remarks.written, whole, kMaxPaths);
+    net::Remarks::add(stack.remarks.writers, {whole, program_of(call.process.id())}, kMaxPaths);
+  }
   return {};
 }
 
