@@ -49,8 +49,8 @@ void FailureCauses::hear(const history::NodeChange& change) {
     const struct stat is = status_of_file(path);
     if (is.st_size == 0 || scenario::is_private(cluster_.server(change.node), path)) continue;
     if (change.what == Change::Type::ready) stamps_when_ready_[path] = stamp_of(is);
-    if (loses_data && change.was_up && stamp_of(is) != stamps_when_ready_[path])
-      remarks.spared[{is.st_ino, is.st_size}] = path;
+    if (change.was_up && stamp_of(is) != stamps_when_ready_[path]) changed_files_.insert(path);
+    if (loses_data && changed_files_.contains(path)) remarks.spared[{is.st_ino, is.st_size}] = path;
   }
 }
 

@@ -64,6 +64,7 @@ class FailureCauses {
   const Cluster& cluster_;
   bool doubts_certificate_ = false;
   std::map<std::string, FileStamp> stamps_when_ready_;  // of files outside of the nodes' folders
+  std::set<std::string> changed_files_;                 // those that have changed while a node was up
 };
 
 }  // namespace hearsay::harness
