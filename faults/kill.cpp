@@ -11,7 +11,6 @@ namespace hearsay::faults {
 namespace {
 
 std::vector<FaultGenerator> generators_of_kill() {
-  using Place = FaultGenerator::Position;
   return {
       {.name = "crash",
        .noun = "a downtime",
@@ -38,7 +37,7 @@ std::vector<FaultGenerator> generators_of_kill() {
            [](const GeneratorContext& context) {
              return !context.is_durable;
            },  // a plain kill excuses no lost version
-       .place = Place::destruction,
+       .place = FaultGenerator::Position::destruction,
        .has_length = false},
       {.name = "move",
        .noun = "a new address",
@@ -46,7 +45,7 @@ std::vector<FaultGenerator> generators_of_kill() {
            [](const RandomSource&, const GeneratorContext& context) {
              return "state = \"keep\"\naddress = \"new\"\n" + context.one();
            },
-       .place = Place::last_round}};
+       .place = FaultGenerator::Position::last_round}};
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "base/check.hpp"
 #include "base/random_duration.hpp"
+#include "base/row.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "faults/aim.hpp"
@@ -142,26 +143,20 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
       refuse(misfit.key, misfit.why, misfit.allowed);
 }
 
-Kind with_traits(Kind kind) {
-  if (kind.known.traits == nullptr) kind.known.traits = usual_traits;
-  return kind;
+std::vector<Kind> with_traits(std::vector<Kind> all) {
+  for (Kind& kind : all)
+    if (kind.known.traits == nullptr) kind.known.traits = usual_traits;
+  return all;
 }
 
 }  // namespace
 
 const std::vector<Kind>& kinds() {
-// Declares the function of a fault, and calls it.
-#define ROW(name)               \
-  [] {                          \
-    extern Kind name();         \
-    return with_traits(name()); \
-  }()
-  static const std::vector<Kind> table = {
-      ROW(action), ROW(burst),     ROW(churn),   ROW(corrupt), ROW(delay),    ROW(dns),
-      ROW(drop),   ROW(duplicate), ROW(hold),    ROW(join),    ROW(kill),     ROW(partition),
-      ROW(pause),  ROW(power_off), ROW(reorder), ROW(reset),   ROW(settle),   ROW(skew),
-      ROW(slow),   ROW(stale),     ROW(stall),   ROW(stop),    ROW(throttle), ROW(upgrade)};
-#undef ROW
+  static const std::vector<Kind> table =
+      with_traits({ROW(action), ROW(burst),     ROW(churn),   ROW(corrupt), ROW(delay),    ROW(dns),
+                   ROW(drop),   ROW(duplicate), ROW(hold),    ROW(join),    ROW(kill),     ROW(partition),
+                   ROW(pause),  ROW(power_off), ROW(reorder), ROW(reset),   ROW(settle),   ROW(skew),
+                   ROW(slow),   ROW(stale),     ROW(stall),   ROW(stop),    ROW(throttle), ROW(upgrade)});
   return table;
 }
 

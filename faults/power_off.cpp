@@ -6,7 +6,6 @@ namespace hearsay::faults {
 namespace {
 
 std::vector<FaultGenerator> generators_of_power_off() {
-  using Place = FaultGenerator::Position;
   return {{.name = "blackout",
            .noun = "a loss of power",
            .keys =
@@ -22,7 +21,7 @@ std::vector<FaultGenerator> generators_of_power_off() {
           {.name = "dead machine",
            .noun = "a dead machine",
            .keys = [](const RandomSource&, const GeneratorContext& context) { return context.one(); },
-           .place = Place::destruction,
+           .place = FaultGenerator::Position::destruction,
            .weight = 2,
            .has_length = false},
           {.name = "replace",
@@ -30,7 +29,7 @@ std::vector<FaultGenerator> generators_of_power_off() {
            .keys = [](const RandomSource&,
                       const GeneratorContext& context) { return "state = \"wipe\"\n" + context.one(); },
            .fits = [](const GeneratorContext& context) { return context.can_join(); },
-           .place = Place::destruction}};
+           .place = FaultGenerator::Position::destruction}};
 }
 
 }  // namespace

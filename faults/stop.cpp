@@ -6,7 +6,6 @@ namespace hearsay::faults {
 namespace {
 
 std::vector<FaultGenerator> generators_of_stop() {
-  using Place = FaultGenerator::Position;
   return {{.name = "restart",
            .noun = "a stop",
            .keys = [](const RandomSource& random,
@@ -17,13 +16,13 @@ std::vector<FaultGenerator> generators_of_stop() {
           {.name = "leave",
            .noun = "a leave",
            .keys = [](const RandomSource&, const GeneratorContext& context) { return context.one(); },
-           .place = Place::destruction,
+           .place = FaultGenerator::Position::destruction,
            .has_length = false},
           {.name = "all move",
            .noun = "a move of all nodes",
            .keys = [](const RandomSource&,
                       const GeneratorContext&) { return std::string("nodes = \"*\"\naddress = \"new\""); },
-           .place = Place::last_round}};
+           .place = FaultGenerator::Position::last_round}};
 }
 
 }  // namespace

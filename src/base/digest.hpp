@@ -49,4 +49,7 @@ struct Digest {
 /// 32 hexadecimal digits, high half first.
 std::string to_string(const Digest& digest);
 
+/// 16 hexadecimal digits of XXH3.
+std::string hash_of_text(std::string_view text);
+
 }  // namespace hearsay

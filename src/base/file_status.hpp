@@ -1,9 +1,15 @@
 #pragma once
 
+#include <fcntl.h>
 #include <sys/stat.h>
 
 #include <filesystem>
+#include <string>
 #include <tuple>
+#include <utility>
+
+#include "base/digest.hpp"
+#include "base/read_file.hpp"
 
 namespace hearsay {
 
@@ -14,10 +20,36 @@ inline struct stat status_of_file(const std::filesystem::path& path) {
   return is;
 }
 
-/// Differs once something has touched the file. A database writes in place, so the size says too little.
+/// Follows no link.
+inline std::filesystem::file_status status_of_name(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::symlink_status(path, error);
+}
+inline bool is_taken(const std::filesystem::path& path) { return exists(status_of_name(path)); }
+inline bool is_real_folder(const std::filesystem::path& path) { return is_directory(status_of_name(path)); }
+
+/// Stays the same under a new name. The time of birth tells it from a later file that gets the same inode.
+using FileIdentity = std::tuple<ino_t, time_t, long>;
+inline FileIdentity identity_of_file(const std::filesystem::path& path) {
+  struct statx is = {};
+  statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &is);
+  return {is.stx_ino, is.stx_btime.tv_sec, is.stx_btime.tv_nsec};
+}
+
+/// Differs once a system call has touched the file. A write through mmap may leave it as it is.
 using FileStamp = std::tuple<ino_t, off_t, time_t, long>;
 inline FileStamp stamp_of(const struct stat& is) {
   return {is.st_ino, is.st_size, is.st_ctim.tv_sec, is.st_ctim.tv_nsec};
+}
+
+/// Differs once the content of a regular file does. The stamp stands in for all beyond the first MiB.
+using Fingerprint = std::pair<std::string, FileStamp>;
+inline Fingerprint fingerprint_of(const std::filesystem::path& path) {
+  constexpr off_t kHead = 1 << 20;
+  std::error_code error;
+  const struct stat is = status_of_file(path);
+  const std::string head = read_file(path, error, kHead);
+  return {hash_of_text(head), error || is.st_size > kHead ? stamp_of(is) : FileStamp()};
 }
 
 }  // namespace hearsay

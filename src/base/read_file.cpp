@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <filesystem>
 
 #include "base/errors.hpp"
 
@@ -31,6 +32,14 @@ std::string read_file(const std::string& path, std::error_code& error, std::size
   if (file >= 0) close(file);
   if (error) bytes.clear();
   return bytes;
+}
+
+std::string why_not_readable(const std::string& path) {
+  std::error_code error;
+  const std::filesystem::file_status status = std::filesystem::status(path, error);
+  if (status.type() == std::filesystem::file_type::not_found) return "no such file";
+  if (error) return "cannot be read: " + error.message();
+  return is_regular_file(status) ? "" : "is not a regular file";
 }
 
 }  // namespace hearsay

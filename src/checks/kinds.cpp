@@ -5,18 +5,14 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/row.hpp"
 #include "checks/finding_kinds.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::checks {
 
 const std::vector<Kind>& kinds() {
-// Declares the function of a check, and calls it. A new row goes last: stores keep facts by their places.
-#define ROW(name)       \
-  [] {                  \
-    extern Kind name(); \
-    return name();      \
-  }()
+  // A new row goes last: stores keep facts by their places.
   static const std::vector<Kind> table = {ROW(delivery),
                                           ROW(sum),
                                           ROW(monotonic),
@@ -60,7 +56,6 @@ const std::vector<Kind>& kinds() {
                                           ROW(traffic_parts),
                                           ROW(slowest_write),
                                           ROW(writes_under_faults)};
-#undef ROW
   return table;
 }
 

@@ -6,7 +6,6 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <xxhash.h>
 
 #include <cerrno>
 #include <cstdlib>
@@ -14,6 +13,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/digest.hpp"
 #include "host/own_files.hpp"
 
 namespace hearsay::host {
@@ -44,8 +44,7 @@ Folder::Folder(const std::string& prefix)
 }
 
 Folder::Folder(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden)
-    : path_(temporary_folder() / fmt::format("{}hearsay-{:016x}", is_hidden ? "." : "",
-                                             XXH3_64bits(identity.data(), identity.size()))) {
+    : path_(temporary_folder() / ((is_hidden ? ".hearsay-" : "hearsay-") + hash_of_text(identity))) {
   constexpr int kTriesInSilence = 3'000;
   for (int tries = 0; try_to_lock(path_, lock_) && !lock_; ++tries) {
     if (is_abandoned && is_abandoned()) break;

@@ -8,7 +8,6 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <xxhash.h>
 
 #include <array>
 #include <charconv>
@@ -20,6 +19,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "base/digest.hpp"
 #include "base/errors.hpp"
 #include "base/units.hpp"
 #include "host/descriptor.hpp"
@@ -38,18 +38,14 @@ std::string& space() {
   return path;
 }
 
-/// The name of the link by which the guard knows an entrusted folder. A link that a node leaves has another.
-std::string name_of_trust(const std::string& folder) {
-  return fmt::format("{:016x}", XXH3_64bits(folder.data(), folder.size()));
-}
-
 void remove_space() {
   std::error_code error;
   if (space().empty()) return;
   for (const auto& link : std::filesystem::directory_iterator(space(), error)) {
     const std::filesystem::path folder = std::filesystem::read_symlink(link, error);
     const Descriptor lock(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    if (link.path().filename() == name_of_trust(folder) && flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
+    if (link.path().filename() == hash_of_text(folder.native()) &&
+        flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
       remove_tree(folder);
   }
   remove_tree(space());
@@ -205,7 +201,7 @@ std::string entrust_folder(const std::string& path) {
   if (space().empty() || !open_folder(space())) return "";
   std::error_code error;
   const std::string folder = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
-  const std::string link = space() + '/' + name_of_trust(folder);
+  const std::string link = space() + '/' + hash_of_text(folder);  // No link of a node has this name.
   return symlink(folder.c_str(), link.c_str()) == 0 ? link : "";
 }
 

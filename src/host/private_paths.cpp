@@ -9,7 +9,6 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <xxhash.h>
 
 #include <cerrno>
 #include <cstdint>
@@ -20,6 +19,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/digest.hpp"
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
 #include "host/folder.hpp"
@@ -80,8 +80,7 @@ bool make_mount_point(const fs::directory_entry& entry, const fs::path& point) {
 /// they add to it, and no fault takes that.
 void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, const NodeFolder& folder,
                   std::vector<BindMount>& plan) {
-  const fs::path stand_in =
-      folder.of_run() / fmt::format("parent-{:016x}", XXH3_64bits(parent.c_str(), parent.native().size()));
+  const fs::path stand_in = folder.of_run() / ("parent-" + hash_of_text(parent.native()));
   make_folders(folder.of_run(), stand_in);
   plan.push_back({parent, stand_in});
   std::error_code error;

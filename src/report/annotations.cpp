@@ -52,16 +52,16 @@ std::string annotations(const std::vector<TestSuite>& suites, const Conclusion& 
                     suite.name, fmt::format("{}: {}: {}", test.name, test.type, test.message));
         shown.insert(test.message);
       }
-  std::map<Note::Level, std::string> others;
+  std::map<Level, std::string> others;
   for (const Note& note : conclusion.notes)
     if (!note.has_case && !shown.contains(note.text)) {
       std::string& lines = others[note.level];
       lines += (lines.empty() ? "" : "\n") + note.sentence();
     }
   for (const auto& [level, lines] : others)
-    text += command(level == Note::Level::failure       ? "error"
-                    : level == Note::Level::not_checked ? "notice"
-                                                        : "warning",
+    text += command(level == Level::failure       ? "error"
+                    : level == Level::not_checked ? "notice"
+                                                  : "warning",
                     {}, "hearsay", lines);
   return text;
 }

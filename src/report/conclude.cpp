@@ -19,7 +19,6 @@ namespace hearsay::report {
 namespace {
 
 using verdict::Verdict;
-using Level = Note::Level;
 
 /// Gathers the verdicts and the notes of the scenarios or rows of a command.
 class Concluding {

@@ -13,9 +13,9 @@
 
 namespace hearsay::report {
 
-struct Note {
-  enum class Level : std::uint8_t { failure, inconclusive, warning, not_checked };
+enum class Level : std::uint8_t { failure, inconclusive, warning, not_checked };
 
+struct Note {
   Level level = Level::failure;
   std::string text = {};
   std::string subject = {};  ///< The scenarios, rows or test. Empty: the whole command.

@@ -10,7 +10,7 @@
 
 namespace hearsay::report {
 
-std::string_view mark_of(Note::Level level) {
+std::string_view mark_of(Level level) {
   constexpr std::array kMarks = {"✗", "?", "!", "–"};
   return kMarks.at(static_cast<std::size_t>(level));
 }
@@ -18,9 +18,9 @@ std::string_view mark_of(Note::Level level) {
 std::string text_of_notes(const Notes& notes, const TextStyle& style) {
   std::string text;
   for (const Note& note : notes)
-    text += marked_line(
-        note.level == Note::Level::failure ? verdict::Verdict::fail : verdict::Verdict::inconclusive,
-        mark_of(note.level), note.sentence(), style);
+    text +=
+        marked_line(note.level == Level::failure ? verdict::Verdict::fail : verdict::Verdict::inconclusive,
+                    mark_of(note.level), note.sentence(), style);
   return text;
 }
 
@@ -46,7 +46,7 @@ std::string markdown_of_notes(const Notes& notes) {
   bool is_in_list = false;
   bool has_gaps = false;
   for (const Note& note : notes) {
-    const bool is_gap = note.level == Note::Level::not_checked;
+    const bool is_gap = note.level == Level::not_checked;
     text += is_gap && !std::exchange(has_gaps, true) ? "\nNot checked:\n\n" : is_in_list ? "" : "\n";
     text += fmt::format("- {}{}\n", is_gap ? "" : std::string(mark_of(note.level)) + ' ',
                         markdown_text(note.sentence()));

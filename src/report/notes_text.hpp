@@ -10,7 +10,7 @@
 namespace hearsay::report {
 
 /// Returns "✗", "?", "!" or "–".
-std::string_view mark_of(Note::Level level);
+std::string_view mark_of(Level level);
 
 /// Returns a marked line for each note.
 std::string text_of_notes(const Notes& notes, const TextStyle& style);

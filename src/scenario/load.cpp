@@ -43,21 +43,11 @@ struct Extension {
   fail(from->where, fmt::format("cannot {} {}: {}", from->verb, quote(from->text), why));
 }
 
-/// Why a file is not even to be opened: a pipe or a device may never end. Empty for a regular file.
-std::string unfit(const fs::path& path) {
-  std::error_code error;
-  const fs::file_status status = fs::status(path, error);
-  if (status.type() == fs::file_type::not_found) return "no such file";
-  if (error) return "cannot be read: " + error.message();
-  if (fs::is_directory(status)) return "is a directory, not a scenario file";
-  return fs::is_regular_file(status) ? "" : "is not a regular file";
-}
-
 std::string read_text_file(const fs::path& path, const std::optional<Extension>& from,
                            std::size_t max_mebibytes) {
-  const std::string why = unfit(path);
-  if (!why.empty()) refuse(path, from, why);
   std::error_code error;
+  if (fs::is_directory(path, error)) refuse(path, from, "is a directory, not a scenario file");
+  if (const std::string why = why_not_readable(path); !why.empty()) refuse(path, from, why);
   std::string text = read_file(path, error, (max_mebibytes << 20) + 1);
   if (error) refuse(path, from, "cannot be read: " + error.message());
   if (text.starts_with("\177ELF"))

@@ -11,6 +11,7 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "base/read_file.hpp"
 #include "store/schema.hpp"
 
 namespace hearsay::store {
@@ -32,10 +33,7 @@ bool has_log(const std::string& path) {
 /// be writing. If the store may be written, it is opened for writing: this removes the other files again.
 Access access_to_read(const std::string& path) {
   std::error_code error;
-  const fs::file_status status = fs::status(path, error);
-  if (status.type() == fs::file_type::not_found) throw InputError(path + ": no such file");
-  if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
-  if (!fs::is_regular_file(status)) throw InputError(path + ": is not a regular file");
+  if (const std::string why = why_not_readable(path); !why.empty()) throw InputError(path + ": " + why);
   const fs::path folder = fs::canonical(path, error).parent_path();
   if (access(path.c_str(), W_OK) == 0 && access(folder.c_str(), W_OK) == 0) return Access::write;
   return has_log(path) ? Access::read : Access::immutable;

@@ -5,6 +5,7 @@
 
 #include "base/check.hpp"
 #include "base/random.hpp"
+#include "base/row.hpp"
 
 namespace hearsay::workload {
 namespace {
@@ -14,15 +15,8 @@ constexpr std::uint64_t kMaxDistinct = 52;  // numbers are exact up to 2^53 in e
 }  // namespace
 
 const std::vector<Kind>& kinds() {
-// Declares the function of a workload, and calls it.
-#define ROW(name)       \
-  [] {                  \
-    extern Kind name(); \
-    return name();      \
-  }()
   static const std::vector<Kind> table = {ROW(broadcast),  ROW(g_set),    ROW(g_counter),
                                           ROW(pn_counter), ROW(versions), ROW(map)};
-#undef ROW
   return table;
 }
 

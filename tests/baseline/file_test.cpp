@@ -155,7 +155,7 @@ TEST_F(BaselineFile, LeavesNothingOfAWriteThatIsKilled) {
 TEST_F(BaselineFile, ThatCannotBeReadOrWrittenIsRefused) {
   mkfifo(path("pipe").c_str(), 0600);
   for (const std::string& name : {path("."), path("pipe"), std::string("/dev/null")}) {
-    EXPECT_THAT(refusal([&] { read(name); }), HasSubstr(name + ": must be a regular file"));
+    EXPECT_THAT(refusal([&] { read(name); }), HasSubstr(name + ": is not a regular file"));
     EXPECT_THAT(refusal([&] { check_writable(name); }), HasSubstr(name + ": must be a regular file"));
   }
   const std::string nowhere = path("no/it.json");

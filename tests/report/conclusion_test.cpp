@@ -16,10 +16,8 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-class PlantedNote : public ::testing::TestWithParam<Note::Level> {
+class PlantedNote : public ::testing::TestWithParam<Level> {
  protected:
-  using Level = Note::Level;
-
   /// Each format escapes some character of it.
   static constexpr const char* kSecret = "made_up<4711>&";
 
@@ -133,11 +131,11 @@ TEST_P(PlantedNote, OfASearch) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, PlantedNote,
-                         ::testing::Values(Note::Level::failure, Note::Level::inconclusive,
-                                           Note::Level::warning, Note::Level::not_checked));
+                         ::testing::Values(Level::failure, Level::inconclusive, Level::warning,
+                                           Level::not_checked));
 
 TEST(MergedNotes, NameTheirRows_AndTheWorstComesFirst) {
-  const Note common = {Note::Level::warning, "slow"};
+  const Note common = {Level::warning, "slow"};
   const Notes notes = merge_notes({{"a", {common}},
                                    {"b", {common, {.text = "1 crash", .topic = "crashes"}}},
                                    {"c", {common, {.text = "2 crashes", .topic = "crashes"}}}});

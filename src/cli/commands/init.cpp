@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
 #include "cli/commands/commands.hpp"

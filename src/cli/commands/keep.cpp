@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "base/formatting.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"

@@ -5,7 +5,6 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <xxhash.h>
 
 #include <cstdio>
 #include <filesystem>
@@ -13,11 +12,12 @@
 #include <system_error>
 #include <vector>
 
+#include "base/digest.hpp"
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "base/own_folder_mark.hpp"
 #include "base/read_file.hpp"
 #include "base/replace_file.hpp"
-#include "cli/output/scenario_file.hpp"
 #include "cli/print.hpp"
 #include "host/descriptor.hpp"
 #include "host/guard.hpp"
@@ -27,13 +27,9 @@ namespace {
 
 constexpr const char* kEndingOfRun = ".run";
 
-std::string hash_of_text(std::string_view text) {
-  return fmt::format("{:016x}", XXH3_64bits(text.data(), text.size()));
-}
-
 bool has_hash(const std::filesystem::path& file, const std::string& hash) {
   std::error_code error;
-  if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(file, error))) return false;
+  if (!is_regular_file(status_of_name(file))) return false;
   return hash_of_text(read_file(file, error)) == hash && !error;
 }
 
@@ -43,11 +39,6 @@ void remove_own_files(const std::filesystem::path& folder) {
   for (std::string hash, name; list >> hash >> name;)
     if (name.find('/') == std::string::npos && has_hash(folder / name, hash))
       std::filesystem::remove(folder / name, error);
-}
-
-bool is_real_folder(const std::filesystem::path& path) {
-  std::error_code error;
-  return std::filesystem::is_directory(std::filesystem::symlink_status(path, error));
 }
 
 /// The subfolders that Hearsay has named and written.

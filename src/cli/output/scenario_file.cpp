@@ -12,11 +12,6 @@
 
 namespace hearsay::cli {
 
-bool is_taken(const std::filesystem::path& path) {
-  std::error_code error;
-  return std::filesystem::exists(std::filesystem::symlink_status(path, error));
-}
-
 std::filesystem::path seen_from(const std::filesystem::path& test, const std::filesystem::path& file) {
   namespace fs = std::filesystem;
   const fs::path from = fs::absolute(test).parent_path();

@@ -7,9 +7,6 @@
 
 namespace hearsay::cli {
 
-/// Whether anything has this name, even a broken link.
-bool is_taken(const std::filesystem::path& path);
-
 /// Returns the relative path from the folder of `test` to a file. It keeps the links in the file's path.
 std::filesystem::path seen_from(const std::filesystem::path& test, const std::filesystem::path& file);
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
+#include "base/file_status.hpp"
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
 #include "base/text.hpp"

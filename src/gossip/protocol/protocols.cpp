@@ -1,19 +1,13 @@
 #include "gossip/protocol/protocols.hpp"
 
 #include "base/check.hpp"
+#include "base/row.hpp"
 
 namespace hearsay::protocol {
 
 const std::vector<Kind>& protocols() {
-// Declares the function of a protocol, and calls it.
-#define ROW(name)       \
-  [] {                  \
-    extern Kind name(); \
-    return name();      \
-  }()
   static const std::vector<Kind> table = {ROW(push),      ROW(rumor), ROW(anti_entropy),
                                           ROW(push_pull), ROW(swim),  ROW(memberlist)};
-#undef ROW
   return table;
 }
 

@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "base/check.hpp"
+#include "base/row.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -32,19 +33,15 @@ std::vector<TrappedCall> with_families(std::vector<TrappedCall> table,
 }  // namespace
 
 const std::vector<TrappedCall>& trapped_calls(bool has_network) {
-// Declares the function of a family, and calls it.
-#define ROW(name)                        \
-  [] {                                   \
-    extern SyscallFamily name##_calls(); \
-    return name##_calls();               \
-  }()
+  using Kind = SyscallFamily;
   static const std::vector<TrappedCall> plain =
-      with_families({}, {ROW(time), ROW(timer), ROW(futex), ROW(file), ROW(disk), ROW(stream), ROW(poll),
-                         ROW(socket), ROW(thread), ROW(signal), ROW(identity), ROW(random)});
+      with_families({}, {ROW(time_calls), ROW(timer_calls), ROW(futex_calls), ROW(file_calls),
+                         ROW(disk_calls), ROW(stream_calls), ROW(poll_calls), ROW(socket_calls),
+                         ROW(thread_calls), ROW(signal_calls), ROW(identity_calls), ROW(random_calls)});
   static const std::vector<TrappedCall> with_network =
-      with_families(plain, {ROW(network_socket), ROW(network_option), ROW(network_byte), ROW(network_watch),
-                            ROW(network_machine), ROW(network_owner), ROW(user)});
-#undef ROW
+      with_families(plain, {ROW(network_socket_calls), ROW(network_option_calls), ROW(network_byte_calls),
+                            ROW(network_watch_calls), ROW(network_machine_calls), ROW(network_owner_calls),
+                            ROW(user_calls)});
   return has_network ? with_network : plain;
 }
 

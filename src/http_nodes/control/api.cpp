@@ -15,7 +15,6 @@
 namespace hearsay::control {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using scenario::Array;
 using scenario::Member;
 using scenario::Node;

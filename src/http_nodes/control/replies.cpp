@@ -6,8 +6,6 @@
 namespace hearsay::control {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
 Json one(std::string_view what, std::string_view where, std::string_view allowed) {
   return {{"what", what}, {"where", where}, {"allowed", allowed}};
 }

@@ -12,7 +12,9 @@
 
 namespace hearsay::control {
 
-Response ok(const nlohmann::ordered_json& value, int status = 200);
+using Json = nlohmann::ordered_json;
+
+Response ok(const Json& value, int status = 200);
 
 /// {"errors": [{"what": …, "where": …, "allowed": …}]}
 Response error(int status, std::string_view what, std::string_view where, std::string_view allowed);

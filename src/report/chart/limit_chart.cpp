@@ -50,7 +50,7 @@ Chart chart_of(const LimitResult& limit) {
     chart.panels.push_back(panel_of_search(limit, limit.next->rows, with_fanout(limit.next->fanout)));
   chart.marks = {"✗ marks a value at which the condition fails, and ? one that is too close to tell."};
   for (const Note& note : conclude(limit).notes)
-    if (note.level <= Note::Level::warning) chart.marks.push_back(note.sentence() + '.');
+    if (note.level <= Level::warning) chart.marks.push_back(note.sentence() + '.');
   return chart;
 }
 

@@ -16,7 +16,6 @@ namespace {
 
 using regression::Change;
 using regression::Status;
-using Level = Note::Level;
 
 constexpr int kBeforeOtherNotes = 100;
 

@@ -7,7 +7,6 @@
 namespace hearsay::report {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using regression::Change;
 
 /// Times are in milliseconds. It is null if a side has no value, or an infinite one.

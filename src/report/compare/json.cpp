@@ -9,8 +9,6 @@
 namespace hearsay::report {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
 Json settings(const VariantResult& row) {
   Json all = Json::object();
   for (const Setting& setting : row.settings) all[setting.key] = setting.value;

@@ -7,8 +7,6 @@
 namespace hearsay::report {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
 Json limit_rows(const LimitResult& limit) {
   return array_of(limit.rows, [&](const LimitRow& row) -> Json {
     return {{"value", row.value},

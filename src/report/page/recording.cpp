@@ -135,7 +135,7 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["expectations"] = report::array_of(judged.judgement.expectations, judged_object);
   recording["reasons"] = judged.judgement.reasons;
   report::Notes notes = report::notes_of(judged);
-  notes.push_back({report::Note::Level::not_checked, remedies.left_out});
+  notes.push_back({report::Level::not_checked, remedies.left_out});
   recording["notes"] =
       report::array_of(report::merge_notes({}, std::move(notes)), [](const report::Note& note) {
         return Json::array({report::mark_of(note.level), note.sentence()});

@@ -4,7 +4,6 @@
 #include <array>
 #include <cstdint>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,11 +19,11 @@
 #include "faults/window.hpp"
 #include "history/json_log.hpp"
 #include "metrics/run_log.hpp"
+#include "report/page/objects.hpp"
 
 namespace hearsay::page {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using metrics::RunLog;
 
 /// Gives each word a number, in the order in which they come.

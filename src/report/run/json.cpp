@@ -12,7 +12,6 @@
 namespace hearsay::report {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using metrics::Outcome;
 using metrics::Summary;
 

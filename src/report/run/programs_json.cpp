@@ -11,8 +11,6 @@
 namespace hearsay::report {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
 Json all_findings(const metrics::ProgramResult& programs) {
   Json all = Json::array();
   for (const metrics::Finding& finding : programs.findings) {

@@ -20,8 +20,6 @@
 namespace hearsay::report {
 namespace {
 
-using Level = Note::Level;
-
 /// Different bugs may break the same expectation, and their notes must not merge.
 std::vector<std::string> signatures_of(const scenario::MetricSpec* metric, const metrics::Outcome& outcome) {
   std::set<std::string> all;

@@ -145,10 +145,9 @@ std::string checks_in(const Result& result, const TextStyle& style, bool has_not
   if (is_brief(result, style))
     std::erase_if(notes, [&](const Note& note) {
       const bool is_too_many =
-          (note.level == Note::Level::warning || note.level == Note::Level::inconclusive) &&
-          ++warnings > kFewWarnings;
+          (note.level == Level::warning || note.level == Level::inconclusive) && ++warnings > kFewWarnings;
       hidden += is_too_many ? 1 : 0;
-      return is_too_many || note.level == Note::Level::not_checked;
+      return is_too_many || note.level == Level::not_checked;
     });
   const std::string text =
       expectations(result, style) + text_of_notes(notes, style) + more_in_details(hidden, "more note");

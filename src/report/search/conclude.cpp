@@ -11,7 +11,6 @@
 namespace hearsay::report {
 namespace {
 
-using Level = Note::Level;
 using LineEnd = record::TestSummary::End;
 
 std::string sentence_of_verdict(const record::Summary& summary) {

@@ -52,8 +52,7 @@ class PageOfHistory {
                     last_.unfinished.empty() ? "" : ". The search is not finished");
     Notes notes = conclusion_.notes;  // The table of signatures and the gaps follow.
     std::erase_if(notes, [](const Note& note) {
-      return note.level == Note::Level::not_checked ||
-             (note.has_case && note.level != Note::Level::inconclusive);
+      return note.level == Level::not_checked || (note.has_case && note.level != Level::inconclusive);
     });
     html += html_of(notes);
     if (!trends_.empty()) html += "<h2>Failures and warnings</h2>\n" + signatures();
@@ -194,7 +193,7 @@ class PageOfHistory {
                                 format_count(last_.tests.skipped, "test"));
     std::string open;
     for (const Note& note : conclusion_.notes)
-      if (note.level == Note::Level::not_checked)
+      if (note.level == Level::not_checked)
         open += fmt::format("<tr><td>{}<td>{}\n", markup(note.subject), markup(note.text));
     if (open.empty()) return html;
     return html + fmt::format("<h2>Not tested{}</h2>\n<table><tr><th>what<th>why\n{}</table>\n",

@@ -37,11 +37,9 @@ std::string about_failure(const record::Reproducer& failure) {
   return printable(text, "\n\t");
 }
 
-nlohmann::ordered_json text_or_null(const std::string& text) {
-  return text.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(text);
-}
+Json text_or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
 
-nlohmann::ordered_json trend_object(const record::Trend& trend) {
+Json trend_object(const record::Trend& trend) {
   return {{"signature", trend.reproducer.signature},
           {"status", trend.word()},
           {"count", trend.count},
@@ -54,20 +52,20 @@ nlohmann::ordered_json trend_object(const record::Trend& trend) {
           {"may_be_hidden", trend.may_be_hidden}};
 }
 
-nlohmann::ordered_json coverage_object(const record::Summary& summary) {
+Json coverage_object(const record::Summary& summary) {
   if (summary.has_stopped) return {};
   return {{"faults", array_of(record::counts_of(summary.counts, record::CoverageItem::Category::fault),
                               [](const auto& each) { return each.first; })},
           {"checks", summary.checks},
           {"not_tested", array_of(summary.gaps,
                                   [](const record::Gap& gap) {
-                                    return nlohmann::ordered_json{{"what", gap.what}, {"needs", gap.needs}};
+                                    return Json{{"what", gap.what}, {"needs", gap.needs}};
                                   })},
           {"undecided", summary.undecided},
           {"pairs", {{"tested", summary.tested_pairs}, {"all", summary.pairs}}}};
 }
 
-nlohmann::ordered_json failure_object(const record::Bug& bug) {
+Json failure_object(const record::Bug& bug) {
   const record::Reproducer& failure = bug.reproducer;
   return {{"kind", failure.kind},
           {"thresholds", failure.thresholds},
@@ -84,14 +82,13 @@ nlohmann::ordered_json failure_object(const record::Bug& bug) {
           {"may_shrink", failure.may_shrink},
           {"same_as", text_or_null(failure.same_as)},
           {"more_evidence", array_of(bug.more_evidence, [](const record::Reproducer& each) {
-             return nlohmann::ordered_json{
-                 {"row", each.test},         {"text", each.text},     {"thresholds", each.thresholds},
-                 {"story", each.timeline},   {"folder", each.folder}, {"repeat", each.repeat},
-                 {"scenario", each.scenario}};
+             return Json{{"row", each.test},         {"text", each.text},     {"thresholds", each.thresholds},
+                         {"story", each.timeline},   {"folder", each.folder}, {"repeat", each.repeat},
+                         {"scenario", each.scenario}};
            })}};
 }
 
-nlohmann::ordered_json line_object(const record::TestSummary& line, const record::Summary& summary) {
+Json line_object(const record::TestSummary& line, const record::Summary& summary) {
   const record::Bug* const warning = line.end == LineEnd::warning ? summary.warning(line.signature) : nullptr;
   return {{"name", line.test},
           {"result", word_of_end(line.end)},
@@ -123,7 +120,7 @@ void add_case(TestCase added, std::vector<TestCase>& cases) {
 std::string to_json(const SearchResult& result) {
   using Category = record::CoverageItem::Category;
   const record::Summary& summary = result.summary;
-  nlohmann::ordered_json failures = nlohmann::ordered_json::array();
+  Json failures = Json::array();
   std::map<std::string, std::uint64_t> warnings;
   std::map<std::string, std::uint64_t> first_runs;
   for (const record::Bug& bug : summary.bugs) {
@@ -135,7 +132,7 @@ std::string to_json(const SearchResult& result) {
       result.record;  // The same search always gives the same JSON.
   if (timeless)
     for (auto& [shard, part] : timeless->parts) part.spent = 0;
-  nlohmann::ordered_json purposes;
+  Json purposes;
   for (const auto& [purpose, count] : result.effort.by_purpose())
     purposes[purpose] = {{"runs", count.runs}, {"work", count.work}};
   const record::Bug* const first = summary.first_new();
@@ -149,13 +146,12 @@ std::string to_json(const SearchResult& result) {
        {"purposes", purposes},
        {"rows",
         array_of(summary.lines, [&](const record::TestSummary& line) { return line_object(line, summary); })},
-       {"maelstrom",
-        result.maelstrom_metrics ? maelstrom_object(*result.maelstrom_metrics) : nlohmann::ordered_json()},
-       {"failure", first == nullptr ? nlohmann::ordered_json() : failure_object(*first)},
+       {"maelstrom", result.maelstrom_metrics ? maelstrom_object(*result.maelstrom_metrics) : Json()},
+       {"failure", first == nullptr ? Json() : failure_object(*first)},
        {"failures", failures},
        {"warnings", warnings},
        {"caveats", summary.caveats},
-       {"coverage", result.record ? coverage_object(summary) : nlohmann::ordered_json()},
+       {"coverage", result.record ? coverage_object(summary) : Json()},
        {"tested",
         {{"faults", record::counts_of(summary.counts, Category::fault)},
          {"actions", record::counts_of(summary.counts, Category::action)},
@@ -164,8 +160,7 @@ std::string to_json(const SearchResult& result) {
        {"options", summary.identity.options},
        {"build", summary.identity.maker},
        {"nights", array_of(result.trends, trend_object)},
-       {"record",
-        timeless ? nlohmann::ordered_json(record::object_of(*timeless)) : nlohmann::ordered_json()}});
+       {"record", timeless ? Json(record::object_of(*timeless)) : Json()}});
 }
 
 std::string to_markdown(const SearchResult& result, const WriteContext& context) {

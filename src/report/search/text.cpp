@@ -53,7 +53,7 @@ std::string text_of_tested(const record::Summary& summary, const TextStyle& styl
 std::string text_of_gaps(const Conclusion& conclusion, std::size_t width) {
   std::string text;
   for (const Note& note : conclusion.notes)
-    if (note.level == Note::Level::not_checked && !note.has_case)
+    if (note.level == Level::not_checked && !note.has_case)
       text += "  " + wrapped(note.sentence(), 4, width) + '\n';
   return text.empty() ? "" : "Not tested:\n" + text;
 }
@@ -204,7 +204,7 @@ std::string summary_of(const record::Summary& summary, const TextStyle& style, c
   text += '\n' + (summary.has_stopped && summary.tested_pairs > 0 ? text_of_pairs(summary) : "") +
           counts_of_tests(summary) + line_of_counts(conclusion.counts, ending.spent, style);
   for (const Note& note : conclusion.notes)
-    if (note.level == Note::Level::warning && !note.has_case)
+    if (note.level == Level::warning && !note.has_case)
       text += wrapped(note.sentence() + '.', 0, style.width) + '\n';
   return fmt::format("{}Verdict: {}\n", text,
                      coloured(summary.verdict, verdict::to_string(summary.verdict), style));

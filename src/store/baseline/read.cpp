@@ -153,15 +153,6 @@ BaselineEntry read_entry(const Object& object, int schema, std::uint64_t& number
   return entry;
 }
 
-/// Why a file must not be opened. A pipe or a device may never end. Empty for a regular file.
-std::string unfit(const std::string& path) {
-  std::error_code error;
-  const fs::file_status status = fs::status(path, error);
-  if (status.type() == fs::file_type::not_found) return "no such file; --update writes it";
-  if (error) return "cannot be read: " + error.message();
-  return fs::is_regular_file(status) ? "" : "must be a regular file";
-}
-
 }  // namespace
 
 Baseline read_text(std::string_view text, const std::string& file) {
@@ -186,9 +177,9 @@ Baseline read_text(std::string_view text, const std::string& file) {
 }
 
 Baseline read(const std::string& path) {
-  const std::string why = unfit(path);
-  if (!why.empty()) fail({path}, why);
   std::error_code error;
+  if (const std::string why = why_not_readable(path); !why.empty())
+    fail({path}, fs::exists(path, error) || error ? why : why + "; --update writes it");
   if (fs::file_size(path, error) > kMaxBytes && !error)
     fail({path}, fmt::format("is larger than {} MiB", kMaxBytes >> 20));
   const std::string text = read_file(path, error, kMaxBytes);
