@@ -252,9 +252,9 @@ Tick Cluster::moment_of_start(Tick wanted) const {
   return wanted;
 }
 
-std::set<FileStamp> Cluster::stamps_in(const Machine& machine) {
+std::set<Fingerprint> Cluster::contents_in(const Machine& machine) {
   namespace fs = std::filesystem;
-  std::set<FileStamp> stamps;
+  std::set<Fingerprint> contents;
   std::error_code error;
   for (const fs::path& folder : {fs::path(machine.folder), fs::path(host::layer_of(machine.folder))})
     for (fs::recursive_directory_iterator each(folder, error), end; !error && each != end;
@@ -262,12 +262,12 @@ std::set<FileStamp> Cluster::stamps_in(const Machine& machine) {
       if (const struct stat is = status_of_file(each->path());
           S_ISREG(is.st_mode) && is.st_size > 0 &&
           !machine.files.contains(each->path().lexically_relative(machine.folder)))
-        stamps.insert(stamp_of(is));
-  return stamps;
+        contents.insert(fingerprint_of(each->path()));
+  return contents;
 }
 
 bool Cluster::has_changed(const Machine& machine) {
-  return machine.first_stamps && !std::ranges::includes(*machine.first_stamps, stamps_in(machine));
+  return machine.first_contents && !std::ranges::includes(*machine.first_contents, contents_in(machine));
 }
 
 bool Cluster::have_files_changed() const {
@@ -346,7 +346,7 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
 void Cluster::kill(NodeId node, bool wipe) {
   Machine& machine = of(node);
   have_files_changed_ |= has_changed(machine);
-  machine.first_stamps.reset();
+  machine.first_contents.reset();
   if (machine.program) machine.program->kill();
   machine.runs = false;
   machine.starts = kNever;

@@ -36,15 +36,14 @@ void make_plain(std::string& line) {
 
 Tick Cluster::now() const {
   if (is_virtual()) return virtual_now_;
-  return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - made_)
-      .count();
+  return (std::chrono::steady_clock::now() - made_) / std::chrono::microseconds(1);
 }
 
 void Cluster::begin() {
   began_ = now();
   for (Machine& machine : all_) {
     machine.log->begin(began_);
-    if (machine.runs) machine.first_stamps = stamps_in(machine);
+    if (machine.runs) machine.first_contents = contents_in(machine);
   }
 }
 

@@ -14,6 +14,8 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <map>
+#include <mutex>
 #include <span>
 
 #include "base/text.hpp"
@@ -93,6 +95,7 @@ Instructions make_filter(SeccompFilter::Traps traps) {
   std::erase_if(calls, [&](const TrappedCall& call) {
     using OnFiles = TrappedCall::OnFiles;
     if (call.is_of_containers) return !traps.users;
+    if (call.files == OnFiles::loads) return !traps.loads;
     if (traps.files) return false;
     return call.is_write ? !traps.output && !traps.network
                          : call.files == OnFiles::looks || call.files == OnFiles::changes ||
@@ -111,15 +114,11 @@ Instructions make_filter(SeccompFilter::Traps traps) {
 }
 
 const Instructions& filter_code(SeccompFilter::Traps traps) {
-  static const std::vector<Instructions> all = [] {
-    std::vector<Instructions> each;
-    each.reserve(16);
-    for (int bits = 0; bits < 16; ++bits)
-      each.push_back(make_filter({(bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0}));
-    return each;
-  }();
-  return all.at((traps.output ? 1U : 0U) | (traps.network ? 2U : 0U) | (traps.files ? 4U : 0U) |
-                (traps.users ? 8U : 0U));
+  static std::mutex mutex;
+  static std::map<SeccompFilter::Traps, Instructions> all;
+  const std::scoped_lock lock(mutex);
+  if (!all.contains(traps)) all[traps] = make_filter(traps);
+  return all[traps];
 }
 
 /// Two processes that take turns are ten times as fast on one processor. Since Linux 6.6 the kernel can wake

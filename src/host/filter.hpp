@@ -24,6 +24,8 @@ class SeccompFilter {
     bool network = false;  ///< and with it all writes
     bool files = false;    ///< see TrappedCall::OnFiles
     bool users = false;    ///< The program runs in an image.
+    bool loads = false;    ///< The node has lost its data, but for some files.
+    auto operator<=>(const Traps&) const = default;
   };
 
   /// Throws NotVirtual if too many files are open.

@@ -116,7 +116,8 @@ void Node::launch(Tick now) {
   std::optional<SeccompFilter> filter;
   if (setup_.randomness)
     filter.emplace(SeccompFilter::Traps{setup_.traps_writes, has_network, setup_.traps_files,
-                                        setup_.command.container != nullptr});
+                                        setup_.command.container != nullptr,
+                                        has_network && !setup_.network->remarks.spared.empty()});
   if (filter && setup_.has_debugger) filter->admit_debuggers();
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;

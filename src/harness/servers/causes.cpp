@@ -47,10 +47,12 @@ void FailureCauses::hear(const history::NodeChange& change) {
   host::net::Remarks& remarks = cluster_.stack(change.node).remarks;
   for (const std::string& path : remarks.written) {
     const struct stat is = status_of_file(path);
-    if (is.st_size == 0 || scenario::is_private(cluster_.server(change.node), path)) continue;
-    if (change.what == Change::Type::ready) stamps_when_ready_[path] = stamp_of(is);
-    if (change.was_up && stamp_of(is) != stamps_when_ready_[path]) changed_files_.insert(path);
-    if (loses_data && changed_files_.contains(path)) remarks.spared[{is.st_ino, is.st_size}] = path;
+    if (!S_ISREG(is.st_mode) || is.st_size == 0 || scenario::is_private(cluster_.server(change.node), path))
+      continue;
+    if (change.what == Change::Type::ready) contents_when_ready_[path] = fingerprint_of(path);
+    if (change.was_up && fingerprint_of(path) != contents_when_ready_[path]) changed_files_.insert(path);
+    if (loses_data && changed_files_.contains(path))
+      remarks.spared[identity_of_file(path)] = {path, is.st_size};
   }
 }
 

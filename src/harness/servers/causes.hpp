@@ -63,8 +63,8 @@ class FailureCauses {
   const scenario::Server& server_;
   const Cluster& cluster_;
   bool doubts_certificate_ = false;
-  std::map<std::string, FileStamp> stamps_when_ready_;  // of files outside of the nodes' folders
-  std::set<std::string> changed_files_;                 // those that have changed while a node was up
+  std::map<std::string, Fingerprint> contents_when_ready_;  // of files outside of the nodes' folders
+  std::set<std::string> changed_files_;                     // those that have changed while a node was up
 };
 
 }  // namespace hearsay::harness

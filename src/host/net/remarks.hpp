@@ -2,13 +2,13 @@
 
 // What the programs of one machine did that may explain why they do not work.
 
-#include <sys/types.h>
-
 #include <cstdint>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
+
+#include "base/file_status.hpp"
 
 namespace hearsay::host::net {
 
@@ -23,13 +23,13 @@ struct Remarks {
   std::set<std::uint16_t> called = {};   ///< all ports of localhost that they tried
   std::set<std::string> foreign = {};    ///< addresses of IPv4 that they tried to bind, but do not have
   std::set<std::string> read = {};       ///< paths outside of the system's folders that they opened to read
-  std::set<std::string> reread = {};     ///< files of `spared` that their writer has read again, unchanged
+  std::set<std::string> reread = {};     ///< files of `spared` that their writer has read again
 
   /// Each path of `written` with each program that wrote it.
   std::set<std::pair<std::string, std::string>> writers = {};
 
-  /// The paths of `written` that a loss of the node's data left whole, by inode and size.
-  std::map<std::pair<ino_t, off_t>, std::string> spared = {};
+  /// The paths of `written` that a loss of the node's data left whole, and their sizes.
+  std::map<FileIdentity, std::pair<std::string, off_t>> spared = {};
 
   template <typename T>
   static void add(std::set<T>& to, T what, std::size_t max = kMax) {

@@ -122,12 +122,6 @@ SyscallResult on_io_setup(Syscall& call) {
   return SyscallResult::go_on();
 }
 
-TrappedCall about_files(
-    int number, std::string_view name, TrappedCall::OnFiles files,
-    SyscallResult (*handle)(Syscall&) = [](Syscall&) { return SyscallResult::go_on(); }) {
-  return {.number = number, .name = name, .handle = handle, .files = files};
-}
-
 }  // namespace
 
 void note_synced_write(Machine& machine) {
@@ -150,7 +144,7 @@ void mind_synced_write(const Syscall& call) {
 
 bool is_stop_before(const Syscall& call, const TrappedCall& row) {
   using OnFiles = TrappedCall::OnFiles;
-  if (row.files != OnFiles::none && row.files != OnFiles::looks) return call.machine.stops_before(true);
+  if (row.files >= OnFiles::changes) return call.machine.stops_before(true);
   if (const std::optional<OpenRequest> opening = opening_of(call))
     return (opening->flags & (O_CREAT | O_TRUNC)) != 0 && call.machine.stops_before(true);
   const std::shared_ptr<File> file = row.is_write ? call.file(call.integer(0)) : nullptr;

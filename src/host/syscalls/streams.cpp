@@ -63,7 +63,7 @@ std::optional<SyscallResult> read_timer(Syscall& call) {
 SyscallResult on_read(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (call.machine.network != nullptr && file && file->kind == File::Kind::plain)
-    mind_opening(call, "", {.folder = call.integer(0), .path = 0, .flags = O_RDONLY});
+    note_rereading(call, call.integer(0));
   if (!file || file->kind == File::Kind::plain || file->kind == File::Kind::output || call.argument(2) == 0)
     return SyscallResult::go_on();
   if (file->kind == File::Kind::random) return read_random(call);

@@ -34,14 +34,21 @@ struct TrappedCall {
 
   /// These calls are trapped only in nodes that ask for that. In others, a call that syncs does nothing: a
   /// killed process loses nothing that it wrote. A call that gives a file another name is also trapped on a
-  /// network, since the file may be a socket that was just bound.
-  enum class OnFiles : std::uint8_t { none, looks, changes, names, syncs } files = OnFiles::none;
+  /// network, since the file may be a socket that was just bound. One that loads a file is trapped only
+  /// with Traps::loads.
+  enum class OnFiles : std::uint8_t { none, loads, looks, changes, names, syncs } files = OnFiles::none;
 
   bool is_of_containers = false;  ///< Only programs in an image have this row.
 };
 
 /// The number and the name of a call, for its row.
 #define HEARSAY_CALL(name) SYS_##name, #name
+
+inline TrappedCall about_files(
+    int number, std::string_view name, TrappedCall::OnFiles files,
+    SyscallResult (*handle)(Syscall&) = [](Syscall&) { return SyscallResult::go_on(); }) {
+  return {.number = number, .name = name, .handle = handle, .files = files};
+}
 
 using SyscallFamily = std::vector<TrappedCall>;
 

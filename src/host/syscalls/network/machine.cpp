@@ -93,18 +93,25 @@ std::string stat_of(const Syscall& call) {
   return text + '\n';
 }
 
-/// Only the program that wrote a file loads data from it. Others, such as tail and gzip, handle a log.
-void note_rereading(const Syscall& call, const std::string& path) {
-  net::Remarks& remarks = call.machine.network->remarks;
-  if (remarks.spared.empty() || call.machine.is_client) return;
-  const struct stat is = status_of_file(path);
-  if (const auto spared = remarks.spared.find({is.st_ino, is.st_size});
-      spared != remarks.spared.end() &&
-      remarks.writers.contains({spared->second, program_of(call.process.id())}))
-    remarks.reread.insert(spared->second);
+SyscallResult on_load(Syscall& call) {
+  note_rereading(call, call.integer(call.number() == SYS_mmap ? 4 : 0));
+  return SyscallResult::go_on();
 }
 
 }  // namespace
+
+/// Only the program that wrote a file loads data from it. Others, such as tail and gzip, handle a log. A file
+/// that has shrunk was begun anew.
+void note_rereading(const Syscall& call, int descriptor) {
+  net::Remarks& remarks = call.machine.network->remarks;
+  if (remarks.spared.empty() || call.machine.is_client) return;
+  const std::string file = path_of_file(call.process.id(), descriptor);
+  const auto spared = remarks.spared.find(identity_of_file(file));
+  if (spared == remarks.spared.end()) return;
+  const auto& [path, size] = spared->second;
+  if (status_of_file(file).st_size >= size && remarks.writers.contains({path, program_of(call.process.id())}))
+    remarks.reread.insert(path);
+}
 
 /// Without "search", resolvers would try each name in the domain of the host, too. They ask only DNS, so
 /// that the name server learns which names a program needs. If glibc read /etc/hosts afterwards, it would
@@ -134,13 +141,11 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
   const auto has_it = [&](const char* folder) { return path.starts_with(folder); };
   if (reads && (call.machine.container || std::ranges::any_of(kOfSystem, has_it))) return {};
   net::Stack& stack = *call.machine.network;
-  if (path.empty() && stack.remarks.spared.empty()) return {};
   std::error_code error;
   const std::string link = opening.folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", call.process.id())
                                                       : path_of_file(call.process.id(), opening.folder);
   const std::filesystem::path from = path.starts_with('/') ? "" : std::filesystem::read_symlink(link, error);
-  const std::string whole = (path.empty() ? from : from / path).lexically_normal();
-  if ((opening.flags & (O_WRONLY | O_APPEND | O_TRUNC | O_PATH)) == 0) note_rereading(call, whole);
+  const std::string whole = (from / path).lexically_normal();
   if (reads) {
     net::Remarks::add(stack.remarks.read, whole, kMaxPaths);
     return {};
@@ -165,13 +170,14 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
 
 SyscallFamily network_machine_calls() {
   const auto refuse = [](Syscall&) { return SyscallResult::give(-EPERM); };
-  const auto looks = [](int number, std::string_view name) {
-    return TrappedCall{
-        .number = number, .name = name, .handle = on_stat, .files = TrappedCall::OnFiles::looks};
-  };
-  return {looks(HEARSAY_CALL(stat)),
-          looks(HEARSAY_CALL(newfstatat)),
-          looks(HEARSAY_CALL(statx)),
+  using OnFiles = TrappedCall::OnFiles;
+  return {about_files(HEARSAY_CALL(stat), OnFiles::looks, on_stat),
+          about_files(HEARSAY_CALL(newfstatat), OnFiles::looks, on_stat),
+          about_files(HEARSAY_CALL(statx), OnFiles::looks, on_stat),
+          about_files(HEARSAY_CALL(pread64), OnFiles::loads, on_load),
+          about_files(HEARSAY_CALL(preadv), OnFiles::loads, on_load),
+          about_files(HEARSAY_CALL(preadv2), OnFiles::loads, on_load),
+          {HEARSAY_CALL(mmap), on_load, {4, {UINT32_MAX}, true}, false, {}, OnFiles::loads},
           {HEARSAY_CALL(sethostname), refuse},
           {HEARSAY_CALL(setdomainname), refuse},
           {HEARSAY_CALL(uname), on_uname},

@@ -87,9 +87,12 @@ void take_passed_files(Machine& machine);
 void signal_owners(Machine& machine);
 
 /// Refuses to open a file through which a program could change the real machine, and notes others that it
-/// writes or reads. An empty path stands for the file `opening.folder` itself, which is already open.
+/// writes or reads.
 std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
                                           const OpenRequest& opening);
+
+/// Call this when a program reads from a file. See Remarks::reread.
+void note_rereading(const Syscall& call, int descriptor);
 
 /// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
 /// The program opens it with `flags`.
