@@ -3,13 +3,10 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include <cstdint>
 #include <filesystem>
-#include <string>
 #include <tuple>
 #include <utility>
-
-#include "base/digest.hpp"
-#include "base/read_file.hpp"
 
 namespace hearsay {
 
@@ -42,14 +39,8 @@ inline FileStamp stamp_of(const struct stat& is) {
   return {is.st_ino, is.st_size, is.st_ctim.tv_sec, is.st_ctim.tv_nsec};
 }
 
-/// Differs once the content of a regular file does. The stamp stands in for all beyond the first MiB.
-using Fingerprint = std::pair<std::string, FileStamp>;
-inline Fingerprint fingerprint_of(const std::filesystem::path& path) {
-  constexpr off_t kHead = 1 << 20;
-  std::error_code error;
-  const struct stat is = status_of_file(path);
-  const std::string head = read_file(path, error, kHead);
-  return {hash_of_text(head), error || is.st_size > kHead ? stamp_of(is) : FileStamp()};
-}
+/// Differs once the content of a regular file does. Beyond 64 MiB of data, the stamp stands in.
+using Fingerprint = std::pair<std::uint64_t, FileStamp>;
+Fingerprint fingerprint_of(const std::filesystem::path& path);
 
 }  // namespace hearsay

@@ -93,7 +93,6 @@ Instructions make_filter(SeccompFilter::Traps traps) {
       traps.network ? kKill : kAllow;  // such a program would reach the real network
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) {
-    using OnFiles = TrappedCall::OnFiles;
     if (call.is_of_containers) return !traps.users;
     if (call.files == OnFiles::loads) return !traps.loads;
     if (traps.files) return false;
@@ -102,7 +101,7 @@ Instructions make_filter(SeccompFilter::Traps traps) {
                                (call.files == OnFiles::names && !traps.network);
   });
   for (TrappedCall& call : calls) {
-    if (!traps.files && call.files == TrappedCall::OnFiles::syncs) call.handle = nullptr;
+    if (!traps.files && call.files == OnFiles::syncs) call.handle = nullptr;
     if (traps.files && (call.number == SYS_write || call.number == SYS_writev)) call.when = {};
   }
   Instructions code = {load_word(offsetof(seccomp_data, arch)),

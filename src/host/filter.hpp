@@ -22,7 +22,7 @@ class SeccompFilter {
   struct Traps {
     bool output = false;
     bool network = false;  ///< and with it all writes
-    bool files = false;    ///< see TrappedCall::OnFiles
+    bool files = false;    ///< see OnFiles
     bool users = false;    ///< The program runs in an image.
     bool loads = false;    ///< The node has lost its data, but for some files.
     auto operator<=>(const Traps&) const = default;

@@ -114,10 +114,10 @@ void Node::launch(Tick now) {
   for (const Descriptor* ours : {&our_input, &our_output}) fcntl(ours->number(), F_SETFL, O_NONBLOCK);
   standard_.connect(std::move(our_input), std::move(our_output));
   std::optional<SeccompFilter> filter;
+  const bool loads = has_network && !setup_.network->remarks.spared.empty();
   if (setup_.randomness)
-    filter.emplace(SeccompFilter::Traps{setup_.traps_writes, has_network, setup_.traps_files,
-                                        setup_.command.container != nullptr,
-                                        has_network && !setup_.network->remarks.spared.empty()});
+    filter.emplace(SeccompFilter::Traps{setup_.traps_writes, has_network, setup_.traps_files || loads,
+                                        setup_.command.container != nullptr, loads});
   if (filter && setup_.has_debugger) filter->admit_debuggers();
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;

@@ -212,6 +212,7 @@ void Supervisor::handle(Thread& thread) {
   note_bound_socket(machine_);
   take_passed_files(machine_);
   signal_owners(machine_);
+  if (machine_.network != nullptr) note_rereading(call);
   if (const Nanos stall = std::exchange(thread.is_late, false) ? 0 : stall_before(row); stall > 0) {
     thread.is_late = true;
     thread.process->output.add_stall(stall);

@@ -51,8 +51,7 @@ void FailureCauses::hear(const history::NodeChange& change) {
       continue;
     if (change.what == Change::Type::ready) contents_when_ready_[path] = fingerprint_of(path);
     if (change.was_up && fingerprint_of(path) != contents_when_ready_[path]) changed_files_.insert(path);
-    if (loses_data && changed_files_.contains(path))
-      remarks.spared[identity_of_file(path)] = {path, is.st_size};
+    if (loses_data && changed_files_.contains(path)) remarks.spared[identity_of_file(path)] = path;
   }
 }
 

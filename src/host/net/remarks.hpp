@@ -28,8 +28,8 @@ struct Remarks {
   /// Each path of `written` with each program that wrote it.
   std::set<std::pair<std::string, std::string>> writers = {};
 
-  /// The paths of `written` that a loss of the node's data left whole, and their sizes.
-  std::map<FileIdentity, std::pair<std::string, off_t>> spared = {};
+  /// The paths of `written` that a loss of the node's data left whole, until they are begun anew.
+  std::map<FileIdentity, std::string> spared = {};
 
   template <typename T>
   static void add(std::set<T>& to, T what, std::size_t max = kMax) {

@@ -143,7 +143,6 @@ void mind_synced_write(const Syscall& call) {
 }
 
 bool is_stop_before(const Syscall& call, const TrappedCall& row) {
-  using OnFiles = TrappedCall::OnFiles;
   if (row.files >= OnFiles::changes) return call.machine.stops_before(true);
   if (const std::optional<OpenRequest> opening = opening_of(call))
     return (opening->flags & (O_CREAT | O_TRUNC)) != 0 && call.machine.stops_before(true);
@@ -153,7 +152,6 @@ bool is_stop_before(const Syscall& call, const TrappedCall& row) {
 }
 
 SyscallFamily disk_calls() {
-  using OnFiles = TrappedCall::OnFiles;
   return {about_files(HEARSAY_CALL(fsync), OnFiles::syncs, on_fsync),
           about_files(HEARSAY_CALL(fdatasync), OnFiles::syncs, on_fsync),
           about_files(HEARSAY_CALL(sync), OnFiles::syncs, on_sync),

@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "host/syscalls/files.hpp"
-#include "host/syscalls/network/network.hpp"
 #include "host/syscalls/random.hpp"
 #include "host/syscalls/table.hpp"
 #include "host/syscalls/timers.hpp"
@@ -62,8 +61,6 @@ std::optional<SyscallResult> read_timer(Syscall& call) {
 
 SyscallResult on_read(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
-  if (call.machine.network != nullptr && file && file->kind == File::Kind::plain)
-    note_rereading(call, call.integer(0));
   if (!file || file->kind == File::Kind::plain || file->kind == File::Kind::output || call.argument(2) == 0)
     return SyscallResult::go_on();
   if (file->kind == File::Kind::random) return read_random(call);

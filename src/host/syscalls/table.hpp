@@ -21,6 +21,12 @@ struct TrapCondition {
   std::uint32_t family = 0;  ///< if not 0: also all values that differ from this one only in their last byte
 };
 
+/// Calls on files are trapped only in nodes that ask for that. In others, a call that syncs does nothing: a
+/// killed process loses nothing that it wrote. A call that gives a file another name is also trapped on a
+/// network, since the file may be a socket that was just bound. One that loads a file is trapped only
+/// with Traps::loads.
+enum class OnFiles : std::uint8_t { none, loads, looks, changes, names, syncs };
+
 struct TrappedCall {
   int number;
   std::string_view name;
@@ -32,21 +38,16 @@ struct TrappedCall {
   /// If each of these arguments has its value, the call returns 0 without being trapped.
   std::vector<std::pair<std::size_t, std::uint32_t>> is_skipped_if = {};
 
-  /// These calls are trapped only in nodes that ask for that. In others, a call that syncs does nothing: a
-  /// killed process loses nothing that it wrote. A call that gives a file another name is also trapped on a
-  /// network, since the file may be a socket that was just bound. One that loads a file is trapped only
-  /// with Traps::loads.
-  enum class OnFiles : std::uint8_t { none, loads, looks, changes, names, syncs } files = OnFiles::none;
-
+  OnFiles files = OnFiles::none;
   bool is_of_containers = false;  ///< Only programs in an image have this row.
 };
 
 /// The number and the name of a call, for its row.
 #define HEARSAY_CALL(name) SYS_##name, #name
 
-inline TrappedCall about_files(
-    int number, std::string_view name, TrappedCall::OnFiles files,
-    SyscallResult (*handle)(Syscall&) = [](Syscall&) { return SyscallResult::go_on(); }) {
+inline SyscallResult go_on(Syscall&) { return SyscallResult::go_on(); }
+inline TrappedCall about_files(int number, std::string_view name, OnFiles files,
+                               SyscallResult (*handle)(Syscall&) = go_on) {
   return {.number = number, .name = name, .handle = handle, .files = files};
 }
 

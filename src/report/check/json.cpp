@@ -1,5 +1,4 @@
 #include <array>
-#include <nlohmann/json.hpp>
 
 #include "report/check/check.hpp"
 #include "report/result_object.hpp"

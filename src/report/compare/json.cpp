@@ -1,5 +1,3 @@
-#include <nlohmann/json.hpp>
-
 #include "report/compare/cells.hpp"
 #include "report/compare/choice.hpp"
 #include "report/compare/comparison.hpp"

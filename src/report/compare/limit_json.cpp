@@ -1,5 +1,3 @@
-#include <nlohmann/json.hpp>
-
 #include "report/compare/limit.hpp"
 #include "report/metric_cells.hpp"
 #include "report/result_object.hpp"

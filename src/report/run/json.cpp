@@ -1,5 +1,3 @@
-#include <nlohmann/json.hpp>
-
 #include "report/loss_words.hpp"
 #include "report/metric_cells.hpp"
 #include "report/report.hpp"

@@ -11,8 +11,6 @@
 namespace hearsay::report {
 namespace {
 
-using LineEnd = record::TestSummary::End;
-
 std::string sentence_of_verdict(const record::Summary& summary) {
   const auto count =
       static_cast<std::uint64_t>(std::ranges::count_if(summary.bugs, &record::Bug::is_distinct));

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/unicode.hpp"
@@ -18,8 +17,6 @@
 
 namespace hearsay::report {
 namespace {
-
-using LineEnd = record::TestSummary::End;
 
 const char* word_of_end(LineEnd end) {
   constexpr std::array kWords = {"passed", "failed", "untested", "warning", "untested"};

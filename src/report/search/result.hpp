@@ -16,6 +16,8 @@
 
 namespace hearsay::report {
 
+using LineEnd = record::TestSummary::End;
+
 struct SearchResult {
   record::Summary summary = {};
   std::optional<record::SearchRecord> record = {};  ///< Only `try` has one.

@@ -19,7 +19,6 @@ namespace hearsay::report {
 namespace {
 
 using verdict::Verdict;
-using LineEnd = record::TestSummary::End;
 
 constexpr std::size_t kIndentOfResults = 22;
 

@@ -93,24 +93,20 @@ std::string stat_of(const Syscall& call) {
   return text + '\n';
 }
 
-SyscallResult on_load(Syscall& call) {
-  note_rereading(call, call.integer(call.number() == SYS_mmap ? 4 : 0));
-  return SyscallResult::go_on();
-}
-
 }  // namespace
 
-/// Only the program that wrote a file loads data from it. Others, such as tail and gzip, handle a log. A file
-/// that has shrunk was begun anew.
-void note_rereading(const Syscall& call, int descriptor) {
+/// Only the program that wrote a file loads data from it. Others, such as tail and gzip, handle a log.
+void note_rereading(const Syscall& call) {
+  constexpr std::array kReads = {SYS_read, SYS_readv,    SYS_pread64, SYS_preadv,         SYS_preadv2,
+                                 SYS_mmap, SYS_sendfile, SYS_splice,  SYS_copy_file_range};
   net::Remarks& remarks = call.machine.network->remarks;
-  if (remarks.spared.empty() || call.machine.is_client) return;
-  const std::string file = path_of_file(call.process.id(), descriptor);
-  const auto spared = remarks.spared.find(identity_of_file(file));
-  if (spared == remarks.spared.end()) return;
-  const auto& [path, size] = spared->second;
-  if (status_of_file(file).st_size >= size && remarks.writers.contains({path, program_of(call.process.id())}))
-    remarks.reread.insert(path);
+  if (remarks.spared.empty() || call.machine.is_client || std::ranges::count(kReads, call.number()) == 0)
+    return;
+  const int source = call.integer(call.number() == SYS_mmap ? 4 : call.number() == SYS_sendfile ? 1 : 0);
+  if (const auto spared = remarks.spared.find(identity_of_file(path_of_file(call.process.id(), source)));
+      spared != remarks.spared.end() &&
+      remarks.writers.contains({spared->second, program_of(call.process.id())}))
+    remarks.reread.insert(spared->second);
 }
 
 /// Without "search", resolvers would try each name in the domain of the host, too. They ask only DNS, so
@@ -150,6 +146,7 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
     net::Remarks::add(stack.remarks.read, whole, kMaxPaths);
     return {};
   }
+  if ((opening.flags & O_TRUNC) != 0) stack.remarks.spared.erase(identity_of_file(whole));
   if (whole == "/dev/net/tun") {
     stack.lacks("TUN and TAP devices");
     return SyscallResult::give(-EPERM);
@@ -170,14 +167,13 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
 
 SyscallFamily network_machine_calls() {
   const auto refuse = [](Syscall&) { return SyscallResult::give(-EPERM); };
-  using OnFiles = TrappedCall::OnFiles;
   return {about_files(HEARSAY_CALL(stat), OnFiles::looks, on_stat),
           about_files(HEARSAY_CALL(newfstatat), OnFiles::looks, on_stat),
           about_files(HEARSAY_CALL(statx), OnFiles::looks, on_stat),
-          about_files(HEARSAY_CALL(pread64), OnFiles::loads, on_load),
-          about_files(HEARSAY_CALL(preadv), OnFiles::loads, on_load),
-          about_files(HEARSAY_CALL(preadv2), OnFiles::loads, on_load),
-          {HEARSAY_CALL(mmap), on_load, {4, {UINT32_MAX}, true}, false, {}, OnFiles::loads},
+          about_files(HEARSAY_CALL(pread64), OnFiles::loads),
+          about_files(HEARSAY_CALL(preadv), OnFiles::loads),
+          about_files(HEARSAY_CALL(preadv2), OnFiles::loads),
+          {HEARSAY_CALL(mmap), go_on, {4, {UINT32_MAX}, true}, false, {}, OnFiles::loads},  // of a file
           {HEARSAY_CALL(sethostname), refuse},
           {HEARSAY_CALL(setdomainname), refuse},
           {HEARSAY_CALL(uname), on_uname},

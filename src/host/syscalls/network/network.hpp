@@ -85,14 +85,12 @@ std::optional<SyscallResult> give_virtual_events(Syscall& call, File& epoll);
 /// Call these before each trapped call, and the second also when packets have come.
 void take_passed_files(Machine& machine);
 void signal_owners(Machine& machine);
+void note_rereading(const Syscall& call);
 
 /// Refuses to open a file through which a program could change the real machine, and notes others that it
 /// writes or reads.
 std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
                                           const OpenRequest& opening);
-
-/// Call this when a program reads from a file. See Remarks::reread.
-void note_rereading(const Syscall& call, int descriptor);
 
 /// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
 /// The program opens it with `flags`.
