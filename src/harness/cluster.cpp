@@ -252,17 +252,16 @@ Tick Cluster::moment_of_start(Tick wanted) const {
   return wanted;
 }
 
-std::set<Fingerprint> Cluster::contents_in(const Machine& machine) {
+std::map<std::string, Fingerprint> Cluster::contents_in(const Machine& machine) {
   namespace fs = std::filesystem;
-  std::set<Fingerprint> contents;
+  std::map<std::string, Fingerprint> contents;
   std::error_code error;
   for (const fs::path& folder : {fs::path(machine.folder), fs::path(host::layer_of(machine.folder))})
     for (fs::recursive_directory_iterator each(folder, error), end; !error && each != end;
          each.increment(error))
-      if (const struct stat is = status_of_file(each->path());
-          S_ISREG(is.st_mode) && is.st_size > 0 &&
+      if (S_ISREG(status_of_file(each->path()).st_mode) &&
           !machine.files.contains(each->path().lexically_relative(machine.folder)))
-        contents.insert(fingerprint_of(each->path()));
+        contents[each->path()] = fingerprint_of(each->path());
   return contents;
 }
 

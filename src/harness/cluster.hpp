@@ -129,7 +129,10 @@ class Cluster {
   NodeId end_of_machine(NodeId first) const { return options_.shares_machine ? nodes_ : first + 1; }
 
   /// Whether the data directory has a file with data that Hearsay did not put there.
-  bool has_own_files(NodeId node) const { return !contents_in(of(node)).empty(); }
+  bool has_own_files(NodeId node) const {
+    return std::ranges::any_of(contents_in(of(node)),
+                               [](const auto& each) { return each.second != Fingerprint(); });
+  }
 
   /// Whether the files of some node have changed between time 0 and its first end, or now.
   bool have_files_changed() const;
@@ -257,7 +260,7 @@ class Cluster {
     std::string folder;
     std::string command;
     AssertionFile assertions{host::assertions_of(folder)};
-    std::optional<std::set<Fingerprint>> first_contents = {};  // at time 0; nothing: it has gone down since
+    std::optional<std::map<std::string, Fingerprint>> first_contents = {};  // from time 0 to its first end
     std::unique_ptr<host::Disk> disk = {};
     std::optional<Container> container = {};
     std::shared_ptr<const host::PrivatePaths> private_paths = {};
@@ -308,7 +311,7 @@ class Cluster {
   host::net::NameServer name_server_{directory_};
   host::net::OneHost host_;
   Identities identities_;
-  static std::set<Fingerprint> contents_in(const Machine& machine);
+  static std::map<std::string, Fingerprint> contents_in(const Machine& machine);
   static bool has_changed(const Machine& machine);
 
   bool have_files_changed_ = false;  // on a machine that has gone down since

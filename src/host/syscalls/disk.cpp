@@ -23,6 +23,7 @@
 #include <utility>
 
 #include "host/disk.hpp"
+#include "host/net/stack.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/network/network.hpp"
 
@@ -62,10 +63,12 @@ SyscallResult on_msync(Syscall& call) {
 }
 
 SyscallResult on_resize(Syscall& call) {
-  Disk* const disk = call.machine.disk;
-  if (disk == nullptr) return SyscallResult::go_on();
   const std::string file =
       call.number() == SYS_truncate ? call.path(0) : path_of_file(call.process.id(), call.integer(0));
+  if (call.machine.network != nullptr && call.number() != SYS_fallocate && call.argument(1) == 0)
+    call.machine.network->remarks.spared.erase(identity_of_file(file));
+  Disk* const disk = call.machine.disk;
+  if (disk == nullptr) return SyscallResult::go_on();
   if (call.number() != SYS_fallocate)
     disk->resize(file, static_cast<off_t>(call.argument(1)));
   else if ((call.integer(1) & FALLOC_FL_KEEP_SIZE) == 0)
@@ -108,10 +111,10 @@ std::optional<off_t> end_of_write(const Syscall& call, bool appends) {
 }
 
 /// A file that gets a new name is written there.
-SyscallResult on_rename(Syscall& call) {
-  const bool has_folders = call.number() != SYS_rename;
+SyscallResult on_new_name(Syscall& call) {
+  const bool has_folders = call.number() != SYS_rename && call.number() != SYS_link;
   const OpenRequest target = {has_folders ? call.integer(2) : AT_FDCWD, call.argument(has_folders ? 3 : 1),
-                              O_WRONLY | O_TRUNC};
+                              O_WRONLY};
   if (call.machine.network == nullptr) return SyscallResult::go_on();
   return mind_opening(call, call.process.text_at(target.path), target).value_or(SyscallResult::go_on());
 }
@@ -166,11 +169,11 @@ SyscallFamily disk_calls() {
           about_files(HEARSAY_CALL(pwritev), OnFiles::changes),
           about_files(HEARSAY_CALL(truncate), OnFiles::changes, on_resize),
           about_files(HEARSAY_CALL(ftruncate), OnFiles::changes, on_resize),
-          about_files(HEARSAY_CALL(rename), OnFiles::names, on_rename),
-          about_files(HEARSAY_CALL(renameat), OnFiles::names, on_rename),
-          about_files(HEARSAY_CALL(renameat2), OnFiles::names, on_rename),
-          about_files(HEARSAY_CALL(link), OnFiles::names),
-          about_files(HEARSAY_CALL(linkat), OnFiles::names),
+          about_files(HEARSAY_CALL(rename), OnFiles::names, on_new_name),
+          about_files(HEARSAY_CALL(renameat), OnFiles::names, on_new_name),
+          about_files(HEARSAY_CALL(renameat2), OnFiles::names, on_new_name),
+          about_files(HEARSAY_CALL(link), OnFiles::names, on_new_name),
+          about_files(HEARSAY_CALL(linkat), OnFiles::names, on_new_name),
           about_files(HEARSAY_CALL(unlink), OnFiles::changes),
           about_files(HEARSAY_CALL(unlinkat), OnFiles::changes),
           about_files(HEARSAY_CALL(mkdir), OnFiles::changes),
