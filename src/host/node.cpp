@@ -21,6 +21,7 @@
 #include "base/free_memory.hpp"
 #include "host/last_words.hpp"
 #include "host/launch.hpp"
+#include "host/net/stack.hpp"
 #include "host/own_files.hpp"
 #include "host/proc.hpp"
 #include "host/supervisor.hpp"
