@@ -17,7 +17,7 @@ inline struct stat status_of_file(const std::filesystem::path& path) {
   return is;
 }
 
-/// Follows no link.
+/// Returns the status of a link itself, not that of its target. So even a broken link takes a name.
 inline std::filesystem::file_status status_of_name(const std::filesystem::path& path) {
   std::error_code error;
   return std::filesystem::symlink_status(path, error);
@@ -25,7 +25,7 @@ inline std::filesystem::file_status status_of_name(const std::filesystem::path& 
 inline bool is_taken(const std::filesystem::path& path) { return exists(status_of_name(path)); }
 inline bool is_real_folder(const std::filesystem::path& path) { return is_directory(status_of_name(path)); }
 
-/// Stays the same under a new name. The time of birth tells it from a later file that gets the same inode.
+/// A file keeps this under a new name. The time of birth tells it from a later file with the same inode.
 using FileIdentity = std::tuple<ino_t, time_t, long>;
 inline FileIdentity identity_of_file(const std::filesystem::path& path) {
   struct statx is = {};
@@ -33,13 +33,13 @@ inline FileIdentity identity_of_file(const std::filesystem::path& path) {
   return {is.stx_ino, is.stx_btime.tv_sec, is.stx_btime.tv_nsec};
 }
 
-/// Differs once a system call has touched the file. A write through mmap may leave it as it is.
+/// A stamp changes when a system call touches the file. A write through mmap may leave it as it is.
 using FileStamp = std::tuple<ino_t, off_t, time_t, long>;
 inline FileStamp stamp_of(const struct stat& is) {
   return {is.st_ino, is.st_size, is.st_ctim.tv_sec, is.st_ctim.tv_nsec};
 }
 
-/// Differs once the content of a regular file does. Beyond 64 MiB of data, the stamp stands in.
+/// A fingerprint changes with the content of a regular file. Beyond 64 MiB of data, it uses the stamp.
 using Fingerprint = std::pair<std::uint64_t, FileStamp>;
 Fingerprint fingerprint_of(const std::filesystem::path& path);
 

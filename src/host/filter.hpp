@@ -24,7 +24,7 @@ class SeccompFilter {
     bool network = false;  ///< and with it all writes
     bool files = false;    ///< see OnFiles
     bool users = false;    ///< The program runs in an image.
-    bool loads = false;    ///< The node has lost its data, but for some files.
+    bool loads = false;    ///< A wipe or a power failure has spared files outside of its folder.
     auto operator<=>(const Traps&) const = default;
   };
 

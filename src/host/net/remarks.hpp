@@ -28,7 +28,7 @@ struct Remarks {
   /// Each path of `written` with each program that wrote it.
   std::set<std::pair<std::string, std::string>> writers = {};
 
-  /// The paths of `written` that a loss of the node's data left whole, until they are begun anew.
+  /// The paths of `written` that a wipe or a power failure has spared, until a program empties them.
   std::map<FileIdentity, std::string> spared = {};
 
   template <typename T>
