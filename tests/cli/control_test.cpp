@@ -138,7 +138,8 @@ TEST_F(Control, ShowsItsVersionsToBrowsers) {
   up_.wait_for("Committed version 2 → count = 6\n");
   Json versions;
   while (versions.size() < 2) versions = Json::parse(ask("GET", "/recording").body)["versions"];
-  EXPECT_EQ(versions[0]["end"], "committed");
+  // Its end stays "open" while a message still carries it, so the page goes by the time of the commit.
+  EXPECT_GT(versions[0]["committed_us"], versions[0]["published_us"]);
   EXPECT_EQ(versions[0]["learned"].size(), 6U);
 }
 
