@@ -78,9 +78,7 @@ Kind skew() {
            .on_messages = false,
            .lasting = true,
            .check =
-               [](const scenario::Fault& rule) {
-                 return scenario::exactly_one_of(rule, {"factor", "step"});
-               },
+               [](const scenario::Fault& rule) { return scenario::exactly_one_of(rule, {"factor", "step"}); },
            .effect = Effect::skews,
            .momentary_with = "step",
            .momentary_effect = Effect::steps},

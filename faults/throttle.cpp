@@ -150,13 +150,13 @@ Kind throttle() {
                     .lasting = true,
                     .check = check_throttle,
                     .effect = Effect::drops},
-          .generators =
-              {{.name = "throttle",
-                .noun = "a throttle",
-                .keys =
-                    [](const RandomSource& random, const GeneratorContext&) {
-                      return fmt::format("rate = \"{}/s\"\nqueue = 20", random.one_of("rate", {5, 20, 100}));
-                    }}},
+          .generators = {{.name = "throttle",
+                          .noun = "a throttle",
+                          .keys =
+                              [](const RandomSource& random, const GeneratorContext&) {
+                                return fmt::format("rate = \"{}/s\"\nqueue = 20",
+                                                   random.one_of("rate", {5, 20, 100}));
+                              }}},
           .longest_delay = longest_wait,
           .delay_keys = {"queue", "rate", "bytes"},
           .instruction = "Limit, {sharing}, the rate of the messages",

@@ -29,7 +29,7 @@ constexpr std::string_view kBloat = "bloat";
 constexpr std::uint64_t kMebibyte = 1 << 20;
 
 struct Resource {
-  std::uint64_t metrics::ResourceUsage::*amount;
+  std::uint64_t metrics::ResourceUsage::* amount;
   std::string_view metric;
   std::string_view what;  // "its … grow"
   double min_step;        // in each repeat

@@ -36,10 +36,7 @@ void add_event(const Event& event, const timeval* timeout) {
 }
 
 // Without SIGPIPE, writing to a closed connection is an error of that write, not the end of the process.
-EventLoop::EventLoop()
-    : base_(make_base()),
-      timer_(evtimer_new(
-          base_, [](int, short, void*) {}, nullptr)) {
+EventLoop::EventLoop() : base_(make_base()), timer_(evtimer_new(base_, [](int, short, void*) {}, nullptr)) {
   std::signal(SIGPIPE, SIG_IGN);
 }
 

@@ -181,7 +181,7 @@ class CommitCounter {
   bool is_settled(VersionIndex index) const { return entries_[index].settled; }
   bool are_all_settled() const {
     return settled_ == entries_.size();
-  }                                                    ///< all versions, except external ones
+  }  ///< all versions, except external ones
   Tick last_settled() const { return last_settled_; }  ///< when the last one settled; 0: none did
   Tick deadline(VersionIndex index) const { return entries_[index].record.published + deadline_; }
   Version version(VersionIndex index) const { return entries_[index].record.version; }

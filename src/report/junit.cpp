@@ -110,7 +110,7 @@ std::string junit_xml(std::vector<TestSuite> suites, const Conclusion& conclusio
   pugi::xml_node root = document.append_child("testsuites");
   set(root, "name", "hearsay");
   Names names;
-  for (std::size_t part = 0; TestSuite & suite : suites) {
+  for (std::size_t part = 0; TestSuite& suite : suites) {
     const Notes notes = conclusion.notes_on(part++);
     suite.out.insert(0, text_of_notes(notes, {}));
     if (!suite.cases.empty()) add_notes(notes, suite.cases.front());

@@ -54,20 +54,20 @@ std::vector<std::string> fillings_of_bound(const std::string& text, const Values
 ValueType<Bound> bound_with(const Values& values, const Table& knobs) {
   const ValueType<Duration> plain = duration(kMillisecond, "5s");
   const std::string allowed = plain.allowed + R"(; or a sum with values, such as "2 * {timeout}ms + 5s")";
-  return {
-      allowed, [=](const Node& node) -> ParsedValue<Bound> {
-        const auto written = node.as<Text>();
-        if (written == nullptr || written->text.find_first_of("{*+") == std::string::npos)
-          return converted<Bound>(plain, [](Duration time) { return Bound{time}; }).read(node);
-        Bound bound = {.text = written->text};
-        for (const std::string& text : fillings_of_bound(bound.text, values, knobs)) {
-          const std::optional<Duration> time = sum_of_bound(text);
-          if (!time)
-            return {{}, mismatch(allowed, node) + (text == bound.text ? "" : ", which gives " + quote(text))};
-          if (bound.time == 0) bound.time = *time;
-        }
-        return {bound};
-      }};
+  return {allowed, [=](const Node& node) -> ParsedValue<Bound> {
+            const auto written = node.as<Text>();
+            if (written == nullptr || written->text.find_first_of("{*+") == std::string::npos)
+              return converted<Bound>(plain, [](Duration time) { return Bound{time}; }).read(node);
+            Bound bound = {.text = written->text};
+            for (const std::string& text : fillings_of_bound(bound.text, values, knobs)) {
+              const std::optional<Duration> time = sum_of_bound(text);
+              if (!time)
+                return {{},
+                        mismatch(allowed, node) + (text == bound.text ? "" : ", which gives " + quote(text))};
+              if (bound.time == 0) bound.time = *time;
+            }
+            return {bound};
+          }};
 }
 
 }  // namespace hearsay::scenario

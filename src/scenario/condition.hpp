@@ -35,8 +35,8 @@ enum class CompareOp { at_least, at_most, above, below, equal };
 /// A condition on the outcome, read from a text such as `commit_rate(within = "5s") >= 99%`.
 struct Condition {
   MetricId metric = MetricId::lost;
-  std::string field;  ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
-  std::string fault;  ///< the name, for MetricId::fault
+  std::string field;                 ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
+  std::string fault;                 ///< the name, for MetricId::fault
   const MetricSpec* spec = nullptr;  ///< for MetricId::of_check, and for a metric that a check measures
   double quantile = 0;               ///< 0.99 for p99; 0: no quantile
   std::optional<Duration> within;

@@ -61,7 +61,7 @@ std::vector<std::string> own_names_of(const ProgramConfig& programs, NodeId node
 
 /// Whether the node's server has this request, and is the first to have it where only the first is asked.
 /// Nodes for which `counts` is false are passed over.
-bool is_asked(const ProgramConfig& programs, std::optional<RequestSpec> Server::*request, NodeId node,
+bool is_asked(const ProgramConfig& programs, std::optional<RequestSpec> Server::* request, NodeId node,
               auto counts) {
   const std::optional<RequestSpec>& own = server_of(programs, node).*request;
   for (NodeId earlier = 0; own && own->on_first && earlier < node; ++earlier)

@@ -158,12 +158,12 @@ class ChainLoader {
   }
 
   Table load_compose(const fs::path& path, const std::optional<Extension>& from) {
-    const compose::Project project(
-        read_text_file(path, from, kMaxMebibytesOfPart), path,
-        [this](const fs::path& file, const Location& where) {
-          included_.push_back(identity(file));
-          return read_text_file(file, Extension{file, where, "read"}, kMaxMebibytesOfPart);
-        });
+    const compose::Project project(read_text_file(path, from, kMaxMebibytesOfPart), path,
+                                   [this](const fs::path& file, const Location& where) {
+                                     included_.push_back(identity(file));
+                                     return read_text_file(file, Extension{file, where, "read"},
+                                                           kMaxMebibytesOfPart);
+                                   });
     compose::ComposeResult composed = compose::description_of(project, std::exchange(services_, {}));
     for (const std::string& note : composed.notes)
       if (known_.notify != nullptr) known_.notify(note);

@@ -181,7 +181,7 @@ void for_each_text(Node& node, std::string_view key, bool reaches_program,
 
 /// Replaces one side of each spelling by the other, in one pass. A short text must be a whole word.
 std::string respelled(std::string_view text, const std::vector<SecretSpelling>& all,
-                      std::string SecretSpelling::*from, std::string SecretSpelling::*to) {
+                      std::string SecretSpelling::* from, std::string SecretSpelling::* to) {
   const auto is_of_word = [&](std::size_t at) {
     return at < text.size() &&
            (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '-' || text[at] == '_');

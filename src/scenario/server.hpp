@@ -140,7 +140,7 @@ struct Server {
 /// The requests of which a server has at most one each, by their keys.
 struct SingleRequest {
   std::string_view key;
-  std::optional<RequestSpec> Server::*request;
+  std::optional<RequestSpec> Server::* request;
 };
 inline constexpr std::array<SingleRequest, 11> kSingleRequests = {{{"ready", &Server::ready},
                                                                    {"setup", &Server::setup},

@@ -6,7 +6,7 @@ namespace hearsay::store {
 namespace {
 
 template <typename Struct, typename Value>
-constexpr auto detail(const char* key, Value Struct::*member) {
+constexpr auto detail(const char* key, Value Struct::* member) {
   return record::Field{key, member, record::kAnyNumber}.optional();
 }
 

@@ -139,7 +139,7 @@ void write_list(Database& database, std::string_view table, std::int64_t row,
 /// Writes the list of numbers that each of these records has.
 template <typename Record, typename Number>
 void write_numbers(Database& database, std::string_view table, std::int64_t row,
-                   const std::vector<Record>& all, std::vector<Number> Record::*list) {
+                   const std::vector<Record>& all, std::vector<Number> Record::* list) {
   Statement statement = insertion(database, table, 4);
   for (std::size_t record = 0; record < all.size(); ++record) {
     const std::vector<Number>& numbers = all[record].*list;
@@ -205,7 +205,7 @@ std::vector<Record> read_list(Database& database, std::string_view table, std::i
 
 /// Reads what `write_numbers` wrote.
 template <typename Record, typename Number>
-void read_numbers(Statement numbers, std::vector<Record>& all, std::vector<Number> Record::*list) {
+void read_numbers(Statement numbers, std::vector<Record>& all, std::vector<Number> Record::* list) {
   while (numbers.next()) {
     numbers.skip();
     const auto record = static_cast<std::size_t>(numbers.take_number());

@@ -9,7 +9,7 @@ using Steps = RunShape::Steps;
 using Load = RunShape::Load;
 
 /// The shapes in the order in which they come, spread evenly by their weights: a smooth weighted round robin.
-std::vector<const RunShape*> cycle_of(const SearchScale& scale, std::uint64_t RunShape::*weight) {
+std::vector<const RunShape*> cycle_of(const SearchScale& scale, std::uint64_t RunShape::* weight) {
   std::int64_t total = 0;
   for (const RunShape& shape : scale.shapes) total += static_cast<std::int64_t>(shape.*weight);
   std::vector<std::int64_t> credits(scale.shapes.size());

@@ -12,7 +12,7 @@ using metrics::MessageCounts;
 using metrics::Outcome;
 using metrics::Summary;
 
-template <std::uint64_t MessageCounts::*Count>
+template <std::uint64_t MessageCounts::* Count>
 double count(const MessageCounts& messages, const Summary&) {
   return static_cast<double>(messages.*Count);
 }

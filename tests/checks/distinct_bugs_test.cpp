@@ -41,9 +41,7 @@ class DistinctBugs : public ::testing::Test {
 
   static Bug false_assertion(const std::string& message) {
     return [line = R"({"antithesis_assert": {"condition": false, "message": ")" + message +
-                   "\"}}"](Written& run) {
-      run.add(history::Assertion{kSecond, 1, line});
-    };
+                   "\"}}"](Written& run) { run.add(history::Assertion{kSecond, 1, line}); };
   }
 
   /// Node 1 logs these lines, and exits with this status.

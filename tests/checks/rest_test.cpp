@@ -18,7 +18,7 @@ using ::testing::HasSubstr;
 
 /// The warnings of a run without writes in which a fault hits 24 times, and node 0 uses `amount` in each
 /// repeat. Without faults it uses nothing.
-std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::ResourceUsage::*what,
+std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::ResourceUsage::* what,
                                             const std::function<std::uint64_t(std::uint64_t)>& amount) {
   scenario::Scenario scenario = written_server();
   scenario.publish.versions = 0;

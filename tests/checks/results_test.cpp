@@ -48,83 +48,80 @@ void write_again(Written& run, bool breaks) {
 
 std::vector<Plot> plots() {
   using Slots = std::vector<VersionIndex>;
-  return {{"missing",
-           [](Written& run, bool breaks) {
-             run.read_all(2 * kSecond, {run.write(kSecond, 0)});
-             if (breaks) run.read(3 * kSecond, 1, {});
-           }},
-          {"gone",
-           [](Written& run, bool breaks) {
-             run.write(kSecond, 0);
-             run.read_all(2 * kSecond, breaks ? Slots() : Slots{0});
-           }},
-          {"diverged",
-           [](Written& run, bool breaks) {
-             run.read_all(2 * kSecond, {run.write(kSecond, 0, 1)});
-             if (breaks) run.read(3 * kSecond, 1, {});
-           },
-           [](Written&, bool) {}, "map"},
-          {"undone",
-           [](Written& run, bool breaks) {
-             run.read_all(2 * kSecond, {run.write(kSecond, 0, 1)});
-             run.write(9 * kSecond, 0, 1);
-             run.read_all(10 * kSecond, breaks ? Slots{0} : Slots{1});
-           },
-           [](Written&, bool) {}, "map"},
-          {"crashes", [](Written&, bool) {},
-           [](Written& run, bool breaks) {
-             if (breaks)
-               run.add(NodeChange{.at = kMinute,
-                                  .node = 1,
-                                  .what = NodeChange::Type::crashed,
-                                  .exit = ProcessExit::of_wait(1 << 8)});
-           }},
-          {"forbidden", [](Written&, bool) {},
-           [](Written& run, bool breaks) {
-             run.add(history::LogLine{kMinute, 0, breaks ? "panic" : "calm"});
-           }},
-          {"violations",
-           [](Written& run, bool breaks) {
-             run.add(history::Assertion{
-                 kSecond, 0,
-                 breaks ? R"({"antithesis_assert": {"message": "m", "condition": false}})"
-                        : R"({"antithesis_assert": {"message": "m", "condition": true}})"});
-           }},
-          {"objections",
-           [](Written& run, bool breaks) {
-             if (breaks) run.add(metrics::Finding{.metric = "objections"});
-           }},
-          {"mistaken",
-           [](Written& run, bool breaks) {
-             for (NodeId pair = breaks ? 2 : 0; pair < 9; ++pair)
-               run.add(history::Belief{kSecond, pair / 3, pair % 3, true});
-           }},
-          {"disagreements",
-           [](Written& run, bool breaks) {
-             for (NodeId node = 0; node < 3; ++node)
-               run.add(history::AgreementReply{kSecond, node, {breaks && node == 1 ? "b" : "a"}});
-           }},
-          {"read_only", [](Written&, bool) {}, write_again},
-          {"overdue",
-           [](Written& run, bool breaks) {
-             run.add(NodeChange{kSecond, 1, NodeChange::Type::leaves});
-             run.add(NodeChange{
-                 .at = 31 * kSecond, .node = 1, .what = NodeChange::Type::killed, .is_overdue = breaks});
-           }},
-          {"duplicates",
-           [](Written& run, bool breaks) {
-             for (int i = 0; i < 2; ++i) run.write(kSecond, 0);
-             run.read(2 * kSecond, 1, breaks ? Slots{0, 0, 1} : Slots{0, 1});
-           }},
-          {"stalled",
-           [](Written& run, bool breaks) {
-             run.add(NodeChange{kSecond, 2, NodeChange::Type::paused});
-             run.add(history::Sample{(breaks ? 31 : 3) * kSecond, 1, {run.write(2 * kSecond, 0)}, false});
-             run.add(NodeChange{31 * kSecond, 2, NodeChange::Type::resumed});
-           },
-           [](Written& run, bool) {
-             run.add(history::FaultFreeReference{true, 0, kSecond});
-           }}};
+  return {
+      {"missing",
+       [](Written& run, bool breaks) {
+         run.read_all(2 * kSecond, {run.write(kSecond, 0)});
+         if (breaks) run.read(3 * kSecond, 1, {});
+       }},
+      {"gone",
+       [](Written& run, bool breaks) {
+         run.write(kSecond, 0);
+         run.read_all(2 * kSecond, breaks ? Slots() : Slots{0});
+       }},
+      {"diverged",
+       [](Written& run, bool breaks) {
+         run.read_all(2 * kSecond, {run.write(kSecond, 0, 1)});
+         if (breaks) run.read(3 * kSecond, 1, {});
+       },
+       [](Written&, bool) {}, "map"},
+      {"undone",
+       [](Written& run, bool breaks) {
+         run.read_all(2 * kSecond, {run.write(kSecond, 0, 1)});
+         run.write(9 * kSecond, 0, 1);
+         run.read_all(10 * kSecond, breaks ? Slots{0} : Slots{1});
+       },
+       [](Written&, bool) {}, "map"},
+      {"crashes", [](Written&, bool) {},
+       [](Written& run, bool breaks) {
+         if (breaks)
+           run.add(NodeChange{.at = kMinute,
+                              .node = 1,
+                              .what = NodeChange::Type::crashed,
+                              .exit = ProcessExit::of_wait(1 << 8)});
+       }},
+      {"forbidden", [](Written&, bool) {},
+       [](Written& run, bool breaks) { run.add(history::LogLine{kMinute, 0, breaks ? "panic" : "calm"}); }},
+      {"violations",
+       [](Written& run, bool breaks) {
+         run.add(history::Assertion{kSecond, 0,
+                                    breaks
+                                        ? R"({"antithesis_assert": {"message": "m", "condition": false}})"
+                                        : R"({"antithesis_assert": {"message": "m", "condition": true}})"});
+       }},
+      {"objections",
+       [](Written& run, bool breaks) {
+         if (breaks) run.add(metrics::Finding{.metric = "objections"});
+       }},
+      {"mistaken",
+       [](Written& run, bool breaks) {
+         for (NodeId pair = breaks ? 2 : 0; pair < 9; ++pair)
+           run.add(history::Belief{kSecond, pair / 3, pair % 3, true});
+       }},
+      {"disagreements",
+       [](Written& run, bool breaks) {
+         for (NodeId node = 0; node < 3; ++node)
+           run.add(history::AgreementReply{kSecond, node, {breaks && node == 1 ? "b" : "a"}});
+       }},
+      {"read_only", [](Written&, bool) {}, write_again},
+      {"overdue",
+       [](Written& run, bool breaks) {
+         run.add(NodeChange{kSecond, 1, NodeChange::Type::leaves});
+         run.add(NodeChange{
+             .at = 31 * kSecond, .node = 1, .what = NodeChange::Type::killed, .is_overdue = breaks});
+       }},
+      {"duplicates",
+       [](Written& run, bool breaks) {
+         for (int i = 0; i < 2; ++i) run.write(kSecond, 0);
+         run.read(2 * kSecond, 1, breaks ? Slots{0, 0, 1} : Slots{0, 1});
+       }},
+      {"stalled",
+       [](Written& run, bool breaks) {
+         run.add(NodeChange{kSecond, 2, NodeChange::Type::paused});
+         run.add(history::Sample{(breaks ? 31 : 3) * kSecond, 1, {run.write(2 * kSecond, 0)}, false});
+         run.add(NodeChange{31 * kSecond, 2, NodeChange::Type::resumed});
+       },
+       [](Written& run, bool) { run.add(history::FaultFreeReference{true, 0, kSecond}); }}};
 }
 
 TEST(Results, AFigureIsZeroIfItHeldAndMoreIfItBroke) {

@@ -70,8 +70,7 @@ TEST(RunEach, ThrowsWhatTheTakerThrew) {
 TEST(RunEach, StartsNothingAfterItsTimeLimit) {
   TimeLimit over(0);
   int taken = 0;
-  LocalRunner(4).run_each(
-      shrinking_clusters(), [&](std::size_t, const Runs&) { return ++taken > 0; }, over);
+  LocalRunner(4).run_each(shrinking_clusters(), [&](std::size_t, const Runs&) { return ++taken > 0; }, over);
   EXPECT_EQ(taken, 0);
 }
 

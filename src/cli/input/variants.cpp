@@ -24,9 +24,8 @@ using ReadRow = std::function<Scenario(const Settings& row)>;
 std::vector<Variant> read_rows(const ReadRow& read, const std::vector<Settings>& rows) {
   constexpr std::size_t kWorthAThread = 32;
   std::vector<Variant> variants(rows.size());
-  runner::for_each_at_once(rows.size(), kWorthAThread, [&](std::size_t i) {
-    variants[i] = {rows[i], read(rows[i])};
-  });
+  runner::for_each_at_once(rows.size(), kWorthAThread,
+                           [&](std::size_t i) { variants[i] = {rows[i], read(rows[i])}; });
   return variants;
 }
 

@@ -110,7 +110,7 @@ class NodeStates {
 
   /// The last turn of a clock before `value`: an instant, or what the clock shows.
   template <typename Value>
-  const Turn& turn_before(NodeId node, Value value, Value Turn::*by) const {
+  const Turn& turn_before(NodeId node, Value value, Value Turn::* by) const {
     static const Turn none;
     const auto clock = clocks_.find(node);
     if (clock == clocks_.end()) return none;

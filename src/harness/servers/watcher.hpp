@@ -46,7 +46,7 @@ class Watcher {
 
   /// The request of a node; null: it has none, and is not watched. Some node must have one.
   using RequestOf = std::function<const scenario::RequestSpec*(const scenario::Server&)>;
-  static RequestOf single(std::optional<scenario::RequestSpec> scenario::Server::*request) {
+  static RequestOf single(std::optional<scenario::RequestSpec> scenario::Server::* request) {
     return
         [request](const scenario::Server& server) { return server.*request ? &*(server.*request) : nullptr; };
   }

@@ -9,19 +9,19 @@ namespace hearsay::host {
 namespace {
 
 /// `Effective` is the argument that has the effective id. -1 leaves it as it is.
-template <std::uint32_t UserIds::*Which, int Effective>
+template <std::uint32_t UserIds::* Which, int Effective>
 SyscallResult on_set_id(Syscall& call) {
   if (call.integer(Effective) != -1)
     call.process.ids.*Which = static_cast<std::uint32_t>(call.integer(Effective));
   return SyscallResult::give(0);
 }
 
-template <std::uint32_t UserIds::*Which>
+template <std::uint32_t UserIds::* Which>
 SyscallResult on_get_id(Syscall& call) {
   return SyscallResult::give(call.process.ids.*Which);
 }
 
-template <std::uint32_t UserIds::*Which>
+template <std::uint32_t UserIds::* Which>
 SyscallResult on_get_ids(Syscall& call) {
   for (int each = 0; each < 3; ++each) call.put(each, call.process.ids.*Which);
   return SyscallResult::give(0);

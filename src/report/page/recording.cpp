@@ -136,10 +136,9 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["reasons"] = judged.judgement.reasons;
   report::Notes notes = report::notes_of(judged);
   notes.push_back({report::Level::not_checked, remedies.left_out});
-  recording["notes"] =
-      report::array_of(report::merge_notes({}, std::move(notes)), [](const report::Note& note) {
-        return Json::array({report::mark_of(note.level), note.sentence()});
-      });
+  recording["notes"] = report::array_of(
+      report::merge_notes({}, std::move(notes)),
+      [](const report::Note& note) { return Json::array({report::mark_of(note.level), note.sentence()}); });
   recording["faults"] = fault_objects(faults, run.faults, run.seed, run.nodes, run.duration);
   const metrics::RunLog* const run_log = run.programs ? run.programs->run_log.get() : nullptr;
   recording["node_events"] = report::array_of(

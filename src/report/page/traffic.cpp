@@ -44,7 +44,7 @@ class Numbering {
 
 /// The greatest length at which to cut these texts, so that they fit into kMaxBodyBytes.
 template <typename Item>
-std::size_t length_that_fits(const std::vector<Item>& items, std::string Item::*text) {
+std::size_t length_that_fits(const std::vector<Item>& items, std::string Item::* text) {
   std::vector<std::size_t> sizes;
   sizes.reserve(items.size());
   for (const Item& item : items) sizes.push_back((item.*text).size());

@@ -54,10 +54,9 @@ Json coverage_object(const record::Summary& summary) {
   return {{"faults", array_of(record::counts_of(summary.counts, record::CoverageItem::Category::fault),
                               [](const auto& each) { return each.first; })},
           {"checks", summary.checks},
-          {"not_tested", array_of(summary.gaps,
-                                  [](const record::Gap& gap) {
-                                    return Json{{"what", gap.what}, {"needs", gap.needs}};
-                                  })},
+          {"not_tested",
+           array_of(summary.gaps,
+                    [](const record::Gap& gap) { return Json{{"what", gap.what}, {"needs", gap.needs}}; })},
           {"undecided", summary.undecided},
           {"pairs", {{"tested", summary.tested_pairs}, {"all", summary.pairs}}}};
 }

@@ -150,7 +150,7 @@ std::string text_of_line(const record::TestSummary& line, const TextStyle& style
   const std::string& notes = is_brief ? line.brief : line.text;
   const std::string text =
       wrapped(plain.empty() ? notes : fmt::format("({}) {}", plain, notes), kIndentOfResults, style.width);
-  const std::string head = line.end == LineEnd::passed ? coloured(Verdict::pass, "✓", style) + "  " + name
+  const std::string head = line.end == LineEnd::passed     ? coloured(Verdict::pass, "✓", style) + "  " + name
                            : line.end == LineEnd::untested ? "–  " + name
                            : line.end == LineEnd::failed
                                ? coloured(Verdict::fail, "✗  " + name, style)

@@ -80,8 +80,7 @@ class KeysOfTable {
 
   template <typename T>
   TypedKey<T> add(std::string_view name, const ValueType<T>& type, KeyDocumentation about) {
-    return typed<T>(
-        name, [type](const KeyContext&) { return type; }, std::move(about));
+    return typed<T>(name, [type](const KeyContext&) { return type; }, std::move(about));
   }
 
   /// Declares a key whose value is a table or a list with a reader of its own.

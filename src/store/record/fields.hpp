@@ -38,7 +38,7 @@ struct DamagedRecord : std::runtime_error {
 template <typename Struct, typename Value>
 struct Field {
   const char* key;
-  Value Struct::*member;
+  Value Struct::* member;
   std::uint64_t max = kMaxCount;
   bool may_lack = false;  ///< An older schema lacks the key, and the member keeps its default.
 

@@ -70,7 +70,7 @@ class Conclusions {
   }
 
  private:
-  std::size_t count_parts(bool ShardRecord::*is_so) const {
+  std::size_t count_parts(bool ShardRecord::* is_so) const {
     return static_cast<std::size_t>(
         std::ranges::count_if(record_.parts, [&](const auto& each) { return each.second.*is_so; }));
   }
@@ -138,7 +138,7 @@ class Conclusions {
     const bool has_judged_nothing = summary_.first_new() == nullptr &&
                                     (total_.passed == 0 || counts_of(total_.counts, Category::fault).empty());
     const char* const why = count_parts(&ShardRecord::has_stopped) > 0 ? "not run: a failure ended the search"
-                            : is_finished()                            ? "not run: the search left it out"
+                            : is_finished() ? "not run: the search left it out"
                                             : "not run: the search is not finished";
     std::multimap<std::uint64_t, std::string> by_place;
     for (const auto& [name, test] : record_.tests) by_place.emplace(test.place, name);

@@ -49,7 +49,7 @@ std::optional<std::string> abstract_name(const Syscall& call) {
   const auto header = number == SYS_sendmsg ? call.get<msghdr>(1) : msghdr{};
   const auto [at, given] =
       number == SYS_bind || number == SYS_connect ? Buffer{call.argument(1), call.argument(2)}
-      : number == SYS_sendto                      ? Buffer{call.argument(4), call.argument(5)}
+      : number == SYS_sendto ? Buffer{call.argument(4), call.argument(5)}
                              : Buffer{reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen};
   sockaddr_un address = {};
   const std::size_t size = static_cast<socklen_t>(given);
