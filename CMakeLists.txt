@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(hearsay VERSION 0.13.0 DESCRIPTION "Fault-injection chaos testing for gossip" LANGUAGES CXX)
 
 include(cmake/compiler.cmake)

@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 # Writes the commit of SOURCE to HEADER, if it changed. GIT may be missing, and SOURCE may be no checkout.
 set(commit "unknown commit")
 if(GIT)

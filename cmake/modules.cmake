@@ -1,10 +1,10 @@
 # Compiler settings, the libraries, and `module`, which makes one library of one folder.
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_FLAGS_RELEASE "-O3 -DNDEBUG")
-set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are none, and the scan would keep newer CMakes from unity builds.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are none, and the scan would prevent unity builds.
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
@@ -55,17 +55,15 @@ add_library(hearsay_options INTERFACE)
 target_compile_options(hearsay_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
                        -Wnon-virtual-dtor -Wold-style-cast -Woverloaded-virtual -ffp-contract=off -fsigned-char)
 # Warnings are errors for the compilers of the gate. A new warning of another one must not stop a user's build.
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 22)\\.")
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 22)\\.")
   target_compile_options(hearsay_options INTERFACE -Werror)
 endif()
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-psabi>)
-# g++ 12 sees overlapping copies in string concatenations where there are none (GCC bug 105651).
-target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
 # With this, g++ collects its garbage less often, and takes a tenth less time.
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 # With clang, -Wconversion also turns on -Wsign-conversion. With g++ it does not.
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>)
-# clang blames our code for a deprecated function that the std::stable_sort of g++ 12 calls.
+# clang blames our code for the deprecated std::aligned_storage in the headers of RapidCheck.
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 target_include_directories(hearsay_options INTERFACE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR})
 target_include_directories(hearsay_options SYSTEM INTERFACE ${RANDOM123_HEADERS} ${ROBIN_MAP_HEADERS})

@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 # Writes OUTPUT, a C++ source with the page in SOURCE. Its modules become one script: in the order that page.html
 # names, without their imports and exports.
 file(READ ${SOURCE}/page.html page)

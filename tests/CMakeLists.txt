@@ -167,7 +167,6 @@ target_include_directories(${engine_tests} PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 add_executable(example_node ${PROJECT_SOURCE_DIR}/examples/broadcast.cpp)
 target_link_libraries(example_node PRIVATE nlohmann_json::nlohmann_json Threads::Threads)
 target_compile_options(example_node PRIVATE -O0)
-target_compile_features(example_node PRIVATE cxx_std_20)
 target_compile_definitions(${cli_tests} PRIVATE HEARSAY_EXAMPLE_NODE="$<TARGET_FILE:example_node>")
 add_dependencies(${cli_tests} hearsay example_node beacon)
 

@@ -4,6 +4,5 @@ target_compile_definitions(hearsay-study PRIVATE HEARSAY_SOURCE_DIR="${PROJECT_S
 target_link_libraries(hearsay-study PRIVATE hearsay_options hearsay_cli fmt::fmt CLI11::CLI11)
 optimise(hearsay-study -O1)
 
-add_executable(beacon beacon/beacon.cpp)
-target_compile_features(beacon PRIVATE cxx_std_20) # A sanitizer would shift the times that tests measure with it.
+add_executable(beacon beacon/beacon.cpp) # A sanitizer would shift the times that tests measure with it.
 target_link_options(beacon PRIVATE -static-libstdc++ -static-libgcc) # It starts thousands of times.
