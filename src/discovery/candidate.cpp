@@ -69,7 +69,7 @@ std::optional<Duration> take_quiet(const Table& shipped, Table& asks) {
     return sum->text.find('{' + each.key + '}') != std::string::npos &&
            values.emplace(each.key, each.node.text()).second;
   });
-  const std::optional<scenario::Bound> bound = scenario::bound_with(values, {}).read({{}, *sum}).value;
+  const scenario::ParsedValue<scenario::Bound> bound = scenario::bound_with(values, {}).read({{}, *sum});
   return bound ? std::optional(bound->time) : std::nullopt;
 }
 

@@ -57,16 +57,16 @@ ValueType<Bound> bound_with(const Values& values, const Table& knobs) {
   return {allowed, [=](const Node& node) -> ParsedValue<Bound> {
             const auto written = node.as<Text>();
             if (written == nullptr || written->text.find_first_of("{*+") == std::string::npos)
-              return converted<Bound>(plain, [](Duration time) { return Bound{time}; }).read(node);
+              return plain.read(node).transform([](Duration time) { return Bound{time}; });
             Bound bound = {.text = written->text};
             for (const std::string& text : fillings_of_bound(bound.text, values, knobs)) {
               const std::optional<Duration> time = sum_of_bound(text);
               if (!time)
-                return {{},
-                        mismatch(allowed, node) + (text == bound.text ? "" : ", which gives " + quote(text))};
+                return bad_value(mismatch(allowed, node) +
+                                 (text == bound.text ? "" : ", which gives " + quote(text)));
               if (bound.time == 0) bound.time = *time;
             }
-            return {bound};
+            return bound;
           }};
 }
 

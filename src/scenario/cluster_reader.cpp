@@ -30,8 +30,8 @@ void read_group(Member& member, ClusterNames& members, std::vector<InputProblem>
   };
   if (const std::string_view why = refusal_of(member.key); !why.empty()) return refuse(member.where, why);
   ParsedValue<Selector> reading = read_as_meant(selector(SelectorContext::group, members), member.node);
-  if (!reading.value) refuse(member.node.where, reading.why);
-  members.groups.emplace(member.key, reading.value.value_or(Selector{Selector::Kind::ids}));
+  if (!reading) refuse(member.node.where, reading.error().why);
+  members.groups.emplace(member.key, reading.value_or(Selector{Selector::Kind::ids}));
 }
 
 void read_groups(Fields& fields, ClusterNames& members, std::vector<InputProblem>& problems) {

@@ -28,10 +28,10 @@ void read_entries(Fields& fields, const DeclaredKey& key, const ValueType<std::s
   const Member* const member = fields.take(key);
   if (member == nullptr) return;
   const auto table = member->node.as<Table>();
-  const auto is_right = [&](const Member& each) { return type.read(each.node).value.has_value(); };
+  const auto is_right = [&](const Member& each) { return type.read(each.node).has_value(); };
   if (table == nullptr || !std::ranges::all_of(table->members, is_right))
     return fields.refuse(*member, "must be " + key.allowed({}).text);
-  for (const Member& each : table->members) take(each.key, type.read(each.node).value.value());
+  for (const Member& each : table->members) take(each.key, type.read(each.node).value());
 }
 
 Mount read_mount(Node& node, std::vector<InputProblem>& problems) {
@@ -122,7 +122,7 @@ ValueType<std::vector<std::string>> literal_words(std::string_view example) {
   const std::string allowed = fmt::format("a list of strings, such as {}", example);
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
             auto words = read_each(literal_text(), node.array());
-            if (!node.is<Array>() || !words.value) return {{}, mismatch(allowed, node)};
+            if (!node.is<Array>() || !words) return bad_value(mismatch(allowed, node));
             return words;
           }};
 }
@@ -141,8 +141,8 @@ ValueType<std::uint32_t> fixed_address() {
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::uint32_t> {
             in_addr address = {};
             if (!node.is<Text>() || inet_pton(AF_INET, node.text().c_str(), &address) != 1)
-              return {{}, mismatch(allowed, node)};
-            return {ntohl(address.s_addr)};
+              return bad_value(mismatch(allowed, node));
+            return ntohl(address.s_addr);
           }};
 }
 

@@ -65,14 +65,14 @@ void read_names(Fields& fields, const ClusterNames& members, ProgramConfig& prog
     const ParsedValue<std::string> name = domain_name().read({{}, Text{each.key, {}}});
     const auto inner = each.node.as<Table>();
     const ParsedValue<Selector> nodes = read_as_meant(selector(SelectorContext::nodes, members), each.node);
-    if (!name.value)
+    if (!name)
       refuse(fmt::format("must be {}", kADomainName));
-    else if (inner != nullptr || (nodes.value && nodes.value->random()))
+    else if (inner != nullptr || (nodes && nodes->random()))
       refuse(
           R"(must stand for fixed nodes, such as "*", 3, "0..2" or a group; write a name with dots in quotes)");
-    else if (!nodes.value)
-      refuse(nodes.why);
-    else if (!programs.names.emplace(*name.value, *nodes.value).second)
+    else if (!nodes)
+      refuse(nodes.error().why);
+    else if (!programs.names.emplace(*name, *nodes).second)
       refuse("is there twice, or is the name of a group");
   }
 }
@@ -117,25 +117,23 @@ ValueType<std::string> private_path() {
         static const Pattern volume(R"(^[^:]+:(/[^:]*)(?::[a-zA-Z,]+)?$)");
         const std::string& text = node.text();
         if (const auto targets = volume.all_in(text); !targets.empty())
-          return {
-              {},
-              fmt::format(
-                  "cannot have the volume {}. Write only the path that the program uses: {}. It begins empty",
-                  quote(text), quote(targets.front()))};
+          return bad_value(fmt::format(
+              "cannot have the volume {}. Write only the path that the program uses: {}. It begins empty",
+              quote(text), quote(targets.front())));
         if (!text.starts_with('/') || text.size() > kMaxBytes || !form.is_in(text) || dots.is_in(text))
-          return {{}, mismatch(allowed, node)};
+          return bad_value(mismatch(allowed, node));
         const std::string path = text.substr(0, text.find_last_not_of('/') + 1);
         constexpr std::array<std::string_view, 9> kOfPrograms = {
             "", "/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/usr/bin", "/usr/lib"};
         if (std::ranges::count(kOfPrograms, path) > 0)
-          return {{},
-                  fmt::format("cannot have {}: a private path begins empty, and programs need that one. "
-                              "Name a folder below it",
-                              quote(text))};
+          return bad_value(
+              fmt::format("cannot have {}: a private path begins empty, and programs need that one. "
+                          "Name a folder below it",
+                          quote(text)));
         for (const std::string_view kernels : {"/dev", "/proc", "/sys"})
           if (is_at_or_below(path, kernels) && !is_at_or_below(path, "/dev/shm"))
-            return {{}, fmt::format("cannot have {}: {} belongs to the kernel", quote(text), kernels)};
-        return {path, {}};
+            return bad_value(fmt::format("cannot have {}: {} belongs to the kernel", quote(text), kernels));
+        return path;
       }};
 }
 
@@ -156,10 +154,10 @@ ValueType<std::string> restart_policy() {
       R"("no", "on-failure", "always", "unless-stopped", or a limit such as "on-failure:3")";
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
             if (const auto text = node.as<Text>(); text != nullptr && limit_in_policy(text->text))
-              return {text->text};
+              return text->text;
             const ParsedValue<std::string> plain =
                 choice({"no", "on-failure", "always", "unless-stopped"}).read(node);
-            return plain.value ? plain : ParsedValue<std::string>{{}, mismatch(allowed, node)};
+            return plain ? plain : bad_value(mismatch(allowed, node));
           }};
 }
 
@@ -171,23 +169,22 @@ ValueType<Subnet> private_subnet() {
             const auto table = node.as<Table>();
             const auto text = table == nullptr ? node.as<Text>() : table->find_text("network");
             const std::optional<Subnet> written = text == nullptr ? std::nullopt : subnet_in(text->text);
-            if (!written) return {{}, mismatch(allowed, node)};
+            if (!written) return bad_value(mismatch(allowed, node));
             Subnet subnet = *written;
             if (table != nullptr) {
               const Member* const skip = table->find("skip");
               const auto count = skip == nullptr ? nullptr : skip->node.as<std::int64_t>();
               if (table->members.size() != 2 || count == nullptr || *count < 0 || *count >= subnet.capacity())
-                return {{}, mismatch(allowed, node)};
+                return bad_value(mismatch(allowed, node));
               subnet.skipped = static_cast<std::uint32_t>(*count);
-              return {subnet, {}};
+              return subnet;
             }
             for (const Subnet range :
                  {Subnet{0x0A000000, 8}, {0xAC100000, 12}, {0xC0A80000, 16}, {0x64400000, 10}})
-              if (subnet.first >= range.first && subnet.broadcast() <= range.broadcast()) return {subnet, {}};
-            return {
-                {},
+              if (subnet.first >= range.first && subnet.broadcast() <= range.broadcast()) return subnet;
+            return bad_value(
                 fmt::format("must lie in 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 or 100.64.0.0/10, not {}",
-                            describe(node))};
+                            describe(node)));
           }};
 }
 
@@ -195,8 +192,8 @@ ValueType<std::string> domain_name() {
   return {std::string(kADomainName), [](const Node& node) -> ParsedValue<std::string> {
             std::string_view name = node.text();
             if (name.ends_with('.')) name.remove_suffix(1);
-            if (!is_domain_name(name)) return {{}, mismatch(kADomainName, node)};
-            return {lower_case(name), {}};
+            if (!is_domain_name(name)) return bad_value(mismatch(kADomainName, node));
+            return lower_case(name);
           }};
 }
 
@@ -205,7 +202,7 @@ ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& ty
   return {allowed, [type, allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
             constexpr std::size_t kMax = 100;
             const Array all = node.is<Array>() ? node.array() : Array{node};
-            if (all.empty() || all.size() > kMax) return {{}, mismatch(allowed, node)};
+            if (all.empty() || all.size() > kMax) return bad_value(mismatch(allowed, node));
             return read_each(type, all);
           }};
 }

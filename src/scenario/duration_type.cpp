@@ -39,8 +39,8 @@ ValueType<T> span_of(const std::string& allowed, Parse parse) {
             const auto text = node.as<Text>();
             std::optional<T> span;
             if (text != nullptr) span = parse(text->text);
-            if (span) return {span, {}};
-            return {{}, mismatch(allowed, node) + (is_bare_number(node) ? "; the unit is missing" : "")};
+            if (span) return *span;
+            return bad_value(mismatch(allowed, node) + (is_bare_number(node) ? "; the unit is missing" : ""));
           }};
 }
 
@@ -73,7 +73,7 @@ struct DistributionKeys : KeysOfTable {
 class DistributionReader {
  public:
   DistributionReader(const Node& node, Table table)
-      : table_(std::move(table)), fields_(table_, node.where, " in a distribution", reading_.inside) {}
+      : table_(std::move(table)), fields_(table_, node.where, " in a distribution", wrong_.inside) {}
 
   ParsedValue<DurationModel> read() {
     const bool shaped = fields_.require(keys_.distribution, model_.shape);
@@ -83,12 +83,12 @@ class DistributionReader {
     fields_.read(keys_.max, model_.high);
     fields_.finish();
     if (right()) check();
-    if (right()) reading_.value = model_;
-    return std::move(reading_);
+    if (!right()) return std::unexpected(std::move(wrong_));
+    return model_;
   }
 
  private:
-  bool right() const { return reading_.inside.empty() && reading_.why.empty(); }
+  bool right() const { return wrong_.inside.empty() && wrong_.why.empty(); }
 
   void read_jitter(bool shaped) {
     const Member* jitter = fields_.take(keys_.jitter);
@@ -108,7 +108,7 @@ class DistributionReader {
     refuse_above("mean", model_.mean, model_.high, "\"max\", ");
     if (model_.mean < model_.low) refuse("mean", "must be at least \"min\", ", model_.low, model_.mean);
     if (model_.high == kNever && RandomDuration(model_).max() > kHour)
-      reading_.why = "can be longer than 1h: it needs a \"max\"";
+      wrong_.why = "can be longer than 1h: it needs a \"max\"";
   }
 
   void refuse_above(std::string_view key, Duration span, Duration maximum, std::string_view name) {
@@ -120,7 +120,7 @@ class DistributionReader {
                    fmt::format("{}{}, not {}", must, format_duration(bound), format_duration(span)));
   }
 
-  ParsedValue<DurationModel> reading_;
+  BadValue wrong_;
   DurationModel model_ = {.high = kNever};
   Table table_;
   Fields fields_;
@@ -143,9 +143,9 @@ ValueType<Duration> duration(Duration minimum, std::string_view example) {
 ValueType<std::vector<Tick>> times() {
   const std::string allowed = R"(a list of times, such as ["1.5s", "20s"])";
   return {allowed, [allowed](const Node& node) -> ParsedValue<std::vector<Tick>> {
-            if (!node.is<Array>()) return {{}, mismatch(allowed, node)};
+            if (!node.is<Array>()) return bad_value(mismatch(allowed, node));
             auto all = read_each(duration(1, "1.5s"), node.array());
-            if (all.value) std::ranges::sort(*all.value);
+            if (all) std::ranges::sort(*all);
             return all;
           }};
 }

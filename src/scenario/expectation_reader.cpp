@@ -18,9 +18,9 @@ ValueType<std::string> phase(const std::vector<std::string>& names) {
   const std::string allowed = declared<ExpectKeys>().during.allowed({}).text;
   return {allowed, [allowed, names](const Node& node) -> ParsedValue<std::string> {
             const auto text = node.as<Text>();
-            if (text == nullptr) return {{}, mismatch(allowed, node)};
-            if (std::find(names.begin(), names.end(), text->text) != names.end()) return {text->text};
-            return {{}, mismatch(allowed, node) + hint_for(text->text, {names.begin(), names.end()})};
+            if (text == nullptr) return bad_value(mismatch(allowed, node));
+            if (std::find(names.begin(), names.end(), text->text) != names.end()) return text->text;
+            return bad_value(mismatch(allowed, node) + hint_for(text->text, {names.begin(), names.end()}));
           }};
 }
 

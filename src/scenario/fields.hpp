@@ -94,10 +94,10 @@ class Fields {
 template <typename T>
 ParsedValue<T> read_as_meant(const ValueType<T>& type, Node& node) {
   ParsedValue<T> written = type.read(node);
-  if (written.value) return written;
+  if (written) return written;
   for (Node& spelling : other_spellings(node)) {
     ParsedValue<T> reading = type.read(spelling);
-    if (!reading.value) continue;
+    if (!reading) continue;
     node = std::move(spelling);
     return reading;
   }
@@ -109,12 +109,12 @@ bool Fields::read_as(const DeclaredKey& key, const ValueType<T>& type, Into& int
   Member* member = take(key);
   if (member == nullptr) return false;
   ParsedValue<T> reading = read_as_meant(type, member->node);
-  if (!reading.value) {
-    problems_.insert(problems_.end(), reading.inside.begin(), reading.inside.end());
-    if (!reading.why.empty()) refuse(*member, reading.why, type.allowed);
+  if (!reading) {
+    problems_.append_range(reading.error().inside);
+    if (!reading.error().why.empty()) refuse(*member, reading.error().why, type.allowed);
     return false;
   }
-  into = static_cast<Into>(*std::move(reading.value));
+  into = static_cast<Into>(*std::move(reading));
   return true;
 }
 

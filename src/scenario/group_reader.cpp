@@ -28,14 +28,14 @@ void read_environment(Fields& fields, std::vector<std::string>& environment) {
   if (member == nullptr) return;
   auto* const table = std::get_if<Table>(&member->node.value);
   const auto is_right = [](const Member& variable) {
-    return (variable.node.is<Text>() || text_of_value(variable.node).value) && !variable.key.empty() &&
+    return (variable.node.is<Text>() || text_of_value(variable.node)) && !variable.key.empty() &&
            variable.key.find('=') == std::string::npos;
   };
   if (table == nullptr || !std::ranges::all_of(table->members, is_right))
     return fields.refuse(*member, "must be " + key.allowed({}).text);
   for (Member& variable : table->members) {
     if (!variable.node.is<Text>())
-      variable.node.value = Text{text_of_value(variable.node).value.value(), variable.node.where};
+      variable.node.value = Text{text_of_value(variable.node).value(), variable.node.where};
     environment.push_back(variable.key + "=" + variable.node.text());
   }
 }

@@ -65,8 +65,8 @@ std::optional<Extension> take_extension(Table& tree) {
   const Member* member = tree.find("extends");
   if (member == nullptr) return {};
   ParsedValue<std::string> reading = plain_text("base.toml").read(member->node);
-  if (!reading.value) fail(member->node.where, "\"extends\" " + reading.why);
-  Extension extension{*std::move(reading.value), member->node.where};
+  if (!reading) fail(member->node.where, "\"extends\" " + reading.error().why);
+  Extension extension{*std::move(reading), member->node.where};
   tree.erase("extends");
   return extension;
 }

@@ -35,13 +35,13 @@ std::optional<Value> default_of(const Parameter& declared, const ClusterNames& m
   static const ClusterNames kUnknown;
   if (declared.fallback.empty() || means_none(declared.fallback)) return {};
   const std::optional<Node> node = parse_value(declared.fallback, {});
-  ParsedValue<Value> reading = node ? value_of(declared, kUnknown).read(*node) : ParsedValue<Value>{};
-  HEARSAY_CHECK(reading.value.has_value(), "bad default of parameter " + std::string(declared.name));
+  ParsedValue<Value> reading = node ? value_of(declared, kUnknown).read(*node) : bad_value("");
+  HEARSAY_CHECK(reading.has_value(), "bad default of parameter " + std::string(declared.name));
   if (declared.limits().max == kAllNodes && members.nodes) {
-    auto& count = std::get<std::uint64_t>(*reading.value);
+    auto& count = std::get<std::uint64_t>(*reading);
     count = std::min<std::uint64_t>(count, *members.nodes);
   }
-  return std::move(reading.value);
+  return *std::move(reading);
 }
 
 void read_parameter(const Parameter& declared, const ClusterNames& members, Fields& fields,

@@ -87,10 +87,10 @@ ValueType<std::int64_t> date_of_start() {
             constexpr std::int64_t kFirst = 315'532'800;
             constexpr std::int64_t kEnd = 4'102'444'800;
             const auto date = node.as<Date>();
-            if (date == nullptr) return {{}, mismatch(allowed, node)};
+            if (date == nullptr) return bad_value(mismatch(allowed, node));
             if (date->seconds < kFirst || date->seconds >= kEnd)
-              return {{}, fmt::format("must be {}, not {}", allowed, date->text)};
-            return {date->seconds, {}};
+              return bad_value(fmt::format("must be {}, not {}", allowed, date->text));
+            return *date->seconds;
           }};
 }
 

@@ -11,9 +11,9 @@ ValueType<std::vector<std::string>> list_of_kinds(const Registry& known) {
   const ValueType<std::string> kind = choice(names_of(known.faults, &FaultKind::name));
   const std::string allowed = R"(a list of kinds of fault, such as ["power-off"])";
   return {allowed, [allowed, kind](const Node& node) -> ParsedValue<std::vector<std::string>> {
-            if (!node.is<Array>()) return {{}, mismatch(allowed, node)};
+            if (!node.is<Array>()) return bad_value(mismatch(allowed, node));
             auto all = read_each(kind, node.array());
-            if (!all.value) all.why = "has an entry that " + all.why;
+            if (!all) return bad_value("has an entry that " + all.error().why);
             return all;
           }};
 }

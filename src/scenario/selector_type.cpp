@@ -12,8 +12,6 @@ namespace {
 
 using Result = ParsedValue<Selector>;
 
-Result refuse(std::string why) { return {{}, std::move(why)}; }
-
 std::string allowed_of(SelectorContext what) {
   if (what == SelectorContext::group)
     return "nodes of a group: 3, \"0..9\", [1, 4], { count = 2 } or { share = \"10%\" }";
@@ -73,13 +71,13 @@ class SelectorReader {
 
   Result read(const Node& node) const {
     if (const auto text = node.as<Text>()) {
-      if (text->text == "*" && what_ != SelectorContext::group) return {Selector{}, {}};
+      if (text->text == "*" && what_ != SelectorContext::group) return Selector{};
       if (text->text == "initiator") return initiator();
     }
     if (const auto table = node.as<Table>()) return random(node, *table);
     if (const auto array = node.as<Array>()) return ids(node, *array);
     Selector one{Selector::Kind::ids};
-    return add(node, one) ? checked(std::move(one)) : refuse(mismatch(allowed_, node) + meant(node));
+    return add(node, one) ? checked(std::move(one)) : bad_value(mismatch(allowed_, node) + meant(node));
   }
 
  private:
@@ -87,24 +85,24 @@ class SelectorReader {
     switch (what_) {
       case SelectorContext::senders:
       case SelectorContext::side:
-        return {Selector{Selector::Kind::initiator}, {}};
+        return Selector{Selector::Kind::initiator};
       case SelectorContext::receivers:
-        return refuse("cannot be \"initiator\": the initiator receives no messages");
+        return bad_value("cannot be \"initiator\": the initiator receives no messages");
       case SelectorContext::latencies:
       case SelectorContext::group:
-        return refuse("cannot be \"initiator\": the initiator belongs to no group");
+        return bad_value("cannot be \"initiator\": the initiator belongs to no group");
       case SelectorContext::nodes:
         break;
     }
-    return refuse("cannot be \"initiator\": the initiator is not a node");
+    return bad_value("cannot be \"initiator\": the initiator is not a node");
   }
 
   Result ids(const Node& node, const Array& array) const {
-    if (array.empty()) return refuse("selects no node: the array is empty");
+    if (array.empty()) return bad_value("selects no node: the array is empty");
     Selector all{Selector::Kind::ids};
     for (const Node& element : array)
       if (!add(element, all))
-        return refuse(mismatch(allowed_, node) + " with " + describe(element) + meant(element));
+        return bad_value(mismatch(allowed_, node) + " with " + describe(element) + meant(element));
     return checked(std::move(all));
   }
 
@@ -140,73 +138,74 @@ class SelectorReader {
 
   Result checked(Selector selector) const {
     if (what_ == SelectorContext::latencies && selector.random())
-      return refuse(fmt::format("names the group {}, whose nodes are random: a latency needs fixed nodes",
-                                quote(selector.groups.front().name)));
+      return bad_value(fmt::format("names the group {}, whose nodes are random: a latency needs fixed nodes",
+                                   quote(selector.groups.front().name)));
     selector.ranges = joined(std::move(selector.ranges));
     const auto& ranges = selector.ranges;
     if (members_.nodes && !ranges.empty() && ranges.back().last >= *members_.nodes)
-      return refuse(
+      return bad_value(
           fmt::format("selects node {}, but the last node is {}", ranges.back().last, *members_.nodes - 1));
-    return {std::move(selector), {}};
+    return selector;
   }
 
   Result random(const Node& node, const Table& table) const {
     if (what_ == SelectorContext::latencies)
-      return refuse(mismatch(allowed_, node) + "; a latency needs fixed nodes");
+      return bad_value(mismatch(allowed_, node) + "; a latency needs fixed nodes");
     if (table.find("role") != nullptr) return role(table);
     if (table.members.size() == 1) {
       const Member& member = table.members.front();
       if (member.key == "count") return count(member.node);
       if (member.key == "share") return portion(member.node);
-      return refuse(fmt::format("has an unknown key {}{}", quote(member.key),
-                                hint_for(member.key, {"count", "share"})));
+      return bad_value(fmt::format("has an unknown key {}{}", quote(member.key),
+                                   hint_for(member.key, {"count", "share"})));
     }
-    return refuse(mismatch(allowed_, node));
+    return bad_value(mismatch(allowed_, node));
   }
 
   Result role(const Table& table) const {
     const auto names = names_of(members_.roles, &decltype(ClusterNames::roles)::value_type::first);
     if (names.empty())
-      return refuse("cannot have a role: that needs [nodes.roles], and only the nodes of a fault have one");
+      return bad_value(
+          "cannot have a role: that needs [nodes.roles], and only the nodes of a fault have one");
     const ParsedValue<std::string> name = choice(names).read(table.find("role")->node);
-    if (!name.value) return refuse("has a role that " + name.why);
-    Selector selector = {.kind = Selector::Kind::role, .role = *name.value};
+    if (!name) return bad_value("has a role that " + name.error().why);
+    Selector selector = {.kind = Selector::Kind::role, .role = *name};
     for (const Member& member : table.members) {
       if (member.key == "count") {
         Result counted = count(member.node);
-        if (!counted.value) return counted;
-        selector.count = counted.value->count;
+        if (!counted) return counted;
+        selector.count = counted->count;
       } else if (member.key == "of") {
         const auto of = whole_number(0, members_.nodes.value_or(kMaxNodes) - 1, 0).read(member.node);
-        if (!of.value) return refuse("has an \"of\" that " + of.why);
+        if (!of) return bad_value("has an \"of\" that " + of.error().why);
         if (!members_.roles.at(selector.role))
-          return refuse(
+          return bad_value(
               fmt::format("cannot have \"of\": the pattern of the role {} has no group that names a node",
                           quote(selector.role)));
-        selector.of = static_cast<NodeId>(*of.value);
+        selector.of = static_cast<NodeId>(*of);
       } else if (member.key != "role") {
-        return refuse(fmt::format("has an unknown key {}{}", quote(member.key),
-                                  hint_for(member.key, {"role", "of", "count"})));
+        return bad_value(fmt::format("has an unknown key {}{}", quote(member.key),
+                                     hint_for(member.key, {"role", "of", "count"})));
       }
     }
-    return {std::move(selector), {}};
+    return selector;
   }
 
   Result count(const Node& node) const {
     const auto reading = whole_number(1, members_.nodes.value_or(kMaxNodes), 2).read(node);
-    if (!reading.value) return refuse("has a count that " + reading.why);
+    if (!reading) return bad_value("has a count that " + reading.error().why);
     Selector selector{Selector::Kind::count};
-    selector.count = static_cast<std::uint32_t>(*reading.value);
-    return {std::move(selector), {}};
+    selector.count = static_cast<std::uint32_t>(*reading);
+    return selector;
   }
 
   static Result portion(const Node& node) {
     const auto reading = scenario::share().read(node);
-    if (!reading.value) return refuse("has a share that " + reading.why);
-    if (*reading.value <= 0) return refuse("selects no node: its share is 0");
+    if (!reading) return bad_value("has a share that " + reading.error().why);
+    if (*reading <= 0) return bad_value("selects no node: its share is 0");
     Selector selector{Selector::Kind::share};
-    selector.share = *reading.value;
-    return {std::move(selector), {}};
+    selector.share = *reading;
+    return selector;
   }
 
   SelectorContext what_;
@@ -226,8 +225,7 @@ ValueType<Selector> fixed_nodes() {
   const std::string allowed = R"("*", a node such as 3, a range such as "0..2", or a list of those)";
   return {allowed, [allowed](const Node& node) {
             const ParsedValue<Selector> nodes = selector(SelectorContext::nodes, kAny).read(node);
-            return nodes.value && !node.is<Table>() ? nodes
-                                                    : ParsedValue<Selector>{.why = mismatch(allowed, node)};
+            return nodes && !node.is<Table>() ? nodes : bad_value(mismatch(allowed, node));
           }};
 }
 

@@ -71,39 +71,37 @@ class SidesReader {
 
   SidesRead read(const Node& node) const {
     const auto array = node.as<Array>();
-    if (array == nullptr) return refuse(mismatch(kTwoSides, node));
+    if (array == nullptr) return bad_value(mismatch(kTwoSides, node));
     if (node.is_array_of<Array>() && !are_two_lists(*array)) return pairs(node);
     if (array->size() != 2)
-      return refuse(fmt::format("must be {}, not {} selectors", kTwoSides, array->size()));
+      return bad_value(fmt::format("must be {}, not {} selectors", kTwoSides, array->size()));
     std::vector<PartitionSides> one(1);
     const std::string why = pair(*array, one.front());
-    return why.empty() ? SidesRead{std::move(one)} : refuse(why);
+    return why.empty() ? SidesRead{std::move(one)} : bad_value(why);
   }
 
  private:
-  static SidesRead refuse(std::string why) { return {{}, std::move(why)}; }
-
   SidesRead pairs(const Node& node) const {
     const Array& array = node.array();
     if (array.size() > kMaxPairs)
-      return refuse(fmt::format("has {} pairs; at most {} are possible", array.size(), kMaxPairs));
+      return bad_value(fmt::format("has {} pairs; at most {} are possible", array.size(), kMaxPairs));
     std::vector<PartitionSides> all(array.size());
     for (std::size_t i = 0; i < all.size(); ++i) {
       if (!is_pair(array[i]))
-        return refuse(
+        return bad_value(
             fmt::format("has {}, and list {} is not a pair: write two sides, as in [[0, 1, 2], [3, 4]], or "
                         "pairs of sides, as in [[\"0..2\", \"*\"], [3, 4]]",
                         format_count(array.size(), "list"), i + 1));
       const std::string why = pair(array[i].array(), all[i]);
-      if (!why.empty()) return refuse(fmt::format("has a wrong pair {}: it {}", i + 1, why));
+      if (!why.empty()) return bad_value(fmt::format("has a wrong pair {}: it {}", i + 1, why));
     }
     const auto is_link = [](const PartitionSides& two) { return two.a.is_one_node() && two.b.is_one_node(); };
-    if (!are_two_flat_pairs(node) || !std::ranges::all_of(all, is_link)) return {std::move(all)};
+    if (!are_two_flat_pairs(node) || !std::ranges::all_of(all, is_link)) return all;
     Node links = node;
     keep_as_pairs(links);
     if (PartitionSides two; !pair(array, two).empty())
-      return refuse("looks like two sides. For two links, write " + toml_value(links));
-    return refuse(
+      return bad_value("looks like two sides. For two links, write " + toml_value(links));
+    return bad_value(
         fmt::format("may mean two sides, or two links. For the sides, write [{}]. For the links, write {}",
                     toml_value(node), toml_value(links)));
   }
@@ -111,10 +109,10 @@ class SidesReader {
   /// Reads `two` sides into `into`. Returns why they are wrong; empty: they are right.
   std::string pair(const Array& two, PartitionSides& into) const {
     ParsedValue<Selector> a = side_.read(two.front());
-    if (!a.value) return "has a first side that " + a.why;
+    if (!a) return "has a first side that " + a.error().why;
     ParsedValue<Selector> b = side_.read(two.back());
-    if (!b.value) return "has a second side that " + b.why;
-    into = {*std::move(a.value), *std::move(b.value)};
+    if (!b) return "has a second side that " + b.error().why;
+    into = {*std::move(a), *std::move(b)};
     return what_ == SelectorContext::side ? overlap(into) : "";
   }
 

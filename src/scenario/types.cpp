@@ -22,10 +22,9 @@ constexpr std::size_t kMaxName = 64;
 /// A type whose every error is a mismatch: `parse` gives the value of a node, or nothing.
 template <typename T, typename Parse>
 ValueType<T> type_of(const std::string& allowed, Parse parse) {
-  return {allowed, [allowed, parse](const Node& node) {
-            ParsedValue<T> reading{parse(node), {}};
-            if (!reading.value) reading.why = mismatch(allowed, node);
-            return reading;
+  return {allowed, [allowed, parse](const Node& node) -> ParsedValue<T> {
+            if (std::optional<T> value = parse(node)) return *std::move(value);
+            return bad_value(mismatch(allowed, node));
           }};
 }
 
@@ -70,7 +69,8 @@ ValueType<double> rate() {
       kMin, kMax, parse_rate);
   type.read = [read = type.read](const Node& node) -> ParsedValue<double> {
     if (!node.text().ends_with("bps") && !node.text().ends_with("bit")) return read(node);
-    return {{}, R"(has a unit of bandwidth; give a throttle its bytes per second, as in bytes = "125000/s")"};
+    return bad_value(
+        R"(has a unit of bandwidth; give a throttle its bytes per second, as in bytes = "125000/s")");
   };
   return type;
 }
@@ -148,11 +148,12 @@ ValueType<std::int64_t> whole_number(std::int64_t min, std::int64_t max, std::in
 
 ValueType<std::int64_t> count_of_nodes(std::int64_t min, const ClusterNames& members, std::int64_t example) {
   ValueType<std::int64_t> number = whole_number(min, kMaxNodes, example);
-  return {number.allowed, [&members, read = std::move(number.read)](const Node& node) {
+  return {number.allowed,
+          [&members, read = std::move(number.read)](const Node& node) -> ParsedValue<std::int64_t> {
             ParsedValue<std::int64_t> reading = read(node);
-            if (!reading.value || !members.nodes || *reading.value <= *members.nodes) return reading;
+            if (!reading || !members.nodes || *reading <= *members.nodes) return reading;
             const std::string max = fmt::format("at most {}, the number of nodes", *members.nodes);
-            return ParsedValue<std::int64_t>{{}, mismatch(max, node)};
+            return bad_value(mismatch(max, node));
           }};
 }
 
@@ -172,10 +173,10 @@ ValueType<std::string> choice(std::vector<std::string_view> words) {
   return {allowed,
           [allowed, words](const Node& node) -> ParsedValue<std::string> {
             const auto text = node.as<Text>();
-            if (text == nullptr) return {{}, mismatch(allowed, node)};
-            if (std::find(words.begin(), words.end(), text->text) != words.end()) return {text->text, {}};
+            if (text == nullptr) return bad_value(mismatch(allowed, node));
+            if (std::find(words.begin(), words.end(), text->text) != words.end()) return text->text;
             const std::string_view meant = word_meant(text->text, words);
-            return {{}, mismatch(allowed, node) + (meant.empty() ? "" : hint_for(text->text, words))};
+            return bad_value(mismatch(allowed, node) + (meant.empty() ? "" : hint_for(text->text, words)));
           },
           std::move(words)};
 }
@@ -204,17 +205,15 @@ ValueType<std::string> regular_expression() {
   return {
       allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
         const std::string& text = node.text();
-        if (text.empty()) return {{}, mismatch(allowed, node)};
+        if (text.empty()) return bad_value(mismatch(allowed, node));
         if (const std::string mistake = Pattern(text).mistake(); !mistake.empty())
-          return {{}, "is no regular expression of RE2: " + shortened(mistake)};
+          return bad_value("is no regular expression of RE2: " + shortened(mistake));
         for (const std::string_view word : words_in_braces(text, false))
           if (std::ranges::count(placeholders_of_servers(), word) > 0)
-            return {
-                {},
-                fmt::format(
-                    R"(cannot have the placeholder {{{}}}; write a group in its place, such as (\d+) or (\S+))",
-                    word)};
-        return {text, {}};
+            return bad_value(fmt::format(
+                R"(cannot have the placeholder {{{}}}; write a group in its place, such as (\d+) or (\S+))",
+                word));
+        return text;
       }};
 }
 

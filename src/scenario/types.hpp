@@ -4,6 +4,7 @@
 // error names as allowed.
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -17,14 +18,18 @@
 
 namespace hearsay::scenario {
 
-/// A value, or why there is none: `why`, which follows `"fanout" in [gossip] ` in an error, or `inside`,
-/// problems that have places of their own.
-template <typename T>
-struct ParsedValue {
-  std::optional<T> value = {};
-  std::string why = {};
-  std::vector<InputProblem> inside = {};
+/// Why a node gives no value.
+struct BadValue {
+  std::string why = {};                   ///< Follows `"fanout" in [gossip] ` in an error.
+  std::vector<InputProblem> inside = {};  ///< Problems that have places of their own.
 };
+
+template <typename T>
+using ParsedValue = std::expected<T, BadValue>;
+
+inline std::unexpected<BadValue> bad_value(std::string why) {
+  return std::unexpected(BadValue{std::move(why)});
+}
 
 template <typename T>
 struct ValueType {
@@ -49,9 +54,7 @@ template <typename To, typename From, typename Convert>
 ValueType<To> converted(ValueType<From> type, Convert convert) {
   return {type.allowed,
           [read = std::move(type.read), convert](const Node& node) -> ParsedValue<To> {
-            ParsedValue<From> reading = read(node);
-            if (!reading.value) return {{}, std::move(reading.why), std::move(reading.inside)};
-            return {convert(*std::move(reading.value))};
+            return read(node).transform(convert);
           },
           type.words};
 }
@@ -62,10 +65,10 @@ ParsedValue<std::vector<T>> read_each(const ValueType<T>& type, const Array& lis
   std::vector<T> all;
   for (const Node& each : list) {
     ParsedValue<T> one = type.read(each);
-    if (!one.value) return {{}, std::move(one.why)};
-    all.push_back(*std::move(one.value));
+    if (!one) return bad_value(std::move(one.error().why));
+    all.push_back(*std::move(one));
   }
-  return {std::move(all)};
+  return all;
 }
 
 /// From `min` to `max`.

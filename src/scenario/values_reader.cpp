@@ -97,10 +97,10 @@ ParsedValue<std::string> text_of_knob(const Node& node) {
   constexpr std::size_t kMaxChoices = 100;
   const Array& choices = node.array();
   if (choices.empty() || choices.size() > kMaxChoices)
-    return {{}, mismatch("a list of 1 to 100 choices, such as [15000, 500]", node)};
+    return bad_value(mismatch("a list of 1 to 100 choices, such as [15000, 500]", node));
   for (const Node& choice : choices)
-    if (const ParsedValue<std::string> one = text_of_value(choice); !one.value)
-      return {{}, "has a choice that " + one.why};
+    if (const ParsedValue<std::string> one = text_of_value(choice); !one)
+      return bad_value("has a choice that " + one.error().why);
   return text_of_value(choices.front());
 }
 
@@ -159,10 +159,10 @@ void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, 
 ParsedValue<std::string> text_of_value(const Node& node) {
   const auto text = node.as<Text>();
   if (node.is<Array>() || node.is<Table>() || node.is<Date>())
-    return {{}, mismatch("a string, a number, true or false", node)};
+    return bad_value(mismatch("a string, a number, true or false", node));
   if (text != nullptr && text->text.find('\0') != std::string::npos)
-    return {{}, "cannot have the character U+0000"};
-  return {text != nullptr ? text->text : describe(node)};
+    return bad_value("cannot have the character U+0000");
+  return text != nullptr ? text->text : describe(node);
 }
 
 Values valid_values(const Fields& nodes) {
@@ -170,8 +170,8 @@ Values valid_values(const Fields& nodes) {
   for (const TableOfValues& kind : kTablesOfValues)
     if (const Member* const member = nodes.find(kind.key))
       for (const Member& each : member->node.table().members)
-        if (ParsedValue<std::string> text = kind.read(each.node); text.value && why_no_name(each.key).empty())
-          values[each.key] = *std::move(text.value);
+        if (ParsedValue<std::string> text = kind.read(each.node); text && why_no_name(each.key).empty())
+          values[each.key] = *std::move(text);
   return values;
 }
 
@@ -185,9 +185,9 @@ Values read_values(Fields& nodes, std::vector<InputProblem>& problems) {
     for (const Member& each : table->members) {
       const std::string of_name = why_no_name(each.key);
       const ParsedValue<std::string> text = read(each.node);
-      if (!of_name.empty() || !text.value)
+      if (!of_name.empty() || !text)
         problems.push_back({each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key,
-                                                    of_name.empty() ? text.why : of_name)});
+                                                    of_name.empty() ? text.error().why : of_name)});
     }
   }
   return valid_values(nodes);

@@ -61,8 +61,8 @@ void visit_groups(TestCase& test, const Visit& visit) {
   const scenario::ClusterNames any;
   for (scenario::Node& group : groups) {
     scenario::Node& nodes = std::get<scenario::Table>(group.value).find("nodes")->node;
-    std::optional<scenario::Selector> selector =
-        scenario::selector(scenario::SelectorContext::nodes, any).read(nodes).value;
+    scenario::ParsedValue<scenario::Selector> selector =
+        scenario::selector(scenario::SelectorContext::nodes, any).read(nodes);
     if (!selector) continue;  // it names a group of the cluster
     visit_selector(*selector, visit);
     nodes = scenario::node_of(*selector);
@@ -78,8 +78,8 @@ void visit_sets(TestCase& test, NodeId max, const Visit& visit) {
   scenario::Table sets;
   const scenario::ClusterNames any;
   for (scenario::Member set : written->table().members) {
-    if (std::optional<scenario::Selector> selector =
-            scenario::selector(scenario::SelectorContext::group, any).read(set.node).value) {
+    if (scenario::ParsedValue<scenario::Selector> selector =
+            scenario::selector(scenario::SelectorContext::group, any).read(set.node)) {
       visit_selector(*selector, visit);
       selector->count = std::min(selector->count, max);
       if (selector->kind == scenario::Selector::Kind::ids && selector->ranges.empty()) continue;

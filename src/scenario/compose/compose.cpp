@@ -135,7 +135,7 @@ class Translation {
       add_name((yaml["hostname"] ? text_of(yaml["hostname"]) : yaml.key) + '.' + text_of(domain), service);
     for (NodeId i = 0; i < service.count && !yaml["container_name"]; ++i)
       if (const std::string name = fmt::format("{}-{}-{}", project_.name(), yaml.key, i + 1);
-          domain_name().read({{}, Text{name, {}}}).value)
+          domain_name().read({{}, Text{name, {}}}))
         names_[lower_case(name)].insert(service.first + i);
     for (const Yaml& network : entries_of(yaml["networks"]))
       for (const Yaml& alias : list_of(network["aliases"])) add_name(text_of(alias), service);
@@ -165,7 +165,7 @@ class Translation {
           const auto own = nodes.lower_bound(service.first);
           const auto end = nodes.lower_bound(service.first + service.count);
           if (const std::string whole = lower_case(fmt::format("{}.{}", name, domain));
-              own != end && names_.size() < kMaxNames && domain_name().read({{}, Text{whole, {}}}).value)
+              own != end && names_.size() < kMaxNames && domain_name().read({{}, Text{whole, {}}}))
             names_[whole].insert(own, end);
         }
   }

@@ -24,8 +24,7 @@ Yaml pool_of(const std::string& network, const Project& project) {
 std::uint32_t skipped_in(const Subnet& subnet, const Yaml& pool, NodeId nodes) {
   const std::uint32_t first =
       std::max(subnet_in(pool["ip_range"].text).value_or(subnet).first, subnet.first + 1);
-  const std::uint32_t gateway =
-      fixed_address().read({{}, Text{pool["gateway"].text, {}}}).value.value_or(first);
+  const std::uint32_t gateway = fixed_address().read({{}, Text{pool["gateway"].text, {}}}).value_or(first);
   const std::uint32_t skipped =
       (gateway >= first && gateway < first + 2 * nodes ? gateway : first - 1) - subnet.first;
   return std::min(skipped, subnet.capacity() - std::min(subnet.capacity(), nodes));
