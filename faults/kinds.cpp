@@ -101,7 +101,7 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
     return refuse("", fmt::format("needs servers, in [nodes] with a \"port\": {}", kind.why_not_elsewhere));
   if (worlds == "programs" && !has_programs)
     return refuse("", fmt::format("needs programs in [nodes]; {}", kind.why_not_elsewhere));
-  if (has_programs && worlds != "servers" && worlds.find("programs") == std::string_view::npos)
+  if (has_programs && worlds != "servers" && !worlds.contains("programs"))
     return refuse("", "does not work with programs in [nodes]");
   if (has_programs && fault.traits().drops_responses && !scenario.programs.server)
     refuse("", "does not work with programs in [nodes], whose messages have no responses");

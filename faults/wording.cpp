@@ -150,7 +150,7 @@ std::string FaultWording::in(std::string text) {
       text += fmt::format(fmt::runtime(form), take(key));
   if (says("direction", "one-way")) text += ", only in this direction";
   if (is_lasting(rule_) && rule_.window.length != kNever)
-    text += (text.find(',') == std::string::npos ? " " : ", ") + length();
+    text += (!text.contains(',') ? " " : ", ") + length();
   if (rule_.window.every != 0)
     text +=
         (rule_.effect == Effect::joins ? ", one every " : ", every ") + format_duration(rule_.window.every);

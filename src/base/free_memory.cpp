@@ -40,7 +40,7 @@ double cgroup_limit() {
   std::ifstream groups("/proc/self/cgroup");
   for (std::string line; std::getline(groups, line);) {
     const bool is_v2 = line.starts_with("0::/");
-    if (!is_v2 && line.find(":memory:/") == std::string::npos) continue;
+    if (!is_v2 && !line.contains(":memory:/")) continue;
     std::filesystem::path folder = is_v2 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory";
     for (const auto& name : std::filesystem::path(line.substr(line.find('/')))) {
       folder /= name.relative_path();

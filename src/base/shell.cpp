@@ -9,9 +9,7 @@ namespace {
 
 constexpr std::string_view kBetweenWords = " \t;&|<>()\n";
 
-bool is_one_of(char letter, std::string_view letters) {
-  return letters.find(letter) != std::string_view::npos;
-}
+bool is_one_of(char letter, std::string_view letters) { return letters.contains(letter); }
 
 bool has_only_blanks(std::string_view text) {
   return text.find_first_not_of(" \t") == std::string_view::npos;
@@ -89,7 +87,7 @@ bool sets_variable(std::string_view text) {
 std::vector<std::string> paths_of_program(const std::string& name, std::string_view path) {
   std::vector<std::string> paths;
   std::istringstream folders((std::string(path)));
-  for (std::string folder; name.find('/') == std::string::npos && std::getline(folders, folder, ':');)
+  for (std::string folder; !name.contains('/') && std::getline(folders, folder, ':');)
     paths.push_back(std::filesystem::path(folder) / name);
   return paths.empty() ? std::vector{name} : paths;
 }

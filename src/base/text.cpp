@@ -72,7 +72,7 @@ std::string quote(std::string_view text) {
 
 bool has_curly_quotes(std::string_view text) {
   return std::ranges::any_of(std::array{"“", "”", "„", "‘", "’", "‚", "«", "»"},
-                             [text](const char* mark) { return text.find(mark) != std::string_view::npos; });
+                             [text](const char* mark) { return text.contains(mark); });
 }
 
 std::string listed(const std::vector<std::string_view>& words, std::string_view conjunction) {

@@ -52,7 +52,7 @@ std::string printable(std::string_view text, std::string_view kept) {
     const std::optional<Character> next = first_character(text);
     if (!next)
       out += "\uFFFD";
-    else if (!is_control(next->code) || kept.find(text[0]) != std::string_view::npos)
+    else if (!is_control(next->code) || kept.contains(text[0]))
       out += text.substr(0, next->bytes);
     else
       out += escape_of(next->code);
@@ -67,7 +67,7 @@ std::string_view after_space(std::string_view text) {
   constexpr std::string_view kSpace = " \t\r\n";
   while (!text.empty()) {
     const std::optional<Character> next = first_character(text);
-    if (!next || (kSpace.find(text[0]) == std::string_view::npos && !is_other_space(next->code))) break;
+    if (!next || (!kSpace.contains(text[0]) && !is_other_space(next->code))) break;
     text.remove_prefix(next->bytes);
   }
   return text;

@@ -28,8 +28,7 @@ constexpr std::array<TimeUnit, 5> kTimeUnits = {
 std::optional<Duration> unit_named(std::string_view word) {
   const std::string wanted = ' ' + lower_case(word) + ' ';
   for (const TimeUnit& unit : kTimeUnits)
-    if (word.find(' ') == std::string_view::npos && unit.words.find(wanted) != std::string_view::npos)
-      return unit.length;
+    if (!word.contains(' ') && unit.words.contains(wanted)) return unit.length;
   return {};
 }
 

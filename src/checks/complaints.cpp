@@ -17,7 +17,7 @@ namespace hearsay::checks {
 namespace {
 
 /// Python begins a trace with a heading. Others print the reason, and then the stack.
-bool begins_traceback(std::string_view line) { return line.find("Traceback (most recent") != line.npos; }
+bool begins_traceback(std::string_view line) { return line.contains("Traceback (most recent"); }
 
 bool is_frame(std::string_view line) {
   static const scenario::Pattern frame(R"(^\s|\.[a-z]{1,5}(:|", line )\d)");

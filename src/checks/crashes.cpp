@@ -70,7 +70,7 @@ class Crashes final : public Check {
     for (metrics::Finding& other : context_.found.findings) {
       if (other.node != crash.node || crash.at - other.at >= kSecond) continue;
       const auto ends_mark = [&](const std::string& line) { return other.mark.ends_with(line); };
-      const auto has_mark = [&](std::string_view line) { return line.find(other.mark) != line.npos; };
+      const auto has_mark = [&](std::string_view line) { return line.contains(other.mark); };
       if (other.metric == kForbidden && std::ranges::any_of(reported, ends_mark))
         other.part_of.emplace(kCrashes, crash.node);
       if (other.metric == kViolations && may_have_trace(exit) && std::ranges::any_of(own, has_mark))
@@ -81,9 +81,7 @@ class Crashes final : public Check {
   /// A wrapper may have kept the report from the log.
   static void quote(const CrashReport& report, metrics::Finding& crash) {
     constexpr std::size_t kMaxLines = 20;
-    const auto has_heading = [&](const std::string& line) {
-      return line.find(report.lines.front()) != line.npos;
-    };
+    const auto has_heading = [&](const std::string& line) { return line.contains(report.lines.front()); };
     if (std::ranges::any_of(crash.log, has_heading) || report.lines.size() < 2) return;
     const Lines first = Lines(report.lines).first(std::min(report.lines.size(), kMaxLines));
     crash.log.assign(first.begin(), first.end());

@@ -93,7 +93,7 @@ class Detectors final : public Check {
     constexpr std::size_t kMaxRelayed = 100;
     std::vector<std::pair<int, std::string>>& relayed = relayed_[line.node];
     const auto original = std::ranges::find_if(relayed, [&](const auto& each) {
-      return each.first != line.thread && line.text.find(each.second) != std::string_view::npos;
+      return each.first != line.thread && line.text.contains(each.second);
     });
     const bool is_found = original != relayed.end();
     if (is_found) relayed.erase(original);
@@ -102,8 +102,7 @@ class Detectors final : public Check {
   }
 
   static bool is_trailer(std::string_view line) {
-    return line.empty() || line.find("==") != std::string_view::npos ||
-           line.find("Sanitizer") != std::string_view::npos;
+    return line.empty() || line.contains("==") || line.contains("Sanitizer");
   }
 
   void close(Writer writer) {

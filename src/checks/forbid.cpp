@@ -48,8 +48,7 @@ class Forbid final : public Check {
   bool is_of_backtrace(const history::LogLine& line) {
     static const scenario::Pattern goes_on(R"((?:^\s|\s\s)\d+: \S|\s\sat \S+:\d+)");
     if (line.text.ends_with("stack backtrace:")) return in_backtrace_.insert(line.node), true;
-    if (line.text.find("note: Some details are omitted") != std::string_view::npos)
-      return in_backtrace_.erase(line.node) > 0;
+    if (line.text.contains("note: Some details are omitted")) return in_backtrace_.erase(line.node) > 0;
     if (in_backtrace_.contains(line.node) && goes_on.is_in(line.text)) return true;
     in_backtrace_.erase(line.node);
     return false;

@@ -45,7 +45,7 @@ bool is_only_renamed(const std::string& key, const Keys& before, const Keys& now
 /// A baseline may spell out a secret that no scenario of today has.
 std::string format_without_secrets(const std::string& key, const Keys& before, const Scenario& today) {
   const std::string& value = before.at(key);
-  if (value.find("<secret:") != std::string::npos) return shortened(value);
+  if (value.contains("<secret:")) return shortened(value);
   std::string text = scenario::without_secrets(value, scenario::secrets_in_variable(key, value));
   const std::string placeholder = '{' + key.substr(key.rfind('.') + 1) + '}';  // as in "--password {word}"
   for (const auto& [other, use] : before)

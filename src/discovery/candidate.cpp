@@ -66,8 +66,7 @@ std::optional<Duration> take_quiet(const Table& shipped, Table& asks) {
   if (sum == nullptr) return {};
   scenario::Values values;
   std::erase_if(asks.table_at("values").members, [&](const Member& each) {
-    return sum->text.find('{' + each.key + '}') != std::string::npos &&
-           values.emplace(each.key, each.node.text()).second;
+    return sum->text.contains('{' + each.key + '}') && values.emplace(each.key, each.node.text()).second;
   });
   const scenario::ParsedValue<scenario::Bound> bound = scenario::bound_with(values, {}).read({{}, *sum});
   return bound ? std::optional(bound->time) : std::nullopt;

@@ -119,7 +119,7 @@ std::string with_placeholders(const std::string& command, int base, const drafti
     const std::size_t first = i;
     bool has_itself = all[i].port == own;
     while (!is_itself && i + 1 < all.size() && own_near(all[i + 1].port) == own &&
-           between(i) == between(first) && between(i).find(')') == std::string::npos &&
+           between(i) == between(first) && !between(i).contains(')') &&
            (all[i + 1].port != own || told.contains(own)))
       has_itself |= all[++i].port == own;
     text += is_itself    ? each
@@ -138,7 +138,7 @@ bool add_what_it_lacks(const drafting::FirstLook& seen, scenario::ProgramConfig&
   if (!seen.shared_folders.empty() && host::PrivatePaths::are_allowed())
     paths.insert(paths.end(), seen.shared_folders.begin(), seen.shared_folders.end());
   for (const std::string& name : seen.unknown_names)
-    if (lower_case(programs.command).find(name) != std::string::npos) programs.names[name] = {};
+    if (lower_case(programs.command).contains(name)) programs.names[name] = {};
   return paths.size() + programs.names.size() > before;
 }
 
@@ -162,7 +162,7 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
 /// Nodes get machines of their own, unless they talk only if they share one.
 Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
   const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
-  const bool has_port = command.find("{port") != std::string::npos;
+  const bool has_port = command.contains("{port");
   Draft draft = {drafting::as_in_a_container(command), alone};
   scenario::Server& server = draft.programs.server.value();
   if (!has_port) server.port = ports.front();
@@ -176,8 +176,8 @@ Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
       each.seen = std::move(seen);
     return each;
   };
-  if (in_a_row(ports) >= 3 && command.find("{peer") == std::string::npos &&
-      command.find("{first") == std::string::npos && command.find("{nodes") == std::string::npos) {
+  if (in_a_row(ports) >= 3 && !command.contains("{peer") && !command.contains("{first") &&
+      !command.contains("{nodes")) {
     draft.nodes_in_process = in_a_row(ports);
     draft.programs.subnet.reset();
     return look(draft);
@@ -188,10 +188,9 @@ Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
   server.one_host = true;
   draft.programs.subnet.reset();
   if (!has_port) draft.programs.command = with_placeholders(command, server.port, alone);
-  if (draft.programs.command.find('{') == std::string::npos) return apart;
+  if (!draft.programs.command.contains('{')) return apart;
   const Draft together = look(draft);
-  const bool seeks_peers =
-      !alone.sought.empty() || draft.programs.command.find(":{port}}") != std::string::npos;
+  const bool seeks_peers = !alone.sought.empty() || draft.programs.command.contains(":{port}}");
   return together.seen.talks || (together.seen.end.empty() && seeks_peers) ? together : apart;
 }
 
@@ -239,7 +238,7 @@ std::string shape_of(const Draft& draft) {
 
 /// Clients use HTTP or TCP rather than UDP.
 std::uint16_t port_of(const Draft& draft) {
-  const bool is_fixed = !shape_of(draft).empty() || draft.programs.command.find("{port") != std::string::npos;
+  const bool is_fixed = !shape_of(draft).empty() || draft.programs.command.contains("{port");
   const std::uint16_t first = draft.programs.server.value().port;
   if (is_fixed) return first;
   if (!draft.seen.http.empty()) return draft.seen.http.front();

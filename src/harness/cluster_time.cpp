@@ -27,7 +27,7 @@ namespace {
 /// Removes the colours of a line, and the carriage return at its end.
 void make_plain(std::string& line) {
   if (line.ends_with('\r')) line.pop_back();
-  if (line.find('\x1b') != std::string::npos) line = without_colours(line);
+  if (line.contains('\x1b')) line = without_colours(line);
 }
 
 }  // namespace
@@ -119,7 +119,7 @@ std::string Cluster::let_work(NodeId node) try {
 void Cluster::tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const {
   if (line.ends_with('\r')) line.remove_suffix(1);
   std::string plain;
-  if (line.find('\x1b') != std::string_view::npos) {
+  if (line.contains('\x1b')) {
     plain = without_colours(line);
     if (!colours_.needs(line, plain)) line = plain;
   }

@@ -64,8 +64,7 @@ class Phases : private AfterTheRead {
     std::string explained = world_.transport().explained(error.what());
     if (!world_.history().has_formed() && world_.history().is_any_down() &&
         !scenario::has_containers(scenario_.programs))
-      explained +=
-          fmt::format("{}{}", explained.find('\n') == std::string::npos ? ". " : "\n", kHowToPassVariables);
+      explained += fmt::format("{}{}", !explained.contains('\n') ? ". " : "\n", kHowToPassVariables);
     if (explained == error.what()) throw;
     throw CannotRun(explained);
   }

@@ -28,7 +28,7 @@ std::string path_of_rust(std::string_view symbol) {
     const char tag = symbol[at];
     if (tag < '0' || tag > '9') {
       // A namespace has one more letter. A hash, a reference, a lifetime and a constant end with '_'.
-      const bool has_number = std::string_view("sBLK").find(tag) != std::string_view::npos;
+      const bool has_number = std::string_view("sBLK").contains(tag);
       at = tag == 'N' ? at + 2 : (has_number ? std::min(symbol.find('_', at), symbol.size()) : at) + 1;
       continue;
     }

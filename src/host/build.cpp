@@ -19,8 +19,7 @@ SanitizerBuild build_of(pid_t process) {
   const ElfFile file(process);
   const auto has_any = [&file](std::string_view section, std::initializer_list<std::string_view> words) {
     const std::string text = file.contents(section);
-    return std::ranges::any_of(words,
-                               [&](std::string_view word) { return text.find(word) != std::string::npos; });
+    return std::ranges::any_of(words, [&](std::string_view word) { return text.contains(word); });
   };
   if (has_any(".go.buildinfo", {"-race=true", "-asan=true", "-msan=true"}) ||
       has_any(".dynstr", {"__asan_init", "__tsan_init", "__msan_init", "__ubsan_handle_"}))

@@ -30,7 +30,7 @@ void add_options(std::vector<std::string>& environment, const std::string& name,
 void keep_reports_in_log(std::vector<std::string>& environment) {
   for (const std::string name :
        {"ASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS", "GORACE"})
-    if (variable_in(environment, name).find("log_path") != std::string_view::npos)
+    if (variable_in(environment, name).contains("log_path"))
       add_options(environment, name, "", " log_path=stderr");
 }
 
@@ -44,7 +44,7 @@ void ask_rust_for_backtraces(std::vector<std::string>& environment) {
 
 /// Where a shell would find the program. Empty if that is not clear.
 std::string find_program(const std::string& name, const std::vector<std::string>& environment) {
-  if (name.find('/') != std::string::npos) return name;
+  if (name.contains('/')) return name;
   for (const std::string& file : paths_in(environment, name)) {
     if (!file.starts_with('/')) break;
     if (access(file.c_str(), X_OK) == 0) return file;

@@ -19,8 +19,8 @@ bool is_of_dotnet(const ElfFile& file) {
   constexpr std::uint64_t kMaxOfLauncher = 64 << 10;
   const Elf64_Shdr* const texts = file.section(".rodata");
   return (texts != nullptr && texts->sh_size < kMaxOfLauncher &&
-          file.contents(".rodata").find("hostfxr_main") != std::string::npos) ||
-         file.contents(".dynstr").find("DotNetRuntime") != std::string::npos;
+          file.contents(".rodata").contains("hostfxr_main")) ||
+         file.contents(".dynstr").contains("DotNetRuntime");
 }
 
 /// Returns the address of the first pointer of the environment. A null pointer ends it, and the auxiliary

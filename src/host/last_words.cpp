@@ -14,17 +14,17 @@ namespace hearsay::host {
 namespace {
 
 bool is_panic(std::string_view line) {
-  const auto has = [line](std::string_view words) { return line.find(words) != std::string_view::npos; };
-  return has("=== ASSERTION FAILED") || (has(": Assertion ") && has(" failed")) ||
-         line.starts_with("panic: ") || line.starts_with("fatal error: ") ||
-         (line.starts_with("thread '") && line.find(" panicked at ") != std::string_view::npos);
+  return line.contains("=== ASSERTION FAILED") ||
+         (line.contains(": Assertion ") && line.contains(" failed")) || line.starts_with("panic: ") ||
+         line.starts_with("fatal error: ") ||
+         (line.starts_with("thread '") && line.contains(" panicked at "));
 }
 
 bool tells_of_error(std::string_view line) {
   const std::string lower = lower_case(line);
   return std::ranges::any_of(std::array{"error", "fatal", "exception", "fail", "cannot", "could not", "can't",
                                         "unable", "caused by"},
-                             [&](const char* word) { return lower.find(word) != std::string::npos; });
+                             [&](const char* word) { return lower.contains(word); });
 }
 
 /// Runtimes indent most lines of a stack trace. Node.js adds who required a module or emitted an error, and

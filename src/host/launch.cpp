@@ -195,8 +195,7 @@ std::optional<Launch> launch_of(pid_t process, const std::string& folder) {
                    .environment = texts_in(self + "environ"),
                    .folder = std::filesystem::read_symlink(self + "cwd", error)};
   const auto names_folder = [&](const std::string& text) {
-    return text.find(folder) != std::string::npos && !text.starts_with(kNodeDir) &&
-           text != assertions_variable(folder);
+    return text.contains(folder) && !text.starts_with(kNodeDir) && text != assertions_variable(folder);
   };
   const bool is_told = std::ranges::any_of(launch.arguments, names_folder) ||
                        std::ranges::any_of(launch.environment, names_folder) || names_folder(launch.folder);

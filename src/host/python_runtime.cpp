@@ -39,8 +39,7 @@ bool is_in_sys_exit(const Thread& thread, Nanos now) {
   if (runs_a_module(thread.process->id())) {
     const LastOutput output = thread.process->output.lines(now, thread.id);
     return std::ranges::none_of(output.lines(), [](std::string_view line) {
-      return line.ends_with(", in _run_module_as_main") ||
-             line.find(", in _bootstrap") != std::string_view::npos;
+      return line.ends_with(", in _run_module_as_main") || line.contains(", in _bootstrap");
     });
   }
   Backtrace words(kWords);

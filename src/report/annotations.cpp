@@ -15,7 +15,7 @@ using End = TestCase::End;
 std::string escaped(std::string_view text, std::string_view special) {
   std::string out;
   for (const char letter : printable(text, "\r\n")) {
-    if (special.find(letter) == std::string_view::npos)
+    if (!special.contains(letter))
       out += letter;
     else
       out += fmt::format("%{:02X}", static_cast<unsigned char>(letter));

@@ -82,7 +82,7 @@ void add_cases(pugi::xml_node node, const TestSuite& suite) {
 /// GitLab reads nothing outside of test cases.
 void add_notes(const Notes& notes, TestCase& first) {
   for (const Note& note : notes)
-    if (!note.has_case && first.details.find(note.text) == std::string::npos)
+    if (!note.has_case && !first.details.contains(note.text))
       first.details += fmt::format("{} {}\n", mark_of(note.level), note.sentence());
 }
 

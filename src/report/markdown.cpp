@@ -10,7 +10,7 @@ std::string markdown_text(std::string_view text) {
   constexpr std::string_view kSpecial = "\\`*_{}[]<>#|~&$";
   std::string escaped;
   for (const char letter : printable(text, "\t\n\r")) {
-    if (kSpecial.find(letter) != std::string_view::npos) escaped += '\\';
+    if (kSpecial.contains(letter)) escaped += '\\';
     escaped += letter == '\n' || letter == '\r' ? ' ' : letter;
   }
   return escaped;
@@ -21,7 +21,7 @@ std::string markdown_code(std::string_view text) { return markdown_block(printab
 
 std::string markdown_block(std::string_view lines) {
   std::string fence = "```";
-  while (lines.find(fence) != std::string_view::npos) fence += '`';
+  while (lines.contains(fence)) fence += '`';
   return fmt::format("\n{}\n{}{}\n", fence, lines, fence);
 }
 

@@ -36,7 +36,7 @@ bool begins_word(std::string_view text, std::size_t at) {
 bool begins_part(std::string_view text, std::size_t at) {
   constexpr std::string_view kBetween = "-_./";
   const bool letter = (text[at] >= 'a' && text[at] <= 'z') || (text[at] >= 'A' && text[at] <= 'Z');
-  return at > 0 && letter && kBetween.find(text[at - 1]) != std::string_view::npos;
+  return at > 0 && letter && kBetween.contains(text[at - 1]);
 }
 
 /// The longest beginning of `text` that fits into `space` columns. It ends after a whole word, unless the

@@ -61,7 +61,7 @@ TaskLog read_task_log(const std::string& path) {
     const bool is_exit = line.starts_with(kExit);
     // Exit code 69 may also mean that one row cannot run anywhere.
     if (is_exit) log.is_unfit = unfit.contains(line.substr(kExit.size())) || blames_machine;
-    blames_machine |= line.find("this machine") != std::string::npos;
+    blames_machine |= line.contains("this machine");
     if (log.machine.empty() && line.starts_with(kMachine))
       log.machine = line.substr(kMachine.size());
     else if (!trimmed(line).empty() && (!is_exit || log.said.empty()))
@@ -75,7 +75,7 @@ std::string pattern_of_logs(const std::string& folder) {
   std::string pattern;
   for (const char letter : std::filesystem::absolute(folder).string())
     pattern.append(letter == '%' ? 2 : 1, letter);
-  return pattern.find('\\') == std::string::npos ? pattern + "/%a.log" : "/dev/null";
+  return !pattern.contains('\\') ? pattern + "/%a.log" : "/dev/null";
 }
 
 /// A file that is gone counts as empty, and so as changed.

@@ -167,7 +167,7 @@ void read_within(Cursor& cursor, Condition& condition) {
 void refuse_without_field(Cursor& cursor, const std::vector<MetricName>& metrics) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   const Names known = names_of(metrics, &MetricName::name);
-  if (word.find('.') != std::string_view::npos || !advice_for(word, known).empty()) return;
+  if (word.contains('.') || !advice_for(word, known).empty()) return;
   const auto meant = std::ranges::find(metrics, word_meant(word, known), &MetricName::name);
   if (meant != metrics.end() && meant->name != word && !meant->example.empty())
     cursor.fail(fmt::format("unknown metric {}; did you mean {}?", quote(word), quote(meant->example)));
@@ -217,7 +217,7 @@ std::optional<double> parse_plain_number(std::string_view text) {
 }
 
 std::optional<double> parse_count(std::string_view text) {
-  return text.find('.') == std::string_view::npos ? parse_plain_number(text) : std::nullopt;
+  return !text.contains('.') ? parse_plain_number(text) : std::nullopt;
 }
 
 std::optional<double> parse_microseconds(std::string_view text) {

@@ -46,7 +46,7 @@ struct ImageBuild {
   std::string name = {};
 
   static bool is_remote(std::string_view context) {
-    return context.find("://") != std::string_view::npos || context.starts_with("git@");
+    return context.contains("://") || context.starts_with("git@");
   }
   friend bool operator==(const ImageBuild&, const ImageBuild&) = default;
 };

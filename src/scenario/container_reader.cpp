@@ -114,8 +114,7 @@ int signal_named(std::string_view name) {
 }
 
 ValueType<std::string> literal_text() {
-  return text_that("a string",
-                   [](std::string_view text) { return text.find('\0') == std::string_view::npos; });
+  return text_that("a string", [](std::string_view text) { return !text.contains('\0'); });
 }
 
 ValueType<std::vector<std::string>> literal_words(std::string_view example) {

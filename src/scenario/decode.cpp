@@ -7,8 +7,8 @@
 namespace hearsay::scenario {
 
 std::optional<std::string> as_text(std::string bytes) {
-  if (bytes.find('\0') != std::string::npos) return {};
-  if (bytes.find('\n') == std::string::npos) std::ranges::replace(bytes, '\r', '\n');
+  if (bytes.contains('\0')) return {};
+  if (!bytes.contains('\n')) std::ranges::replace(bytes, '\r', '\n');
   return bytes;
 }
 

@@ -14,7 +14,7 @@ namespace {
 std::string_view elsewhere(std::string_view key, std::string_view label) {
   const std::string_view path = full_key(key);
   const std::string table = fmt::format("[{}]", path.substr(0, path.find('.')));
-  return label.find(table) == std::string_view::npos ? path : "";
+  return !label.contains(table) ? path : "";
 }
 
 bool is_table(const Node& node) {

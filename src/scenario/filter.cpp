@@ -217,7 +217,7 @@ std::string why_filter_stopped() {
 }  // namespace
 
 std::string mistake_in_filter(const std::string& filter) {
-  if (filter.find('\0') != std::string::npos) return "it has the character U+0000";
+  if (filter.contains('\0')) return "it has the character U+0000";
   if (with_exact_integers(filter) != filter)
     return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a "
            "string";

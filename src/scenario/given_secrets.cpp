@@ -60,8 +60,7 @@ void collect_spots(Node& node, const std::string& key, bool reaches, std::vector
   if (auto* const array = std::get_if<Array>(&node.value)) {
     std::string option;  // The word after it is its value.
     for (Node& each : *array) {
-      collect_spots(each, option.starts_with('-') && option.find('=') == std::string::npos ? option : key,
-                    reaches, all);
+      collect_spots(each, option.starts_with('-') && !option.contains('=') ? option : key, reaches, all);
       option = !each.is<Text>() ? "" : each.text();
     }
   }
@@ -114,8 +113,7 @@ std::vector<std::string> secrets_at(const Spot& spot) {
   const std::vector<std::string_view> plain = plain_values_in(assignment);
   std::vector<std::string> all = secrets_in_variable(spot.key, with_masked_references(spot.text));
   std::erase_if(all, [&](const std::string& each) {
-    return spot.text.find(each) == std::string::npos || is_switch(each) ||
-           std::ranges::count(plain, each) > 0;
+    return !spot.text.contains(each) || is_switch(each) || std::ranges::count(plain, each) > 0;
   });
   return all;
 }
@@ -124,7 +122,7 @@ std::vector<std::string> secrets_at(const Spot& spot) {
 bool is_used_as_secret(const Spot& value, const std::vector<Spot>& all) {
   const std::string placeholder = '{' + value.key + '}';
   return std::ranges::any_of(all, [&](Spot user) {
-    if (user.text.find(placeholder) == std::string::npos) return false;
+    if (!user.text.contains(placeholder)) return false;
     for (std::size_t at = 0; (at = user.text.find(placeholder, at)) != std::string::npos;
          at += value.text.size())
       user.text.replace(at, placeholder.size(), value.text);
@@ -153,10 +151,9 @@ bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
   constexpr std::size_t kNoWord = 12;
   std::erase_if(named, [&](const auto& each) {
     const std::string& secret = each.second;
-    const bool is_whole =
-        secret == spot.text || (secret.find_first_of("0123456789") != std::string::npos &&
-                                (' ' + spot.text + ' ').find(' ' + secret + ' ') != std::string::npos);
-    return spot.text.find(secret) == std::string::npos || !can_name_secret(tree, each.first) ||
+    const bool is_whole = secret == spot.text || (secret.find_first_of("0123456789") != std::string::npos &&
+                                                  (' ' + spot.text + ' ').contains(' ' + secret + ' '));
+    return !spot.text.contains(secret) || !can_name_secret(tree, each.first) ||
            (secret.size() < kNoWord && !(spot.reaches_program && is_whole) &&
             std::ranges::count(secrets_at(spot), secret) == 0);
   });

@@ -29,7 +29,7 @@ void read_environment(Fields& fields, std::vector<std::string>& environment) {
   auto* const table = std::get_if<Table>(&member->node.value);
   const auto is_right = [](const Member& variable) {
     return (variable.node.is<Text>() || text_of_value(variable.node)) && !variable.key.empty() &&
-           variable.key.find('=') == std::string::npos;
+           !variable.key.contains('=');
   };
   if (table == nullptr || !std::ranges::all_of(table->members, is_right))
     return fields.refuse(*member, "must be " + key.allowed({}).text);

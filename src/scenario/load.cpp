@@ -183,7 +183,7 @@ class ChainLoader {
     }
     if (known_.describe_server == nullptr || (fs::is_regular_file(path, error) && !is_program(path)))
       return load(path, extension);
-    const bool is_name = extension.text.find('/') == std::string::npos;
+    const bool is_name = !extension.text.contains('/');
     if (is_name || is_program(path)) {
       const fs::path program = is_name                  ? fs::path(extension.text)
                                : path.has_parent_path() ? path

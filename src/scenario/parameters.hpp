@@ -28,7 +28,7 @@ using Value = std::variant<double, Duration, DurationModel, std::uint64_t, Selec
 struct Parameters {
   std::map<std::string, Value, std::less<>> parameters = {};
 
-  bool has(std::string_view parameter) const { return parameters.find(parameter) != parameters.end(); }
+  bool has(std::string_view parameter) const { return parameters.contains(parameter); }
 
   /// The value of a parameter. Throws Bug if there is none of this name and type.
   template <typename T>

@@ -28,7 +28,7 @@ bool asks_for_characters(const std::string& text) {
 
 /// A pattern that can never fit compiles to a single instruction.
 bool needs_line_end(const std::string& text) {
-  if (text.find("\\n") == std::string::npos && text.find('\n') == std::string::npos) return false;
+  if (!text.contains("\\n") && !text.contains('\n')) return false;
   return std::ranges::any_of(std::array{false, true},
                              [&](bool as_utf8) { return compile(text, as_utf8, false)->ProgramSize() == 1; });
 }

@@ -9,7 +9,7 @@
 namespace hearsay::scenario {
 namespace {
 
-bool is_one_of(char letter, std::string_view all) { return all.find(letter) != std::string_view::npos; }
+bool is_one_of(char letter, std::string_view all) { return all.contains(letter); }
 
 std::string with_backslashes(std::string_view text, std::string_view special) {
   std::string escaped;

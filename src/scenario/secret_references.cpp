@@ -103,7 +103,7 @@ std::vector<std::string> unlisted_in(const Table& tree, const std::string& text)
 template <typename AnyNode, typename Visit>
 void visit_references(AnyNode& node, const Visit& visit) {
   if (auto* const text = std::get_if<Text>(&node.value);
-      text != nullptr && (!text->concealed.empty() || text->text.find("<secret:") != std::string::npos))
+      text != nullptr && (!text->concealed.empty() || text->text.contains("<secret:")))
     visit(*text);
   if (auto* const array = std::get_if<Array>(&node.value))
     for (auto& each : *array) visit_references(each, visit);
@@ -226,7 +226,7 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
   for (const OuterVariable& variable : variables) {
     const auto has_it = [&](const std::string& secret) {
       return secret == variable.value ||
-             (variable.value.size() >= kMinSecret && secret.find(variable.value) != std::string::npos);
+             (variable.value.size() >= kMinSecret && secret.contains(variable.value));
     };
     if (variable.value.empty() ||
         (secrets_in_variable(variable.name, variable.value).empty() && std::ranges::none_of(by_use, has_it)))

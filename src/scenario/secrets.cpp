@@ -199,7 +199,7 @@ std::string text_of_secret_file(const std::string& path) {
 
 bool is_masked_form(std::string_view masked, std::string_view text) {
   constexpr std::string_view kMask = "***";
-  if (masked.find(kMask) == std::string_view::npos) return masked == text;
+  if (!masked.contains(kMask)) return masked == text;
   std::string pattern = "^";
   for (; !masked.empty(); masked.remove_prefix(masked.starts_with(kMask) ? kMask.size() : 1))
     if (masked.starts_with(kMask))

@@ -122,8 +122,8 @@ void apply(const std::vector<std::string>& settings, Table& tree, std::vector<In
 std::optional<std::string> respelled_by_toml(std::string_view key, std::string_view typed) {
   if (!key.starts_with("nodes.values.") && !key.starts_with("nodes.env.")) return {};
   const std::optional<Node> value = parse_value(typed, {});
-  if (!value || value->is<Text>() || value->is<Array>() || value->is<Table>() ||
-      typed.find('_') != std::string_view::npos || describe(*value) == trimmed(typed))
+  if (!value || value->is<Text>() || value->is<Array>() || value->is<Table>() || typed.contains('_') ||
+      describe(*value) == trimmed(typed))
     return {};
   return describe(*value);
 }

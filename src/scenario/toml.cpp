@@ -105,7 +105,7 @@ std::string advice_for(std::string_view line) {
   const std::string_view value = trimmed(line.substr(equals + 1));
   const bool is_bare_text = value.find_first_of("\"'[]{},") == std::string_view::npos &&
                             value.find_first_not_of("0123456789+-_") != std::string_view::npos;
-  if (!is_bare_text || line.find('{') != std::string_view::npos) return "";
+  if (!is_bare_text || line.contains('{')) return "";
   try {
     static_cast<void>(toml::parse(fmt::format("value = {}", value)));
     return "";  // the mistake is in the key
@@ -154,7 +154,7 @@ Table parse_toml(std::string_view text, const std::string& file) {
 
 std::optional<Node> parse_value(std::string_view text, const Location& where) {
   std::optional<Node> node = single_value(std::string(text));
-  const bool fits_quotes = text.find("'''") == std::string_view::npos;
+  const bool fits_quotes = !text.contains("'''");
   if (!node && fits_quotes) node = single_value(fmt::format("'''\n{}'''", text));
   if (node) place_all(*node, where);
   return node;

@@ -125,7 +125,7 @@ bool is_name(std::string_view text) {
   for (; !text.empty(); ++length) {
     const std::optional<Character> next = first_character(text);
     if (!next || is_control(next->code)) return false;
-    if (next->bytes == 1 && kAscii.find(text[0]) == std::string_view::npos) return false;
+    if (next->bytes == 1 && !kAscii.contains(text[0])) return false;
     text.remove_prefix(next->bytes);
   }
   return length > 0 && length <= kMaxName;

@@ -160,8 +160,7 @@ ParsedValue<std::string> text_of_value(const Node& node) {
   const auto text = node.as<Text>();
   if (node.is<Array>() || node.is<Table>() || node.is<Date>())
     return bad_value(mismatch("a string, a number, true or false", node));
-  if (text != nullptr && text->text.find('\0') != std::string::npos)
-    return bad_value("cannot have the character U+0000");
+  if (text != nullptr && text->text.contains('\0')) return bad_value("cannot have the character U+0000");
   return text != nullptr ? text->text : describe(node);
 }
 

@@ -110,7 +110,7 @@ ValueType<DurationBounds> times(Duration min, std::string_view example) {
   const std::string allowed = one.allowed + ", or a range from which the seed picks, such as \"10s..40s\"";
   return {allowed,
           [allowed, min, read = std::move(one.read)](const Node& node) -> ParsedValue<DurationBounds> {
-            if (node.text().find("..") == std::string::npos)
+            if (!node.text().contains(".."))
               return read(node).transform([](Duration time) { return DurationBounds{time, time}; });
             const ParsedValue<DurationModel> range = duration_model().read(node);
             if (!range || range->low < min) return bad_value(mismatch(allowed, node));

@@ -49,7 +49,7 @@ struct Write {
     const std::string& text = value.concealed.empty() ? value.text : value.concealed;
     if (value.is_latin1) return fmt::format("{{ latin1 = {} }}", (*this)(Text{from_latin1(text), {}}));
     const bool is_script = keeps_lines && text.ends_with('\n') && std::ranges::count(text, '\n') > 1 &&
-                           text.find("'''") == std::string::npos && printable(text, "\n\t") == text;
+                           !text.contains("'''") && printable(text, "\n\t") == text;
     return is_script ? "'''\n" + text + "'''" : toml_string(text);
   }
   std::string operator()(const Date& value) const { return value.text; }

@@ -125,7 +125,7 @@ class BugReport {
     std::set<std::pair<const scenario::Server*, std::string>> shown;  // each file of each group
     for (const RunLog::Start& start : run_log_.starts)
       for (const auto& [name, content] : start.files)
-        if ((name.starts_with('/') || start.command.find(name) != std::string::npos) &&
+        if ((name.starts_with('/') || start.command.contains(name)) &&
             shown.emplace(&scenario::server_of(scenario_.programs, start.node), name).second)
           text += fmt::format("\nThe file {} of node {}:\n{}", quoter_.text(name), start.node,
                               quoter_.block(content));

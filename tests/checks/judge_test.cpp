@@ -153,7 +153,7 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
         scenario, memory, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
     EXPECT_EQ(findings.at(0).kind.name, shows_without ? without.at(0).kind.name : kForgetsAll.name);
     EXPECT_EQ(findings[0].blamed.empty(), shows_without);
-    EXPECT_EQ(findings[0].text.find("nap") == std::string::npos, shows_without);
+    EXPECT_EQ(!findings[0].text.contains("nap"), shows_without);
   }
 }
 

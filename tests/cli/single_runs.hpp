@@ -62,7 +62,7 @@ class SingleRuns : public WithServers {
   std::vector<double> times_of(const std::string& text, int node) const {
     std::vector<double> times;
     for (const std::string& line : lines_of(file("logs/n" + std::to_string(node) + ".log")))
-      if (line.find(text) != std::string::npos) times.push_back(std::stod(line));
+      if (line.contains(text)) times.push_back(std::stod(line));
     return times;
   }
 

@@ -155,23 +155,22 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
   const ComparisonResult comparison = {.rows = {{.settings = {loss}, .result = result}}};
   RC_ASSERT(nlohmann::json::parse(to_json(comparison, {}))[0]["measured_loss"]["message_loss"]["rate"]
                 .get<double>() == rate);
-  RC_ASSERT(to_csv(comparison).find(fmt::format(",{},,,", rate)) != std::string::npos);
-  RC_ASSERT(to_csv(comparison).find("radio") != std::string::npos);
-  RC_ASSERT(as_junit(comparison).find(fmt::format(R"("message_loss" value="{}")", rate)) !=
-            std::string::npos);
+  RC_ASSERT(to_csv(comparison).contains(fmt::format(",{},,,", rate)));
+  RC_ASSERT(to_csv(comparison).contains("radio"));
+  RC_ASSERT(as_junit(comparison).contains(fmt::format(R"("message_loss" value="{}")", rate)));
   std::string shown = fmt::format("{:.1f}%", 100 * rate);
-  RC_ASSERT(to_text(result, {}).find(shown) != std::string::npos);
-  RC_ASSERT(to_text(result, {}).find("radio") != std::string::npos);
-  if (faults.find("partition") != std::string::npos) {  // A comparison leaves it out.
+  RC_ASSERT(to_text(result, {}).contains(shown));
+  RC_ASSERT(to_text(result, {}).contains("radio"));
+  if (faults.contains("partition")) {  // A comparison leaves it out.
     const double uncut = losses_without_cuts(result.scenario, result.outcome).begin()->second.rate().value();
     RC_ASSERT(uncut <= rate);
     RC_ASSERT(to_csv(comparison).ends_with(fmt::format(",{},0,0\r\n", uncut)));
     shown = fmt::format("{:.1f}%", 100 * uncut);
   }
-  RC_ASSERT(to_svg(chart_of(comparison)).find("radio") != std::string::npos);
+  RC_ASSERT(to_svg(chart_of(comparison)).contains("radio"));
   for (const std::string& text : {on_terminal(comparison, {}), as_markdown(comparison)}) {
-    RC_ASSERT(text.find(shown) != std::string::npos);
-    RC_ASSERT(text.find("radio") != std::string::npos);
+    RC_ASSERT(text.contains(shown));
+    RC_ASSERT(text.contains("radio"));
   }
 }
 

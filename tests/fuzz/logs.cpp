@@ -28,7 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   int phase = 0;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     checks::masked(lines[i]);
-    if (lines[i].find(checks::phrase_of(lines[i])) == std::string::npos) std::abort();
+    if (!lines[i].contains(checks::phrase_of(lines[i]))) std::abort();
     if (checks::prefix_of_report(lines[i])) {
       const auto rest = std::span(lines).subspan(i);
       checks::is_whole_report(rest);

@@ -73,7 +73,7 @@ std::string shared_keys(const SerfCase& of) {
 
 /// Each version enters at one node. The initiator would lose time with dead nodes, so there the nodes write.
 scenario::Scenario model_of(const SerfCase& of) {
-  const bool kills = of.fault.find("'kill'") != std::string::npos;
+  const bool kills = of.fault.contains("'kill'");
   std::string entry = kills || of.one_writer ? "entries = 1\nkeys = 10000" : "fanout = 1";
   if (of.one_writer) entry += "\nwriters = 0";
   return runner::load_text(fmt::format("world = 'sim'\n{}{}\n[gossip]\nlike = 'serf-lan'\nsize = {}\n",

@@ -72,7 +72,7 @@ Place place_in(ReportLines lines) {
       place = {std::string(name), std::string(source_of_go.first_in(line[1]))};
       own = own_function_of_go(trimmed(*line));
     } else {
-      has_begun |= line->find("failed to restore the stack") != std::string::npos;
+      has_begun |= line->contains("failed to restore the stack");
       continue;
     }
     if (!own.empty()) return {own, place.source};
@@ -119,8 +119,7 @@ bool is_more_than_a_remark(ReportLines lines) {
 }  // namespace
 
 bool may_begin_report(std::string_view line) {
-  const auto has = [line](std::string_view words) { return line.find(words) != std::string_view::npos; };
-  return has(kRaceOfGo) || has("Sanitizer: ") || has(" runtime error: ");
+  return line.contains(kRaceOfGo) || line.contains("Sanitizer: ") || line.contains(" runtime error: ");
 }
 
 std::optional<std::string_view> prefix_of_report(std::string_view line) {

@@ -113,7 +113,7 @@ std::string_view own_function_of_dotnet(std::string_view line) {
 
 /// Libraries come without the files that give a frame its line.
 std::string_view function_with_line_of_dotnet(std::string_view line) {
-  return line.find(":line ") == std::string_view::npos ? "" : own_function_of_dotnet(line);
+  return !line.contains(":line ") ? "" : own_function_of_dotnet(line);
 }
 
 /// The compiler numbers lambdas, local functions and state machines, and an edit changes those numbers. So
@@ -212,7 +212,7 @@ Lines before_unchained_traceback(Lines lines) {
     const bool begins =
         lines[i].starts_with("Traceback (most") || lines[i].starts_with("  + Exception Group");
     if (begins && !std::exchange(may_begin, false)) return lines.first(i);
-    may_begin |= lines[i].find("above exception") != std::string_view::npos;
+    may_begin |= lines[i].contains("above exception");
   }
   return lines;
 }
@@ -305,11 +305,12 @@ std::vector<Trace> uncaught_traces_in(Lines lines) {
 
 /// Each line of each log comes here, so a pattern sees only few. A counter such as "panics=0" begins nothing.
 bool begins_panic(std::string_view line) {
-  const auto has = [line](std::string_view words) { return line.find(words) != std::string_view::npos; };
   static const Pattern word(R"((?i)(?:^|[^_a-z])panic(?:ked)?(?:$|[^_=a-z]))");
-  if ((has("panic") || has("Panic") || has("PANIC")) && word.is_in(line)) return true;
-  return has("xception") && (has("Exception in thread ") || has("Task exception was never retrieved") ||
-                             has("Exception occurred during processing of request") || has(kThreadOfRuby));
+  if ((line.contains("panic") || line.contains("Panic") || line.contains("PANIC")) && word.is_in(line))
+    return true;
+  return line.contains("xception") &&
+         (line.contains("Exception in thread ") || line.contains("Task exception was never retrieved") ||
+          line.contains("Exception occurred during processing of request") || line.contains(kThreadOfRuby));
 }
 
 /// A peer that hangs up makes a handler of Python's socketserver fail. That is no bug of the program.
@@ -322,8 +323,8 @@ std::vector<Trace> survived_traces_in(Lines lines) {
     for (auto heading = std::ranges::find_if(bare, is_heading); heading != bare.end();) {
       const auto next = std::find_if(heading + 1, bare.end(), is_heading);
       const Lines own = before_unchained_traceback(Lines(heading, next));
-      const bool is_of_request = heading->find("processing of request") != std::string_view::npos;
-      const bool has_exception = heading->find("xception") != std::string_view::npos;
+      const bool is_of_request = heading->contains("processing of request");
+      const bool has_exception = heading->contains("xception");
       for (const auto read :
            {trace_of_rust, trace_of_java, recovered_trace_of_go, has_exception ? trace_of_python : nullptr,
             has_exception ? trace_of_ruby : nullptr})

@@ -203,8 +203,7 @@ void check(const std::vector<Variant>& variants, const CompareOptions& options) 
 void refuse_lists(const std::vector<std::string>& settings) {
   for (const std::string& setting : settings) {
     const std::string value = setting.substr(setting.find('=') + 1);
-    if (value.find(',') != std::string::npos &&
-        value.find_first_not_of("0123456789,.%usmh") == std::string::npos)
+    if (value.contains(',') && value.find_first_not_of("0123456789,.%usmh") == std::string::npos)
       throw InputError(fmt::format("--set takes one value; write --vary {}", shell_word(setting)));
   }
 }

@@ -143,7 +143,7 @@ void add_limit(CLI::App& app, int& exit_code) {
   command.callback([options, &exit_code] {
     const std::size_t dots = options->loss.find("..");
     const std::string upper = dots == std::string::npos ? options->loss : options->loss.substr(dots + 2);
-    if (options->loss.find('%') == std::string::npos && std::strtod(upper.c_str(), nullptr) > 1)
+    if (!options->loss.contains('%') && std::strtod(upper.c_str(), nullptr) > 1)
       throw InputError(fmt::format("--loss {}: {} is not a fraction from 0 to 1; did you mean {}%?",
                                    options->loss, upper, options->loss));
     const std::string loss = std::string(kLossKey) + "=" + options->loss;

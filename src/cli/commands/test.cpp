@@ -89,7 +89,7 @@ search::MaelstromTest test_of(const TestOptions& options) {
         program_name() + " run test.toml --keep FOLDER");
   std::vector<std::string> words = options.arguments;
   words.insert(words.begin(), options.bin);
-  if (options.bin.find('/') == std::string::npos && is_file(options.bin))
+  if (!options.bin.contains('/') && is_file(options.bin))
     words[0].insert(0, "./");  // for Maelstrom, it is a path
   test.command = checked_command(joined_command(words));
   if (!options.names.empty()) test.nodes = static_cast<NodeId>(options.names.size());

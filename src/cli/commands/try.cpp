@@ -107,7 +107,7 @@ std::string conditions_of(const search::ProgramUnderTest& program, const TryOpti
   std::string command;
   std::istringstream words(tried_command(options.command));
   for (std::string word; words >> word;)  // The folder of a program may change from night to night.
-    command += ' ' + (word.find('=') == std::string::npos ? word.substr(word.rfind('/') + 1) : word);
+    command += ' ' + (!word.contains('=') ? word.substr(word.rfind('/') + 1) : word);
   return short_checksum(fmt::format("{}\n{} {} {} {} {}", scenario::to_toml(keys), command, program.workload,
                                     program.nodes.value_or(0), program.crash, program.from));
 }

@@ -150,7 +150,7 @@ std::string fitted(const std::string& help) {
   for (std::string line; std::getline(lines, line);) {
     const bool of_option = line.size() > kBegin && line[0] == ' ' && line[kBegin - 1] == ' ';
     const std::size_t begin = of_option ? kBegin : 0;
-    if (line.find(fmt::format("  {} ", program_name())) != std::string::npos) {  // An example stays whole.
+    if (line.contains(fmt::format("  {} ", program_name()))) {  // An example stays whole.
       text += line + '\n';
       continue;
     }

@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 /// The path of a program, quoted so that the shell does not take it for a variable either.
 std::string program_word(const std::string& path) {
   const std::string word = shell_word(path);
-  return word == path && path.find('=') != std::string::npos ? "'" + path + "'" : word;
+  return word == path && path.contains('=') ? "'" + path + "'" : word;
 }
 
 /// The first line of a file, with its carriage return, or as much of it as the kernel reads.
@@ -51,9 +51,9 @@ std::string damage_in(std::string_view line, const std::string& script) {
 /// script itself. And some interpreters ignore a carriage return after an option.
 bool may_run_anyway(std::string_view line) {
   if (line.starts_with(kMarkOfUtf8))
-    return line.ends_with("sh") || line.find("sh -") != std::string_view::npos ||
+    return line.ends_with("sh") || line.contains("sh -") ||
            !line.substr(kMarkOfUtf8.size()).starts_with("#!");
-  return line.ends_with('\r') && (!line.starts_with("#!") || line.find(" -") != std::string_view::npos);
+  return line.ends_with('\r') && (!line.starts_with("#!") || line.contains(" -"));
 }
 
 }  // namespace
@@ -84,8 +84,7 @@ std::string shell_command(const std::string& command, const std::string& folder)
   std::string changed = command;
   const std::vector<ShellWord> words = folder.empty() ? leading_words(command) : std::vector<ShellWord>();
   for (auto word = words.rbegin(); word != words.rend(); ++word) {
-    const std::string path =
-        word->text.find('/') == std::string::npos ? word->text : own_or_example(word->text);
+    const std::string path = !word->text.contains('/') ? word->text : own_or_example(word->text);
     if (path != word->text) changed.replace(word->begin, word->end - word->begin, program_word(path));
   }
   return changed;
@@ -94,7 +93,7 @@ std::string shell_command(const std::string& command, const std::string& folder)
 std::string checked_command(const std::string& command, const std::string& folder) {
   std::string checked = shell_command(command, folder);
   const std::vector<ShellWord> words = leading_words(checked);
-  if (words.empty() || words[0].text.find('/') == std::string::npos) return checked;
+  if (words.empty() || !words[0].text.contains('/')) return checked;
   const fs::path script = fs::path(folder) / words[0].text;
   const std::string line = is_file(script) ? first_line_of(script) : "";
   if (line.starts_with("\177ELF") || may_run_anyway(line)) return checked;
@@ -131,7 +130,7 @@ std::string why_it_may_not_start(const std::string& command) {
   const std::vector<ShellWord> words = leading_words(command);
   if (words.empty()) return "";
   const std::string& program = words[0].text;
-  const bool is_path = program.find('/') != std::string::npos;
+  const bool is_path = program.contains('/');
   if (!is_path && is_file(program))
     return fmt::format("; did you mean {}?", std::string(command).insert(words[0].begin, "./"));
   const bool is_shell = fs::path(program).filename().string().ends_with("sh") && !program.ends_with(".sh");

@@ -174,7 +174,7 @@ bool has_other_language(const std::filesystem::path& file, const StartedProgram&
 
 /// The file that the shell finds for a name such as "serf". Empty for a path and for an interpreter.
 std::filesystem::path found_on_path(const std::string& name) {
-  if (std::getenv("PATH") == nullptr || name.find('/') != std::string::npos || interprets(name)) return {};
+  if (std::getenv("PATH") == nullptr || name.contains('/') || interprets(name)) return {};
   return installed_file(name);
 }
 
@@ -214,7 +214,7 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
       shell_word(other) + ' ' + (own.script.path.empty() ? "" : shell_word(fs::absolute(own.script.path))));
   const bool is_script = !own.script.name.empty() && asked.script.name.empty();
   const auto part = is_script ? &StartedProgram::script : &StartedProgram::program;
-  const bool is_on_path = !is_script && !asked.program.path.empty() && other.find('/') == std::string::npos;
+  const bool is_on_path = !is_script && !asked.program.path.empty() && !other.contains('/');
   fs::path file = fs::path(folder) / other;
   if (is_script && !is_file(file)) file = asked.program.path;
   const bool runs_alone = is_script && access(file.c_str(), X_OK) == 0 && has_other_language(file, own);

@@ -77,7 +77,7 @@ constexpr std::array kOptionGuesses = std::to_array<OptionGuess>({
 });
 
 bool is_among_words(std::string_view word, std::string_view words) {
-  return fmt::format(" {} ", words).find(fmt::format(" {} ", word)) != std::string::npos;
+  return fmt::format(" {} ", words).contains(fmt::format(" {} ", word));
 }
 
 bool offers_option(const CLI::App& command, std::string_view name) {

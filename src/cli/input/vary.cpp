@@ -195,7 +195,7 @@ std::vector<std::string> split(std::string_view text) {
 std::vector<std::string> parse_values(const std::string& text, const std::string& what) {
   const Location where{what};
   std::vector<std::string> values = split(text);
-  if (values.size() == 1 && text.find("..") != std::string::npos && text.front() != '"') {
+  if (values.size() == 1 && text.contains("..") && text.front() != '"') {
     const std::optional<Range> range = read_range(text);
     if (!range || !range->step) fail(where, std::string(kRangeForm));
     return values_of(*range, *range->step, where);

@@ -37,8 +37,7 @@ void remove_own_files(const std::filesystem::path& folder) {
   std::error_code error;
   std::ifstream list(folder / kListOfFiles);
   for (std::string hash, name; list >> hash >> name;)
-    if (name.find('/') == std::string::npos && has_hash(folder / name, hash))
-      std::filesystem::remove(folder / name, error);
+    if (!name.contains('/') && has_hash(folder / name, hash)) std::filesystem::remove(folder / name, error);
 }
 
 /// The subfolders that Hearsay has named and written.

@@ -33,7 +33,7 @@ bool is_of_a_store(std::string path) {
 /// A baseline names its schema first or last. This also finds one that a merge left invalid.
 bool names_schema_of_baseline(std::string json) {
   std::erase(json, ' ');
-  return json.find(R"("schema":"hearsay/baseline/)") != std::string::npos;
+  return json.contains(R"("schema":"hearsay/baseline/)");
 }
 
 /// A tool may have changed the blanks of a file of nights, and the order of its keys.

@@ -26,7 +26,7 @@ std::filesystem::path seen_from(const std::filesystem::path& test, const std::fi
 std::string line_of_extends(const std::string& description, const std::filesystem::path& test) {
   if (description.empty()) return "";
   const bool is_installed = scenario::is_program(description) && !scenario::is_yaml(description) &&
-                            (description.starts_with('/') || description.find('/') == std::string::npos);
+                            (description.starts_with('/') || !description.contains('/'));
   std::string name = description;
   if (!test.empty() && !is_installed && is_file(description)) name = seen_from(test, description);
   return fmt::format("extends = {}\n", scenario::toml_string(name));

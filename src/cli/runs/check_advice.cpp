@@ -58,7 +58,7 @@ std::string remark_on_accepting(const report::CheckResults& all) {
 
 /// Alone, a scenario would lose the folder that tells it from its namesakes.
 std::string command_to_add(const CheckJob& work, CheckOptions options) {
-  if (std::exchange(options.is_recursive, false) && work.scenario.name.find('/') != std::string::npos)
+  if (std::exchange(options.is_recursive, false) && work.scenario.name.contains('/'))
     options.overrides.set.push_back("name=" + scenario::toml_string(work.scenario.name));
   options.paths = {work.scenario.file};
   options.against.clear();
@@ -72,7 +72,7 @@ CheckOptions only_undecided(CheckOptions options, const report::CheckResults& ch
   for (const report::CheckResult& check : checks.all) {
     const scenario::Scenario& scenario = check.result.scenario;
     if (check.verdict == verdict::Verdict::pass) continue;
-    if (options.is_recursive && scenario.name.find('/') != std::string::npos) return options;
+    if (options.is_recursive && scenario.name.contains('/')) return options;
     if (std::ranges::count(files, scenario.file) == 0) files.push_back(scenario.file);
   }
   if (files.size() == checks.all.size()) return options;

@@ -60,7 +60,7 @@ bool names_a_program(const std::string& command) {
 }
 
 bool is_plain_node(const std::string& command) {
-  return command.find("{port}") != std::string::npos && command.find("{peer") != std::string::npos;
+  return command.contains("{port}") && command.contains("{peer");
 }
 
 std::optional<search::ProgramUnderTest> described_program(const std::string& command,

@@ -85,7 +85,7 @@ std::string why_it_ends_at_once(const std::string& command, const drafting::Firs
       "{} ends at once, before it listens on a port or gets any input. A program for Maelstrom would wait. "
       "If it is a server, "
       "give it the options and files that it needs to keep running.\n{}{}",
-      command, of_probe, of_probe.find(last) == std::string::npos ? "; it says: " + quoted_output(last) : "");
+      command, of_probe, !of_probe.contains(last) ? "; it says: " + quoted_output(last) : "");
 }
 
 std::optional<ProbeResult> probe_unknown(const std::string& command, const ProgramOptions& options) {

@@ -166,7 +166,7 @@ std::string TryPrinter::command_to_repeat(const search::Test& test) const {
   }
   const std::string command = tried_command(options_.command);
   std::string file = "hearsay-repeat.toml";  // the shell empties it, so it must not be an input
-  while ((command + with).find(file) != std::string::npos) file.insert(file.rfind('.'), "-again");
+  while ((command + with).contains(file)) file.insert(file.rfind('.'), "-again");
   return fmt::format("{0} init --node {1} --with {2} - > {4} && {0} run {4}{3}", program_name(),
                      shell_word(command), with, settings, file);
 }

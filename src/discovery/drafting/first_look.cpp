@@ -28,7 +28,7 @@ using host::net::Protocol;
 /// A line of a log may have that word, too.
 bool answers_init(std::string_view line) {
   static const scenario::Pattern answer(R"(^\s*\{.*"type"\s*:\s*"init_ok")");
-  return answer.is_in(line) && line.find("\"body\"") != std::string_view::npos;
+  return answer.is_in(line) && line.contains("\"body\"");
 }
 
 class Look final : ServerTrial {

@@ -47,7 +47,7 @@ std::string pattern_for(std::string_view text) {
   static const scenario::Pattern number(R"([\w.:-]*\d[\w.:-]*)");
   std::string pattern;
   for (const char letter : number.replaced(text, "0")) {
-    if (std::string_view(R"(\^$.|?*+()[]{})").find(letter) != std::string_view::npos) pattern += '\\';
+    if (std::string_view(R"(\^$.|?*+()[]{})").contains(letter)) pattern += '\\';
     pattern += letter == '0' ? R"(\S+)" : letter == '\'' || letter < ' ' ? "." : std::string(1, letter);
   }
   return pattern;

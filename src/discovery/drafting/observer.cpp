@@ -50,7 +50,7 @@ class Observer final : ServerTrial {
     try_writes();
     pass(15 * kSecond);
     poll_and_begin(ObservationPhase::written);
-    const bool has_ids = command_.find("{id}") != std::string::npos;
+    const bool has_ids = command_.contains("{id}");
     Suggestions all = suggestions_from(
         observed_, {[&](std::string_view word) {
           return word.size() > 1 || has_ids ? harness::node_named(word, "", cluster()) : std::nullopt;

@@ -43,8 +43,7 @@ std::optional<scenario::RequestSpec> if_it_reads(scenario::RequestSpec request, 
 void add_paths_to(const std::string& version, const nlohmann::json& value, const std::string& path,
                   std::set<std::string>& paths) {
   if (!value.is_structured()) {
-    if (value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).find(version) !=
-        std::string::npos)
+    if (value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).contains(version))
       paths.insert(path.empty() ? "." : path);
     return;
   }
@@ -61,8 +60,7 @@ std::optional<scenario::RequestSpec> read_in_answers(const PolledRequest& polled
   constexpr std::size_t kMaxDepth = 20;
   std::set<std::string> filters;
   for (const NodeOutput& answer : polled.answers)
-    if (answer.text.find(written.versions[0]) != std::string::npos &&
-        extent_of_json(answer.text).depth <= kMaxDepth) {
+    if (answer.text.contains(written.versions[0]) && extent_of_json(answer.text).depth <= kMaxDepth) {
       const auto document = nlohmann::json::parse(answer.text, nullptr, false);
       document.is_structured() ? add_paths_to(written.versions[0], document, "", filters)
                                : static_cast<void>(filters.emplace());
@@ -119,9 +117,7 @@ std::vector<scenario::RequestSpec> reads_for(const AcknowledgedWrite& written,
   for (const PolledRequest& polled : observed.polled)
     if (const std::optional<scenario::RequestSpec> read = read_in_answers(polled, written, observed))
       reads.push_back(*read);
-  const auto has_it = [&](std::string_view text) {
-    return text.find(written.versions[0]) != std::string_view::npos;
-  };
+  const auto has_it = [&](std::string_view text) { return text.contains(written.versions[0]); };
   for (const LogProjection& projection : projections_of(observed.lines, has_it))
     if (const std::optional<scenario::RequestSpec> read = read_in_lines(projection, written, observed)) {
       reads.push_back(*read);

@@ -43,7 +43,7 @@ struct Image {
 /// Throws CannotRun.
 const Image& image_named(const std::string& name);
 
-inline bool has_pin(const std::string& name) { return name.find("#sha256:") != std::string::npos; }
+inline bool has_pin(const std::string& name) { return name.contains("#sha256:"); }
 
 /// The next call of `image_named` asks the sources again. Nothing may still use the result of the last call.
 void forget_image(const std::string& name);

@@ -67,7 +67,7 @@ ImageSource engine_source(const std::string& engine, const std::string& name) {
 
 bool is_on_loopback(const std::string& name) {
   const std::string host = name.substr(0, name.find_first_of(":/"));
-  return name.find('/') != std::string::npos &&
+  return name.contains('/') &&
          (host == "localhost" ||
           (host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string::npos));
 }
@@ -96,7 +96,7 @@ std::optional<fs::path> file_named(const std::string& name) {
   const auto ends_with = [&](std::string_view end) { return name.ends_with(end); };
   const bool looks_like_one =
       name.find_first_of("./") == 0 ||
-      (name.find(':') == std::string::npos &&
+      (!name.contains(':') &&
        std::ranges::any_of(std::array{".tar", ".tar.gz", ".tgz", ".tar.zst", ".oci"}, ends_with));
   return looks_like_one ? std::optional<fs::path>(name) : std::nullopt;
 }

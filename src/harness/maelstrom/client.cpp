@@ -45,7 +45,7 @@ void MaelstromClient::take(const history::NodeChange& change) {
   const NodeId node = change.node;
   if (change.what == history::NodeChange::Type::starts) rpc_.introduce(node);
   if (!change.goes_down()) return;
-  if (history_.is_virtual() && change.last_words.find("no new privileges") != std::string::npos)
+  if (history_.is_virtual() && change.last_words.contains("no new privileges"))
     throw host::NotVirtual("it runs sudo");
   if (!history_.has_formed() && !change.was_up && !change.is_killed())
     throw CannotRun(fmt::format("node {} {} before it answered \"{}\"{}", node,

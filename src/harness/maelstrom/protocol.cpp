@@ -59,7 +59,7 @@ std::string line_of(std::string_view from, std::string_view to, const Json& body
 }
 
 std::string with_id(std::string_view line, std::uint64_t id) {
-  if (line.find("\"id\"") != std::string_view::npos)
+  if (line.contains("\"id\""))
     if (Json message = parse(line); message.contains("id")) {
       message["id"] = id;
       return message.dump();

@@ -29,7 +29,7 @@ bool has_spread_message(std::string_view lines) try {
 /// The mistake that the output shows. Empty if there is none.
 std::string mistake_in_output(const Symptoms& seen) {
   if (has_spread_message(seen.nonsense + seen.unfinished))
-    return seen.nonsense.find('{') != std::string::npos
+    return seen.nonsense.contains('{')
                ? "it writes its JSON over several lines; each message must be one line, so do not indent it"
                : "it wrote JSON without a newline; each message must end with one";
   if (!seen.misdirected.empty()) return seen.misdirected;

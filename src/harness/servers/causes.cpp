@@ -22,8 +22,7 @@ bool is_about_dates(std::string_view line) {
   static const scenario::Pattern words(
       "(?i)(certificate|x509).*(not yet valid|not valid "
       "yet|expired)|(NotYetValid|NotValidYet|certificate_expired)");
-  return (line.find("alid") != std::string_view::npos || line.find("xpired") != std::string_view::npos) &&
-         words.is_in(line);
+  return (line.contains("alid") || line.contains("xpired")) && words.is_in(line);
 }
 
 /// Libraries try paths that most machines lack.

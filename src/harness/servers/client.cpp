@@ -393,8 +393,7 @@ void ServerClient::stop_servers(const metrics::ProgramResult& found) {
   for (const NodeId node : history_.witnesses()) {
     held[node] = observed.holder(node).held;
     const std::string_view rest = cluster_.program(node).standard().untaken();
-    const bool is_prompt =
-        rest.empty() || std::string_view(" >:$#?").find(rest.back()) != std::string_view::npos;
+    const bool is_prompt = rest.empty() || std::string_view(" >:$#?").contains(rest.back());
     if (!is_prompt && observed.lacks_any(node, observed.holder(node).blind_until))
       refuse(node, "it ends in the middle of a line");
   }

@@ -61,13 +61,13 @@ HttpAnswer::HttpAnswer(bool is_to_head) : parser_(std::make_unique<Parser>()) {
   parser_->state.data = parser_.get();
   parser_->is_to_head = is_to_head;
   parser_->settings.on_header_field = [](http_parser* state, const char* bytes, std::size_t size) {
-    if (Parser::of(state).field.find(':') != std::string::npos) Parser::of(state).end_field();
+    if (Parser::of(state).field.contains(':')) Parser::of(state).end_field();
     Parser::of(state).field.append(bytes, size);
     return 0;
   };
   parser_->settings.on_header_value = [](http_parser* state, const char* bytes, std::size_t size) {
     std::string& field = Parser::of(state).field;
-    field.append(field.find(':') == std::string::npos ? ":" : "").append(bytes, size);
+    field.append(!field.contains(':') ? ":" : "").append(bytes, size);
     return 0;
   };
   parser_->settings.on_headers_complete = [](http_parser* state) {

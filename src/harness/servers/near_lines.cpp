@@ -18,8 +18,7 @@ std::set<std::string> triples_in(std::string_view pattern) {
   bool is_escaped = false;
   for (const char letter : lower_case(pattern)) {
     const bool is_class = is_escaped && std::isalpha(static_cast<unsigned char>(letter)) != 0;
-    const bool is_operator =
-        !is_escaped && std::string_view("()[]{}|*+?.^$").find(letter) != std::string_view::npos;
+    const bool is_operator = !is_escaped && std::string_view("()[]{}|*+?.^$").contains(letter);
     is_escaped = !is_escaped && letter == '\\';
     if (is_class || is_operator)
       run.clear();
@@ -54,9 +53,7 @@ NearLines::Scored NearLines::ranked(std::string_view pattern) const {
   Scored scored;  // the latest first
   const auto score = [&](const std::string& line) {
     const std::string small = lower_case(line);
-    const auto is_in_line = [&](const std::string& triple) {
-      return small.find(triple) != std::string::npos;
-    };
+    const auto is_in_line = [&](const std::string& triple) { return small.contains(triple); };
     scored.emplace_back(std::ranges::count_if(triples, is_in_line), &line);
   };
   std::for_each(last_.rbegin(), last_.rend(), score);

@@ -216,7 +216,7 @@ bool Versions::was_written(Version version, std::string_view key) const {
   if (version <= 0 || version > history_.observed_versions().versions()) return false;
   const history::ObservedVersions::Write& write =
       history_.observed_versions().write(static_cast<VersionIndex>(version - 1));
-  return !write.deletes && (key.empty() || key.find(fmt::to_string(write.key)) != std::string_view::npos);
+  return !write.deletes && (key.empty() || key.contains(fmt::to_string(write.key)));
 }
 
 /// A number that nobody wrote. Each counts once, wherever it spreads.

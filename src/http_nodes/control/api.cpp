@@ -204,7 +204,7 @@ Response Api::status() {
 Response Api::kinds() const {
   Json all = Json::array();
   for (const scenario::FaultKind& kind : known_.faults) {
-    if (kind.declaration.worlds.find("live") == std::string_view::npos) continue;
+    if (!kind.declaration.worlds.contains("live")) continue;
     std::vector<Parameter> parameters = kind.declaration.parameters;
     std::erase_if(parameters, [](const Parameter& each) { return each.needs != Parameter::Needs::nothing; });
     if (kind.on_messages && kind.on_links) parameters.insert(parameters.end(), {kFrom, kTo});

@@ -130,14 +130,14 @@ std::string to_text(const ComparisonResult& comparison, const WriteContext& cont
   const Choice choice = choice_of(comparison);
   const std::string table =
       table_with_plot(comparison, columns_of(comparison, loss, choice), style).text("", style.width);
-  const bool has_trade = table.find("trade:") != std::string::npos;
+  const bool has_trade = table.contains("trade:");
   std::string answer;
   for (const std::string& sentence : sentences_of(choice)) answer += wrapped(sentence, 2, style.width) + '\n';
   return '\n' + table + '\n' + (answer.empty() ? "" : answer + '\n') +
          (notes.empty() ? "" : text_of_notes(notes, style) + '\n') + legend_of_rate(comparison) +
          loss.text(style) +
          (has_trade ? "A trade is better in that metric, but has more traffic. It counts as worse.\n" : "") +
-         legend_of_table(comparison, style.has_details, table.find("  interval") != std::string::npos) +
+         legend_of_table(comparison, style.has_details, table.contains("  interval")) +
          steps_for_notes(notes, style);
 }
 

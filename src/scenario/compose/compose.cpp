@@ -94,7 +94,7 @@ class Translation {
     const std::string active = ',' + project_.variable("COMPOSE_PROFILES").value_or("") + ',';
     const std::vector<Yaml> profiles = list_of(service["profiles"]);
     return profiles.empty() || active == ",*," || std::ranges::any_of(profiles, [&](const Yaml& each) {
-             return active.find(',' + text_of(each) + ',') != std::string::npos;
+             return active.contains(',' + text_of(each) + ',');
            });
   }
 

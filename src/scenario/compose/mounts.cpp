@@ -74,7 +74,7 @@ ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::
   const Yaml& declared = project["volumes"][source];
   const Yaml& options = declared["driver_opts"];
   if (options["o"] && options["o"].text != "bind") ignored.insert("the options in volumes.driver_opts.o");
-  if (options["o"].text.find("bind") != std::string::npos)
+  if (options["o"].text.contains("bind"))
     return bind_mount(options["device"].text, target, entry.where, project);
   note_unread(declared, "volumes", {"name"}, ignored);
   if (is_empty) mount.written.set("empty", true, entry.where);

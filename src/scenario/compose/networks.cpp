@@ -15,7 +15,7 @@ namespace {
 /// Returns the first entry for IPv4 in the "ipam" of a network, or a null.
 Yaml pool_of(const std::string& network, const Project& project) {
   for (const Yaml& pool : list_of(project["networks"][network]["ipam"]["config"]))
-    if (pool["subnet"].text.find('.') != std::string::npos) return pool;
+    if (pool["subnet"].text.contains('.')) return pool;
   return {};
 }
 

@@ -40,7 +40,7 @@ Project::Project(const std::string& text, const std::filesystem::path& path, Rea
 
 void Project::interpolate(Yaml& value) {
   constexpr std::size_t kMaxBytes = 16 << 20;
-  value.is_plain &= value.text.find('$') == std::string::npos;
+  value.is_plain &= !value.text.contains('$');
   value.text = interpolated(
       value.text, [this](const std::string& name) { return variable(name); }, value.where, unset_);
   bytes_ += value.text.size();

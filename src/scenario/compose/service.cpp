@@ -166,7 +166,7 @@ std::string image_of(const Yaml& service, const Project& project) {
   const std::string& name = text_of(service["image"]);
   const std::filesystem::path file = project.path_of(name);
   std::error_code error;
-  const bool is_file = name.find('.') != std::string::npos && std::filesystem::is_regular_file(file, error);
+  const bool is_file = name.contains('.') && std::filesystem::is_regular_file(file, error);
   return is_file && file != std::filesystem::path(name).lexically_normal() ? file.string() : name;
 }
 

@@ -150,7 +150,7 @@ std::vector<std::string> words_of(std::string_view command, const Location& wher
   bool is_in_word = false;
   for (std::size_t at = 0; at < command.size(); ++at) {
     const char letter = command[at];
-    if (mark == 0 && std::string_view(";&|<>").find(letter) != std::string_view::npos)
+    if (mark == 0 && std::string_view(";&|<>").contains(letter))
       fail(where,
            fmt::format("this command has '{}' outside of quotes, but no shell reads it; write sh -c \"…\"",
                        letter));

@@ -22,7 +22,7 @@ constexpr int kDeepest = 16;
 Location location(std::string_view text, const std::string& file, std::size_t byte) {
   const std::string_view before = text.substr(0, std::min(text.size(), byte == 0 ? 0 : byte - 1));
   const auto lines = std::count(before.begin(), before.end(), '\n');
-  const std::size_t start = before.rfind('\n') == std::string_view::npos ? 0 : before.rfind('\n') + 1;
+  const std::size_t start = !before.contains('\n') ? 0 : before.rfind('\n') + 1;
   const auto column =
       std::count_if(before.begin() + static_cast<std::ptrdiff_t>(start), before.end(), starts_character);
   return {file, static_cast<unsigned>(lines + 1), static_cast<unsigned>(column + 1)};
@@ -62,7 +62,7 @@ Json parse_json(std::string_view text, const std::string& file) {
   try {
     return Json::parse(text, see);
   } catch (const Json::parse_error& error) {
-    const bool is_merge = text.find("<<<<<<< ") != std::string_view::npos;
+    const bool is_merge = text.contains("<<<<<<< ");
     fail(location(text, file, error.byte),
          "is not valid JSON: " + (is_merge
                                       ? "it has merge conflict markers; keep one side, then run with --update"
@@ -78,7 +78,7 @@ Object::Object(const Json& value, std::string location) : value_(value), place_(
 }
 
 std::string Object::place_of(std::string_view key) const {
-  const char* between = place_.find(": ") == std::string::npos ? ": " : ".";
+  const char* between = !place_.contains(": ") ? ": " : ".";
   const bool plain = key.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == std::string_view::npos;
   return place_ + between + (plain ? std::string(key) : quote(key));
 }

@@ -174,8 +174,7 @@ TEST_F(OldFiles, AStoreOfServersKeepsTheirMembership) {
     EXPECT_EQ(rows[0]["programs"]["figures"]["detection"]["longest_ms"], 5938.021);
     EXPECT_EQ(rows[1]["programs"]["figures"]["false_deaths"], 4);
     EXPECT_GT(rows[1]["faults"][1]["hit"], 0);
-    EXPECT_EQ(here({"report", name}).out.find("without the signatures") == std::string::npos,
-              name == "store-8.db");
+    EXPECT_EQ(!here({"report", name}).out.contains("without the signatures"), name == "store-8.db");
   }
 }
 
@@ -213,7 +212,7 @@ TEST_F(OldFiles, ReportShowsAStoreWhoseScenarioHasRetiredKeys) {
       .run(
           "UPDATE sweep SET scenario = replace(scenario, '[[expect]]\nthat', "
           "'[[expect]]\nconfidence = 0.99\nindifference = 0.01\nthat')");
-  ASSERT_TRUE(text("store-1.db").find("indifference") != std::string::npos);
+  ASSERT_TRUE(text("store-1.db").contains("indifference"));
   EXPECT_EQ(figures(json_of({"report", "store-1.db"})), Json::parse(text("store-1.json")));
 }
 

@@ -50,8 +50,7 @@ esac)");
 
   static int caveats_on_image(const nlohmann::json& result) {
     int count = 0;
-    for (const nlohmann::json& caveat : result["caveats"])
-      count += caveat.dump().find("app:1") == std::string::npos ? 0 : 1;
+    for (const nlohmann::json& caveat : result["caveats"]) count += !caveat.dump().contains("app:1") ? 0 : 1;
     return count;
   }
 };

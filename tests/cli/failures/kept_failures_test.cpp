@@ -65,7 +65,7 @@ members = { log = '^up (\S+)', gone = '^down (\S+)' }
   static std::set<std::string> bugs_in(const std::string& text) {
     std::set<std::string> bugs;
     for (const char* bug : {"BUG at the stop", "BUG after a long pause", "BUG after a short pause"})
-      if (text.find(bug) != std::string::npos) bugs.insert(bug);
+      if (text.contains(bug)) bugs.insert(bug);
     return bugs;
   }
 

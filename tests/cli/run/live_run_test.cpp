@@ -23,7 +23,7 @@ class LiveRun : public ::testing::Test {
     folder_.write("base.toml",
                   "cluster.nodes = 5\ngossip.interval = '20ms'\n"
                   "publish = { versions = 3, interval = '20ms', deadline = '500ms'" +
-                      std::string(toml.find("entries") == std::string::npos ? ", fanout = 1 }" : " }"));
+                      std::string(!toml.contains("entries") ? ", fanout = 1 }" : " }"));
     folder_.write("it.toml", "extends = 'base.toml'\n" + toml);
   }
 

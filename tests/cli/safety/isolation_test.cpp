@@ -95,7 +95,7 @@ class PrivatePath : public Harmless {
  protected:
   void SetUp() override {
     Harmless::SetUp();
-    if (!IsSkipped() && run("", own("data")).err.find("needs a mount namespace") != std::string::npos)
+    if (!IsSkipped() && run("", own("data")).err.contains("needs a mount namespace"))
       GTEST_SKIP() << "this machine allows no mount namespace";
   }
 
@@ -174,9 +174,7 @@ TEST_P(PrivatePath, GivesANodeNoCapabilityThatHearsayLacks) {
   folder_.write("machine/locked", "");
   fs::permissions(machine_ + "/locked", fs::perms::owner_read);
   const std::string script = "if test -w $M/locked; then echo may write; fi";
-  const auto may_write = [&](const std::string& more) {
-    return log_of(script, more).find("may write") != std::string::npos;
-  };
+  const auto may_write = [&](const std::string& more) { return log_of(script, more).contains("may write"); };
   EXPECT_EQ(may_write(own("data")), may_write(""));
 }
 

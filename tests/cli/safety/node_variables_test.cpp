@@ -41,7 +41,7 @@ TEST_F(NodeVariables, ThoseOfTheJobReachNoProgramAndNoSavedFile) {
                                   Not(HasSubstr("COLOUR"))))
         << name;
   for (const auto& each : std::filesystem::directory_iterator(folder_.path("kept")))
-    EXPECT_TRUE(text_of(each.path()).find("made-up-token") == std::string::npos) << each.path();
+    EXPECT_TRUE(!text_of(each.path()).contains("made-up-token")) << each.path();
 }
 
 TEST_F(NodeVariables, ACommandGetsThoseThatItNames) {

@@ -43,7 +43,7 @@ command = "setsid --wait sh -c 'while :; do sleep 1000; done' {}"
     return std::ranges::any_of(std::filesystem::directory_iterator("/proc"), [this](const auto& process) {
       std::string words;
       std::getline(std::ifstream(process.path() / "cmdline"), words);
-      return words.find(folder_.path("node")) != std::string::npos;
+      return words.contains(folder_.path("node"));
     });
   }
 
@@ -98,7 +98,7 @@ TEST_P(SignalledTry, LosesNothingAndLeavesNothing) {
     EXPECT_THAT(whole_failure(), ::testing::IsSupersetOf({"result.json", "page.html", "report.md"}));
     EXPECT_THAT(ended.exit_code, ::testing::AnyOf(130, 1)) << ended.err;
     EXPECT_THAT(ended.out, ::testing::ContainsRegex("failures? (was|were) found"));
-    const bool has_failed = ended.out.find("✗") != std::string::npos;
+    const bool has_failed = ended.out.contains("✗");
     const nlohmann::json result = nlohmann::json::parse(text_of(folder_.path("out.json")));
     EXPECT_NE(result["verdict"], "pass");
     EXPECT_THAT(text_of(folder_.path("out.xml")), HasSubstr(has_failed ? "<failure" : "interrupted"));

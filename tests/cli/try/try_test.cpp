@@ -85,7 +85,7 @@ bool any_process_has(const std::string& mark) {
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator("/proc", error)) {
     std::ifstream file(entry.path() / "environ");
-    if (std::string(std::istreambuf_iterator<char>(file), {}).find(mark) != std::string::npos) return true;
+    if (std::string(std::istreambuf_iterator<char>(file), {}).contains(mark)) return true;
   }
   return false;
 }

@@ -116,7 +116,7 @@ std::optional<std::string> text_of_machine(const Syscall& call, const std::strin
   if (path == "/etc/hosts") return text_of_hosts(*call.machine.network, flags);
   if (path == "/etc/resolv.conf")
     return fmt::format("nameserver {}\noptions ndots:0\n{}", net::NameServer::address().ip_text(),
-                       name_of_machine(call).find('.') == std::string::npos ? "" : "search .\n");
+                       !name_of_machine(call).contains('.') ? "" : "search .\n");
   if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: dns\n";
   if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
   if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
@@ -155,7 +155,7 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
     stack.lacks(fmt::format("settings of the kernel that can be changed ({})", printable(whole)));
     return SyscallResult::give(-EROFS);
   }
-  const auto is_part = [&](const char* part) { return whole.find(part) != std::string::npos; };
+  const auto is_part = [&](const char* part) { return whole.contains(part); };
   if (!call.machine.container && std::ranges::none_of(kOfTools, is_part) && !whole.starts_with("/dev/") &&
       !whole.starts_with("/proc/") && !whole.starts_with(call.machine.folder + '/') &&
       whole != assertions_of(call.machine.folder)) {
