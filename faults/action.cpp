@@ -27,7 +27,7 @@ class Action final : public MomentaryFault {
   bool hit(NodeId node, Tick, NodeControl& control) override {
     if (!targets_) return control.request(node, name_, {});
     const std::vector<NodeId> targets = targets_->nodes(opening());
-    if (std::ranges::count(targets, node) > 0) return false;
+    if (std::ranges::contains(targets, node)) return false;
     bool has_asked = false;
     for (const NodeId target : targets) has_asked |= control.request(node, name_, target);
     return has_asked;

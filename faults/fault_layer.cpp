@@ -166,7 +166,7 @@ std::vector<std::size_t> FaultLayer::replace(const std::vector<scenario::Fault>&
   std::erase_if(in_force_, scenario::is_cued);
   update_order();
   const std::vector<std::size_t> open = open_at(since);
-  std::erase_if(closed, [&open](std::size_t fault) { return std::ranges::find(open, fault) != open.end(); });
+  std::erase_if(closed, [&open](std::size_t fault) { return std::ranges::contains(open, fault); });
   return closed;
 }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/check.hpp"
 #include "base/random_duration.hpp"
 #include "base/row.hpp"
@@ -134,7 +136,7 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
     refuse("when", "is not for settle: a round ends at a fixed time");
   if (fault.when && scenario::asks_recovery(scenario))
     refuse("when", "moves the end of the faults, so no expectation can have \"recovery\"");
-  if (fault.when && std::ranges::count(scenario.expectations, fault.name, &scenario::Expectation::during) > 0)
+  if (fault.when && std::ranges::contains(scenario.expectations, fault.name, &scenario::Expectation::during))
     refuse("when", "moves the fault, so no expectation can have it in \"during\"");
   if (fault.effect == Effect::joins && !scenario::roles_in(fault).empty())
     return refuse("nodes", "cannot have a role: a node that has not joined has none");

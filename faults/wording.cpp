@@ -290,7 +290,7 @@ bool cuts_without_splitting(const scenario::Fault& rule, const scenario::Scenari
         is_reached[next] = true;
         reached.push_back(next);
       }
-  return reached.size() == nodes && std::ranges::count(is_cut, true) > 0;
+  return reached.size() == nodes && std::ranges::contains(is_cut, true);
 }
 
 std::string description_of(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run) {

@@ -91,7 +91,7 @@ struct ProcessExit {
   /// Whether only a bug ends a process like this.
   bool is_crash() const {
     return is_panic || by == Cause::hang ||
-           (by == Cause::signal && std::ranges::count(kFatalSignals, code) > 0);
+           (by == Cause::signal && std::ranges::contains(kFatalSignals, code));
   }
 };
 

@@ -120,7 +120,7 @@ class Replacement {
 
 /// A file that is mounted into a container, or is in another user's folder, can be written but not replaced.
 bool allows_overwriting(const std::string& path, std::error_code of_replacing) {
-  return std::ranges::count(std::array{EBUSY, EACCES, EPERM, EROFS}, of_replacing.value()) > 0 &&
+  return std::ranges::contains(std::array{EBUSY, EACCES, EPERM, EROFS}, of_replacing.value()) &&
          access(path.c_str(), W_OK) == 0;
 }
 

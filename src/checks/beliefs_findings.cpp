@@ -286,9 +286,9 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
     if (nodes_[about].is_new && !nodes.empty())
       add({nodes.front(), about, nodes_[about].joined, kNever}, false, waits.joins, waits.join);
     std::erase_if(nodes, [&](NodeId node) {
-      return is_too_soon || has_just_ended(node, end, fault_free_since) || std::ranges::count(mute, node) > 0;
+      return is_too_soon || has_just_ended(node, end, fault_free_since) || std::ranges::contains(mute, node);
     });
-    if (has_evicted_itself(about) && !is_too_soon && std::ranges::count(mute, about) == 0)
+    if (has_evicted_itself(about) && !is_too_soon && !std::ranges::contains(mute, about))
       found.add(kMistaken, eviction_of(about, nodes_[about].evicted, end));
     const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
 

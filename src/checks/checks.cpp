@@ -226,7 +226,7 @@ void Checks::count() {
   for (const MetricSpec* metric : metric_specs()) {
     const std::uint64_t count = metric->counts_findings() ? found_.count_of(metric->name) : 0;
     const bool is_declared = std::ranges::any_of(all_, [&](const Entry& entry) {
-      return std::ranges::count(entry.kind->metrics, metric->name, &MetricSpec::name) > 0;
+      return std::ranges::contains(entry.kind->metrics, metric->name, &MetricSpec::name);
     });
     if (count > 0) found_.unjudged.erase(std::string(metric->name));
     if (count > 0 || (metric->counts_findings() && is_declared && !found_.unjudged.contains(metric->name)))

@@ -62,7 +62,7 @@ const std::vector<Kind>& kinds() {
 bool applies(const Kind& kind, const scenario::Scenario& scenario) {
   if (scenario.programs.command.empty()) return false;
   return kind.applies != nullptr ? kind.applies(scenario)
-                                 : std::ranges::count(workload::kind_of(scenario).checks, kind.name) > 0;
+                                 : std::ranges::contains(workload::kind_of(scenario).checks, kind.name);
 }
 
 const std::vector<const MetricSpec*>& metric_specs() {
@@ -105,7 +105,7 @@ std::string title_of(const metrics::Finding& finding) {
 
 std::string_view why_not(const MetricSpec& metric, const scenario::Scenario& scenario) {
   for (const Kind& kind : kinds())
-    if (std::ranges::count(kind.metrics, metric.name, &MetricSpec::name) > 0 && !applies(kind, scenario))
+    if (std::ranges::contains(kind.metrics, metric.name, &MetricSpec::name) && !applies(kind, scenario))
       return metric.is_loss && scenario::is_map(scenario)
                  ? "a map overwrites its values; \"converged\" and \"undone == 0\" say that none is lost"
                  : kind.needs;

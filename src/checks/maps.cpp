@@ -143,7 +143,7 @@ class Maps final : public Check {
   /// node can be read.
   std::optional<VersionIndex> last_write(const Key& key, const std::vector<NodeId>& nodes) const {
     if (has_owners())
-      return std::ranges::count(nodes, owner_of(key)) > 0 &&
+      return std::ranges::contains(nodes, owner_of(key)) &&
                      observed_.write(key.writes.back()).asked >= history_.lifecycles().expired_before()
                  ? std::optional(key.writes.back())
                  : std::nullopt;
@@ -215,7 +215,7 @@ class Maps final : public Check {
     metrics::Finding finding = key_history.unlike_owner(served);
     std::vector<NodeId> others;
     for (const auto& [values, nodes] : served)
-      if (std::ranges::count(nodes, owner_of(key)) == 0)
+      if (!std::ranges::contains(nodes, owner_of(key)))
         others.insert(others.end(), nodes.begin(), nodes.end());
     finding.scope = {.symptoms = {metrics::Symptom::lack},
                      .sides = {{owner_of(key)}, others},

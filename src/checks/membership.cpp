@@ -89,7 +89,7 @@ class Membership final : public Check {
   void add_ghosts(Tick end, metrics::ProgramResult& found) const {
     std::set<NodeId> told;
     for (const history::GhostBelief& ghost : ghosts_)
-      if (context_.history.is_up(ghost.node) && std::ranges::count(mute_, ghost.node) == 0 &&
+      if (context_.history.is_up(ghost.node) && !std::ranges::contains(mute_, ghost.node) &&
           told.insert(ghost.about).second)
         found.add(kMistaken, {.text = fmt::format(
                                   "an earlier identity never expires: node {} has a new one, and at {} "

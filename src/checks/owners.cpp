@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
@@ -35,7 +37,7 @@ class Owners final : public Check {
         !history_.required_writes().is_orphan(index))
       return {};
     std::vector<NodeId> nodes = history_.witnesses();
-    if (history_.lifecycles().runs(owner) && std::ranges::count(nodes, owner) == 0) return {};
+    if (history_.lifecycles().runs(owner) && !std::ranges::contains(nodes, owner)) return {};
     std::erase_if(nodes, [&](NodeId node) { return !observed_.trail(index, node).held; });
     return nodes;
   }

@@ -54,7 +54,7 @@ class SlowestWrite final : public Check {
     const history::LackingNodes lack = required.of(index, nodes);
     if (is_map ? !required.is_counted(index) : !lack.is_counted) return {};
     std::erase_if(nodes, [&](NodeId node) {
-      return seen({index, node}) == kNever && (is_map || std::ranges::count(lack.sure, node) == 0);
+      return seen({index, node}) == kNever && (is_map || !std::ranges::contains(lack.sure, node));
     });
     std::ranges::stable_sort(nodes, {}, [&](NodeId node) { return seen({index, node}); });
     for (auto last = nodes.begin(); last != nodes.end(); ++last) {

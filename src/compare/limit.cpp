@@ -436,7 +436,7 @@ void explain_faults(const std::vector<Variant>& variants, report::LimitResult& l
   limit.loss =
       report::loss_legend({&variants.front().scenario, &variants.back().scenario}, {limit.key}, total);
   // The answer may claim only those faults that hit wherever the condition holds.
-  const bool ever_holds = std::ranges::count(limit.rows, Verdict::pass, &report::LimitRow::verdict) > 0;
+  const bool ever_holds = std::ranges::contains(limit.rows, Verdict::pass, &report::LimitRow::verdict);
   for (const scenario::Fault& fault : variants.front().scenario.faults) {
     const auto lacks_it = [&](const report::LimitRow& row) {
       return (row.verdict == Verdict::pass || !ever_holds) && !row.faults_that_hit.contains(fault.name);

@@ -94,13 +94,13 @@ std::vector<PortInCommand> ports_in_command(std::string_view command) {
 std::string with_placeholders(const std::string& command, int base, const drafting::FirstLook& seen) {
   constexpr int kNear = 20;
   const auto is_own = [&](int port) {
-    return std::ranges::count(seen.tcp, port) + std::ranges::count(seen.udp, port) > 0;
+    return std::ranges::contains(seen.tcp, port) || std::ranges::contains(seen.udp, port);
   };
   const auto own_near = [&](int port) {
     for (int off = 0; off <= kNear; ++off)
       for (const int own : {port - off, port + off})
         if (is_own(own)) return own;
-    return std::ranges::count(seen.sought, port) > 0 ? base : 0;
+    return std::ranges::contains(seen.sought, port) ? base : 0;
   };
   const std::vector<PortInCommand> all = ports_in_command(command);
   const auto between = [&](std::size_t i) {
@@ -245,7 +245,7 @@ std::uint16_t port_of(const Draft& draft) {
   const Ports& tcp = draft.seen.tcp;
   const auto lasting =
       std::ranges::find_if_not(tcp, [](std::uint16_t port) { return drafting::is_chosen_by_chance(port); });
-  return lasting == tcp.end() || std::ranges::count(tcp, first) > 0 ? first : *lasting;
+  return lasting == tcp.end() || std::ranges::contains(tcp, first) ? first : *lasting;
 }
 
 /// The date is late in the day, so that a certificate of today is valid.

@@ -35,7 +35,7 @@ std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
     auto same = std::ranges::find_if(
         all, [&](const Named& each) { return images::is_same_build(each.first, build); });
     if (same == all.end()) same = all.insert(same, {build, {}});
-    if (std::ranges::count(same->second, name) == 0) same->second.push_back(name);
+    if (!std::ranges::contains(same->second, name)) same->second.push_back(name);
   };
   for (const NodeId node : nodes_with_images(read)) {
     const scenario::Container own = wanted_container(read, node);

@@ -87,7 +87,7 @@ class Recognition {
     done_.caveats.insert(done_.caveats.end(), server_.caveats.begin(), server_.caveats.end());
   }
 
-  bool has(const char* key) const { return std::ranges::count(taken_, key) > 0; }
+  bool has(const char* key) const { return std::ranges::contains(taken_, key); }
   std::ptrdiff_t nodes_with(std::string_view key) const {
     return std::ranges::count_if(server_.asks,
                                  [key](const auto& each) { return each.second.find(key) != nullptr; });
@@ -313,7 +313,7 @@ RecognitionLevel recognize(runner::Runner& runner, CompletedDescription& done, c
       if (server.asks.size() < 2 || !Recognition(runner, marked, read, first, server).add()) continue;
       done = std::move(marked);
       for (const NodeId node : gossiping)
-        if (std::ranges::count(nodes, node) == 0)
+        if (!std::ranges::contains(nodes, node))
           table_of_node(done.tree, read, node)
               .table_at("container")
               .set_missing("cluster", scenario::Text{first.services[node].program, {}});

@@ -187,7 +187,7 @@ std::vector<std::string> Cluster::inherited_by(NodeId node, std::string scripts)
   std::vector<std::string> all = inherited_variables(scripts, passed);
   if (of(node).container)
     std::erase_if(all, [&](const std::string& each) {
-      return std::ranges::count(passed, each.substr(0, each.find('='))) == 0;
+      return !std::ranges::contains(passed, each.substr(0, each.find('=')));
     });
   return all;
 }
@@ -248,7 +248,7 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
 /// No two servers start at the same moment, as on real machines. Many draw their identity from the clock.
 Tick Cluster::moment_of_start(Tick wanted) const {
   constexpr Duration kApart = 100;
-  while (options_.has_network && std::ranges::count(all_, wanted, &Machine::starts) > 0) wanted += kApart;
+  while (options_.has_network && std::ranges::contains(all_, wanted, &Machine::starts)) wanted += kApart;
   return wanted;
 }
 

@@ -89,7 +89,7 @@ void Inspector::add(metrics::RunLog::Step step) {
 }
 
 void Inspector::add(metrics::RunLog::Start start) {
-  if (is_on() && std::ranges::count(run_log_->starts, start) == 0 &&
+  if (is_on() && !std::ranges::contains(run_log_->starts, start) &&
       has_space(bytes_of_lines_, sizeof start + start.command.size()))
     run_log_->starts.push_back(std::move(start));
 }

@@ -30,7 +30,7 @@ struct OneRun {
 };
 
 inline bool has_lost_versions(const metrics::Outcome& outcome) {
-  return std::ranges::count(outcome.versions, kNever, &metrics::VersionRecord::committed) > 0;
+  return std::ranges::contains(outcome.versions, kNever, &metrics::VersionRecord::committed);
 }
 
 /// Runs a prepared scenario once. Throws CannotRun if its cluster does not form. Tests pass a script.

@@ -44,7 +44,7 @@ void name_stuck_reads(const StuckReads& stuck, std::vector<metrics::Finding>& fi
     int named = 0;
     for (const auto& [node, sentence] : stuck) {
       const auto has_it = [own = node](const std::vector<NodeId>& side) {
-        return std::ranges::count(side, own) + std::ranges::count(side, kInitiator) > 0;
+        return std::ranges::contains(side, own) || std::ranges::contains(side, kInitiator);
       };
       if ((node != finding.node && std::ranges::none_of(finding.scope.sides, has_it)) || ++named > kMaxNamed)
         continue;

@@ -68,7 +68,7 @@ class SeedChains {
       for (const NodeId seed : seeds_[chain[i]]) {
         if (was_dead_for(chain[i], seed))
           dead.insert(seed);
-        else if (std::ranges::count(chain, seed) == 0)
+        else if (!std::ranges::contains(chain, seed))
           chain.push_back(seed);
       }
     return {dead.begin(), dead.end()};

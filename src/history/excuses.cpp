@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "base/formatting.hpp"
@@ -21,7 +22,7 @@ bool awaits_its_end(const Excuse& excuse) {
 bool Excuse::explains(metrics::Symptom symptom) const {
   using enum metrics::Symptom;
   const auto is_among = [symptom](std::initializer_list<metrics::Symptom> all) {
-    return std::ranges::count(all, symptom) > 0;
+    return std::ranges::contains(all, symptom);
   };
   switch (cause) {
     case Cause::lost_data:

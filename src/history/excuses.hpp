@@ -54,7 +54,7 @@ class Excuses {
 
   const std::vector<Excuse>& all() const { return all_; }
 
-  bool has(Excuse::Cause cause) const { return std::ranges::count(all_, cause, &Excuse::cause) > 0; }
+  bool has(Excuse::Cause cause) const { return std::ranges::contains(all_, cause, &Excuse::cause); }
 
   /// Whether some excuse would end if the cluster were found right.
   bool may_end() const;

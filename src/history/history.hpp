@@ -83,7 +83,7 @@ class History {
   /// Whether a node has gone down, and has not started again.
   bool is_any_down() const;
   bool has_any_gone_down() const;
-  bool is_any_starting() const { return std::ranges::find(states_, State::starting) != states_.end(); }
+  bool is_any_starting() const { return std::ranges::contains(states_, State::starting); }
 
   /// The nodes that are up, and whose versions are known.
   std::vector<NodeId> witnesses() const;

@@ -59,7 +59,7 @@ std::string script_of(const std::string& line) {
   constexpr std::array kOnlyOfShell = {"!", ".", ":", "cd", "command", "eval", "exec", "exit", "type"};
   if (line.find_first_of(";&|<>()\n") != std::string::npos) return line;
   const std::vector<ShellWord> words = leading_words(line);
-  if (words.empty() || std::ranges::count(kOnlyOfShell, words[0].text) > 0) return line;
+  if (words.empty() || std::ranges::contains(kOnlyOfShell, words[0].text)) return line;
   const bool is_first = words[0].begin == line.find_first_not_of(" \t");
   return (is_first && words[0].text.find_first_of("= ") != std::string::npos ? "exec " : "exec env ") + line;
 }

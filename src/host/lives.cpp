@@ -58,7 +58,7 @@ void Supervisor::await_exit(Thread& thread) {
   while (!has_ended()) sched_yield();
   forget(thread);
   wake_changed_futexes(machine_);
-  if (std::ranges::count(machine_.threads, &process, &Thread::process) > 0) return;
+  if (std::ranges::contains(machine_.threads, &process, &Thread::process)) return;
   process.wait_for_end();
   forget_ended();
 }

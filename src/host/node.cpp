@@ -310,10 +310,10 @@ std::vector<Frame> Node::take_stack(bool hangs) {
 bool Node::server_has_ended() const {
   if (!supervisor_) return false;
   const Machine& machine = supervisor_->machine();
-  if (machine.processes.empty() || (machine.container && std::ranges::count(machine.ended, process_) > 0))
+  if (machine.processes.empty() || (machine.container && std::ranges::contains(machine.ended, process_)))
     return true;
   siginfo_t end = {};
-  return !is_terminated_ && std::ranges::count(machine.ended, process_) > 0 &&
+  return !is_terminated_ && std::ranges::contains(machine.ended, process_) &&
          waitid(P_PID, static_cast<id_t>(process_), &end, WEXITED | WNOHANG | WNOWAIT) == 0 &&
          end.si_status != 0;
 }

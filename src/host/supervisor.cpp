@@ -192,7 +192,7 @@ Nanos Supervisor::stall_before(const TrappedCall& row) const {
   constexpr std::array kOthers = {SYS_read, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_connect};
   constexpr std::uint32_t kHalvings = 12;
   if (machine_.stalls.empty() || machine_.now < machine_.traces.until ||
-      (!row.is_write && std::ranges::count(kOthers, row.number) == 0))
+      (!row.is_write && !std::ranges::contains(kOthers, row.number)))
     return 0;
   const RandomKey key = machine_.randomness.with("stalls").with(machine_.calls);
   Nanos sum = 0;

@@ -97,7 +97,7 @@ bool Tracer::serve(pid_t thread) {
       threads_.insert(static_cast<pid_t>(message));
   }
   const bool is_looping = has_interrupted_ && thread == spinning_;
-  const bool may_be_fatal = signal > 0 && std::ranges::count(kFatalSignals, signal) > 0;
+  const bool may_be_fatal = signal > 0 && std::ranges::contains(kFatalSignals, signal);
   const bool is_done = is_looping ? note_loop(thread) : may_be_fatal && note_signal(thread, signal);
   const auto resume = is_looping && samples_ < kSingleSteps ? PTRACE_SINGLESTEP : PTRACE_CONT;
   ptrace(is_done ? PTRACE_DETACH : resume, thread, 0, is_looping && signal == SIGTRAP ? 0L : long{signal});

@@ -1,5 +1,6 @@
 #include "metrics/commit_counter.hpp"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -292,7 +293,7 @@ void CommitCounter::note_absent_nodes(Entry& entry) const {
       if (is_named) {
         record.down_nodes.push_back(node);
         for (const FaultId each : causes)
-          if (each != kNoFault && std::ranges::count(record.kills, each - 1U) == 0)
+          if (each != kNoFault && !std::ranges::contains(record.kills, each - 1U))
             record.kills.push_back(each - 1U);
       }
     }

@@ -131,13 +131,13 @@ class Alarms {
   /// new file of a node ends `not_refilled`.
   void add_vanished_metrics() {
     if (const ComparedMetric* const now = find(Kind::count, std::string(checks::kCrashes));
-        now != nullptr && now->before == 0 && now->now > 0 && std::ranges::count(now->new_runs, 0.0) == 0)
+        now != nullptr && now->before == 0 && now->now > 0 && !std::ranges::contains(now->new_runs, 0.0))
       return;  // The new crash explains them, and is no pass.
     for (ComparedMetric& metric : all_)
       if (metric.is_amount() && metric.of_check != nullptr && is_never_measured(*metric.of_check) &&
           metric.name != checks::kNotRefilled && !only_warns(*metric.of_check) &&
           checks::why_not(*metric.of_check, now_.scenario).empty() &&
-          std::ranges::count(before_.named.at(metric.name), kNotJudged) == 0 &&
+          !std::ranges::contains(before_.named.at(metric.name), kNotJudged) &&
           (metric.of_check->counts_findings() || !had_crashes(before_)))
         metric.alarm = Reason::no_longer_measured;
   }
@@ -230,7 +230,7 @@ bool held(const Samples& samples, const Expectation& expectation) {
   if (!condition.is_rate()) {
     const Samples::PerRun* const per_run =
         row_of_expectation(samples.held_bounds, text_of(expectation.that, expectation.during));
-    return per_run != nullptr && std::ranges::count(*per_run, 0U) == 0;
+    return per_run != nullptr && !std::ranges::contains(*per_run, 0U);
   }
   const double share = fraction_metric("", Kind::bound, {}, counts_for(expectation, samples)).now;
   if (std::isnan(share)) return false;

@@ -45,14 +45,13 @@ bool is_aimed(const Fault& fault, const scenario::Scenario& scenario) {
   return fault.from != any || fault.to != any || fault.opened_by != any || fault.port != 0 ||
          fault.window.at > 0 || fault.window.length != kNever || fault.when || fault.limit ||
          fault.traits().spares_requests ||
-         std::ranges::count(scenario.faults, scenario::Effect::settles, &Fault::effect) > 0;
+         std::ranges::contains(scenario.faults, scenario::Effect::settles, &Fault::effect);
 }
 
 void add_aimed_faults(const scenario::Scenario& last, const std::vector<std::string>& keys,
                       LossLegend& legend) {
   for (const Fault& fault : last.faults)
-    if (fault.may_drop() && std::ranges::count(keys, key_of_probability(fault)) > 0 &&
-        is_aimed(fault, last)) {
+    if (fault.may_drop() && std::ranges::contains(keys, key_of_probability(fault)) && is_aimed(fault, last)) {
       legend.notes.push_back(fmt::format(
           "The fault {} hits only a part of the traffic. With its last value, it acts as follows. {}",
           quote(fault.name), printable(faults::description_of(fault, last, false))));
@@ -63,7 +62,7 @@ void add_aimed_faults(const scenario::Scenario& last, const std::vector<std::str
 /// that.
 void add_dropping_faults(const scenario::Scenario& scenario, const std::string& origin,
                          const std::vector<std::string>& keys, bool drops_requests, LossLegend& legend) {
-  const bool adds_loss = std::ranges::count(keys, "fault.loss.probability") > 0;
+  const bool adds_loss = std::ranges::contains(keys, "fault.loss.probability");
   for (const Fault& fault : scenario.faults) {
     if (is_turned_off(fault)) continue;
     if (fault.effect == scenario::Effect::copies)

@@ -15,7 +15,7 @@ namespace hearsay::report {
 
 template <typename T>
 void add_once(std::vector<T>& all, T item) {
-  if (std::ranges::count(all, item) == 0) all.push_back(std::move(item));
+  if (!std::ranges::contains(all, item)) all.push_back(std::move(item));
 }
 
 /// The names of a unit of loss.

@@ -114,7 +114,7 @@ std::string_view take_name(Cursor& cursor, std::span<const std::string_view> all
   const Names known(allowed.begin(), allowed.end());
   const std::string_view word = cursor.until(". \t\r\n(<>=:{");
   if (word.empty()) cursor.expected(fmt::format("a {}: {}", kind, listed(known, "or")));
-  if (std::ranges::count(known, word) == 0)
+  if (!std::ranges::contains(known, word))
     cursor.fail(fmt::format("unknown {} {}{}", kind, quote(word), hint_for(word, known)));
   cursor.advance(word.size());
   return word;
@@ -141,7 +141,7 @@ void read_latency_field(Cursor& cursor, Condition& condition) {
 
 void read_fault(Cursor& cursor, Condition& condition, const std::vector<std::string>& faults) {
   const std::string_view name = cursor.until(".<>=");
-  if (std::find(faults.begin(), faults.end(), name) == faults.end()) {
+  if (!std::ranges::contains(faults, name)) {
     cursor.fail(fmt::format("there is no fault {}{}", quote(name),
                             hint_for(name, Names(faults.begin(), faults.end()))));
   }

@@ -216,7 +216,7 @@ void check_containers(const ProgramConfig& programs, NodeId nodes, const Locatio
       if (!addresses.insert(*address).second) refuse(node, "has the fixed address of another node");
     }
     for (const auto& [name, dependency] : server.container->dependencies)
-      if (std::ranges::count(programs.groups, name, &Group::name) == 0)
+      if (!std::ranges::contains(programs.groups, name, &Group::name))
         refuse(node, fmt::format("depends on {}, but no group has that name", quote(name)));
     if (std::vector<std::string> chain;
         group != nullptr && waits_in_a_circle(programs, group->name, chain, sound))

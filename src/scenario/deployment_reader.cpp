@@ -125,7 +125,7 @@ ValueType<std::string> private_path() {
         const std::string path = text.substr(0, text.find_last_not_of('/') + 1);
         constexpr std::array<std::string_view, 9> kOfPrograms = {
             "", "/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/usr/bin", "/usr/lib"};
-        if (std::ranges::count(kOfPrograms, path) > 0)
+        if (std::ranges::contains(kOfPrograms, path))
           return bad_value(
               fmt::format("cannot have {}: a private path begins empty, and programs need that one. "
                           "Name a folder below it",

@@ -19,7 +19,7 @@ ValueType<std::string> phase(const std::vector<std::string>& names) {
   return {allowed, [allowed, names](const Node& node) -> ParsedValue<std::string> {
             const auto text = node.as<Text>();
             if (text == nullptr) return bad_value(mismatch(allowed, node));
-            if (std::find(names.begin(), names.end(), text->text) != names.end()) return text->text;
+            if (std::ranges::contains(names, text->text)) return text->text;
             return bad_value(mismatch(allowed, node) + hint_for(text->text, {names.begin(), names.end()}));
           }};
 }

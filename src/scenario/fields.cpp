@@ -45,11 +45,11 @@ void Fields::refuse(const Member& member, const std::string& why, const std::str
 void Fields::finish() const {
   std::vector<std::string_view> meant;
   for (const Member& member : table_.members) {
-    if (is_known(member.key) || std::ranges::count(ignored_, member.key) > 0) continue;
+    if (is_known(member.key) || std::ranges::contains(ignored_, member.key)) continue;
     if (problems_.size() > kMaxProblems && !meant.empty())
       return;  // A wrong table adds at least one problem.
     const std::string_view name = own_name(member.key, known_);
-    if (accepts_others_ && std::ranges::count(missing_, name, &Missing::key) == 0) continue;
+    if (accepts_others_ && !std::ranges::contains(missing_, name, &Missing::key)) continue;
     meant.push_back(word_meant(member.key, known_));
     const std::string_view path = name.empty() ? elsewhere(member.key, label_) : "";
     problems_.push_back(
@@ -60,15 +60,13 @@ void Fields::finish() const {
          listed(known_, "and")});
   }
   for (const Missing& missing : missing_) {
-    if (std::find(meant.begin(), meant.end(), missing.key) != meant.end()) continue;
+    if (std::ranges::contains(meant, missing.key)) continue;
     problems_.push_back({where_,
                          fmt::format("missing key {}{}: {}", quote(missing.key), label_, missing.allowed),
                          missing.allowed});
   }
 }
 
-bool Fields::is_known(std::string_view key) const {
-  return std::find(known_.begin(), known_.end(), key) != known_.end();
-}
+bool Fields::is_known(std::string_view key) const { return std::ranges::contains(known_, key); }
 
 }  // namespace hearsay::scenario

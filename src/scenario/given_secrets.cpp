@@ -113,7 +113,7 @@ std::vector<std::string> secrets_at(const Spot& spot) {
   const std::vector<std::string_view> plain = plain_values_in(assignment);
   std::vector<std::string> all = secrets_in_variable(spot.key, with_masked_references(spot.text));
   std::erase_if(all, [&](const std::string& each) {
-    return !spot.text.contains(each) || is_switch(each) || std::ranges::count(plain, each) > 0;
+    return !spot.text.contains(each) || is_switch(each) || std::ranges::contains(plain, each);
   });
   return all;
 }
@@ -126,7 +126,7 @@ bool is_used_as_secret(const Spot& value, const std::vector<Spot>& all) {
     for (std::size_t at = 0; (at = user.text.find(placeholder, at)) != std::string::npos;
          at += value.text.size())
       user.text.replace(at, placeholder.size(), value.text);
-    return std::ranges::count(secrets_at(user), value.text) > 0;
+    return std::ranges::contains(secrets_at(user), value.text);
   });
 }
 
@@ -155,7 +155,7 @@ bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
                                                   (' ' + spot.text + ' ').contains(' ' + secret + ' '));
     return !spot.text.contains(secret) || !can_name_secret(tree, each.first) ||
            (secret.size() < kNoWord && !(spot.reaches_program && is_whole) &&
-            std::ranges::count(secrets_at(spot), secret) == 0);
+            !std::ranges::contains(secrets_at(spot), secret));
   });
   if (named.empty()) return false;
   if (!spot.node->is<Text>()) spot.node->value = Text{"", spot.node->where};
@@ -168,7 +168,7 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   static const Pattern part(R"([^.\s]+)");
   const std::string key = setting.substr(0, setting.find('='));
   const std::vector<std::string_view> path = part.all_in(key);
-  if (key == setting || path.empty() || std::ranges::count(kSectionsWithSecrets, path.front()) == 0)
+  if (key == setting || path.empty() || !std::ranges::contains(kSectionsWithSecrets, path.front()))
     return setting;
   const std::string_view typed = after_space(std::string_view(setting).substr(key.size() + 1));
   std::optional<Node> value = parse_value(typed, {});

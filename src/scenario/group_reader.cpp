@@ -189,7 +189,7 @@ class GroupsReader {
       const auto group = std::ranges::find(programs_.groups, name, &Group::name);
       if (group == programs_.groups.end())
         return refuse(fmt::format("leads to {}, but no [[nodes.group]] has that \"name\"", quote(name)));
-      if (std::ranges::count(chain, name) > 0)
+      if (std::ranges::contains(chain, name))
         return refuse(fmt::format("makes groups wait for each other: {} waits for {}",
                                   fmt::join(std::ranges::find(chain, name), chain.end(), " waits for "),
                                   name));

@@ -92,7 +92,7 @@ std::string hostname_of(const ProgramConfig& programs, NodeId node) {
 std::vector<std::string> own_names_of(const ProgramConfig& programs, NodeId node) {
   std::vector<std::string> all = {hostname_of(programs, node)};
   const auto add = [&](const std::string& name) {
-    if (std::ranges::count(all, name) == 0) all.push_back(name);
+    if (!std::ranges::contains(all, name)) all.push_back(name);
   };
   if (!has_containers(programs)) add(name_of_node(node));
   for (const auto& [name, nodes] : programs.names)

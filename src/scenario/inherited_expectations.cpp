@@ -41,7 +41,7 @@ void inherit_expectations(const Table& base, Table& own) {
   auto& mine = std::get<Array>(own.find("expect")->node.value);
   Array inherited = base["expect"].array();
   std::erase_if(inherited, [&mine](const Node& each) {
-    return std::ranges::count(mine, subject_of(each), subject_of) > 0;
+    return std::ranges::contains(mine, subject_of(each), subject_of);
   });
   mine.insert(mine.begin(), inherited.begin(), inherited.end());
 }

@@ -36,7 +36,7 @@ std::map<std::string, std::string> keys_with(std::initializer_list<KeyRole> role
                                              std::map<std::string, std::string> keys) {
   std::erase_if(keys, [&](const auto& key) {
     const DeclaredKey* const own = declaration_of(key.first);
-    return std::ranges::count(roles, role_of(key.first)) == 0 ||
+    return !std::ranges::contains(roles, role_of(key.first)) ||
            (own != nullptr && !key.second.empty() && own->about.fallback == key.second);
   });
   return keys;

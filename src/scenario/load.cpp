@@ -103,7 +103,7 @@ class ChainLoader {
   Table load(const fs::path& path, const std::optional<Extension>& from) {
     if (chain_.size() == kMaxFiles) refuse(path, from, "files extend each other in a chain of more than 8");
     const fs::path self = identity(path);
-    if (std::ranges::count(chain_, self) > 0) refuse(path, from, "the files extend each other in a circle");
+    if (std::ranges::contains(chain_, self)) refuse(path, from, "the files extend each other in a circle");
     chain_.push_back(self);
     if (is_yaml(path)) return load_compose(path, from);
     const std::string text = read_text_file(path, from, kMaxMebibytesOfScenario);

@@ -19,7 +19,7 @@ namespace {
 bool may_be_renamed(std::string_view signature) {
   constexpr std::array kKinds = {"no-catch-up", "not-synced", "endless-exchange", "never-seen-dead",
                                  "comes-back"};
-  return std::ranges::count(kKinds, signature.substr(0, signature.find_first_of(":,"))) > 0;
+  return std::ranges::contains(kKinds, signature.substr(0, signature.find_first_of(":,")));
 }
 
 }  // namespace

@@ -343,7 +343,7 @@ bool has_target(const RequestSpec& request, const Values& values) {
   std::string texts = request.text + ' ' + request.body;
   for (const auto& [name, value] : request.headers) texts += ' ' + value;
   return (!values.contains(kTarget) &&
-          std::ranges::count(words_in_braces(texts, request.form == RequestSpec::Form::run), kTarget) > 0) ||
+          std::ranges::contains(words_in_braces(texts, request.form == RequestSpec::Form::run), kTarget)) ||
          (request.effect && has_target(*request.effect, values));
 }
 
@@ -356,7 +356,7 @@ std::string_view placeholder_meant(std::string_view word, const std::vector<std:
                                                                                    {"folder", "dir"}}};
   const std::string small = lower_case(word);
   for (const auto& [said, name] : kSaid)
-    if (small == said && std::ranges::count(names, name) > 0) return name;
+    if (small == said && std::ranges::contains(names, name)) return name;
   const std::string_view near = nearest(word, names);
   if (near.empty() || small == near) return near;
   const bool is_alike = small.size() > 2 && small[0] == near[0] && small.size() + 1 >= near.size() &&

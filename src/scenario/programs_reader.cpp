@@ -51,7 +51,7 @@ void check_exceptions(const ProgramConfig& programs, const Registry& known,
   std::vector<std::string_view> steps = names_of(known.faults, &FaultKind::name);
   for (const Server* server : servers_in(programs))
     for (const auto& [name, action] : server->actions) steps.emplace_back(name);
-  const auto is_unknown = [&](std::string_view word) { return std::ranges::count(steps, word) == 0; };
+  const auto is_unknown = [&](std::string_view word) { return !std::ranges::contains(steps, word); };
   for (const Server* server : servers_in(programs))
     for (const auto& [name, ask] : server->invariants)
       if (const auto word = std::ranges::find_if(ask.except, is_unknown);

@@ -84,7 +84,7 @@ void ShellQuoting::end_word() {
   if (begins_command_ && word == "esac" && within() == Within::cases) open_.pop_back();
   const std::initializer_list<std::string_view> leading = {"if",    "then", "elif", "else", "while",
                                                            "until", "do",   "!",    "{"};
-  begins_command_ &= std::ranges::count(leading, word) > 0;
+  begins_command_ &= std::ranges::contains(leading, word);
 }
 
 std::string ShellQuoting::quoted(const std::string& value) const {

@@ -1,5 +1,6 @@
 #include "scenario/scenario.hpp"
 
+#include <algorithm>
 #include <array>
 #include <tuple>
 
@@ -189,7 +190,7 @@ bool starts_with_placeholder(const ProgramConfig& programs, std::string_view wor
     if (server->setup && !server->join) texts.insert(texts.end(), {server->setup->text, server->setup->body});
   }
   return std::ranges::any_of(texts, [word](std::string_view text) {
-    return std::ranges::count(words_in_braces(text, true), word) > 0;
+    return std::ranges::contains(words_in_braces(text, true), word);
   });
 }
 

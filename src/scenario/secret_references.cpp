@@ -124,7 +124,7 @@ std::vector<ListedSecret> listed_secrets(const Table& tree) {
   for_each_reference(tree, [&](const Text& text) {
     for (const std::string& name : unlisted_in(tree, text.text + text.concealed)) {
       const std::optional<std::string> value = unlisted_secret(name);
-      if (std::ranges::count(all, name, &ListedSecret::key) > 0 ||
+      if (std::ranges::contains(all, name, &ListedSecret::key) ||
           (!value && unlisted_in(tree, text.text).empty()))
         continue;
       all.push_back({name,

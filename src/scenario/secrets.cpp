@@ -229,7 +229,7 @@ std::string command_without_secrets(const std::string& command, const std::vecto
   for (const PrintedWord& word : printed_words(command)) {
     std::error_code error;
     if (!of_scenario.is_in(word.text) && !std::filesystem::exists(word.text, error)) continue;
-    if (std::ranges::count(secrets_in(command.substr(0, word.end)), word.text) > 0) continue;
+    if (std::ranges::contains(secrets_in(command.substr(0, word.end)), word.text)) continue;
     text.append(without_secrets(command.substr(done, word.begin - done), secrets))
         .append(command, word.begin, word.end - word.begin);
     done = word.end;

@@ -122,7 +122,7 @@ class SelectorReader {
   static void add(const std::string& name, const Selector& group, Selector& onto) {
     onto.ranges.insert(onto.ranges.end(), group.ranges.begin(), group.ranges.end());
     const RandomGroup drawn{name, group.count, group.share};
-    const bool there = std::find(onto.groups.begin(), onto.groups.end(), drawn) != onto.groups.end();
+    const bool there = std::ranges::contains(onto.groups, drawn);
     if (group.random() && !there) onto.groups.push_back(drawn);
   }
 

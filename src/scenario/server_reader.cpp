@@ -160,9 +160,9 @@ Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Inp
 
 bool has_key(const std::optional<RequestSpec>& request, const Values& values) {
   return request && !values.contains(kKey) &&
-         std::ranges::count(
+         std::ranges::contains(
              words_in_braces(request->text + ' ' + request->body, request->form == RequestSpec::Form::run),
-             kKey) > 0;
+             kKey);
 }
 
 void read_map(Server& server, bool is_map, const Values& values, std::vector<InputProblem>& problems) {

@@ -29,7 +29,7 @@ std::optional<NodeId> on_both(const PartitionSides& sides) {
 const RandomGroup* group_on_both(const PartitionSides& sides) {
   const auto& others = sides.b.groups;
   for (const RandomGroup& group : sides.a.groups)
-    if (std::find(others.begin(), others.end(), group) != others.end()) return &group;
+    if (std::ranges::contains(others, group)) return &group;
   return nullptr;
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <iterator>
 #include <utility>
@@ -144,7 +145,7 @@ Table& Table::table_at(const std::string& key) {
 bool is_merged_by_key(std::string_view key) {
   constexpr std::array<std::string_view, 10> kSections = {
       "groups", "env", "values", "files", "knobs", "roles", "invariants", "names", "headers", "container"};
-  return std::ranges::count(kSections, key) > 0;
+  return std::ranges::contains(kSections, key);
 }
 
 void merge(Table& base, Table&& over) { lay_over(base, std::move(over), true); }

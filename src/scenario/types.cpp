@@ -174,7 +174,7 @@ ValueType<std::string> choice(std::vector<std::string_view> words) {
           [allowed, words](const Node& node) -> ParsedValue<std::string> {
             const auto text = node.as<Text>();
             if (text == nullptr) return bad_value(mismatch(allowed, node));
-            if (std::find(words.begin(), words.end(), text->text) != words.end()) return text->text;
+            if (std::ranges::contains(words, text->text)) return text->text;
             const std::string_view meant = word_meant(text->text, words);
             return bad_value(mismatch(allowed, node) + (meant.empty() ? "" : hint_for(text->text, words)));
           },
@@ -209,7 +209,7 @@ ValueType<std::string> regular_expression() {
         if (const std::string mistake = Pattern(text).mistake(); !mistake.empty())
           return bad_value("is no regular expression of RE2: " + shortened(mistake));
         for (const std::string_view word : words_in_braces(text, false))
-          if (std::ranges::count(placeholders_of_servers(), word) > 0)
+          if (std::ranges::contains(placeholders_of_servers(), word))
             return bad_value(fmt::format(
                 R"(cannot have the placeholder {{{}}}; write a group in its place, such as (\d+) or (\S+))",
                 word));

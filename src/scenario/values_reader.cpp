@@ -38,10 +38,10 @@ class PlaceholderCheck {
         if (refused_.emplace(where, word).second)  // groups inherit texts
           problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
       };
-      if (word == kTarget && std::ranges::count(names_, word) == 0) {
+      if (word == kTarget && !std::ranges::contains(names_, word)) {
         if (key == "join" || key == "leave" || key.starts_with("roles.") || key.starts_with("invariants."))
           refuse(", but only \"remove\" and actions have a target");
-      } else if (std::ranges::count(names_, word) > 0) {
+      } else if (std::ranges::contains(names_, word)) {
         used_.emplace(word);
         if (word == kIdentity && key == "hostname" && has_identities_)
           refuse(", but a machine has its name before it starts");
@@ -87,7 +87,7 @@ class PlaceholderCheck {
 std::string why_no_name(const std::string& name) {
   static const Pattern word(R"(^[A-Za-z]\w{0,63}$)");
   if (!word.is_in(name)) return "must have a name of 1 to 64 letters, digits and _ that begins with a letter";
-  return std::ranges::count(placeholders_of_servers(), name) > 0
+  return std::ranges::contains(placeholders_of_servers(), name)
              ? "has the name of a placeholder; choose another name"
              : "";
 }
@@ -210,7 +210,7 @@ void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
   for (const Group& group : programs.groups) {
     if (group.folder != programs.folder) check.look_at(group.folder, "dir", place("group"), false);
     for (const std::string& variable : group.environment)
-      if (std::ranges::count(programs.environment, variable) == 0)
+      if (!std::ranges::contains(programs.environment, variable))
         check.look_at(variable, "env", place("group"), false);
   }
   for (const Server* server : servers_in(programs)) {

@@ -107,10 +107,10 @@ constexpr auto kOtherNames = std::to_array<Meant>({
 /// The row that applies. Null if none does, or if `written` is itself a candidate.
 const Meant* row_for(std::string_view written, const std::vector<std::string_view>& candidates) {
   const std::string word = lower_case(written);
-  const auto is_allowed = [&](std::string_view name) { return std::ranges::count(candidates, name) > 0; };
+  const auto is_allowed = [&](std::string_view name) { return std::ranges::contains(candidates, name); };
   if (is_allowed(word)) return nullptr;
   for (const Meant& row : kOtherNames)
-    if (std::ranges::count(split(row.said, ' '), word) > 0 &&
+    if (std::ranges::contains(split(row.said, ' '), word) &&
         std::ranges::all_of(split(row.names, ' '), is_allowed))
       return &row;
   return nullptr;

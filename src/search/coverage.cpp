@@ -35,7 +35,7 @@ std::string text_of(const testgen::Knob& knob, const scenario::Node& choice) {
 
 /// Wants each action, role and knob of the description.
 void want_choices_of(const ProgramUnderTest& program, Recorder& recorder) {
-  const bool draws_actions = std::ranges::count(program.file.search.without, "action") == 0;
+  const bool draws_actions = !std::ranges::contains(program.file.search.without, "action");
   for (const scenario::Server* server : scenario::servers_in(program.file.programs)) {
     for (const auto& [name, action] : server->actions)
       if (draws_actions && name != scenario::kRemove)
@@ -159,7 +159,7 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
       scenario::has_one_host(program.file) ? R"(no "one_host")"
                                            : "no fixed addresses, and room in the subnet");
   add(searches, kMarathon,
-      std::ranges::count(search.without, "partition") == 0 ? kMoreRuns : R"(no "without" in [search])");
+      !std::ranges::contains(search.without, "partition") ? kMoreRuns : R"(no "without" in [search])");
   if (searches) want_choices_of(program, recorder);
   want_bounds_of(program, recorder);
   for (const std::string& caveat : verdict::caveats_of_nodes(program.file))
@@ -217,7 +217,7 @@ void note_coverage(const Test& test, const TestResult& result, const ProgramUnde
 
 std::string check_of(const metrics::Finding& finding) {
   for (const checks::Kind& kind : checks::kinds())
-    if (std::ranges::count(kind.metrics, finding.metric, &checks::MetricSpec::name) > 0)
+    if (std::ranges::contains(kind.metrics, finding.metric, &checks::MetricSpec::name))
       return std::string(kind.subject);
   return "";
 }

@@ -63,7 +63,7 @@ std::vector<std::string> thresholds_in_words(const triage::ShrinkResult& found,
   if (found.steps.empty()) lines.emplace_back("fails without any fault");
   for (const Threshold& threshold : found.thresholds)
     if (std::string line = in_words(threshold, test, !found.steps.empty());
-        !line.empty() && std::ranges::count(lines, line) == 0)
+        !line.empty() && !std::ranges::contains(lines, line))
       lines.push_back(std::move(line));
   return lines;
 }

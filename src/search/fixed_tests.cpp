@@ -158,7 +158,7 @@ void FixedTests::plan(const std::vector<Test>& tests) {
 /// Users may also choose the tests that only the standard suite has.
 void FixedTests::add_chosen(std::vector<Test>& tests, const ProgramUnderTest& seen) const {
   for (const std::string& name : tester_.plan.only)
-    if (name != kSearch && std::ranges::count(tests, name, &Test::name) == 0) test_named(name, seen, 1);
+    if (name != kSearch && !std::ranges::contains(tests, name, &Test::name)) test_named(name, seen, 1);
   std::ranges::move(
       chosen_standard_tests(tester_.runner, program_, tester_.plan.seed, tester_.plan.only, tester_.listener),
       std::back_inserter(tests));

@@ -31,7 +31,7 @@ std::string why_left_out(const Test& test, const scenario::Scenario& file) {
   const scenario::SearchConfig& search = file.search;
   NodeId deaths = 0;
   for (const testgen::TestStep& step : test.test.steps) {
-    if (std::ranges::count(search.without, step.kind) > 0)
+    if (std::ranges::contains(search.without, step.kind))
       return fmt::format("\"without\" in [search] has {}", quote(step.kind));
     deaths += step.is_death() || step.traits().wipes ? 1 : 0;
   }

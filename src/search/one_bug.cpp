@@ -39,7 +39,7 @@ bool is_split(const metrics::Finding& finding) {
 /// The first side of a split has the node that is missed, and the second has those that miss it.
 bool are_two_sides(const metrics::Finding& one, const metrics::Finding& other) {
   const auto misses = [](const metrics::Finding& by, const metrics::Finding& of) {
-    return std::ranges::count(of.scope.sides.back(), by.scope.sides.front().front()) > 0;
+    return std::ranges::contains(of.scope.sides.back(), by.scope.sides.front().front());
   };
   return is_split(one) && is_split(other) && misses(one, other) && misses(other, one);
 }
@@ -48,7 +48,7 @@ bool are_two_sides(const metrics::Finding& one, const metrics::Finding& other) {
 
 bool shows(const Counterexample& shrunk, const std::string& signature) {
   return shrunk.smallest &&
-         std::ranges::count(shrunk.smallest->bugs, signature, &verdict::Failure::signature) > 0;
+         std::ranges::contains(shrunk.smallest->bugs, signature, &verdict::Failure::signature);
 }
 
 bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk) {

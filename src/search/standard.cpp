@@ -91,7 +91,7 @@ class SuiteFitter {
     for (const std::string& name : only) test_among(entries, name);
     const auto is_left_out = [&only](const Test& test) {
       return only.empty() ? entry_of(test.name).servers == UsedBy::on_request
-                          : std::ranges::count(only, test.name) == 0;
+                          : !std::ranges::contains(only, test.name);
     };
     const auto applies = [&](const Test& test) { return test.why_not.empty() && !is_left_out(test); };
     auto tests = static_cast<std::size_t>(std::ranges::count_if(entries, applies));

@@ -34,7 +34,7 @@ std::string of_metric(const checks::MetricSpec& metric, const Test& test,
     return value == 0 ? fmt::format("no {}", metric.in_test_row)
                       : format_count(static_cast<std::uint64_t>(value), metric.in_test_row);
   const bool has_left = metric.name == checks::kDetection &&
-                        std::ranges::count(test.test.steps, "stop", &testgen::TestStep::kind) > 0;
+                        std::ranges::contains(test.test.steps, "stop", &testgen::TestStep::kind);
   return value == 0 || value == kNever
              ? ""
              : fmt::format("{} in {}", has_left ? "leave detected" : metric.in_test_row,
@@ -214,7 +214,7 @@ std::string in_short(const Test& test) {
   if (test.test.steps.size() > kMaxNamed)
     return fmt::format("{} and {} steps", fmt::join(parts, ", "), test.test.steps.size());
   for (const testgen::TestStep& step : test.test.steps)
-    if (std::ranges::count(parts, noun_of(step)) == 0) parts.push_back(noun_of(step));
+    if (!std::ranges::contains(parts, noun_of(step))) parts.push_back(noun_of(step));
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 

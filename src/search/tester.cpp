@@ -78,7 +78,7 @@ void Tester::note_rare_lines(const Test& test, const TestResult& result) {
   if (!test.is_early || test.test.steps.size() != 1) return;
   std::vector<std::string>& lines = rare_lines[test.test.steps.front().effect];
   for (const std::string& phrase : result.found().phrases)
-    if (!fault_free_phrases.contains(phrase) && std::ranges::count(lines, phrase) == 0)
+    if (!fault_free_phrases.contains(phrase) && !std::ranges::contains(lines, phrase))
       lines.push_back(phrase);
 }
 
@@ -101,7 +101,7 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
       failure.test.test.quiet = run.before_wait.scenario.clients.quiet;
   }
 
-  if (std::ranges::count(demands_of(program, !test.test.steps.empty()), bug.spec) > 0)
+  if (std::ranges::contains(demands_of(program, !test.test.steps.empty()), bug.spec))
     failure.test.test.expectations.push_back(bug.expectation);
   // The budget has ended this flood. Each smaller run would cost as much.
   failure.can_shrink =

@@ -37,7 +37,7 @@ struct TryPlan {
   std::string conditions = {};         ///< See record::SearchRecord.
   std::vector<std::string> only = {};  ///< If it is not empty, only the tests with these names run.
 
-  bool has(std::string_view test) const { return only.empty() || std::ranges::count(only, test) > 0; }
+  bool has(std::string_view test) const { return only.empty() || std::ranges::contains(only, test); }
 };
 
 /// What it takes to examine the first run with a signature. The record has its example.

@@ -18,7 +18,7 @@ std::vector<Oracle::Result> Candidates::take_first(const std::vector<TestCase>& 
     std::string file = smaller[i].toml();
     if (const auto known = known_.find(file); known != known_.end()) {
       results[i] = known->second;
-    } else if (std::ranges::count(files, file) == 0) {
+    } else if (!std::ranges::contains(files, file)) {
       fresh.push_back(smaller[i]);
       files.push_back(std::move(file));
       indices.push_back(i);

@@ -29,8 +29,7 @@ bool is_allowed(const StepGenerator& generator, const FaultCatalog& catalog,
   const bool lacks_datagrams = traffic.udp.empty() && !traffic.tcp.empty() &&
                                generator.kind->target == faults::TargetTraffic::datagrams;
   if (generator.kind->known.effect == scenario::Effect::misleads && !traffic.most_named) return false;
-  return std::ranges::count(search.without, generator.kind->known.declaration.name) == 0 &&
-         !lacks_datagrams &&
+  return !std::ranges::contains(search.without, generator.kind->known.declaration.name) && !lacks_datagrams &&
          (place == FaultGenerator::Position::anywhere || catalog.program.programs.server) &&
          catalog.nodes.value_or(kMaxNodes) >= generator.generator->min_nodes;
 }

@@ -154,7 +154,7 @@ Duration TestCase::steps_end() const {
 }
 
 bool TestCase::has(scenario::Effect effect) const {
-  return std::ranges::count(steps, effect, &TestStep::effect) > 0;
+  return std::ranges::contains(steps, effect, &TestStep::effect);
 }
 
 }  // namespace hearsay::testgen

@@ -32,7 +32,7 @@ class Witness final : public metrics::EventSink {
 
  private:
   bool is_about_it(const Event& event) const {
-    return event.version == version_ || std::ranges::find(event.more, version_) != event.more.end();
+    return event.version == version_ || std::ranges::contains(event.more, version_);
   }
 
   void happened(const Event& event) override {

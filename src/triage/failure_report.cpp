@@ -31,7 +31,7 @@ std::string how_to_accept(const std::string& signature, const std::vector<verdic
   const auto add = [&](const std::string& each) {
     std::string entry = fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
                                     scenario::toml_string(context.mask_signature(each)));
-    if (std::ranges::count(entries, entry) == 0) entries.push_back(std::move(entry));
+    if (!std::ranges::contains(entries, entry)) entries.push_back(std::move(entry));
   };
   if (!signature.empty()) add(signature);
   for (const verdict::Failure& other : of_run)

@@ -30,7 +30,7 @@ std::string named(const scenario::Scenario& scenario, const std::set<NodeId>& no
 
 bool TimelineWording::tells(const Event& event) const {
   if (scenario::is_map(scenario_) && version_ != 0 && is_write(event)) return event.key == key_;
-  return version_ != 0 && (event.version == version_ || std::ranges::count(event.more, version_) > 0);
+  return version_ != 0 && (event.version == version_ || std::ranges::contains(event.more, version_));
 }
 
 std::vector<std::string> TimelineWording::lines_of(const TimelinePassage& passage) const {

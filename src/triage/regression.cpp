@@ -33,7 +33,7 @@ void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug
   for (const scenario::Expectation& each : description.expectations)
     if (const checks::MetricSpec* const metric = each.condition.spec;
         metric != nullptr && metric->zero == checks::MetricSpec::Zero::wished &&
-        std::ranges::count(bug.judged, metric) > 0 &&
+        std::ranges::contains(bug.judged, metric) &&
         std::ranges::none_of(test.expectations,
                              [&](const auto& own) { return own.condition.spec == metric; }))
       test.expectations.push_back(each);

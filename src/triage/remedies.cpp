@@ -53,7 +53,7 @@ bool any_lost(const Outcome& outcome, bool (*how)(const VersionRecord&)) {
 Changed without(const std::vector<std::string_view>& names, const Scenario& scenario) {
   Changed changed = {"without " + listed(names, "and"), scenario};
   std::erase_if(changed.scenario.faults,
-                [&](const scenario::Fault& fault) { return std::ranges::count(names, fault.name) != 0; });
+                [&](const scenario::Fault& fault) { return std::ranges::contains(names, fault.name); });
   return changed;
 }
 

@@ -35,7 +35,7 @@ std::string timed_line(const MarkdownQuoter& quoter, Tick at, std::string_view t
 std::vector<NodeId> nodes_concerned(const metrics::Finding& finding) {
   std::vector<NodeId> all = {finding.node};
   for (const std::vector<NodeId>& side : finding.scope.sides)
-    if (!side.empty() && std::ranges::count(all, side.front()) == 0) all.push_back(side.front());
+    if (!side.empty() && !std::ranges::contains(all, side.front())) all.push_back(side.front());
   std::erase(all, kInitiator);
   return all;
 }
@@ -213,7 +213,7 @@ std::string ReportExcerpts::lines() const {
   constexpr std::size_t kMaxLast = 60;
   std::vector<NodeId> nodes = nodes_concerned(finding);
   const auto add = [&](NodeId node) {
-    if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
+    if (!std::ranges::contains(nodes, node)) nodes.push_back(node);
   };
   for (const RunLog::Change& change : run_log.changes) add(change.node);
   for (const RunLog::ProcessRun& incarnation : run_log.processes)

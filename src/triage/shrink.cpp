@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -105,7 +106,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     for (const verdict::Failure& bug : bugs)
       if (const std::string signature = bug.signature();
           bug.is_new() && signature != own && !(has_ended_early && bug.may_mend()) &&
-          std::ranges::count(others, signature, &OtherFailure::signature) == 0)
+          !std::ranges::contains(others, signature, &OtherFailure::signature))
         others.push_back({signature, test});
   }
 

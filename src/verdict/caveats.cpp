@@ -25,7 +25,7 @@ bool writes_by_publishing(const scenario::ProgramConfig& programs) {
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
   std::vector<std::string> all = scenario.caveats;
   // A stored row of an earlier release may have this caveat already.
-  if (writes_by_publishing(scenario.programs) && std::ranges::count(all, kOnPublishedWrites) == 0)
+  if (writes_by_publishing(scenario.programs) && !std::ranges::contains(all, kOnPublishedWrites))
     all.emplace_back(kOnPublishedWrites);
   if (lacks_members_and_data(scenario.programs) && why_nothing_is_checked(scenario).empty())
     all.emplace_back(

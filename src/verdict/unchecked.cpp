@@ -54,7 +54,7 @@ bool has_slow_links(const scenario::NetworkConfig& network) {
 void SimulationCaveats::add(const scenario::Scenario& scenario) {
   if (scenario.gossip.protocol != "memberlist" || !scenario.programs.command.empty()) return;
   const auto because = [this](bool holds, const std::string& reason) {
-    if (holds && std::ranges::find(reasons, reason) == reasons.end()) reasons.push_back(reason);
+    if (holds && !std::ranges::contains(reasons, reason)) reasons.push_back(reason);
   };
   because(
       worst_loss(scenario, "tcp") > kMaxCheckedLoss,

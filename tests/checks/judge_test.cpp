@@ -5,6 +5,7 @@
 #include <rapidcheck/gtest.h>
 
 #include <fmt/format.h>
+#include <algorithm>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -71,8 +72,8 @@ struct Troubles {
     for (NodeId node = 0; node < kJudgedNodes; ++node)
       if (written.history().is_up(node))
         written.read(50 * kSecond, node,
-                     std::ranges::count(lackers, node) > 0 ? std::vector<VersionIndex>()
-                                                           : std::vector<VersionIndex>{0});
+                     std::ranges::contains(lackers, node) ? std::vector<VersionIndex>()
+                                                          : std::vector<VersionIndex>{0});
     return written.end();
   }
 };

@@ -2,6 +2,7 @@
 
 // A history that a test writes, and the checks that observe it.
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -94,9 +95,8 @@ class Written {
         scenario_, *memory, history_.excuses().all(),
         [&](const auto& excuses) -> const ControlResult& {
           ++second_runs;
-          return true_cause && std::ranges::count(excuses, *true_cause, &history::Excuse::cause) > 0
-                     ? clean
-                     : control;
+          return true_cause && std::ranges::contains(excuses, *true_cause, &history::Excuse::cause) ? clean
+                                                                                                    : control;
         },
         found_);
     checks_.count();

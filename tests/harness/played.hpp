@@ -195,7 +195,7 @@ inline bool fails(const metrics::ProgramResult& found) { return !checks::mistake
 inline std::vector<std::string> kinds_of(const std::vector<metrics::Finding>& findings) {
   std::vector<std::string> names;
   for (const metrics::Finding& finding : findings)
-    if (std::ranges::count(names, finding.kind.name) == 0) names.push_back(finding.kind.name);
+    if (!std::ranges::contains(names, finding.kind.name)) names.push_back(finding.kind.name);
   return names;
 }
 

@@ -138,8 +138,8 @@ class OldDefaults : public Defaults {
   }
 
   static bool bounds_latency(const scenario::Scenario& scenario) {
-    return std::ranges::count(scenario.expectations, "commit_latency.max <= 1s",
-                              &scenario::Expectation::that) > 0;
+    return std::ranges::contains(scenario.expectations, "commit_latency.max <= 1s",
+                                 &scenario::Expectation::that);
   }
 
   std::filesystem::path folder_;

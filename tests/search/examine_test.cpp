@@ -26,7 +26,7 @@ class AfterAFailure : public Searching {
   }
 
   static bool has(const Scenario& scenario, const char* kind) {
-    return std::ranges::count(scenario.faults, kind, &scenario::Fault::kind) > 0;
+    return std::ranges::contains(scenario.faults, kind, &scenario::Fault::kind);
   }
   static bool is_candidate(const Scenario& scenario) { return !scenario.programs.shortcuts.wanted.empty(); }
 

@@ -52,7 +52,7 @@ class FixedTestResults : public Searching {
   }
 
   static bool has(const scenario::Scenario& scenario, const char* kind) {
-    return std::ranges::count(scenario.faults, kind, &scenario::Fault::kind) > 0;
+    return std::ranges::contains(scenario.faults, kind, &scenario::Fault::kind);
   }
 
   static std::vector<record::TestSummary> lines_of(const Searched& searched, const std::string& test) {

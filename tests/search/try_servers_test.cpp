@@ -156,7 +156,7 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
 
 TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
   const auto has_late_node = [](const Scenario& scenario) {
-    return std::ranges::count(scenario.faults, "join", &scenario::Fault::kind) > 0;
+    return std::ranges::contains(scenario.faults, "join", &scenario::Fault::kind);
   };
   const Searched trial = tried([&](const Scenario& scenario) {
     if (has_late_node(scenario)) throw CannotRun("the cluster did not form");

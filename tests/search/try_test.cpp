@@ -258,7 +258,7 @@ TEST_F(Try, TheUsualSearchIsAnAmountOfWork) {
 Outcome with_two_bugs(const Scenario& scenario) {
   Outcome outcome = outcome_with(scenario);
   for (const char* kind : {"pause", "skew"})
-    if (std::ranges::count(scenario.faults, kind, &scenario::Fault::kind) > 0 &&
+    if (std::ranges::contains(scenario.faults, kind, &scenario::Fault::kind) &&
         outcome.programs->findings.empty())
       add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash", ""}, .mark = kind});
   return outcome;

@@ -81,7 +81,7 @@ TEST(AskingForTheSmallest, KeepsWhatTheFailureNeeds) {
 TEST(AskingForTheSmallest, KeepsAnyExpectationAndRenumbersTheNodesOfItsFault) {
   ScriptedRunner runner([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (std::ranges::count(scenario.faults, "cut", &scenario::Fault::name) > 0)
+    if (std::ranges::contains(scenario.faults, "cut", &scenario::Fault::name))
       outcome.messages.sent = 1'000'000;
     return outcome;
   });

@@ -28,7 +28,7 @@ fault = [{ name = "death", kind = "kill", nodes = 0, at = "1s" },
   }
 
   static bool has(const scenario::Scenario& scenario, const char* fault) {
-    return std::ranges::count(scenario.faults, fault, &scenario::Fault::name) > 0;
+    return std::ranges::contains(scenario.faults, fault, &scenario::Fault::name);
   }
 
   static metrics::Outcome passing(const scenario::Scenario& scenario) {

@@ -149,7 +149,7 @@ void run_serf(const Serf& study) {
       "| case | model: rates | model: latency | Serf: rates | Serf: latency | agree | a run warns |\n"
       "| --- | ---: | ---: | ---: | ---: | --- | --- |\n");
   for (const SerfCase& each : all_serf_cases()) {
-    if (!study.cases.empty() && std::ranges::count(study.cases, each.name) == 0) continue;
+    if (!study.cases.empty() && !std::ranges::contains(study.cases, each.name)) continue;
     const scenario::Scenario scenario = model_of(each);
     const SerfFigures real = measured(real_serf_of(each), study.repeat);
     const SerfFigures model = measured(scenario, study.model_runs);

@@ -17,7 +17,7 @@ bool is_same_lack(const metrics::Finding& finding, const metrics::Finding& other
     return false;
   return !metric_named(finding.metric)->is_loss ||
          std::ranges::any_of(finding.scope.sides.back(), [&other](NodeId node) {
-           return std::ranges::count(other.scope.sides.back(), node) > 0;
+           return std::ranges::contains(other.scope.sides.back(), node);
          });
 }
 

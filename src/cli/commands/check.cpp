@@ -161,7 +161,7 @@ void print_missing(const Baseline& baseline, const std::vector<CheckJob>& all, c
   if (std::ranges::none_of(options.paths, is_folder)) return;
   std::vector<std::string_view> names;
   for (const auto& [name, block] : baseline)
-    if (std::ranges::find(all, name, [](const CheckJob& work) { return work.scenario.name; }) == all.end())
+    if (!std::ranges::contains(all, name, [](const CheckJob& work) { return work.scenario.name; }))
       names.emplace_back(name);
   if (!names.empty())
     options.outputs.say_line(fmt::format("{} also has {}, which {} not checked", options.baseline,

@@ -124,7 +124,7 @@ void say_remedies(const triage::Explanation& found, const ExplainOptions& option
                count(remedy.loses), fmt::format("{:+}%", std::lround(100 * (remedy.messages - 1))),
                share(remedy.usual)});
   options.outputs.say("\n" + table.text("", options.outputs.style().width));
-  if (std::ranges::find(all, triage::kPushPull, &page::Remedy::with) != all.end())
+  if (std::ranges::contains(all, triage::kPushPull, &page::Remedy::with))
     options.outputs.say_line(
         "push-pull also sends messages when nothing is new, so it costs more if you publish less often");
 }

@@ -42,7 +42,7 @@ void allow_only(const Outputs& outputs, const std::vector<std::string_view>& all
                 std::string_view whose) {
   const auto& formats = report::comparison_formats();
   for (std::size_t format = 0; format < formats.size(); ++format)
-    if (outputs.wants(format) && std::ranges::count(allowed, formats[format].name) == 0)
+    if (outputs.wants(format) && !std::ranges::contains(allowed, formats[format].name))
       throw InputError(fmt::format("--{} is not for {}, which has --{}", formats[format].name, whose,
                                    fmt::join(allowed, ", --")));
 }

@@ -57,7 +57,7 @@ struct TestOptions {
 
 void check_workload(const std::string& name) {
   const std::vector<std::string> names = workload::maelstrom_names();
-  if (std::ranges::find(names, name) != names.end()) return;
+  if (std::ranges::contains(names, name)) return;
   throw InputError(fmt::format("-w: Hearsay tests gossip, and has the workloads {}, but not {}",
                                listed({names.begin(), names.end()}, "and"), quote(name)));
 }
@@ -191,7 +191,7 @@ class Tests {
     outputs_.say(table_of(test_, found.maelstrom) + '\n');
     const std::vector<metrics::Finding> objections = search::objections(test_, found);
     for (const metrics::Finding& warning : found.findings_of(checks::kWarning))
-      if (std::ranges::count(objections, warning.text, &metrics::Finding::text) == 0) {
+      if (!std::ranges::contains(objections, warning.text, &metrics::Finding::text)) {
         say_marked("!", warning.text);
         add_row(End::warning, warning.text);
       }

@@ -81,7 +81,7 @@ bool is_among_words(std::string_view word, std::string_view words) {
 }
 
 bool offers_option(const CLI::App& command, std::string_view name) {
-  return std::ranges::count(options_of(command), name) > 0;
+  return std::ranges::contains(options_of(command), name);
 }
 
 /// Says what this command accepts instead of a guessed option. Empty if it has nothing like it.

@@ -80,7 +80,7 @@ std::vector<Variant> variants(const std::vector<std::string>& paths, const Overr
     for (Variant& variant : read_rows(read, rows)) all.push_back(std::move(variant));
   }
   for (Variant& variant : all)
-    if (std::ranges::count(variant.settings, "seed", &Setting::key) == 0)
+    if (!std::ranges::contains(variant.settings, "seed", &Setting::key))
       scenario::set_seed(variant.scenario, all.front().scenario.seed);
   return all;
 }

@@ -200,8 +200,7 @@ std::vector<std::string> parse_values(const std::string& text, const std::string
     if (!range || !range->step) fail(where, std::string(kRangeForm));
     return values_of(*range, *range->step, where);
   }
-  if (std::find(values.begin(), values.end(), "") != values.end())
-    fail(where, "a value is missing before or after a comma");
+  if (std::ranges::contains(values, "")) fail(where, "a value is missing before or after a comma");
   return values;
 }
 

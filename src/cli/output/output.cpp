@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <deque>
@@ -175,7 +176,7 @@ void Outputs::check(const std::vector<std::string>& inputs) const {
   }
 }
 
-bool Outputs::to_stdout() const { return std::ranges::count(asked_for(), kStdout) > 0; }
+bool Outputs::to_stdout() const { return std::ranges::contains(asked_for(), kStdout); }
 
 bool Outputs::is_regular(std::size_t format) const {
   return files_.at(format) != kStdout && is_or_gets_regular(files_.at(format));

@@ -159,12 +159,12 @@ std::string programs_in_words(const scenario::Scenario& scenario, NodeId first) 
   for (NodeId i = 0; i < nodes; ++i) {
     const NodeId node = ((first < nodes ? first : 0) + i) % nodes;
     if (const std::string image = image_in_words(scenario, node); !image.empty()) {
-      if (std::ranges::count(texts, image) == 0) texts.push_back(image);
+      if (!std::ranges::contains(texts, image)) texts.push_back(image);
       continue;
     }
     for (const std::string& command : commands_of_node(scenario, node)) {
       const StartedProgram started = started_on(scenario, node, command);
-      if (std::ranges::count(seen, started) > 0) continue;
+      if (std::ranges::contains(seen, started)) continue;
       seen.push_back(started);
       texts.push_back(file_in_words(started.program, version_in(started.program.path)));
       if (!started.script.name.empty()) texts.back() += " with " + file_in_words(started.script);

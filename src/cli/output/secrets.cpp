@@ -22,7 +22,7 @@ void note_secrets(const scenario::Scenario& scenario) {
   const std::scoped_lock lock(mutex);
   std::vector<std::string>& all = secrets_of_command;
   for (std::string& secret : scenario::secrets_of(scenario))
-    if (std::ranges::count(all, secret) == 0) all.push_back(std::move(secret));
+    if (!std::ranges::contains(all, secret)) all.push_back(std::move(secret));
   std::ranges::stable_sort(all, std::greater(), &std::string::size);
 }
 

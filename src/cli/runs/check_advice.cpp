@@ -44,7 +44,7 @@ std::string remark_on_accepting(const report::CheckResults& all) {
     return each.kind == regression::Kind::signature && each.status == regression::Status::better;
   };
   for (const report::CheckResult& check : all.all) {
-    if (std::ranges::count(check.changes, regression::Reason::other_method, &regression::Change::reason) > 0)
+    if (std::ranges::contains(check.changes, regression::Reason::other_method, &regression::Change::reason))
       return "Run it only with code and settings that you trust.";
     if (checks::storm_in(check.result.outcome) != nullptr)
       return "An update ends no storm, so it may take hours.";
@@ -73,7 +73,7 @@ CheckOptions only_undecided(CheckOptions options, const report::CheckResults& ch
     const scenario::Scenario& scenario = check.result.scenario;
     if (check.verdict == verdict::Verdict::pass) continue;
     if (options.is_recursive && scenario.name.contains('/')) return options;
-    if (std::ranges::count(files, scenario.file) == 0) files.push_back(scenario.file);
+    if (!std::ranges::contains(files, scenario.file)) files.push_back(scenario.file);
   }
   if (files.size() == checks.all.size()) return options;
   options.paths = std::move(files);
@@ -110,7 +110,7 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
     advised = std::max(advised, check.advised_runs);
     needs_baseline |= check.advised_runs > 0 && check.needs_larger_baseline;
     has_improved |=
-        std::ranges::count(check.changes, regression::Status::better, &regression::Change::status) > 0;
+        std::ranges::contains(check.changes, regression::Status::better, &regression::Change::status);
     looks_worse |= regression::verdict_of(check.changes) != verdict::Verdict::pass;
     for (const metrics::Finding& failure :
          checks::judge(check.result.scenario, check.result.outcome).failures())

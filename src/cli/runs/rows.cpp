@@ -25,7 +25,7 @@ std::vector<std::string> names_of(const Variant& variant) {
 bool has_names(const Variant& variant, const std::vector<std::string>& asked) {
   const std::vector<std::string> own = names_of(variant);
   return std::ranges::all_of(asked,
-                             [&](const std::string& name) { return std::ranges::count(own, name) > 0; });
+                             [&](const std::string& name) { return std::ranges::contains(own, name); });
 }
 
 }  // namespace

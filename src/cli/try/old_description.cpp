@@ -65,10 +65,10 @@ std::string with_old_variables(const search::ProgramUnderTest& old, const search
       old.command.find_first_of(";&|<>()$\n") == std::string::npos && !old.command.starts_with("exec ");
   std::string words;
   for (const std::string& variable : now)
-    if (std::ranges::count(before, name_of(variable), name_of) == 0)
+    if (!std::ranges::contains(before, name_of(variable), name_of))
       words += fmt::format(fmt::runtime(is_simple ? "-u {} " : "unset {}; "), shell_word(name_of(variable)));
   for (const std::string& variable : before)
-    if (std::ranges::count(now, variable) == 0 || scenario::filled(variable, {own}) != variable)
+    if (!std::ranges::contains(now, variable) || scenario::filled(variable, {own}) != variable)
       words += fmt::format(fmt::runtime(is_simple ? "{} " : "export {}; "), shell_word(variable));
   return (is_simple && !words.empty() ? "env " : "") + words + old.command;
 }

@@ -34,7 +34,7 @@ struct TryOptions {
   bool keeps_failure = true;
 
   /// Whether the tests that run have the generated ones among them.
-  bool searches() const { return only.empty() || std::ranges::count(only, search::kSearch) > 0; }
+  bool searches() const { return only.empty() || std::ranges::contains(only, search::kSearch); }
 };
 
 /// The command for the shell. Throws InputError.

@@ -103,7 +103,7 @@ class Observer final : ServerTrial {
     std::vector<std::string> paths;
     for (const NodeOutput& line : observed_.lines)
       for (const std::string_view path : named.all_in(line.text))
-        if (paths.size() < kMaxNamed && std::ranges::count(paths, path) == 0) paths.emplace_back(path);
+        if (paths.size() < kMaxNamed && !std::ranges::contains(paths, path)) paths.emplace_back(path);
     for (const std::string_view prefix : kPrefixes) {
       for (const std::string_view name : kPathsOfState) paths.push_back(std::string(prefix).append(name));
       for (const std::string_view name : kPathsOfData) paths.push_back(std::string(prefix).append(name));
@@ -112,7 +112,7 @@ class Observer final : ServerTrial {
     const Answer unknown = ask_with_credentials(http(port, "GET /no-such-path"));
     for (const std::string& path : paths) {
       const Answer answer = ask_with_credentials(http(port, "GET " + path));
-      const bool is_of_data = std::ranges::count(kPathsOfData, path.substr(path.rfind('/') + 1)) > 0;
+      const bool is_of_data = std::ranges::contains(kPathsOfData, path.substr(path.rfind('/') + 1));
       if (is_of_data && (path.rfind('/') == 0 || answer.status != unknown.status))
         paths_for_writes_.emplace_back(port, path);
       if (answer.is == Answer::Status::yes &&

@@ -28,7 +28,7 @@ std::optional<scenario::RequestSpec> if_it_reads(scenario::RequestSpec request, 
                                                  const ServerObservations& observed) {
   const auto is_version = [&](const std::string& number) {
     return std::ranges::any_of(observed.writes, [&](const AcknowledgedWrite& each) {
-      return std::ranges::count(each.versions, number) > 0;
+      return std::ranges::contains(each.versions, number);
     });
   };
   if (!found[0].contains(written.versions[1]) || !found[1].contains(written.versions[0]) ||

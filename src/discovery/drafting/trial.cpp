@@ -61,7 +61,7 @@ bool ServerTrial::carry_packets() {
           cluster_.stack(static_cast<NodeId>(cluster_.directory().machine_at(packet.to).value()));
       const bool is_taken = packet.protocol == Protocol::tcp
                                 ? !packet.bytes.empty()
-                                : std::ranges::count(to.ports(Protocol::udp), packet.to.port) > 0;
+                                : std::ranges::contains(to.ports(Protocol::udp), packet.to.port);
       have_talked_ |= is_taken && !packet.is_refusal;
       to.receive(packet);
       any = true;

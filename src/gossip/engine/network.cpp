@@ -44,7 +44,7 @@ Network::Network(const scenario::Scenario& scenario, const WorldTraits& world)
   }
   if (std::ranges::all_of(scenario.expectations, &std::string::empty, &scenario::Expectation::during)) return;
   for (const scenario::Phase& phase : scenario::phases(scenario)) {
-    if (std::ranges::count(scenario.expectations, phase.name, &scenario::Expectation::during) == 0) continue;
+    if (!std::ranges::contains(scenario.expectations, phase.name, &scenario::Expectation::during)) continue;
     phases_.push_back(phase.window);
     by_phase_.push_back({.name = phase.name});
   }

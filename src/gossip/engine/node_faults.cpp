@@ -64,7 +64,7 @@ bool Engine::restart(NodeId node) {
         .incarnation = commit_counter_.incarnation(node),
         .to = node});
   changes_.push_back({NodeChange::Type::up, node});
-  if (std::ranges::count(skewed_, node) == 0)
+  if (!std::ranges::contains(skewed_, node))
     start(node);
   else
     late_starts_.insert(node);

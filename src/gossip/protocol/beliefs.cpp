@@ -87,7 +87,7 @@ std::vector<NodeId> Beliefs::pick(Node& me, std::uint64_t count, State worst) {
   std::uint64_t draws = std::min(std::uint64_t{3} * me.nodes(), kDrawsForEach * count);
   for (; draws > 0 && picked.size() < count; --draws) {
     const NodeId peer = dice.below(me.nodes());
-    if (peer != me.id() && std::ranges::find(picked, peer) == picked.end() && of(me, peer) <= worst)
+    if (peer != me.id() && !std::ranges::contains(picked, peer) && of(me, peer) <= worst)
       picked.push_back(peer);
   }
   return picked;

@@ -95,7 +95,7 @@ class Probe {
     }
     std::vector<Guess> guesses = all_guesses();
     for (Guess& guess : guesses) attempt(guess, kShortPatience);
-    if (std::ranges::count(guesses, Fit::read_right, &Guess::fit) == 0)
+    if (!std::ranges::contains(guesses, Fit::read_right, &Guess::fit))
       for (Guess& guess : guesses) attempt(guess, kLongPatience);
     std::vector<std::string> workloads = best_of(guesses);
     if (workloads.empty()) return {.why_not = why_none()};

@@ -164,7 +164,7 @@ std::string FailureCauses::other_localhost(bool has_any_packet) const {
     return std::cmp_less_equal(std::abs(port - server_.port), cluster_.nodes()) ||
            std::ranges::any_of(stacks, [&](const host::net::Stack* other) {
              return other != caller && (other->had_listener().contains(port) ||
-                                        std::ranges::count(other->ports(host::net::Protocol::udp), port) > 0);
+                                        std::ranges::contains(other->ports(host::net::Protocol::udp), port));
            });
   };
   for (const auto ports : {&host::net::Remarks::unheard, &host::net::Remarks::called})

@@ -372,7 +372,7 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
                .kind = checks::kOwnUnseen});
   // A damaged datagram may have given a node that address.
   const bool has_damage =
-      std::ranges::count(scenario_.faults, scenario::Effect::damages, &scenario::Fault::effect) > 0;
+      std::ranges::contains(scenario_.faults, scenario::Effect::damages, &scenario::Fault::effect);
   if (const std::string text = outside(); !text.empty() && !has_damage)
     found.add(checks::kWarning, {.text = text.substr(2), .kind = checks::kOutside});
 }

@@ -14,7 +14,7 @@ namespace {
 /// A node that ends by itself counts as killed.
 std::set<FaultId> steps_excepted_by(const scenario::RequestSpec& request,
                                     const scenario::Scenario& scenario) {
-  const auto has = [&request](std::string_view word) { return std::ranges::count(request.except, word) > 0; };
+  const auto has = [&request](std::string_view word) { return std::ranges::contains(request.except, word); };
   std::set<FaultId> steps;
   if (has("kill")) steps.insert(kNoFault);
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)

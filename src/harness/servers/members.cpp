@@ -27,7 +27,7 @@ std::vector<bool> Members::apart() const {
 }
 
 bool Members::has_formed() const {
-  return first_.is_partial ? std::ranges::count(apart(), true) == 0 : history_.do_all_believe_all();
+  return first_.is_partial ? !std::ranges::contains(apart(), true) : history_.do_all_believe_all();
 }
 
 void Members::see(const Matches& matches) {
@@ -55,12 +55,12 @@ void Members::see(const Matches& matches) {
 bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId about) {
   if (matches.incarnation.empty()) return false;
   std::vector<std::string>& lives = lives_[{matches.node, about}];
-  if (!matches.is_gone && std::ranges::count(lives, matches.incarnation) == 0) {
+  if (!matches.is_gone && !std::ranges::contains(lives, matches.incarnation)) {
     lives.push_back(matches.incarnation);
     note_incarnation(about, matches.incarnation);
   }
   return !lives.empty() && lives.back() != matches.incarnation &&
-         std::ranges::count(lives, matches.incarnation) > 0;
+         std::ranges::contains(lives, matches.incarnation);
 }
 
 /// A life that first shows after a restart is newer than each incarnation that showed before that restart.

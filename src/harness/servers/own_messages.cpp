@@ -111,7 +111,7 @@ void OwnMessages::note_early(NodeId node, const std::string& name) {
   constexpr std::size_t kMaxNames = 10'000;
   if (!wants_more() || made_.contains(name)) return;
   if (early_.size() == kMaxNames) early_.clear();
-  if (std::vector<NodeId>& readers = early_[name]; std::ranges::count(readers, node) == 0)
+  if (std::vector<NodeId>& readers = early_[name]; !std::ranges::contains(readers, node))
     readers.push_back(node);
 }
 

@@ -200,8 +200,8 @@ void Requests::connect(Request& request) {
     request.http = std::make_unique<HttpAnswer>(spec.text.starts_with("HEAD "));
     std::map<std::string, std::string> headers = spec.headers;
     for (const auto& [name, value] : server.headers)
-      if (std::ranges::count(spec.headers, lower_case(name),
-                             [](const auto& own) { return lower_case(own.first); }) == 0)
+      if (!std::ranges::contains(spec.headers, lower_case(name),
+                                 [](const auto& own) { return lower_case(own.first); }))
         headers.emplace(name, value);
     for (auto& [name, value] : headers) value = scenario::filled(value, with);
     request.unsent =
@@ -306,7 +306,7 @@ void Requests::filter_line(Request& request, std::string_view line) {
 
 void Requests::hear_results(Request& request, const scenario::FilterOutput& results) {
   request.has_untruth |= request.request->needs_only_truths && !results.lines.empty() &&
-                         (results.has_null || std::ranges::count(results.lines, "false") > 0);
+                         (results.has_null || std::ranges::contains(results.lines, "false"));
   for (const std::string& line : results.lines) hear_text(request, line);
 }
 

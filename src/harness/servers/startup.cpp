@@ -63,7 +63,7 @@ bool Startup::listens(NodeId node) const {
   if (cluster_.server(node).port == 0) return cluster_.directory().runs(node);
   const std::uint16_t port = scenario::port_of_node(cluster_.server(node), node);
   const host::net::Stack& stack = cluster_.stack(node);
-  return stack.listener_at(port) || std::ranges::count(stack.ports(host::net::Protocol::udp), port) > 0;
+  return stack.listener_at(port) || std::ranges::contains(stack.ports(host::net::Protocol::udp), port);
 }
 
 bool Startup::is_awaited(NodeId node) const {

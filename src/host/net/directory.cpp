@@ -48,7 +48,7 @@ std::uint32_t Directory::after_fixed(std::uint32_t begin, std::uint32_t number) 
 /// that.
 bool Directory::is_tight(const Subnet& subnet) const {
   std::size_t last = size();
-  while (last > 0 && std::ranges::count(fixed_, last - 1, [](const auto& each) { return each.second; }) > 0)
+  while (last > 0 && std::ranges::contains(fixed_, last - 1, [](const auto& each) { return each.second; }))
     --last;
   return after_fixed(0, subnet.first + subnet.skipped + static_cast<std::uint32_t>(last)) >=
          subnet.broadcast();

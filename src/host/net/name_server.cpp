@@ -118,7 +118,7 @@ bool is_own_name(const std::string& name, const Stack& stack) {
 }
 
 bool is_about(const NameFault& fault, const std::string& name) {
-  return fault.names.empty() || std::ranges::count(fault.names, name) > 0;
+  return fault.names.empty() || std::ranges::contains(fault.names, name);
 }
 
 }  // namespace
@@ -141,7 +141,7 @@ const NameServer::Hosts& NameServer::hosts_of(const Stack& stack) {
       if (std::ranges::none_of(names, is_hit)) others.push_back(line_of(machine, names));
       continue;
     }
-    if (const std::string brief = without_domain(names.front()); std::ranges::count(names, brief) == 0)
+    if (const std::string brief = without_domain(names.front()); !std::ranges::contains(names, brief))
       names.insert(names.begin() + 1, brief);
     own += line_of(machine, names);
   }

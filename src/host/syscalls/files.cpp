@@ -89,7 +89,7 @@ SyscallResult on_open(Syscall& call) {
   const OpenRequest opening = opening_of(call).value();
   const std::string path = call.process.text_at(opening.path);
   const int flags = opening.flags;
-  if (std::ranges::count(call.machine.absent, path) > 0) return SyscallResult::give(-ENOENT);
+  if (std::ranges::contains(call.machine.absent, path)) return SyscallResult::give(-ENOENT);
   call.machine.creates_files |= (flags & O_CREAT) != 0;
   keep_assertions(call.machine, path, flags);
   if (path == "/proc/uptime") {

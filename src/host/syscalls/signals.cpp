@@ -19,7 +19,7 @@ bool is_outside_of_container(const Syscall& call, pid_t process) {
   const Machine& machine = call.machine;
   if (!machine.container || process == 0 || call.number() == SYS_pidfd_send_signal) return false;
   if (call.number() == SYS_tkill)
-    return std::ranges::count(machine.threads, call.integer(0), &Thread::id) == 0;
+    return !std::ranges::contains(machine.threads, call.integer(0), &Thread::id);
   return std::ranges::none_of(machine.processes, [process](const auto& each) {
     return each->id() == process || -each->id() == process;
   });

@@ -66,7 +66,7 @@ std::optional<SyscallResult> go_on_if_child_ended(Syscall& call) {
   std::vector<pid_t> children = children_of(call.process.id());
   if (const pid_t meant = awaited_child(call); meant > 0)
     std::erase_if(children, [meant](pid_t child) { return child != meant; });
-  const auto has_ended = [&](pid_t child) { return std::ranges::count(call.machine.ended, child) > 0; };
+  const auto has_ended = [&](pid_t child) { return std::ranges::contains(call.machine.ended, child); };
   if (!children.empty() && std::ranges::none_of(children, has_ended)) return {};
   return SyscallResult::go_on();
 }

@@ -26,9 +26,9 @@ constexpr int kFirstTimerId = 1 << 20;
 
 /// The kernel keeps the timers of processor time, and refuses those of any other clock.
 bool has_virtual_timers(clockid_t clock) {
-  return std::ranges::count(std::array{CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_BOOTTIME, CLOCK_REALTIME_ALARM,
-                                       CLOCK_BOOTTIME_ALARM, CLOCK_TAI},
-                            clock) > 0;
+  return std::ranges::contains(std::array{CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_BOOTTIME,
+                                          CLOCK_REALTIME_ALARM, CLOCK_BOOTTIME_ALARM, CLOCK_TAI},
+                               clock);
 }
 
 bool is_valid_setting(const itimerspec& setting) {
@@ -138,8 +138,8 @@ SyscallResult on_timer_create(Syscall& call) {
   const Event event = call.argument(1) == 0 ? Event{static_cast<std::uint64_t>(id), SIGALRM, SIGEV_SIGNAL, 0}
                                             : call.get<Event>(1);
   const bool sends = event.notify != SIGEV_NONE;
-  if (std::ranges::count(std::array<int, 4>{SIGEV_SIGNAL, SIGEV_NONE, SIGEV_THREAD, SIGEV_THREAD_ID},
-                         event.notify) == 0 ||
+  if (!std::ranges::contains(std::array<int, 4>{SIGEV_SIGNAL, SIGEV_NONE, SIGEV_THREAD, SIGEV_THREAD_ID},
+                             event.notify) ||
       (sends && (event.signal <= 0 || event.signal >= NSIG)))
     return SyscallResult::give(-EINVAL);
   if (call.argument(2) == 0) return SyscallResult::give(-EFAULT);

@@ -124,7 +124,7 @@ void ControlHistory::split(std::string_view kind, NodeId node, Tick now) {
         faults::NodeSelection(whole.fault->get<scenario::Selector>("nodes"),
                               faults::context_of(*whole.fault, seed_, nodes_), "nodes")
             .nodes(next - 1);
-    if (std::ranges::count(victims, node) == 0) continue;
+    if (!std::ranges::contains(victims, node)) continue;
     const Tick begin = std::max(window.begin(next - 1), whole.from);
     for (const NodeId victim : victims) {
       Done& part = parts.emplace_back(whole);

@@ -48,7 +48,7 @@ void add_note_of_runs(Note note, const CheckResult& check, bool is_update, Notes
   std::vector<Change> own;
   std::ranges::copy_if(check.changes, std::back_inserter(own), [&](const Change& each) {
     return (each.kind == regression::Kind::signature || each.kind == regression::Kind::bound) &&
-           std::ranges::count(note.metrics, each.name) > 0;
+           std::ranges::contains(note.metrics, each.name);
   });
   if (note.level == Level::inconclusive || std::ranges::any_of(own, has_sentence))
     return;  // Other notes have these.

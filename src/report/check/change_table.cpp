@@ -156,7 +156,7 @@ void fold_traffic(Status status, std::vector<ChangeRow>& rows) {
   if (largest == rows.end()) return;
   const auto is_covered = [&, kept = *largest](const ChangeRow& row) {
     const auto has = [&](const CheckResult* check) {
-      return check == kept.check || std::ranges::count(kept.others, check) > 0;
+      return check == kept.check || std::ranges::contains(kept.others, check);
     };
     return size(row) >= 0 && row.change != kept.change && row.change->reason == kept.change->reason &&
            has(row.check) && std::ranges::all_of(row.others, has);

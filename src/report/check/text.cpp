@@ -191,7 +191,7 @@ std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& r
 std::string counts_in_words(const CheckResults& checks) {
   if (checks.is_update) {
     const bool is_written = checks.missing.empty() &&
-                            std::ranges::count(checks.all, Verdict::inconclusive, &CheckResult::verdict) == 0;
+                            !std::ranges::contains(checks.all, Verdict::inconclusive, &CheckResult::verdict);
     return is_written
                ? "The new baseline accepts the results of " + format_count(checks.all.size(), "scenario")
                : "The baseline was not written";

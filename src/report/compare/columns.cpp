@@ -53,7 +53,7 @@ std::string short_name_of(const std::string& metric) {
 /// "worse: p50"
 std::string remark(const std::optional<RelativeResult>& relative) {
   if (!relative || relative->is == RelativeResult::Status::alike) return "";
-  if (std::ranges::count(relative->changes, regression::Reason::new_bug, &regression::Change::reason) > 0)
+  if (std::ranges::contains(relative->changes, regression::Reason::new_bug, &regression::Change::reason))
     return "worse: a new failure";
   if (!relative->gain.empty()) return "trade: " + short_name_of(relative->gain);
   return fmt::format("{}{}{}", to_string(relative->is), relative->in.empty() ? "" : ": ",

@@ -32,8 +32,7 @@ Feed::Feed(const scenario::Scenario& scenario, Recorder& recorder, bool controls
 
 void Feed::replace_faults(const std::vector<scenario::Fault>& faults, Tick now) {
   for (ShownFault& shown : faults_)
-    if (shown.removed == kNever &&
-        std::ranges::find(faults, shown.fault.name, &scenario::Fault::name) == faults.end())
+    if (shown.removed == kNever && !std::ranges::contains(faults, shown.fault.name, &scenario::Fault::name))
       shown.removed = now;
   for (const scenario::Fault& fault : faults) {
     const auto name = [](const ShownFault& shown) { return shown.fault.name; };
@@ -107,8 +106,7 @@ void Feed::forget_written() {
   const auto newer = [this](const Write& write, const Entry& entry) {
     return std::ranges::any_of(written_, [&](const Written& other) {
       const Write& its = *other.record.write;
-      return write.stamp < its.stamp &&
-             std::ranges::find(its.entries, entry.key, &Entry::key) != its.entries.end();
+      return write.stamp < its.stamp && std::ranges::contains(its.entries, entry.key, &Entry::key);
     });
   };
   auto oldest = std::ranges::find_if(written_, [&](const Written& written) {

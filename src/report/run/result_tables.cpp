@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <map>
 #include <tuple>
 
@@ -55,7 +56,7 @@ std::string down_nodes_of(const VersionRecord& version) {
 std::string absence_in_words(const Outcome& outcome, const VersionRecord& version) {
   std::vector<std::string> kills;
   for (std::uint32_t i = 0; i < outcome.faults.size(); ++i)
-    if (std::ranges::count(version.kills, i) > 0) kills.push_back(quote(outcome.faults[i].name));
+    if (std::ranges::contains(version.kills, i)) kills.push_back(quote(outcome.faults[i].name));
   return fmt::format("{} down{}{}", absent(version) == 1 ? "was" : "were",
                      version.returned > 0 ? " for a while" : "",
                      kills.empty() ? "" : fmt::format(" (fault {})", fmt::join(kills, " or ")));

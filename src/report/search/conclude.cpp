@@ -14,8 +14,8 @@ namespace {
 std::string sentence_of_verdict(const record::Summary& summary) {
   const auto count =
       static_cast<std::uint64_t>(std::ranges::count_if(summary.bugs, &record::Bug::is_distinct));
-  const bool has_known = std::ranges::count(summary.bugs, record::CoverageItem::Category::known_failure,
-                                            &record::Bug::standing) > 0;
+  const bool has_known = std::ranges::contains(summary.bugs, record::CoverageItem::Category::known_failure,
+                                               &record::Bug::standing);
   const std::string_view noun = has_known ? "new failure" : "failure";
   const std::string found = count == 0 ? fmt::format("No {} was", noun)
                                        : format_count(count, noun) + (count == 1 ? " was" : " were");
@@ -41,10 +41,10 @@ void add_tests(const record::Summary& summary, Notes& notes) {
   std::map<std::string, std::size_t> indices;
   for (const record::TestSummary& line : summary.lines) {
     if (line.end == LineEnd::passed) continue;
-    const Level level = line.end == LineEnd::failed                            ? Level::failure
-                        : line.end == LineEnd::warning                         ? Level::warning
-                        : std::ranges::count(summary.undecided, line.test) > 0 ? Level::inconclusive
-                                                                               : Level::not_checked;
+    const Level level = line.end == LineEnd::failed                           ? Level::failure
+                        : line.end == LineEnd::warning                        ? Level::warning
+                        : std::ranges::contains(summary.undecided, line.test) ? Level::inconclusive
+                                                                              : Level::not_checked;
     if (level == Level::not_checked && !indices.try_emplace(line.text, notes.size()).second)
       notes[indices.at(line.text)].subject += ", " + line.test;
     else

@@ -202,7 +202,7 @@ std::vector<TestSuite> test_suites(const SearchResult& result) {
           !result.record || (line.end == LineEnd::untested &&
                              (line.test == record::kGenerated || !result.record->tests.contains(line.test)));
       const bool decides = summary.verdict == verdict::Verdict::inconclusive &&
-                           (is_about_the_search || std::ranges::count(summary.undecided, line.test) > 0);
+                           (is_about_the_search || std::ranges::contains(summary.undecided, line.test));
       each.end = decides ? TestCase::End::error : TestCase::End::skipped;
       each.type = "inconclusive";
     }

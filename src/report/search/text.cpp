@@ -137,7 +137,7 @@ std::string counts_of_tests(const record::Summary& summary) {
                                     std::pair(tests.passed, "passed"), std::pair(tests.skipped, "skipped")})
     if (count > 0) parts.push_back(fmt::format("{} {}", count, word));
   const bool has_rest = summary.has_stopped &&
-                        std::ranges::count(summary.lines, LineEnd::not_run, &record::TestSummary::end) > 0;
+                        std::ranges::contains(summary.lines, LineEnd::not_run, &record::TestSummary::end);
   return parts.empty() ? ""
                        : fmt::format("Tests: {}.{}\n", fmt::join(parts, ", "),
                                      has_rest ? " --keep-going goes on after a failure." : "");

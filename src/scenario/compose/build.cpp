@@ -94,8 +94,8 @@ void add_bases(const Yaml& build, const Project& project, std::vector<const Yaml
   const Yaml& contexts = build["additional_contexts"];
   for (const auto& [name, value] : assignments_in(contexts, project)) {
     const Yaml* const base = service_of_context(value, contexts, project);
-    if (base == nullptr || !(*base)["build"] || std::ranges::count(bases, base) > 0) continue;
-    if (std::ranges::count(chain, base) > 0)
+    if (base == nullptr || !(*base)["build"] || std::ranges::contains(bases, base)) continue;
+    if (std::ranges::contains(chain, base))
       fail(contexts.where, fmt::format("the build of {} needs its own image", quote(base->key)));
     chain.push_back(base);
     add_bases((*base)["build"], project, chain, bases);

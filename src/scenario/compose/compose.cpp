@@ -80,7 +80,7 @@ class Translation {
   void check_changes() const {
     const std::vector<std::string_view> known = names_of(project_["services"].items, &Yaml::key);
     for (const Member& change : changes_.members)
-      if (std::ranges::count(known, change.key) == 0)
+      if (!std::ranges::contains(known, change.key))
         fail(change.where, fmt::format("the compose file has no service {}{}", quote(change.key),
                                        suggestion(change.key, known)));
       else if (!change.node.is<Table>() && !change.node.is<bool>())

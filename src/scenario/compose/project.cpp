@@ -86,7 +86,7 @@ bool is_true(const Yaml& value) {
 void note_unread(const Yaml& map, std::string_view prefix, std::initializer_list<std::string_view> read,
                  std::set<std::string>& ignored) {
   for (const Yaml& entry : map.items)
-    if (map.is == Yaml::Type::map && !entry.key.starts_with("x-") && std::ranges::count(read, entry.key) == 0)
+    if (map.is == Yaml::Type::map && !entry.key.starts_with("x-") && !std::ranges::contains(read, entry.key))
       ignored.insert(fmt::format("{}.{}", prefix, entry.key));
 }
 

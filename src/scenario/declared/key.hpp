@@ -46,7 +46,7 @@ struct DeclaredKey {
   std::optional<KeyRole> role = {};  ///< Only the keys of a KeysWithRoles have one.
 
   bool is_in(std::string_view variant) const {
-    return about.only_in.empty() || std::ranges::count(about.only_in, variant) > 0;
+    return about.only_in.empty() || std::ranges::contains(about.only_in, variant);
   }
 };
 

@@ -26,7 +26,7 @@ void add_to_list(const DeclaredKey& key, std::string_view of, const KeyContext& 
   std::vector<std::string_view>& words = same->allowed.words;
   if (allowed.words.empty()) words.clear();
   for (const std::string_view word : allowed.words)
-    if (!words.empty() && std::ranges::count(words, word) == 0) words.push_back(word);
+    if (!words.empty() && !std::ranges::contains(words, word)) words.push_back(word);
   if (!words.empty()) same->allowed.text = listed(words, "or");
 
   if (key.about.meaning.empty()) return;

@@ -95,7 +95,7 @@ class ActionSteps {
 
   void add(const std::string& name, std::string_view kind, const std::string& keys,
            std::optional<Duration> length = {}) {
-    const bool is_taken = std::ranges::count(steps, name, &testgen::TestStep::name) > 0;
+    const bool is_taken = std::ranges::contains(steps, name, &testgen::TestStep::name);
     steps.push_back(testgen::step_of(is_taken ? fmt::format("{} {}", name, steps.size() + 1) : name, kind,
                                      keys, at_, length, programs_));
   }

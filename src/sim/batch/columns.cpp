@@ -459,7 +459,7 @@ class Columns final : private faults::NodeControl {
 /// down and up.
 bool takes(const scenario::Fault& fault) {
   constexpr std::string_view kKinds[] = {"churn", "delay", "drop", "duplicate", "kill", "partition", "reset"};
-  return std::ranges::find(kKinds, fault.kind) != std::end(kKinds);
+  return std::ranges::contains(kKinds, fault.kind);
 }
 
 }  // namespace

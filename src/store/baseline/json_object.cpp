@@ -124,7 +124,7 @@ std::vector<std::string> Object::keys() const {
 
 void Object::allow(std::initializer_list<std::string_view> known) const {
   for (const auto& [key, value] : value_.items())
-    if (std::find(known.begin(), known.end(), key) == known.end())
+    if (!std::ranges::contains(known, key))
       refuse(key, "is unknown" + suggestion(key, {known.begin(), known.end()}));
 }
 

@@ -100,7 +100,7 @@ SyscallResult ask_about_interfaces(Syscall& call) {
   if (!describe_interface(found == all.end() ? all.front() : *found, request, entry)) {
     constexpr std::array kChanges = {SIOCADDRT,      SIOCDELRT,  SIOCSIFFLAGS, SIOCSIFADDR,
                                      SIOCSIFNETMASK, SIOCSIFMTU, SIOCSIFHWADDR};
-    if (std::ranges::count(kChanges, request) == 0) return SyscallResult::give(-EOPNOTSUPP);
+    if (!std::ranges::contains(kChanges, request)) return SyscallResult::give(-EOPNOTSUPP);
     call.machine.network->lacks("changes of interfaces, addresses or routes");
     return SyscallResult::give(-EPERM);
   }

@@ -100,7 +100,7 @@ void note_rereading(const Syscall& call) {
   constexpr std::array kReads = {SYS_read, SYS_readv,    SYS_pread64, SYS_preadv,         SYS_preadv2,
                                  SYS_mmap, SYS_sendfile, SYS_splice,  SYS_copy_file_range};
   net::Remarks& remarks = call.machine.network->remarks;
-  if (remarks.spared.empty() || call.machine.is_client || std::ranges::count(kReads, call.number()) == 0)
+  if (remarks.spared.empty() || call.machine.is_client || !std::ranges::contains(kReads, call.number()))
     return;
   const int source = call.integer(call.number() == SYS_mmap ? 4 : call.number() == SYS_sendfile ? 1 : 0);
   if (const auto spared = remarks.spared.find(identity_of_file(path_of_file(call.process.id(), source)));

@@ -108,7 +108,7 @@ bool is_unknown(const File& file, Option option) {
       {SOL_SOCKET, 75}, {SOL_IP, 50}, {SOL_IPV6, 78}, {SOL_TCP, 37}, {SOL_UDP, 104}};  // of Linux 6.1
   const Option* const last = std::ranges::find(kLast, option.first, &Option::first);
   return last == std::end(kLast) || option.second < 0 || option > *last ||
-         std::ranges::count(kUnknown, option) > 0 || (option.first == SOL_IPV6 && !file.socket->is_v6()) ||
+         std::ranges::contains(kUnknown, option) || (option.first == SOL_IPV6 && !file.socket->is_v6()) ||
          (option.first == SOL_TCP && file.socket->protocol() != net::Protocol::tcp);
 }
 

@@ -36,7 +36,7 @@ void signal_owners(Machine& machine) {
     const std::shared_ptr<File> file = each.lock();
     if (!file || file->owner == 0) return true;
     const std::uint64_t edges = file->socket->edges().in;
-    const bool is_of_node = std::ranges::count(machine.processes, std::abs(file->owner), &Process::id) > 0;
+    const bool is_of_node = std::ranges::contains(machine.processes, std::abs(file->owner), &Process::id);
     if (std::exchange(file->signalled, edges) != edges && is_of_node &&
         (fcntl(file->ours.number(), F_GETFL) & O_ASYNC) != 0) {
       kill(file->owner, SIGIO);
