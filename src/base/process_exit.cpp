@@ -15,7 +15,7 @@ std::string Frame::text() const {
 
 std::vector<std::string_view> LastOutput::lines() const {
   std::vector<std::string_view> all;
-  for (const std::vector<std::string>& thread : threads) all.insert(all.end(), thread.begin(), thread.end());
+  for (const std::vector<std::string>& thread : threads) all.append_range(thread);
   return all;
 }
 

@@ -14,7 +14,7 @@ void JudgedBounds::miss(const std::string& bound, const std::string& why) {
 }
 
 void JudgedBounds::report(std::string_view metric, metrics::ProgramResult& found) const {
-  found.bounds.insert(why_not_.begin(), why_not_.end());
+  found.bounds.insert_range(why_not_);
   if (std::ranges::none_of(why_not_, [](const auto& each) { return each.second.empty(); }))
     for (const auto& [bound, why] : why_not_) found.cannot_judge(metric, why);
 }

@@ -131,7 +131,7 @@ class Detectors final : public Check {
     }
     finding.counts_as = signature_of(finding);
     if (metrics::Finding* const earlier = report_with(finding.counts_as, node))
-      earlier->places.insert(finding.places.begin(), finding.places.end());
+      earlier->places.insert_range(finding.places);
     else if (found_.count_of(kReports) < kMaxReports)
       found_.add(kReports, finding);
     return finding;

@@ -50,7 +50,7 @@ metrics::Finding KeyHistory::diverged(
   if (key_.writes.size() > 1) carried.insert(*std::prev(key_.writes.end(), 2));
   const std::vector<NodeId>* fewest = &by_values.begin()->second;
   for (const auto& [values, nodes] : by_values) {
-    carried.insert(values.begin(), values.end());
+    carried.insert_range(values);
     parts.push_back(who_serves(nodes, values));
     if (nodes.size() < fewest->size()) fewest = &nodes;
   }

@@ -215,8 +215,7 @@ class Maps final : public Check {
     metrics::Finding finding = key_history.unlike_owner(served);
     std::vector<NodeId> others;
     for (const auto& [values, nodes] : served)
-      if (!std::ranges::contains(nodes, owner_of(key)))
-        others.insert(others.end(), nodes.begin(), nodes.end());
+      if (!std::ranges::contains(nodes, owner_of(key))) others.append_range(nodes);
     finding.scope = {.symptoms = {metrics::Symptom::lack},
                      .sides = {{owner_of(key)}, others},
                      .is_repairable = true,

@@ -96,7 +96,7 @@ class SuiteCheck {
       if (!runs.has_both_sides()) return plan_.finish(i);
       if (runs.has_storm()) storming_.insert(program);
       if (runs.has_become_costly()) costly_.insert(program);
-      lasting_[program].insert(runs.lasting().begin(), runs.lasting().end());
+      lasting_[program].insert_range(runs.lasting());
       parts_ += regression::parts_of_error(runs.work().before.value().samples, runs.outcome());
       begun_.emplace(i, std::move(runs));
     } catch (...) {

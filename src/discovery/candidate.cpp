@@ -87,7 +87,7 @@ ServerCandidate probed(runner::Runner& runner, const Table& tree, const scenario
         asks.find("members") != nullptr || asks.find("write") != nullptr) {
       if (!access.refusal.empty())
         throw CannotRun(printable(name_of_service(read, node)) + ": " + access.refusal);
-      server.caveats.insert(access.caveats.begin(), access.caveats.end());
+      server.caveats.insert_range(access.caveats);
       server.quiet = std::max(server.quiet, take_quiet(server.shipped, asks));
       server.has_refused_checks |= !access.refused.empty();
       server.asks[node] = std::move(asks);

@@ -136,7 +136,7 @@ bool add_what_it_lacks(const drafting::FirstLook& seen, scenario::ProgramConfig&
   std::vector<std::string>& paths = programs.server.value().private_paths;
   const std::size_t before = paths.size() + programs.names.size();
   if (!seen.shared_folders.empty() && host::PrivatePaths::are_allowed())
-    paths.insert(paths.end(), seen.shared_folders.begin(), seen.shared_folders.end());
+    paths.append_range(seen.shared_folders);
   for (const std::string& name : seen.unknown_names)
     if (lower_case(programs.command).contains(name)) programs.names[name] = {};
   return paths.size() + programs.names.size() > before;

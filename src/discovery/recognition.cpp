@@ -84,7 +84,7 @@ class Recognition {
     for (const auto& [node, asks] : server_.asks)
       refer_to_mounted_passwords(tree_, read_, server_.shipped, node);
     done_.tree = std::move(tree_);
-    done_.caveats.insert(done_.caveats.end(), server_.caveats.begin(), server_.caveats.end());
+    done_.caveats.append_range(server_.caveats);
   }
 
   bool has(const char* key) const { return std::ranges::contains(taken_, key); }

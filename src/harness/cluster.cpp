@@ -221,9 +221,7 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
       .calls = &calls_};
   if (machine.container) {
     setup.command.container = machine.container->settings();
-    setup.command.environment.insert(setup.command.environment.end(),
-                                     setup.command.container->environment.begin(),
-                                     setup.command.container->environment.end());
+    setup.command.environment.append_range(setup.command.container->environment);
     if (!is_client) setup.command.words = machine.container->words_for(setup.command.line);
   }
   if (is_client)

@@ -109,7 +109,7 @@ std::vector<std::string> Container::words_for(const std::string& command) const 
     const bool drops_command = written_.entrypoint && !written_.entrypoint->empty();
     const std::vector<std::string> own =
         written_.arguments.value_or(drops_command ? std::vector<std::string>() : image_.command);
-    words.insert(words.end(), own.begin(), own.end());
+    words.append_range(own);
     rest = trimmed(rest.substr(scenario::kOwnArguments.size()));
   }
   if (!rest.empty())

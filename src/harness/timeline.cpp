@@ -56,7 +56,7 @@ void Timeline::take(const history::Sample& sample) {
   Node& own = nodes_[sample.node];
   own.holds.resize(history_.observed_versions().versions());
   if (!history_.is_up(sample.node)) {
-    own.early.insert(own.early.end(), sample.versions.begin(), sample.versions.end());
+    own.early.append_range(sample.versions);
     return;
   }
   if (sample.is_whole) {

@@ -8,7 +8,7 @@ void Disturbances::observe(const HistoryEvent& record) {
   has_begun_ |= enters(record, Phase::load);
   if (const auto* change = std::get_if<NodeChange>(&record); change != nullptr && has_begun_) take(*change);
   if (const auto* windows = std::get_if<OpenFaults>(&record)) {
-    steady_.insert(windows->steady.begin(), windows->steady.end());
+    steady_.insert_range(windows->steady);
     for (const FaultId step : open_) note(step, windows->at);
     open_ = windows->faults;
     for (const FaultId step : open_) note(step, windows->at);

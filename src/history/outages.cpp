@@ -126,7 +126,7 @@ std::set<FaultId> Outages::open_within(Tick since, Tick until) const {
   std::set<FaultId> open;
   for (const OpenFaults& each : windows_) {
     if (each.at <= since) open.clear();
-    if (each.at < until) open.insert(each.faults.begin(), each.faults.end());
+    if (each.at < until) open.insert_range(each.faults);
   }
   return open;
 }

@@ -75,13 +75,13 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
     const Instructions high = search_calls(calls.subspan(half));
     code = {jump_if(BPF_JGE, static_cast<std::uint32_t>(calls[half].number), 0, 1),
             BPF_STMT(BPF_JMP | BPF_JA, static_cast<std::uint32_t>(low.size()))};
-    for (const Instructions* part : {&low, &high}) code.insert(code.end(), part->begin(), part->end());
+    for (const Instructions* part : {&low, &high}) code.append_range(*part);
     return code;
   }
   for (const TrappedCall& call : calls) {
     const Instructions decision = decide_call(call);
     code.push_back(jump_if(BPF_JEQ, static_cast<std::uint32_t>(call.number), 0, decision.size()));
-    code.insert(code.end(), decision.begin(), decision.end());
+    code.append_range(decision);
   }
   code.push_back(kAllow);
   return code;
@@ -108,7 +108,7 @@ Instructions make_filter(SeccompFilter::Traps traps) {
                        jump_if(BPF_JEQ, processor().audit_arch, 1, 0), of_32_bits,
                        load_word(offsetof(seccomp_data, nr))};
   const Instructions search = search_calls(calls);
-  code.insert(code.end(), search.begin(), search.end());
+  code.append_range(search);
   return code;
 }
 

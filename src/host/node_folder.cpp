@@ -66,7 +66,7 @@ std::vector<fs::path> NodeFolder::make() const {
   std::vector<Path> made = make_folders(of_run(), path_);
   const auto make_inside = [&](const Path& seen) {
     const std::vector<Path> more = make_folders(of_run(), inside(seen));
-    made.insert(made.end(), more.begin(), more.end());
+    made.append_range(more);
     return !more.empty();
   };
   for (const Path& each : private_paths_)

@@ -78,7 +78,7 @@ std::optional<fs::path> resolved_path(const fs::path& seen,
     if (is_no_link) continue;
     if (++links > kMaxLinks) return {};
     at = at.parent_path();
-    left.insert(left.begin(), target.begin(), target.end());
+    left.insert_range(left.begin(), target);
   }
   return at;
 }

@@ -213,7 +213,7 @@ void merge(Outcome& into, Outcome&& next) {
   merge(into.served, std::move(next.served), into.runs - 1);
   if (into.programs && next.programs)
     metrics::merge(*into.programs, *std::move(next.programs), into.runs - 1);
-  into.run_values.insert(into.run_values.end(), next.run_values.begin(), next.run_values.end());
+  into.run_values.append_range(next.run_values);
 }
 
 }  // namespace hearsay::metrics

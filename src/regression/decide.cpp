@@ -268,7 +268,7 @@ std::set<std::string> new_failures_of_suite(const std::vector<const std::vector<
       Seeds& seeds = pooled[each.name];
       for (std::size_t run = 0; run < each.runs_before; ++run) seeds.before.insert(each.first_seed + run);
       for (std::size_t run = 0; run < each.runs_now; ++run) seeds.now.insert(each.first_seed + run);
-      seeds.failing.insert(each.failing_seeds.begin(), each.failing_seeds.end());
+      seeds.failing.insert_range(each.failing_seeds);
     }
   std::set<std::string> proved;
   for (const auto& [signature, seeds] : pooled)

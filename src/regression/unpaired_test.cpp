@@ -127,7 +127,7 @@ bool UnpairedTest::lacks_old_runs(const RunValues& before, const RunValues& now,
   constexpr double kLeeway = 1.3;
   if (before.empty() || now.size() < 2 * before.size()) return false;
   RunValues later;
-  for (int copy = 0; copy < 4; ++copy) later.insert(later.end(), now.begin(), now.end());
+  for (int copy = 0; copy < 4; ++copy) later.append_range(now);
   const auto is_near = [&](double limit, auto score) {
     return std::pow(score(later), kLeeway) <= limit && limit <= std::pow(score(now), 1 / kLeeway);
   };

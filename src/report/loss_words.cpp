@@ -34,7 +34,7 @@ std::vector<std::string> sentences_of(const LossLegend& legend) {
   for (const LossName& name : legend.units)
     all.push_back(fmt::format("The {} is measured: the percentage of {} that faults dropped.", name.header,
                               name.plural));
-  all.insert(all.end(), legend.notes.begin(), legend.notes.end());
+  all.append_range(legend.notes);
   return all;
 }
 

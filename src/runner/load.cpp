@@ -25,8 +25,7 @@ scenario::Registry make_known() {
   for (const protocol::Kind& kind : protocol::protocols()) known.protocols.push_back(kind.declaration);
   known.presets = protocol::presets();
   known.workloads = workload::known_workloads();
-  for (const checks::Kind& kind : checks::kinds())
-    known.keys_of_checks.insert(known.keys_of_checks.end(), kind.keys.begin(), kind.keys.end());
+  for (const checks::Kind& kind : checks::kinds()) known.keys_of_checks.append_range(kind.keys);
   known.zero_metrics = [](const scenario::Scenario& scenario) {
     std::vector<const checks::MetricSpec*> all =
         checks::metrics_that_are(checks::MetricSpec::Zero::always, scenario);

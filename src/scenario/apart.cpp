@@ -31,7 +31,7 @@ void keep_draws_apart(std::vector<Fault>& faults) {
   std::vector<std::pair<std::string, Selector*>> joins;
   for (Fault& fault : faults) {
     if (const auto* const sides = fault.find<std::vector<PartitionSides>>("between"))
-      opposites.insert(opposites.end(), sides->begin(), sides->end());
+      opposites.append_range(*sides);
     if (fault.effect != Effect::joins || !fault.has("nodes")) continue;
     auto& nodes = std::get<Selector>(fault.parameters.at("nodes"));
     for (const auto& earlier : joins) opposites.push_back({*earlier.second, nodes});

@@ -217,7 +217,7 @@ void unite(ProgramConfig& programs, NodeId nodes) {
       if (!(all.*ask)) all.*ask = own.*ask;
     if (!all.container) all.container = own.container;
     for (const auto requests : {&Server::actions, &Server::roles, &Server::invariants})
-      (all.*requests).insert((own.*requests).begin(), (own.*requests).end());
+      (all.*requests).insert_range((own.*requests));
   }
   programs.server = std::move(all);
 }

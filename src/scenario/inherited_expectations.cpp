@@ -43,7 +43,7 @@ void inherit_expectations(const Table& base, Table& own) {
   std::erase_if(inherited, [&mine](const Node& each) {
     return std::ranges::contains(mine, subject_of(each), subject_of);
   });
-  mine.insert(mine.begin(), inherited.begin(), inherited.end());
+  mine.insert_range(mine.begin(), inherited);
 }
 
 }  // namespace hearsay::scenario

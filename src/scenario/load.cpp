@@ -134,7 +134,7 @@ class ChainLoader {
   /// All files that were read. The included ones come last.
   std::vector<fs::path> files() const {
     std::vector<fs::path> all = chain_;
-    all.insert(all.end(), included_.begin(), included_.end());
+    all.append_range(included_);
     return all;
   }
 

@@ -137,7 +137,7 @@ class ScenarioReader {
         if (!read.that.empty() && read.condition.metric != MetricId::signature)
           read.condition = parse_condition(read.that, read.where, names(scenario_.faults), known_.metrics);
       } catch (const InputError& error) {
-        problems_.insert(problems_.end(), error.problems().begin(), error.problems().end());
+        problems_.append_range(error.problems());
       }
   }
 

@@ -180,10 +180,10 @@ bool has_one_contact(const ProgramConfig& programs) {
 bool starts_with_placeholder(const ProgramConfig& programs, std::string_view word) {
   if (!programs.server) return false;
   std::vector<std::string_view> texts = {programs.command};
-  texts.insert(texts.end(), programs.environment.begin(), programs.environment.end());
+  texts.append_range(programs.environment);
   for (const Group& group : programs.groups) {
     texts.emplace_back(group.command);
-    texts.insert(texts.end(), group.environment.begin(), group.environment.end());
+    texts.append_range(group.environment);
   }
   for (const Server* server : servers_in(programs)) {
     for (const auto& [name, text] : server->files) texts.emplace_back(text);

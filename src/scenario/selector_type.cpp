@@ -120,7 +120,7 @@ class SelectorReader {
   }
 
   static void add(const std::string& name, const Selector& group, Selector& onto) {
-    onto.ranges.insert(onto.ranges.end(), group.ranges.begin(), group.ranges.end());
+    onto.ranges.append_range(group.ranges);
     const RandomGroup drawn{name, group.count, group.share};
     const bool there = std::ranges::contains(onto.groups, drawn);
     if (group.random() && !there) onto.groups.push_back(drawn);

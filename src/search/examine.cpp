@@ -205,7 +205,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
       lines.push_back(fmt::format(
           "this run has {0} nodes, fewer than the usual {1}; if the program needs {1}, add --nodes {1}",
           test.test.nodes, kUsualNodes));
-    reproducer.thresholds.insert(reproducer.thresholds.begin(), lines.begin(), lines.end());
+    reproducer.thresholds.insert_range(reproducer.thresholds.begin(), lines);
     if (program.profile().beyond != nullptr && program.from.empty())
       reproducer.thresholds.push_back(against_maelstrom(program.profile().beyond(failure.smallest->steps)));
     reproducer.timeline = failure.smallest->timeline;

@@ -60,7 +60,7 @@ void add_both_releases(std::vector<Test>& tests, const ProgramUnderTest& program
       rolling("rollback", "One node after the other gets the old release back.", fault_free, program, true,
               false)};
   for (Test& test : own) test.is_early = true;
-  tests.insert(tests.begin() + 1, own.begin(), own.end());
+  tests.insert_range(tests.begin() + 1, own);
   for (Test& test : std::span(tests).subspan(1))
     if (test.name == kMixed) {
       roll(test.test, program, false, program.profile().scale().turn / 10, test.busy_until(), false);

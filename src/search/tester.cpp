@@ -93,8 +93,7 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
                             .finding = bug.finding,
                             .run = runs_noted};
   for (const metrics::Finding& each : run.result.found().findings)
-    if (each.counts_as == bug.finding.counts_as)
-      failure.finding.places.insert(each.places.begin(), each.places.end());
+    if (each.counts_as == bug.finding.counts_as) failure.finding.places.insert_range(each.places);
   if (run.waited && bug.may_mend()) {
     failure.waited = test.quiet();
     if (!run.waited->has_progress && confirmer.quiet() <= kUsualQuiet)

@@ -16,7 +16,7 @@ std::vector<StepGenerator::Part> kinds_of_traffic(const FaultFreeTraffic& traffi
   std::vector<StepGenerator::Part> all;
   if (!traffic.udp.empty()) all = {{"udp"}, {"tcp"}};
   std::set<std::uint16_t> numbers = traffic.udp;
-  numbers.insert(traffic.tcp.begin(), traffic.tcp.end());
+  numbers.insert_range(traffic.tcp);
   for (const std::uint16_t port : numbers)
     if (numbers.size() > 1 && port < kFirstChosen) all.push_back({.port = port});
   return all;

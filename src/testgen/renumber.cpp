@@ -99,7 +99,7 @@ std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Prog
   std::set<NodeId> named;
   const Visit note = [&](const Nodes& nodes) {
     wanted.push_back(nodes.front());
-    named.insert(nodes.begin(), nodes.end());
+    named.insert_range(nodes);
     return nodes;
   };
   const auto note_other = [&] {
@@ -110,7 +110,7 @@ std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::Prog
   };
   for (TestStep& step : test.steps) visit_step(step, test.nodes, program, note), note_other();
   visit_groups(test, note), note_other();
-  wanted.insert(wanted.end(), others.begin(), others.end());
+  wanted.append_range(others);
   if (test.find("network", "group") != nullptr || test.find("nodes", "group") != nullptr ||
       test.find("nodes", "names") != nullptr || test.find("publish", "writers") != nullptr)
     visit_sets(test, test.nodes, note);

@@ -80,7 +80,7 @@ class BugReport {
   std::string other_races() const {
     std::set<std::string> places = examined_.races;
     for (const metrics::Finding& each : result_.outcome.programs.value().findings)
-      if (each.counts_as == finding_.counts_as) places.insert(each.places.begin(), each.places.end());
+      if (each.counts_as == finding_.counts_as) places.insert_range(each.places);
     if (places.size() < 2) return "";
     std::string text = "\nThe races with this signature name several lines, so they may be several bugs:\n\n";
     for (const std::string& each : places) text += fmt::format("- {}\n", quoter_.text(each));

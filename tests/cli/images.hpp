@@ -61,7 +61,7 @@ class WithImages : public WithServers {
 
   Ended run(const std::string& file, const std::vector<std::string>& more = {}) const {
     std::vector<std::string> words = {"run", file, "--repeat=1", "--set=nodes.logs=logs"};
-    words.insert(words.end(), more.begin(), more.end());
+    words.append_range(more);
     return hearsay(words, surroundings());
   }
 

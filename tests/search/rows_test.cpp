@@ -85,7 +85,7 @@ TEST(AllRows, LeaveOneNodeOfAGroupThatOthersWaitFor) {
     for (const search::Test& row : rows) {
       const std::set<NodeId> dead = testgen::deaths_in(row.test);
       EXPECT_FALSE(std::ranges::includes(dead, brokers)) << row.name << row.test.toml();
-      victims.insert(dead.begin(), dead.end());
+      victims.insert_range(dead);
     }
     EXPECT_EQ(victims.contains(*brokers.begin()), brokers.size() > 1);
   }

@@ -17,7 +17,7 @@ using ::testing::IsEmpty;
 RunLog with_lines(const std::vector<RunLog::Line>& lines) {
   RunLog journal = {
       .lines = {{-kSecond, 0, "Ring starts with pid 7"}, {-kSecond, 1, "Ring starts with pid 8"}}};
-  journal.lines.insert(journal.lines.end(), lines.begin(), lines.end());
+  journal.lines.append_range(lines);
   return journal;
 }
 

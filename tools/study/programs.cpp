@@ -67,8 +67,7 @@ Samples figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, c
   figures.within.clear();
   figures.pace.clear();
   std::vector<Duration> all;
-  for (const std::size_t run : picks)
-    all.insert(all.end(), pool.latencies[run].begin(), pool.latencies[run].end());
+  for (const std::size_t run : picks) all.append_range(pool.latencies[run]);
   if (all.empty()) return figures;
   std::ranges::sort(all);
   const auto within = [&](double time) {

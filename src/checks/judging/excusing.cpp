@@ -142,7 +142,7 @@ std::vector<const Excuse*> excuses_for(const Finding& finding, std::span<const E
   std::size_t left = 0;
   for (const std::vector<NodeId>& side : sides)
     if (const auto own = excuses_of_side(side, reaching))
-      used.insert(used.end(), own->begin(), own->end());
+      used.append_range(*own);
     else
       ++left;
   return left <= 1 ? used : std::vector<const Excuse*>();

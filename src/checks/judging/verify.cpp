@@ -67,15 +67,14 @@ void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tes
     return;
   }
   for (std::set<FaultId> named = failure.blamed; !std::ranges::includes(innocent, named);) {
-    named.insert(innocent.begin(), innocent.end());
+    named.insert_range(innocent);
     const ControlResult& control = run_without(named);
     const Finding* const alike = control.counterpart_of(failure);
     if (alike == nullptr) break;
     without = alike;
     innocent = std::exchange(named, alike->blamed);
     for (const Finding& other : control.findings)
-      if (!alike->blamed.empty() && is_same_symptom(failure, other))
-        named.insert(other.blamed.begin(), other.blamed.end());
+      if (!alike->blamed.empty() && is_same_symptom(failure, other)) named.insert_range(other.blamed);
   }
   if (without == nullptr) return;
   for (Finding& finding : findings) {

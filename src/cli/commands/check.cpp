@@ -192,8 +192,7 @@ int check(const CheckOptions& options) {
   std::vector<CheckJob> all = work_of(options.suite(), options.overrides, options);
   for (const CheckJob& work : all) print_notices(work.scenario);
   std::vector<std::string> files;
-  for (const CheckJob& work : all)
-    files.insert(files.end(), work.scenario.files.begin(), work.scenario.files.end());
+  for (const CheckJob& work : all) files.append_range(work.scenario.files);
   std::error_code error;
   for (const std::string& file : files)
     if (std::filesystem::equivalent(file, options.baseline, error))
@@ -210,7 +209,7 @@ int check(const CheckOptions& options) {
     compare::attach_baseline(baseline, options, all);
     print_missing(baseline, all, options);
   }
-  all.insert(all.end(), others.begin(), others.end());
+  all.append_range(others);
   if (!options.update) report_or_refuse_added(all, options);
   for (const std::string& file : {options.baseline, options.against})
     if (!file.empty()) files.push_back(file);

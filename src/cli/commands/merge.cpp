@@ -158,7 +158,7 @@ int merge_parts(MergeOptions options) {
   std::vector<std::string> inputs =
       options.store.empty() ? std::vector<std::string>() : files_of_store(options.store);
   if (!options.nights.empty()) inputs.push_back(options.nights);
-  inputs.insert(inputs.end(), options.parts.begin(), options.parts.end());
+  inputs.append_range(options.parts);
   options.rows.outputs.check(inputs);
   if (options.parts.empty()) return show_nights(options);
   if (looks_like_search(options.parts.front()) || !options.nights.empty()) return merge_search(options);

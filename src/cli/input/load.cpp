@@ -38,7 +38,7 @@ void collect(std::vector<InputProblem>& problems, Work work) {
   try {
     work();
   } catch (const InputError& error) {
-    problems.insert(problems.end(), error.problems().begin(), error.problems().end());
+    problems.append_range(error.problems());
   }
 }
 

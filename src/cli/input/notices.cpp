@@ -24,7 +24,7 @@ bool looks_like_sides(std::span<const scenario::PartitionSides> pairs) {
   for (const scenario::PartitionSides& pair : pairs)
     for (const scenario::Selector* side : {&pair.a, &pair.b}) {
       if (side->ranges.empty()) return false;
-      all.insert(all.end(), side->ranges.begin(), side->ranges.end());
+      all.append_range(side->ranges);
     }
   std::ranges::sort(all, {}, &scenario::NodeRange::first);
   const auto overlap = [](const auto& one, const auto& next) { return next.first <= one.last; };

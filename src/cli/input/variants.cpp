@@ -131,7 +131,7 @@ std::string command_of_one_seed(const Scenario& scenario, Overrides alone,
                                 const std::vector<std::string>& added) {
   alone.world = scenario.programs.command.empty() ? std::optional(scenario.world) : std::nullopt;
   alone.seed.reset();
-  alone.set.insert(alone.set.end(), added.begin(), added.end());
+  alone.set.append_range(added);
   return program_name() + " run " + shell_file(scenario.file) + alone.options(true) + " --repeat 1";
 }
 

@@ -146,7 +146,7 @@ bool add_old_release(ProbeResult& probed, bool is_described, const ProgramOption
           fmt::format("--from: the old description differs in {}. That does not count: the new description "
                       "says how all nodes are queried and checked\n",
                       listed(keys, "and")));
-    probed.files.insert(probed.files.end(), old->file.files.begin(), old->file.files.end());
+    probed.files.append_range(old->file.files);
   } else if (old) {
     program.from = command_of_old_server(*old, program);
   } else if (is_described && trimmed(program_in(command).after).empty()) {  // only the program differs

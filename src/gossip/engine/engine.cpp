@@ -107,8 +107,7 @@ void Engine::finish_node_changes(Tick due) {
   commit_counter_.commit_due(now_);
   if (healed_at_ <= due) commit_counter_.record_healing(std::exchange(healed_at_, kNever));
   // A node that went down may have ended any unsettled version. Learnings of this instant still count.
-  maybe_over_.insert(maybe_over_.end(), commit_counter_.unsettled().begin(),
-                     commit_counter_.unsettled().end());
+  maybe_over_.append_range(commit_counter_.unsettled());
   schedule_faults();
 }
 

@@ -171,7 +171,7 @@ void Engine::end_attempt(const Event& message, bool fails) {
 void Engine::on_answer_ended(ContentId answer) {
   const ContentId request = payloads_.request(answer);
   const std::span<const VersionIndex> carried = payloads_.carried(request);
-  maybe_over_.insert(maybe_over_.end(), carried.begin(), carried.end());
+  maybe_over_.append_range(carried);
 }
 
 void Engine::read(const Event& message) {

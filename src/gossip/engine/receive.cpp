@@ -42,7 +42,7 @@ void Engine::receive_request(Tick now, Event request, std::optional<protocol::Pa
   transfer_time_ = 0;
   if (reply_.answer) return;
   const std::span<const VersionIndex> carried = payloads_.carried(sent);
-  maybe_over_.insert(maybe_over_.end(), carried.begin(), carried.end());
+  maybe_over_.append_range(carried);
   payloads_.drop(sent);
   end_versions();
 }
@@ -67,7 +67,7 @@ void Engine::replace_content(Event& message, ContentId received) {
   if (sent == received) return;
   const std::span<const VersionIndex> carried = payloads_.carried(sent);
   if (!message.is_uncounted) commit_counter_.record_altered(carried, payloads_.carried(received));
-  maybe_over_.insert(maybe_over_.end(), carried.begin(), carried.end());
+  maybe_over_.append_range(carried);
   payloads_.drop(sent);
 }
 

@@ -72,7 +72,7 @@ void build_with(const std::string& engine, const std::vector<std::string>& names
   if (engine == "docker" && uses_buildx()) words.emplace_back("--load");
   if (engine == "podman") words.emplace_back("--format=docker");
   if (!file.empty()) words.insert(words.end(), {"--file", file});
-  words.insert(words.end(), build.options.begin(), build.options.end());
+  words.append_range(build.options);
   words.push_back(is_remote ? build.context : fs::absolute(build.context).string());
   fmt::print(stderr, "building {} with {}\n", printable(name), engine);
   if (const ToolResult result = run_tool(words, ToolUse::build); !result.has_succeeded)

@@ -56,8 +56,7 @@ void FailureCauses::hear(const history::NodeChange& change) {
 
 std::string FailureCauses::lacking() const {
   std::set<std::string> all;
-  for (const host::net::Stack* stack : cluster_.stacks())
-    all.insert(stack->remarks.lacking.begin(), stack->remarks.lacking.end());
+  for (const host::net::Stack* stack : cluster_.stacks()) all.insert_range(stack->remarks.lacking);
   return all.empty() ? ""
                      : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
 }
@@ -216,8 +215,7 @@ std::string FailureCauses::foreign_address() const {
 std::optional<std::int64_t> FailureCauses::later_date() const {
   constexpr std::int64_t kMargin = 60;
   std::set<std::string> paths;
-  for (const host::net::Stack* stack : cluster_.stacks())
-    paths.insert(stack->remarks.read.begin(), stack->remarks.read.end());
+  for (const host::net::Stack* stack : cluster_.stacks()) paths.insert_range(stack->remarks.read);
   std::int64_t start = 0;
   for (const std::string& path : paths) start = std::max(start, start_of_certificates(path));
   const std::int64_t end_of_run = (cluster_.date() + cluster_.now()) / kSecond + kMargin;

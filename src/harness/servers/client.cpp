@@ -131,8 +131,7 @@ std::uint64_t ServerClient::work() {
 /// What programs tried to reach outside of the cluster, as the end of a sentence. Empty: nothing.
 std::string ServerClient::outside() const {
   std::set<std::string> all;
-  for (const host::net::Stack* stack : cluster_.stacks())
-    all.insert(stack->outside().begin(), stack->outside().end());
+  for (const host::net::Stack* stack : cluster_.stacks()) all.insert_range(stack->outside());
   if (history_.has_formed())  // Until then, even these may explain why no cluster forms.
     for (const std::string& known : programs_.outside) all.erase(known);
   std::vector<std::string_view> shown(all.begin(), all.end());

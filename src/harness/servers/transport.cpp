@@ -111,7 +111,7 @@ class Packets final : public Transport {
 
   void conclude(metrics::ProgramResult& found) const override {
     client_.conclude(found);
-    found.phrases.insert(phrases_.begin(), phrases_.end());
+    found.phrases.insert_range(phrases_);
     add_traffic(found.traffic);
     if (has_containers_) add_services(found.traffic.services);
     if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);

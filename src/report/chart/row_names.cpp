@@ -36,7 +36,7 @@ void add_mark(const ComparisonResult& comparison, const VariantResult& row, RowN
   const verdict::ScenarioResult& judgement = row.result.judgement;
   std::vector<std::string> failures;
   std::vector<std::string> doubts = judgement.bugs;
-  doubts.insert(doubts.end(), judgement.reasons.begin(), judgement.reasons.end());
+  doubts.append_range(judgement.reasons);
   for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
     const verdict::ExpectationResult& judged = judgement.expectations[i];
     if (judged.severity != scenario::Severity::fail || judged.verdict == verdict::Verdict::pass ||

@@ -63,7 +63,7 @@ std::string sentence_on_unchanged(const CheckResults& checks) {
   std::set<const CheckResult*> shown;
   for (const ChangeRow& row : change_rows(checks, false)) {
     shown.insert(row.check);
-    shown.insert(row.others.begin(), row.others.end());
+    shown.insert_range(row.others);
   }
   std::vector<const CheckResult*> rest;
   std::uint64_t runs = 0;

@@ -48,7 +48,7 @@ std::string measured_beside(const LimitResult& limit, const LimitRow& row) {
 std::vector<Table::Column> limit_columns(const LimitResult& limit, const std::vector<Table::Column>& others) {
   std::vector<Table::Column> all = {{short_key(limit.key), Align::right}};
   for (const LossName& unit : limit.loss.units) all.push_back({std::string(unit.header), Align::right});
-  all.insert(all.end(), others.begin(), others.end());
+  all.append_range(others);
   return all;
 }
 
@@ -56,7 +56,7 @@ std::vector<std::string> limit_cells(const LimitResult& limit, const LimitRow& r
                                      const std::vector<std::string>& others) {
   std::vector<std::string> all = {row.value};
   for (const LossName& unit : limit.loss.units) all.push_back(loss_cell(row.losses, unit));
-  all.insert(all.end(), others.begin(), others.end());
+  all.append_range(others);
   return all;
 }
 

@@ -81,7 +81,7 @@ Table table_with_plot(const ComparisonResult& comparison, std::vector<Comparison
 
 std::vector<std::string> sentences_of(const Choice& choice) {
   std::vector<std::string> all = choice.reaches;
-  all.insert(all.end(), choice.sentences.begin(), choice.sentences.end());
+  all.append_range(choice.sentences);
   return all;
 }
 

@@ -65,7 +65,7 @@ bool Feed::have_nodes_news() {
   using Type = NodeEvent::Type;
   const std::vector<NodeEvent> news = recorder_.take_node_events();
   if (news.empty()) return false;
-  node_events_.insert(node_events_.end(), news.begin(), news.end());
+  node_events_.append_range(news);
   std::set<std::pair<NodeId, bool>> has_later;  // a node, and whether that is about a pause
   std::vector<NodeEvent> kept;
   for (auto event = node_events_.rbegin(); event != node_events_.rend(); ++event) {

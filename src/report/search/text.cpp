@@ -69,7 +69,7 @@ std::string steps_for_failure(const record::Bug& bug, const record::Summary& sum
   for (const record::Bug& other : summary.bugs)
     if (other.reproducer.same_as == failure.signature) {
       text += signature_of("Also", other.reproducer);
-      more.insert(more.end(), other.more_evidence.begin(), other.more_evidence.end());
+      more.append_range(other.more_evidence);
     }
   std::vector<std::string> remarks;
   if (failure.timeline.empty()) remarks.push_back(capitalized(failure.text) + '.');

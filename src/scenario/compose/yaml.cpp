@@ -141,7 +141,7 @@ class YamlParser {
       if (key.text == "<<") {
         for (const Yaml& map : value.is == Yaml::Type::list ? value.items : std::vector{value}) {
           if (map.is != Yaml::Type::map) fail(key.where, "\"<<\" needs a map, or a list of maps");
-          merged.insert(merged.end(), map.items.begin(), map.items.end());
+          merged.append_range(map.items);
         }
         continue;
       }

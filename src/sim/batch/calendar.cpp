@@ -16,7 +16,7 @@ const std::vector<Arrival>& Calendar::take(Tick last) {
   taken_ = std::exchange(near_[place(first_)], {});
   while (!far_.empty() && far_.begin()->first <= first_) {
     const std::vector<Arrival>& far = far_.begin()->second;
-    taken_.insert(taken_.end(), far.begin(), far.end());
+    taken_.append_range(far);
     far_.erase(far_.begin());
   }
   if (last == end_of(last)) return taken_;

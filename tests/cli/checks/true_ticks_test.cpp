@@ -160,7 +160,7 @@ TEST_F(TrueTicks, AProgramsOwnNumbersRepairNothing_AndTheAdviceTellsThemApart) {
       truthful("set", {"{ kind = 'drop', probability = '100%', for = '2s' }"}, "env.COUNTS = 1\n");
   const std::vector<std::string> counts = {"--set=publish.versions=4", "--set=clients.quiet=60s"};
   const auto run_with = [&](std::vector<std::string> options) {
-    options.insert(options.end(), counts.begin(), counts.end());
+    options.append_range(counts);
     return command("run", scenario, options);
   };
   const Ended ambiguous = run_with({R"(--set=nodes.read.match=\d+)"});
@@ -264,10 +264,10 @@ TEST_P(RandomTicks, AgreeWithWhatTheNodesHold) {
     std::set<std::string> kept;
     for (int node = 0; node < 4; ++node) {
       const TrueState state = true_state_of(node);
-      taken.insert(state.taken.begin(), state.taken.end());
+      taken.insert_range(state.taken);
       if (node == 3 && !comes_back) continue;
       states.insert(state.served);
-      kept.insert(state.served.begin(), state.served.end());
+      kept.insert_range(state.served);
     }
     const bool is_ticked = holds_in_full(result, kind == "map" ? "converged" : "missing == 0");
     const bool has_all = kind == "map" || kept == taken;

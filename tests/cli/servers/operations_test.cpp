@@ -37,7 +37,7 @@ invariants.sound = { send = "health\n", match = '^sound' }
 
   Ended play(const std::string& file, const std::vector<std::string>& more = {}) const {
     std::vector<std::string> words = {"run", file, "--repeat", "1", "--keep", folder_.path("kept")};
-    words.insert(words.end(), more.begin(), more.end());
+    words.append_range(more);
     return hearsay(words, {.environment = {"COLUMNS=1000"}});
   }
 

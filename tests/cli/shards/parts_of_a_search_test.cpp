@@ -37,7 +37,7 @@ TEST_F(PartsOfASearch, EachCommandOfAMatrixTakesTheOptionsForReports) {
            {"sweep", "model.toml", "--loss=0,30%", "--repeat=2", "--shard=2/2"},
            {"merge", "model.1-of-2.db", "model.2-of-2.db", "--store=model.db"},
            {"try", "--only=calm", "--shard=1/2", "it.toml"}}) {
-    words.insert(words.begin() + 1, reports.begin(), reports.end());
+    words.insert_range(words.begin() + 1, reports);
     const Ended ended = here(words);
     EXPECT_EQ(ended.exit_code, 0) << words[0] << ended.err;
     for (const char* name : {"out.xml", "out.json", "out.md"})

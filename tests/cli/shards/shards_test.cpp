@@ -41,7 +41,7 @@ class Shards : public ::testing::Test {
 
   static ShardWords sweep_with(const ShardWords& options) {
     ShardWords all = {"sweep", "it.toml", "--loss", "0..60%:10%", "--repeat", "2"};
-    all.insert(all.end(), options.begin(), options.end());
+    all.append_range(options);
     return all;
   }
 

@@ -27,7 +27,7 @@ class TryWithServers : public WithServers {
   Ended row(const std::string& program, const std::string& name,
             const std::vector<std::string>& options = {}) const {
     std::vector<std::string> words = {"init", "--node", program, "--nodes", "3", "--with", name, "-"};
-    words.insert(words.end(), options.begin(), options.end());
+    words.append_range(options);
     const Ended written = at_home(words);
     EXPECT_EQ(written.exit_code, 0) << written.err;
     return at_home({"run", folder_.write("row.toml", written.out), "--repeat", "1", "--json", "-"});
