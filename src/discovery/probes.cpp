@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <ranges>
 
 #include "discovery/fault_free_run.hpp"
 #include "scenario/groups.hpp"
@@ -19,9 +20,8 @@ namespace {
 using scenario::Table;
 
 std::vector<Table> tables_at(const Table& shipped, std::string_view key) {
-  std::vector<Table> all;
-  for (const scenario::Node& each : shipped[key].array()) all.push_back(each.table());
-  return all;
+  return shipped[key].array() | std::views::transform(&scenario::Node::table) |
+         std::ranges::to<std::vector>();
 }
 
 std::set<std::filesystem::path> configuration_files_in(const scenario::Mount& mount) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "base/text.hpp"
@@ -139,9 +140,7 @@ std::vector<std::size_t> Table::widths_within(std::size_t space) const {
 std::string Table::text(std::string_view indent, std::size_t width) const {
   const std::vector<std::size_t> widths = widths_within(width > indent.size() ? width - indent.size() : 0);
   std::string text;
-  std::vector<std::string> headers;
-  headers.reserve(columns_.size());
-  for (const Column& column : columns_) headers.push_back(column.header);
+  const auto headers = columns_ | std::views::transform(&Column::header) | std::ranges::to<std::vector>();
   if (std::ranges::any_of(headers, [](const std::string& header) { return !header.empty(); }))
     text += lines(headers, indent, widths);
   for (const auto& row : rows_) text += lines(row, indent, widths);

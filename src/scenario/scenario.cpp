@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <tuple>
 
 #include "base/random.hpp"
@@ -201,10 +202,7 @@ std::string_view form_of_read(const Scenario& scenario) {
 }
 
 std::vector<std::string> names(const std::vector<Fault>& faults) {
-  std::vector<std::string> all;
-  all.reserve(faults.size());
-  for (const Fault& fault : faults) all.push_back(fault.name);
-  return all;
+  return faults | std::views::transform(&Fault::name) | std::ranges::to<std::vector>();
 }
 
 Tick PublishConfig::time_of(std::uint64_t number) const {

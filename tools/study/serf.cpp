@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdio>
 #include <optional>
+#include <ranges>
 
 #include "cli/print.hpp"
 #include "host/guard.hpp"
@@ -138,9 +139,7 @@ std::string agreement_of(const SerfFigures& model, const SerfFigures& real) {
 }  // namespace
 
 std::vector<std::string> serf_cases() {
-  std::vector<std::string> names;
-  for (const SerfCase& each : all_serf_cases()) names.push_back(each.name);
-  return names;
+  return all_serf_cases() | std::views::transform(&SerfCase::name) | std::ranges::to<std::vector>();
 }
 
 void run_serf(const Serf& study) {

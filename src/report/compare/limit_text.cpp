@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <tuple>
 
 #include "base/formatting.hpp"
@@ -186,9 +187,7 @@ std::string answer(const LimitResult& limit) {
 }
 
 verdict::Stretches stretches(const std::vector<LimitRow>& rows) {
-  std::vector<verdict::Verdict> verdicts;
-  verdicts.reserve(rows.size());
-  for (const LimitRow& row : rows) verdicts.push_back(row.verdict);
+  const auto verdicts = rows | std::views::transform(&LimitRow::verdict) | std::ranges::to<std::vector>();
   return verdict::stretches(verdicts);
 }
 

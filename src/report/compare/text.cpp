@@ -48,9 +48,8 @@ std::string in_colour(const VariantResult& row, const std::string& text, const T
 }
 
 Table table_of(const std::vector<ComparisonColumn>& columns) {
-  std::vector<Table::Column> heads;
-  heads.reserve(columns.size());
-  for (const ComparisonColumn& column : columns) heads.push_back(column.head);
+  const auto heads =
+      columns | std::views::transform(&ComparisonColumn::head) | std::ranges::to<std::vector>();
   Table table(heads);
   for (std::size_t row = 0; row < columns.back().cells.size(); ++row) {
     std::vector<std::string> cells;

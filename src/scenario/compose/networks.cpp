@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/text.hpp"
 #include "scenario/container_reader.hpp"
@@ -54,8 +55,8 @@ std::set<std::string> joined_by(const Yaml& service, const Project& project) {
 }  // namespace
 
 std::vector<std::string> networks_of(const Yaml& service) {
-  std::vector<std::string> all;
-  for (const Yaml& network : entries_of(service["networks"])) all.push_back(network.key);
+  const auto all =
+      entries_of(service["networks"]) | std::views::transform(&Yaml::key) | std::ranges::to<std::vector>();
   return all.empty() ? std::vector<std::string>{"default"} : all;
 }
 
