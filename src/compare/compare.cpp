@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "compare/relative_result.hpp"
@@ -146,11 +147,11 @@ class ComparedRows {
   /// Returns the rows that need more runs, each with its reference.
   std::vector<std::pair<std::size_t, std::size_t>> undecided_rows(const ComparePlan& plan) const {
     report::ComparisonResult comparison = {.rows = {}, .looks = kLooks, .has_gate = plan.has_gate};
-    for (std::size_t i = 0; i < variants_.size(); ++i) {
-      const metrics::Outcome& outcome = merged_[i].outcome.value();
+    for (auto [variant, merged] : std::views::zip(variants_, merged_)) {
+      const metrics::Outcome& outcome = merged.outcome.value();
       comparison.rows.push_back(
-          {.settings = variants_[i].settings,
-           .result = {variants_[i].scenario, outcome, verdict::judge(variants_[i].scenario, outcome)}});
+          {.settings = variant.settings,
+           .result = {variant.scenario, outcome, verdict::judge(variant.scenario, outcome)}});
     }
     set_against(comparison, plan.reference, plan.error);
     std::vector<std::pair<std::size_t, std::size_t>> open;

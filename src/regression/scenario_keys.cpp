@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -52,8 +53,7 @@ Keys rules_of(const scenario::Scenario& scenario) {
   for (const scenario::Fault& fault : scenario.faults)
     for (const auto& [key, value] : scenario::keys_of(fault.written))
       keys[fmt::format("fault.{}.{}", fault.name, key)] = value;
-  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
-    const scenario::Expectation& expectation = scenario.expectations[i];
+  for (auto [i, expectation] : std::views::enumerate(scenario.expectations)) {
     keys[fmt::format("expect.{}.that", i + 1)] = expectation.that;
     if (!expectation.during.empty()) keys[fmt::format("expect.{}.during", i + 1)] = expectation.during;
   }

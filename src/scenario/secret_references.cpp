@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <span>
 #include <utility>
 
@@ -159,9 +160,9 @@ std::vector<SecretSpelling> spellings_in(const std::vector<ListedSecret>& secret
     all.push_back({fmt::format("<secret:{}>", key), value});
     all.push_back({fmt::format("<secret:{}:quoted>", key), compose::for_single_quotes(value)});
     const std::vector<std::string_view> words = word.all_in(value);
-    for (std::size_t i = 0; i < words.size(); ++i)
-      if (words[i].size() >= kMinSecret)
-        all.push_back({fmt::format("<secret:{}:{}>", key, i + 1), std::string(words[i])});
+    for (auto [i, part] : std::views::enumerate(words))
+      if (part.size() >= kMinSecret)
+        all.push_back({fmt::format("<secret:{}:{}>", key, i + 1), std::string(part)});
   }
   std::ranges::stable_sort(all, std::greater(), [](const SecretSpelling& each) { return each.text.size(); });
   return all;

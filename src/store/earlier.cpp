@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <ranges>
 
 namespace hearsay::store {
 namespace {
@@ -39,12 +40,11 @@ void add_metrics(const std::vector<Members>& members, metrics::Outcome& outcome)
   programs.stats.resize(std::max(counts.size(), members.size()));
   for (std::size_t run = 0; run < counts.size(); ++run)
     for (const auto& [name, count] : counts[run]) programs.stats[run][name].add(count);
-  for (std::size_t run = 0; run < members.size(); ++run) {
-    metrics::StatsByMetric& stats = programs.stats[run];
-    stats["detection"] = members[run].detection;
-    stats["merge"] = members[run].merge;
-    stats["false_deaths"].add(members[run].false_deaths);
-    stats["watched"].add(members[run].watched);
+  for (auto [seen, stats] : std::views::zip(members, programs.stats)) {
+    stats["detection"] = seen.detection;
+    stats["merge"] = seen.merge;
+    stats["false_deaths"].add(seen.false_deaths);
+    stats["watched"].add(seen.watched);
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "base/errors.hpp"
@@ -154,8 +155,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
       return results[indices[i]] != Result::fails && !is_spent();
     };
     runner_.run_each(scenarios, take, *this);
-    for (std::size_t i = 0; i < tests.size(); ++i)
-      if (results[i] == Result::fails && is_too_small(tests[i])) results[i] = Result::unknown;
+    for (auto [test, result] : std::views::zip(tests, results))
+      if (result == Result::fails && is_too_small(test)) result = Result::unknown;
     return results;
   }
 

@@ -1,5 +1,7 @@
 #include "triage/target.hpp"
 
+#include <ranges>
+
 #include "base/units.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
@@ -45,10 +47,9 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
       candidates.push_back(scenario::expectation_of_none(*checks::metric_named(finding.metric)));
   else
     candidates.push_back(scenario::expectation_that("lost == 0"));
-  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
-    if (scenario.expectations[i].condition.is_rate() &&
-        judgement.expectations[i].verdict != verdict::Verdict::pass)
-      add_as_per_run_bounds(scenario.expectations[i], candidates);
+  for (auto [expectation, judged] : std::views::zip(scenario.expectations, judgement.expectations))
+    if (expectation.condition.is_rate() && judged.verdict != verdict::Verdict::pass)
+      add_as_per_run_bounds(expectation, candidates);
 
   scenario::Scenario single = scenario;
   metrics::Outcome bare = outcome;
@@ -76,11 +77,11 @@ std::vector<Expectation> expectations_for(const verdict::Failure& target,
     if (!is_default) all.push_back(each);
   };
   add(target.expectation, target.spec);
-  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
-    if (const checks::MetricSpec* const metric = scenario.expectations[i].condition.spec;
+  for (const scenario::Expectation& expectation : scenario.expectations)
+    if (const checks::MetricSpec* const metric = expectation.condition.spec;
         metric != nullptr && metric->zero == checks::MetricSpec::Zero::always && metric != target.spec &&
         !(metric->is_loss && target.is_loss))
-      add(scenario.expectations[i], metric);
+      add(expectation, metric);
   return all;
 }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <ranges>
+
 #include "base/check.hpp"
 #include "base/formatting.hpp"
 #include "base/text.hpp"
@@ -49,12 +51,11 @@ std::string cause(const FaultHits& fault, const scenario::Fault& rule, Duration 
 void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                             ScenarioResult& judgement) {
   HEARSAY_CHECK(scenario.faults.size() == outcome.faults.size(), "an outcome has evidence of every fault");
-  for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
-    const FaultHits& fault = outcome.faults[i];
-    if (fault.off || scenario.faults[i].is_optional || fault.hit > 0) continue;
+  for (auto [fault, rule] : std::views::zip(outcome.faults, scenario.faults)) {
+    if (fault.off || rule.is_optional || fault.hit > 0) continue;
     judgement.missed_faults[judgement.reasons.size()] = fault.name;
     judgement.reasons.push_back(fmt::format("fault {} never hit: {}", quote(fault.name),
-                                            cause(fault, scenario.faults[i], scenario.publish.time_of(1))));
+                                            cause(fault, rule, scenario.publish.time_of(1))));
   }
   if (std::string why = outcome.programs ? checks::why_no_write_met(*outcome.programs, scenario) : "";
       !why.empty() && judgement.missed_faults.empty())

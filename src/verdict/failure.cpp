@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -84,12 +85,11 @@ std::string Failure::text() const {
 std::vector<Failure> failures_in(const ScenarioResult& judgement, const scenario::Scenario& scenario,
                                  const metrics::Outcome& outcome) {
   std::vector<Failure> all;
-  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
-    if (judgement.expectations[i].verdict == Verdict::fail)
-      all.push_back({scenario.expectations[i],
-                     outcome.programs ? scenario.expectations[i].condition.spec : nullptr,
-                     is_about_loss(scenario.expectations[i].condition), judgement.expectations[i].why,
-                     finding_for(scenario.expectations[i], scenario, outcome)});
+  for (auto [expectation, judged] : std::views::zip(scenario.expectations, judgement.expectations))
+    if (judged.verdict == Verdict::fail)
+      all.push_back({expectation, outcome.programs ? expectation.condition.spec : nullptr,
+                     is_about_loss(expectation.condition), judged.why,
+                     finding_for(expectation, scenario, outcome)});
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
     return std::tuple(each.warns(), each.spec == nullptr ? 0 : -each.spec->gravity, !each.is_loss);
   });

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
+#include <ranges>
 
 #include "base/formatting.hpp"
 #include "base/text.hpp"
@@ -82,8 +83,8 @@ int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
       compare::check(local, all, options, progress_line(options.quiet));
   report::CheckResults checks;
   int exit_code = runner::interrupted() ? kInterrupted : kPass;
-  for (std::size_t i = 0; i < all.size(); ++i)
-    exit_code = worse(exit_code, add_to_report(all[i], std::move(checked[i]), options, checks));
+  for (auto [job, result] : std::views::zip(all, checked))
+    exit_code = worse(exit_code, add_to_report(job, std::move(result), options, checks));
   const report::Conclusion conclusion = report::conclude(checks);
   exit_code = worse(exit_code, exit_code_of(conclusion));
   if (exit_code != kFailed && std::ranges::any_of(all, &CheckJob::lacks_baseline))
@@ -104,10 +105,9 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
   report::CheckResults checks = {.all = {}, .is_update = true};
   baseline::Baseline blocks;
   int exit_code = runner::interrupted() ? kInterrupted : kPass;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    exit_code =
-        worse(exit_code, add_to_report(all[i], {std::move(made[i].check), made[i].thrown}, options, checks));
-    blocks[all[i].scenario.name] = std::move(made[i].entry);
+  for (auto [job, fresh] : std::views::zip(all, made)) {
+    exit_code = worse(exit_code, add_to_report(job, {std::move(fresh.check), fresh.thrown}, options, checks));
+    blocks[job.scenario.name] = std::move(fresh.entry);
   }
   for (const report::CheckResult& check : checks.all)
     for (const std::string& why : check.reasons) {

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -106,13 +107,13 @@ class PageOfHistory {
     };
     std::string steps = "M40 170";
     std::string marks;
-    for (std::size_t i = 0; i < trends.size(); ++i) {
+    for (auto [i, trend] : std::views::enumerate(trends)) {
       const double y = 170 - 150.0 * static_cast<double>(i + 1) / static_cast<double>(trends.size());
-      steps += fmt::format("H{:.1f}V{:.1f}", x_of(trends[i].first_run), y);
+      steps += fmt::format("H{:.1f}V{:.1f}", x_of(trend.first_run), y);
       marks += fmt::format(
           R"(<circle class="{}" cx="{:.1f}" cy="{:.1f}" r="5"><title>run {}: {}</title></circle>)",
-          word_of(trends[i].standing), x_of(trends[i].first_run), y, trends[i].first_run,
-          markup(trends[i].reproducer.signature));
+          word_of(trend.standing), x_of(trend.first_run), y, trend.first_run,
+          markup(trend.reproducer.signature));
     }
     return fmt::format(
         R"(<svg viewBox="0 0 1000 200" role="img" aria-label="How many signatures had come after each run"><path d="M40 20H980M40 170H980"/><path class="curve" d="{}H980"/>{})"
