@@ -10,8 +10,8 @@ std::optional<double> Loss::rate() const {
 Losses losses_of(const Outcome& outcome, bool of_servers) {
   if (!outcome.programs) return {{LossUnit::messages, {outcome.messages.dropped, outcome.messages.sent}}};
   const auto sum_of = [&programs = *outcome.programs](std::string_view name) {
-    const std::optional<MetricStats> stats = programs.stats_of(name);
-    return stats ? std::optional(static_cast<std::uint64_t>(stats->sum)) : std::nullopt;
+    return programs.stats_of(name).transform(
+        [](const MetricStats& stats) { return static_cast<std::uint64_t>(stats.sum); });
   };
   Loss all = {outcome.messages.dropped, sum_of(kExposedMessages)};
   if (!of_servers) return {{LossUnit::messages, all}};

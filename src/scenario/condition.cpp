@@ -221,8 +221,7 @@ std::optional<double> parse_count(std::string_view text) {
 }
 
 std::optional<double> parse_microseconds(std::string_view text) {
-  const std::optional<Duration> span = parse_duration(text);
-  return span ? std::optional(static_cast<double>(*span)) : std::nullopt;
+  return parse_duration(text).transform([](Duration span) { return static_cast<double>(span); });
 }
 
 /// What a bound is, and how errors speak of it.

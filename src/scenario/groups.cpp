@@ -104,10 +104,9 @@ NodeDuties duties_of(const ProgramConfig& programs, NodeId node) {
   if (!programs.server) return {};
   const Server& server = server_of(programs, node);
   const auto question = [&](NodeId each) {
-    const std::optional<RequestSpec>& request = server_of(programs, each).agree;
-    return request ? std::optional(
-                         std::tuple(request->text, request->body, request->match, request->json, request->jq))
-                   : std::nullopt;
+    return server_of(programs, each).agree.transform([](const RequestSpec& request) {
+      return std::tuple(request.text, request.body, request.match, request.json, request.jq);
+    });
   };
   NodeId alike = 0;
   while (question(alike) != question(node)) ++alike;

@@ -62,7 +62,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   }
 
   std::optional<std::uint64_t> work_left() const {
-    return plan_.max ? std::optional(*plan_.max - std::min(*plan_.max, work_)) : std::nullopt;
+    return plan_.max.transform([this](std::uint64_t max) { return max - std::min(max, work_); });
   }
 
   std::uint32_t count() const { return count_; }
