@@ -1,6 +1,22 @@
-# Refuses a compiler that is too old. tools/setup applies the same limits before it installs packages.
-if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12) OR
-   (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16))
-  message(FATAL_ERROR "Hearsay needs at least g++ 12 or clang 16, but ${CMAKE_CXX_COMPILER} is version "
-                      "${CMAKE_CXX_COMPILER_VERSION}. Remove ${CMAKE_BINARY_DIR}/CMakeCache.txt, and set CXX.")
+# Refuses a compiler that is too old. tools/toolchain applies the same limit before anything is installed.
+function(require_version name oldest program version)
+  if(version VERSION_LESS oldest)
+    message(FATAL_ERROR " Hearsay needs ${name} ${oldest} or later, but ${program} is version ${version}. Remove "
+                        "${CMAKE_BINARY_DIR}, and set CXX to a newer one, or let tools/run get GCC from conda-forge.")
+  endif()
+endfunction()
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  require_version(GCC 16 "${CMAKE_CXX_COMPILER}" ${CMAKE_CXX_COMPILER_VERSION})
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  require_version(clang 22 "${CMAKE_CXX_COMPILER}" ${CMAKE_CXX_COMPILER_VERSION})
+  # By itself, clang takes the C++ library of the system's GCC, which may be older. cmake/arm64.cmake names its own.
+  if(NOT CMAKE_CROSSCOMPILING)
+    find_program(HEARSAY_GCC NAMES g++-16 g++ REQUIRED)
+    execute_process(COMMAND ${HEARSAY_GCC} -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+    cmake_path(GET libgcc PARENT_PATH gcc_folder)
+    cmake_path(GET gcc_folder FILENAME gcc_version)
+    require_version("the library of GCC" 16 ${HEARSAY_GCC} ${gcc_version})
+    string(APPEND CMAKE_CXX_FLAGS " \"--gcc-install-dir=${gcc_folder}\"")
+  endif()
 endif()

@@ -12,7 +12,4 @@ add_dependencies(hearsay hearsay_commit)
 target_include_directories(hearsay PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
 target_compile_definitions(hearsay PRIVATE HEARSAY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(hearsay PRIVATE hearsay_cli)
-# Debian's libstdc++ is older than the compiler. libgcc stays shared: with a second copy of it, the program aborts when
-# a library throws an exception.
-target_link_options(hearsay PRIVATE -static-libstdc++)
 install(TARGETS hearsay RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

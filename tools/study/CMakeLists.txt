@@ -5,4 +5,4 @@ target_link_libraries(hearsay-study PRIVATE hearsay_options hearsay_cli fmt::fmt
 optimise(hearsay-study -O1)
 
 add_executable(beacon beacon/beacon.cpp) # A sanitizer would shift the times that tests measure with it.
-target_link_options(beacon PRIVATE -static-libstdc++ -static-libgcc) # It starts thousands of times.
+target_link_options(beacon PRIVATE -static-libgcc) # It starts thousands of times.
