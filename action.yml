@@ -16,12 +16,21 @@ runs:
       shell: bash
       run: |
         echo "key=$("$GITHUB_ACTION_PATH/tools/ci" --key)" >>"$GITHUB_OUTPUT"
+        echo "micromamba=$(command -v micromamba)" >>"$GITHUB_OUTPUT"
         echo "unique=$RANDOM$RANDOM" >>"$GITHUB_OUTPUT"
     - id: cache
       uses: actions/cache/restore@v6
       with:
         path: .hearsay
         key: ${{ steps.state.outputs.key }}
+    - name: Get micromamba, with which a build gets GCC 16 and CMake 4.4
+      if: steps.cache.outputs.cache-hit != 'true' && steps.state.outputs.micromamba == ''
+      continue-on-error: true # a release needs no build
+      uses: mamba-org/setup-micromamba@v3
+      with:
+        init-shell: none
+        generate-run-shell: false
+        post-cleanup: none
     - name: Fetch or build Hearsay, unless it is cached
       shell: bash
       env:

@@ -1,6 +1,6 @@
 // A broadcast node for Maelstrom. It sends each write until all neighbours have acknowledged it.
 //
-//     g++ -std=c++20 -O2 examples/broadcast.cpp -o broadcast && hearsay try ./broadcast
+//     g++ -std=c++23 -O2 examples/broadcast.cpp -o broadcast && hearsay try ./broadcast
 
 #include <chrono>
 #include <iostream>

@@ -27,6 +27,10 @@ endif()
 
 add_custom_target(test_programs)
 
+# The test presets put this folder first on PATH. It has only Python, since the system's other tools may be too old.
+file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/python)
+file(CREATE_LINK /usr/bin/python3 ${CMAKE_CURRENT_BINARY_DIR}/python/python3 SYMBOLIC)
+
 # tools/lint reads the tests in their groups, but not those that are exempt.
 if(HEARSAY_LINT)
   file(STRINGS ${PROJECT_SOURCE_DIR}/tools/lint-exempt not_linted)

@@ -1,6 +1,8 @@
 # A job to be included: docs/ci.md shows how.
 hearsay:
-  image: debian:12
+  image:                           # Debian 12 with micromamba, with which a build gets GCC 16 and CMake 4.4
+    name: mambaorg/micromamba:2-debian12
+    docker: { user: root }
   timeout: 1 hour                  # without a release, the first job builds Hearsay
   variables:
     HEARSAY_SOURCE: $CI_SERVER_URL/OWNER/hearsay.git

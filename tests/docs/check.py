@@ -135,7 +135,9 @@ def broken_links(page):
 
 
 def run(script, folder, program):
-    environment = dict(os.environ, PATH=f"{program.resolve().parent}:/usr/bin:{os.environ['PATH']}", COLUMNS="100")
+    programs = program.resolve().parent
+    python = programs.parent / "tests/python"
+    environment = dict(os.environ, PATH=f"{programs}:{python}:{os.environ['PATH']}", COLUMNS="100")
     return subprocess.run(["bash", "-c", PRELUDE + script], cwd=folder, env=environment, text=True, timeout=300,
                           stdin=subprocess.DEVNULL, capture_output=True)
 

@@ -27,7 +27,7 @@ std::vector<std::string> example_commands(const std::string& folder) {
   const std::string examples = shell_word(HEARSAY_BENCH_EXAMPLES);
   const std::string built = shell_word(folder);
   run_command(
-      fmt::format("g++ -std=c++20 -O2 {0}/broadcast.cpp -o {1}/cpp && go build -o {1}/go {0}/broadcast.go",
+      fmt::format("g++ -std=c++23 -O2 {0}/broadcast.cpp -o {1}/cpp && go build -o {1}/go {0}/broadcast.go",
                   examples, built));
   return {built + "/cpp", built + "/go", "python3 " + examples + "/broadcast.py",
           "node " + examples + "/broadcast.js"};
