@@ -122,7 +122,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
 
 void warn_of_memory(const std::string& why) { complain("warning: " + why + "\n"); }
 
-/// If an exception leaves the nested initializers of these tables, the code of g++ 12 frees memory twice.
+/// If an exception leaves the nested initializers of these tables, the code of GCC 16 frees memory twice.
 void make_tables() {
   std::set_new_handler(end_without_memory);
   faults::kinds();
