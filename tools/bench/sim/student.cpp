@@ -34,11 +34,11 @@ std::uint64_t simulate(std::uint32_t nodes, std::uint64_t seed) {
       if (!lost(random)) events.push({now + latency(random), any_node(random), 0});
   };
   send(1);
-  for (std::uint32_t holders = 0; !events.empty();) {
+  while (!events.empty()) {
     const Event event = events.top();
     events.pop();
     if (event.round == 0 && holds[event.node]) continue;
-    if (event.round == 0) holds[event.node] = 1, ++holders;
+    if (event.round == 0) holds[event.node] = 1;
     if (event.round > 0) send(event.at);
     if (event.round < 5) events.push({event.at + 1, event.node, event.round + 1});
   }
