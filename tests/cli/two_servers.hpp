@@ -13,7 +13,7 @@ class WithPair : public WithServers {
 from _socket import *
 me, peer = ((each, 7000) for each in sys.argv[1:])
 udp, tcp = socket(type=SOCK_DGRAM), socket()
-udp.bind(me); tcp.bind(me); tcp.listen()
+udp.bind(me); tcp.setsockopt(SOL_SOCKET, SO_REUSEADDR, 1); tcp.bind(me); tcp.listen()
 heard = was = back = due = 0
 lease, status, beat, start = 5, 'a b', b'beat', time.time()
 while 1:

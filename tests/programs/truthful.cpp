@@ -51,6 +51,8 @@ sockaddr_in address_of(const std::string& text) {
 int bound_socket(int type, const std::string& own) {
   const int door = socket(AF_INET, type, 0);
   if (door < 0) std::exit(1);
+  const int yes = 1;
+  if (type == SOCK_STREAM) setsockopt(door, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   const sockaddr_in address = address_of(own);
   if (bind(door, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) std::exit(1);
   return door;

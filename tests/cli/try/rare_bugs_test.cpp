@@ -20,7 +20,7 @@ class HiddenByAPass : public ::testing::Test {
 from _socket import *
 me, peer = ((each, 7000) for each in sys.argv[1:])
 udp, tcp = socket(type=SOCK_DGRAM), socket()
-udp.bind(me); udp.setblocking(0); tcp.bind(me); tcp.listen(999)
+udp.bind(me); udp.setblocking(0); tcp.setsockopt(SOL_SOCKET, SO_REUSEADDR, 1); tcp.bind(me); tcp.listen(999)
 def beat(number):
     global newest, heard
     udp.sendto(b'%d' % number, peer)

@@ -51,8 +51,10 @@ int main() {
   const int door = socket(AF_INET, SOCK_STREAM, 0);
   const sockaddr_in here = {AF_INET, htons(8000), {htonl(INADDR_LOOPBACK)}, {}};
   pthread_t timer = {};
-  if (door < 0 || bind(door, reinterpret_cast<const sockaddr*>(&here), sizeof here) != 0 ||
-      listen(door, 16) != 0 || pthread_create(&timer, nullptr, tick, nullptr) != 0)
+  const int yes = 1;
+  if (door < 0 || setsockopt(door, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
+      bind(door, reinterpret_cast<const sockaddr*>(&here), sizeof here) != 0 || listen(door, 16) != 0 ||
+      pthread_create(&timer, nullptr, tick, nullptr) != 0)
     return 1;
   while (is_ending == 0) {
     std::array<char, 32> line = {};
