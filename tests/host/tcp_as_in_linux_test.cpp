@@ -63,8 +63,8 @@ TEST_F(PeersOnOnePort, LearnThatTheirLinkHasBecomeSlower) {
 
 TEST_F(PeersOnOnePort, GiveUpAfterTheUserTimeoutIfTheWindowStaysClosed) {
   ASSERT_NO_FATAL_FAILURE(open());
-  client->set({.tcp = {.user_timeout = 5 * kSecond, .send_buffer = 2 * net::Tcp::kBuffer}});
-  client->send(std::string(2 * net::Tcp::kBuffer, 'x'));
+  client->set({.tcp = {.user_timeout = 5 * kSecond, .send_buffer = 200'000}});
+  client->send(std::string(200'000, 'x'));
   pass(4 * kSecond);
   EXPECT_EQ(client->take_error(), 0);
   pass(3 * kSecond);

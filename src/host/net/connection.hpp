@@ -1,8 +1,10 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 
 #include "base/time.hpp"
+#include "host/net/port_claim.hpp"
 #include "host/net/tcp.hpp"
 
 namespace hearsay::host::net {
@@ -18,6 +20,9 @@ struct Connection {
   Socket* socket = nullptr;
   bool seeks_listener = false;  ///< the other side began it, and it is not open yet
   Tick timer = kNever;          ///< as the stack knows it
+
+  /// Since a program has got its socket. It counts while `tcp` holds the port.
+  std::optional<PortClaim> claim = {};
 
   /// What the socket was last told.
   struct Seen {

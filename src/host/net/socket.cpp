@@ -42,6 +42,7 @@ void Socket::set(const Options& options) {
   const bool was_corked = std::exchange(options_, options).is_corked;
   if (was_corked && !options.is_corked && begun_) send("");
   if (!connection_) return;
+  claim_port();
   connection_->tcp.set(options.tcp);
   stack_.settle(connection_);
 }
@@ -91,6 +92,12 @@ void Socket::unbind() {
   auto each = stack_.bound_.lower_bound(local_.port);
   while (each->second != this) ++each;
   stack_.bound_.erase(each);
+}
+
+/// A client of Hearsay stands for one on another machine, so its own port is in no server's way.
+void Socket::claim_port() {
+  if (is_of_client_) return;
+  connection_->claim = {local_.port, local_, options_.reuses_address, options_.reuses_port};
 }
 
 std::optional<Address> Socket::peer() const {
@@ -151,6 +158,7 @@ void Socket::accept_into(Socket& socket) {
   socket.local_ = socket.connection_->local;
   socket.options_ = options_;
   socket.told_connected_ = true;
+  socket.claim_port();
 }
 
 /// A UDP socket may connect to any address, since programs do that to learn their own.
@@ -207,6 +215,7 @@ int Socket::connect_stream(const Address& to) {
   local_ = *source;
   connection_ = stack_.add_connection({local_, to}, is_of_client_);
   connection_->socket = this;
+  claim_port();
   connection_->tcp.set(options_.tcp);
   connection_->tcp.connect(stack_.now_);
   stack_.settle(connection_);

@@ -144,6 +144,7 @@ class Socket {
   bool takes(const Address& to) const;
   std::optional<Address> source_for(const Address& to) const;
   void unbind();
+  void claim_port();
   void take_connection(std::shared_ptr<Connection> connection);
   void drop_backlog();
   int connect_stream(const Address& to);

@@ -162,16 +162,25 @@ bool Stack::is_taken(const Socket& by, const Address& address) const {
                              [&](const Stack* stack) { return stack->is_taken_here(by, address); });
 }
 
-/// Unlike in Linux, a connection keeps its port busy only until the program closes it.
-bool Stack::is_taken_here(const Socket& by, const Address& address) const {
-  const auto keeps_port = [&](const auto& each) {
-    const Socket* const other = each.second->socket;
-    return each.first.first.port == address.port && other != nullptr && other != &by &&
-           by.takes(each.first.first) && !(by.options().reuses_address && other->options().reuses_address) &&
-           !(by.options().reuses_port && other->options().reuses_port);
+/// A connection shares its port only if both sockets have SO_REUSEADDR, or both have SO_REUSEPORT.
+bool Stack::is_claimed(const Socket& by, std::uint16_t port) const {
+  const auto is_in_the_way = [&](const PortClaim& claim) {
+    return claim.port == port && by.takes(claim.local) &&
+           !(by.options().reuses_address && claim.reuses_address) &&
+           !(by.options().reuses_port && claim.reuses_port);
   };
-  if (by.protocol() == Protocol::tcp && by.chose_port_ && std::ranges::any_of(connections_, keeps_port))
-    return true;
+  for (auto each = time_waits_.lower_bound({port}); each != time_waits_.end() && each->first.port == port;
+       ++each)
+    if (now_ < each->second && is_in_the_way(each->first)) return true;
+  return std::ranges::any_of(connections_, [&](const auto& each) {
+    const Connection& connection = *each.second;
+    return connection.claim && is_in_the_way(*connection.claim) && connection.tcp.holds_port();
+  });
+}
+
+/// Connections are not in the way of a free port, so those never run out.
+bool Stack::is_taken_here(const Socket& by, const Address& address) const {
+  if (by.protocol() == Protocol::tcp && by.chose_port_ && is_claimed(by, address.port)) return true;
   const auto [first, end] = bound_.equal_range(address.port);
   return std::any_of(first, end, [&](const auto& each) {
     const Socket& other = *each.second;
@@ -244,20 +253,28 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
 
   if (const auto known = connections_.find(ends);
       known != connections_.end() && known->second == connection) {
-    // Where no packet gets lost, nobody needs TIME_WAIT.
+    // Where no packet gets lost, TIME_WAIT only holds the port. That needs no timer.
     const bool loses_packets = leaves({.to = ends.second, .is_of_client = connection->is_of_client});
     const bool is_gone = loses_packets ? tcp.state() == Tcp::State::closed : connection->is_over();
     if (const Tick timer = is_gone ? kNever : tcp.next(); timer != connection->timer) {
       timers_.erase({std::exchange(connection->timer, timer), ends});
       if (timer != kNever) timers_.emplace(timer, ends);
     }
+    if (is_gone && connection->claim && tcp.holds_port())
+      time_waits_[*connection->claim] = now_ + Tcp::kTimeWait;
     if (is_gone) connections_.erase(known);
   }
   for (Packet& packet : tcp.take_packets()) send(std::move(packet));
   loop_back();
 }
 
+void Stack::release_ports() {
+  time_waits_.clear();
+  for (const auto& [ends, connection] : connections_) connection->claim.reset();
+}
+
 void Stack::forget_connections() {
+  release_ports();
   round_trips_.clear();
   while (!connections_.empty()) {
     const std::shared_ptr<Connection> connection = connections_.begin()->second;

@@ -21,6 +21,7 @@
 #include "host/net/name_port.hpp"
 #include "host/net/one_host.hpp"
 #include "host/net/packet.hpp"
+#include "host/net/port_claim.hpp"
 #include "host/net/remarks.hpp"
 #include "host/net/socket.hpp"
 
@@ -76,6 +77,9 @@ class Stack {
   /// word, so the other ends get RST when they next send.
   void set_power(bool is_on) { is_on_ = is_on; }
   void forget_connections();
+
+  /// The present connections no longer keep anybody from binding their ports, as in a new network namespace.
+  void release_ports();
 
   /// If this is set, and false for another machine, sends and new connections to it fail with ENETUNREACH.
   /// Their packets leave all the same, so that the fault which takes them counts them.
@@ -162,6 +166,7 @@ class Stack {
   void note_listener(std::uint16_t port);
   bool is_own(const Address& address) const;
   Address meant(Protocol protocol, const Address& to) const;
+  bool is_claimed(const Socket& by, std::uint16_t port) const;
   bool is_taken_here(const Socket& by, const Address& address) const;
   void send_to_all(Packet packet, bool loops, bool leaves_machine);
   bool can_reach(const Address& to);
@@ -188,6 +193,7 @@ class Stack {
   std::size_t sockets_ = 0;
   std::multimap<std::uint16_t, Socket*> bound_;  // by port; connections are not here
   std::map<Ends, std::shared_ptr<Connection>> connections_;
+  std::map<PortClaim, Tick> time_waits_;     // when TIME_WAIT ends, for the connections that are not kept
   std::map<Address, Duration> round_trips_;  // of the connections that have ended, by machine
   std::set<std::pair<Tick, Ends>> timers_;
   std::uint64_t connections_made_ = 0;

@@ -1,5 +1,6 @@
 #include "host/net/tcp.hpp"
 
+#include <bit>
 #include <cerrno>
 #include <optional>
 
@@ -7,7 +8,7 @@ namespace hearsay::host::net {
 namespace {
 
 // Linux's defaults: see ip-sysctl in its documentation.
-constexpr Duration kTimeWait = 60 * kSecond;
+constexpr std::size_t kMaxSendBuffer = std::size_t{4} << 20;
 constexpr int kLinearSynTimeouts = 4;
 constexpr int kSynRetries = 6;
 constexpr int kSynAckRetries = 5;
@@ -18,6 +19,12 @@ Duration backed_off(Duration timeout, int times) {
   return std::min(timeout << std::min(times, kRetries), RoundTrip::kMaxTimeout);
 }
 
+/// Room for two congestion windows, with the memory that Linux takes for each segment: tcp_sndbuf_expand.
+std::size_t send_buffer_for(std::int64_t window, std::size_t segment) {
+  const std::size_t memory = std::bit_ceil(segment + 576) + 256;
+  return std::min(2 * static_cast<std::size_t>(window) * memory, kMaxSendBuffer);
+}
+
 }  // namespace
 
 Tcp::Tcp(Packet blank, std::uint64_t first_sequence, std::size_t segment, bool is_direct)
@@ -26,7 +33,14 @@ Tcp::Tcp(Packet blank, std::uint64_t first_sequence, std::size_t segment, bool i
       is_direct_(is_direct),
       first_(first_sequence),
       sender_(first_sequence, segment),
-      recovery_(segment) {}
+      receiver_(segment),
+      recovery_(segment),
+      grown_buffer_(send_buffer_for(recovery_.window(), segment)) {}
+
+void Tcp::set(const Options& options) {
+  options_ = options;
+  receiver_.fix_buffer(options.receive_buffer);
+}
 
 // ---- The connection opens.
 
@@ -130,9 +144,8 @@ void Tcp::receive_acknowledgement(const Packet& packet, Tick now) {
   heard_ = now;
   probes_ = 0;
   sender_.hear(packet.acknowledged, packet.window);
-  const std::size_t in_flight = recovery_.bytes();
   if (!recovery_.acknowledge(packet, now)) return;
-  grown_buffer_ = std::clamp(3 * in_flight, grown_buffer_, kBuffer);
+  grown_buffer_ = std::max(grown_buffer_, send_buffer_for(recovery_.window(), segment_));
   waits_since_ = now;
   if (std::exchange(has_opened_, true)) return;
   state_ = State::open;
@@ -166,6 +179,7 @@ void Tcp::set_quick_acknowledgements(bool are_quick, Tick now) {
 }
 
 void Tcp::finish(Tick now) {
+  has_closed_first_ |= !peer_has_finished();
   sender_.finish();
   send_what_is_due(now);
 }
@@ -258,6 +272,9 @@ void Tcp::probe(Tick now) {
   send_what_is_due(now, true);
   if (!recovery_.is_empty()) return;
   const bool lacks_room = sender_.unsent() > 0;
+  if (lacks_room && is_orphan_ &&  // It gives up even if the other side answers.
+      backed_off(recovery_.round_trip().timeout(), window_probes_) == RoundTrip::kMaxTimeout)
+    return fail(ETIMEDOUT);
   const bool is_overdue = options_.user_timeout <= 0
                               ? probes_ >= (lacks_room ? kRetries : options_.probes)
                               : !lacks_room && probes_ > 0 && now - heard_ >= options_.user_timeout;

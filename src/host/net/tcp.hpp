@@ -20,8 +20,7 @@ namespace hearsay::host::net {
 
 class Tcp {
  public:
-  /// The receive buffer, and the largest send buffer.
-  static constexpr std::size_t kBuffer = TcpReceiver::kBuffer;
+  static constexpr Duration kTimeWait = 60 * kSecond;
 
   /// The sequence numbers of two connections must differ by at least this.
   static constexpr std::uint64_t kApart = std::uint64_t{1} << 40;
@@ -31,10 +30,11 @@ class Tcp {
     Duration idle = 2 * kHour;  ///< before the first probe
     Duration interval = 75 * kSecond;
     int probes = 9;
-    Duration user_timeout = 0;    ///< TCP_USER_TIMEOUT; 0: none
-    std::size_t send_buffer = 0;  ///< SO_SNDBUF; 0: it grows with the bytes in flight
-    bool has_no_delay = false;    ///< TCP_NODELAY
-    bool is_corked = false;       ///< TCP_CORK
+    Duration user_timeout = 0;       ///< TCP_USER_TIMEOUT; 0: none
+    std::size_t send_buffer = 0;     ///< SO_SNDBUF; 0: it grows with the congestion window
+    std::size_t receive_buffer = 0;  ///< SO_RCVBUF; 0: it grows while the program reads
+    bool has_no_delay = false;       ///< TCP_NODELAY
+    bool is_corked = false;          ///< TCP_CORK
   };
 
   /// `blank` has the addresses of all packets that it sends. A packet carries at most `segment` bytes. If
@@ -68,6 +68,7 @@ class Tcp {
 
   std::string_view unread() const { return receiver_.unread(); }
   void read(std::size_t count, Tick now);
+  std::size_t receive_buffer() const { return receiver_.buffer(); }
 
   /// Sends FIN after the last byte.
   void finish(Tick now);
@@ -78,7 +79,7 @@ class Tcp {
   /// Sends RST.
   void abort();
 
-  void set(const Options& options) { options_ = options; }
+  void set(const Options& options);
 
   /// Sends what a cork or MSG_MORE has held back, and with TCP_NODELAY all else.
   void flush(Tick now);
@@ -97,6 +98,9 @@ class Tcp {
   bool has_opened() const { return has_opened_; }
   bool is_finished() const { return sender_.is_finished(); }
   bool peer_has_finished() const { return receiver_.is_finished(); }
+
+  /// Both sides pass through `time_wait` here. But Linux frees the port of the side that has closed second.
+  bool holds_port() const { return state_ == State::time_wait ? has_closed_first_ : state_ != State::closed; }
 
   /// The errno with which the connection broke, until somebody takes it.
   int error() const { return error_; }
@@ -131,6 +135,7 @@ class Tcp {
   State state_ = State::closed;
   bool has_opened_ = false;
   bool is_orphan_ = false;  // the program has closed it
+  bool has_closed_first_ = false;
   int error_ = 0;
   std::vector<Packet> packets_;
 
@@ -141,8 +146,7 @@ class Tcp {
   TcpRecovery recovery_;
   Duration recalled_ = 0;
   bool awaits_more_ = false;  // by MSG_MORE
-  std::size_t grown_buffer_ =
-      std::min(32 * segment_, kBuffer);  // Linux starts with about 45 KiB on Ethernet.
+  std::size_t grown_buffer_;
 
   Tick ends_ = kNever;    // TIME_WAIT ends, or an orphan stops waiting for FIN
   Tick waits_since_ = 0;  // for an acknowledgement, or for room in the window

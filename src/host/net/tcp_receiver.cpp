@@ -30,6 +30,7 @@ void TcpReceiver::receive(const Packet& packet, Tick now, const RoundTrip& round
     due_ = now;
     return;
   }
+  if (packet.bytes.size() >= full_size_) buffer_.measure(packet.echo, now, unread_.size() > 0);
   const bool fills_gap = !early_.empty();
   take(packet);
   while (!early_.empty() && early_.begin()->first <= expected_) take(early_.extract(early_.begin()).mapped());
@@ -67,8 +68,19 @@ void TcpReceiver::learn_pace(std::size_t bytes, Tick now, const RoundTrip& round
 
 void TcpReceiver::read(std::size_t count, Tick now) {
   unread_.pop(count);
+  buffer_.note_read(count, unread_.size(), now);
   acknowledge_if_read(now);
-  if (expected_ + kBuffer / 2 >= offered_end_ + unread_.size()) due_ = now;  // The window has grown by half.
+
+  // The other side hears at once that a small window has doubled: tcp_cleanup_rbuf.
+  if (!is_finished_ && 2 * offered() <= buffer_.capacity() && room() > 0 && room() >= 2 * offered())
+    due_ = now;
+}
+
+/// A little room counts as none, so that a slow reader gets no tiny segments: RFC 1122.
+std::size_t TcpReceiver::room() const {
+  const std::size_t capacity = buffer_.capacity();
+  const std::size_t free = capacity - std::min(capacity, unread_.size());
+  return free < std::min(capacity / 2, std::max(capacity / 16, full_size_)) ? 0 : free;
 }
 
 /// The sender may hold back its next short segment, while the program has nothing left to read.
@@ -90,7 +102,7 @@ void TcpReceiver::expire(const RoundTrip& round_trip) {
 
 void TcpReceiver::acknowledge(Packet& packet, Tick now) {
   packet.acknowledged = acknowledged_ = expected_;
-  packet.window = static_cast<std::uint32_t>(kBuffer - std::min(kBuffer, unread_.size()));
+  packet.window = static_cast<std::uint32_t>(std::max(room(), offered()));  // It takes no offer back.
   packet.echo = echo_;
   packet.reports_duplicate = std::exchange(has_duplicate_, false);
   for (const auto& [sequence, early] : early_) {

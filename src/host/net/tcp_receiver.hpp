@@ -3,6 +3,7 @@
 // Puts the bytes that arrive in order, and decides when to acknowledge them: RFC 1122, with Linux's quick
 // acknowledgements.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -10,6 +11,7 @@
 
 #include "base/time.hpp"
 #include "host/net/packet.hpp"
+#include "host/net/tcp_receive_buffer.hpp"
 #include "host/net/tcp_round_trip.hpp"
 #include "host/net/tcp_segment.hpp"
 
@@ -17,7 +19,7 @@ namespace hearsay::host::net {
 
 class TcpReceiver {
  public:
-  static constexpr std::size_t kBuffer = std::size_t{1} << 20;
+  explicit TcpReceiver(std::size_t segment) : buffer_(segment) {}
 
   void begin(const Packet& syn);
   void receive(const Packet& packet, Tick now, const RoundTrip& round_trip);
@@ -25,6 +27,10 @@ class TcpReceiver {
   /// The program reads.
   std::string_view unread() const { return unread_.view(); }
   void read(std::size_t count, Tick now);
+
+  /// SO_RCVBUF; 0 lets the buffer grow.
+  void fix_buffer(std::size_t size) { buffer_.fix(size); }
+  std::size_t buffer() const { return buffer_.size(); }
 
   /// TCP_QUICKACK. As in Linux, it lasts only until the traffic suggests the other mode.
   void set_quick(bool is_quick, Tick now);
@@ -51,9 +57,12 @@ class TcpReceiver {
   void take(const Packet& packet);
   void learn_pace(std::size_t bytes, Tick now, const RoundTrip& round_trip);
   void acknowledge_if_read(Tick now);
+  std::size_t room() const;
+  std::size_t offered() const { return offered_end_ - std::min(offered_end_, expected_); }
 
   std::uint64_t expected_ = 0;
   ByteQueue unread_;
+  ReceiveBuffer buffer_;
   std::map<std::uint64_t, Packet> early_;
   bool is_finished_ = false;
 

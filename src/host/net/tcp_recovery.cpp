@@ -13,16 +13,16 @@ constexpr std::int64_t kDuplicateThreshold = 3;
 
 // ---- Segments leave.
 
-std::int64_t TcpRecovery::under_way() const {
-  return std::ranges::count_if(segments_,
-                               [](const Segment& each) { return !each.is_selected && !each.is_lost; });
+void TcpRecovery::set_lost(Segment& segment, bool is_lost) {
+  lost_ += (is_lost ? 1 : 0) - (segment.is_lost ? 1 : 0);
+  segment.is_lost = is_lost;
 }
 
 const Segment& TcpRecovery::transmit(Segment& segment, Tick now) {
   segment.is_resent = segment.order != 0;
   segment.order = ++transmissions_;
   segment.sent = last_sent_ = now;
-  segment.is_lost = false;
+  set_lost(segment, false);
   window_.count_sent();
   if (std::ssize(segments_) > used_ || segments_.front().sequence >= used_until_) {
     used_ = std::ssize(segments_);
@@ -49,6 +49,7 @@ const Segment& TcpRecovery::resend(std::size_t index, Tick now) {
          segments_[index].bytes.size() + segments_[index + 1].bytes.size() <= max_bytes_) {
     segments_[index].bytes += segments_[index + 1].bytes;
     segments_[index].fin = segments_[index + 1].fin;
+    set_lost(segments_[index + 1], false);
     segments_.erase(segments_.begin() + static_cast<std::ptrdiff_t>(index) + 1);
   }
   if (state_ != State::open) {
@@ -75,6 +76,7 @@ const Segment& TcpRecovery::resend_syn(Tick now) {
 void TcpRecovery::discard() {
   segments_.clear();
   bytes_ = 0;
+  selected_ = lost_ = 0;
   next_ = kNever;
 }
 
@@ -113,7 +115,9 @@ TcpRecovery::News TcpRecovery::take_acknowledged(const Packet& packet, Tick now)
   News news;
   bool has_resent = false;
   for (; !segments_.empty() && segments_.front().end() <= packet.acknowledged; segments_.pop_front()) {
-    const Segment& segment = segments_.front();
+    Segment& segment = segments_.front();
+    set_lost(segment, false);
+    selected_ -= segment.is_selected ? 1 : 0;
     news.advances = true;
     has_resent |= segment.is_resent;
     bytes_ -= segment.bytes.size();
@@ -133,7 +137,8 @@ void TcpRecovery::take_selected(const Packet& packet, Tick now, News& news) {
     while (range != packet.selected.end() && range->second < segment.end()) ++range;
     if (range == packet.selected.end()) return;
     if (range->first > segment.sequence || std::exchange(segment.is_selected, true)) continue;
-    segment.is_lost = false;
+    ++selected_;
+    set_lost(segment, false);
     if (!segment.is_resent) news.sent = std::min(news.sent, segment.sent);
     ++news.delivered;
     note_arrival(segment, now);
@@ -173,23 +178,21 @@ void TcpRecovery::end_episode(const Packet& packet, const News& news) {
   window_.undo();
   first_resent_ = kNever;
   state_ = State::open;
-  for (Segment& segment : segments_) segment.is_lost = false;
+  for (Segment& segment : segments_) set_lost(segment, false);
 }
 
 /// A segment is lost if a later one has arrived, and it has had as much time, and a little more. Returns
 /// whether it has found one.
 bool TcpRecovery::find_losses(Tick now) {
-  if (segments_.empty() || (state_ == State::open && segments_.front().order > arrived_ &&
-                            std::ranges::none_of(segments_, &Segment::is_selected)))
+  if (segments_.empty() || (state_ == State::open && segments_.front().order > arrived_ && selected_ == 0))
     return false;
-  const bool is_sure =
-      state_ != State::open || std::ranges::count_if(segments_, &Segment::is_selected) >= kDuplicateThreshold;
+  const bool is_sure = state_ != State::open || selected_ >= kDuplicateThreshold;
   const Duration patience = time_of_arrived_ + (is_sure ? 0 : round_trip_.shortest() / 4);
   bool has_found = false;
   Tick latest = now;
   for (Segment& segment : segments_) {
     if (segment.is_selected || segment.is_lost || segment.order > arrived_) continue;
-    segment.is_lost = segment.sent + patience <= now;
+    set_lost(segment, segment.sent + patience <= now);
     has_found |= segment.is_lost;
     latest = std::max(latest, segment.sent + patience);
   }
@@ -225,9 +228,7 @@ void TcpRecovery::restart_timeout(Tick now) {
 
 /// The acknowledgement of a single segment may be delayed. The probe comes no later than the `timeout` would.
 bool TcpRecovery::schedule_probe(Tick now, Tick timeout) {
-  if (segments_.empty() || segments_.front().syn || state_ != State::open ||
-      std::ranges::any_of(segments_, &Segment::is_selected))
-    return false;
+  if (segments_.empty() || segments_.front().syn || state_ != State::open || selected_ > 0) return false;
   const Tick at =
       now + 2 * round_trip_.smoothed() + (segments_.size() == 1 ? RoundTrip::kMinTimeout : kMinTimer);
   set_timer(Timer::probe, timeout > now ? std::min(at, timeout) : at);
@@ -255,8 +256,8 @@ const Segment& TcpRecovery::time_out(Tick now, bool backs_off) {
   if (!segments_.front().syn) {
     begin_episode(State::loss);
     for (Segment& segment : segments_)
-      segment.is_lost |= !segment.is_selected && segment.sent + time_of_arrived_ <= now;
-    segments_.front().is_lost = true;
+      if (!segment.is_selected && segment.sent + time_of_arrived_ <= now) set_lost(segment, true);
+    set_lost(segments_.front(), !segments_.front().is_selected);
     window_.set(under_way() + 1);
   }
   ++timeouts_;

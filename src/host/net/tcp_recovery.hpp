@@ -64,7 +64,8 @@ class TcpRecovery {
     Tick sent = kNever;  // the first transmission that can time the round trip
   };
 
-  std::int64_t under_way() const;
+  std::int64_t under_way() const { return std::ssize(segments_) - selected_ - lost_; }
+  void set_lost(Segment& segment, bool is_lost);
   const Segment& transmit(Segment& segment, Tick now);
   const Segment& resend(std::size_t index, Tick now);
   News take_acknowledged(const Packet& packet, Tick now);
@@ -81,6 +82,8 @@ class TcpRecovery {
   std::size_t max_bytes_;
   std::deque<Segment> segments_;
   std::size_t bytes_ = 0;
+  std::int64_t selected_ = 0;  // of the segments; none is both selected and lost
+  std::int64_t lost_ = 0;
   std::uint64_t transmissions_ = 0;
   std::uint64_t end_ = 0;  // of all that was sent
   Tick last_sent_ = 0;

@@ -112,7 +112,7 @@ one, other = socketpair(); one.send(b'x')
 try: os.splice(other.fileno(), os.pipe()[1], 1)
 except OSError as error: print(error))",
          "{ kind = 'partition', between = [0, 1], at = '6s', for = '9s' }");
-  EXPECT_THAT(log(), AllOf(HasSubstr("took 46336 8192"), HasSubstr("Invalid argument")));
+  EXPECT_THAT(log(), AllOf(HasSubstr("took 46080 8192"), HasSubstr("Invalid argument")));
 }
 
 TEST_F(AsTheFileSays, TwoRandomHalvesDoNotOverlap) {

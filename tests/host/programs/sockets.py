@@ -293,6 +293,75 @@ def ports_are_taken():
         return result(S.create_server, address), result(S.socket().bind, address), result(door.connect, address)
 
 
+def who_may_bind(address):
+    """Without an option, with SO_REUSEADDR, and with SO_REUSEPORT."""
+    seen = []
+    for option in S.SO_KEEPALIVE, S.SO_REUSEADDR, S.SO_REUSEPORT:
+        with S.socket() as door:
+            door.setsockopt(S.SOL_SOCKET, option, 1)
+            seen.append(result(door.bind, address) or result(door.listen) or "free")
+    return seen
+
+
+def served(option=S.SO_KEEPALIVE):
+    """A port whose listener has gone, a client, and the server's end of that connection."""
+    with S.socket() as door:
+        door.setsockopt(S.SOL_SOCKET, option, 1)
+        door.bind((HERE, 0))
+        door.listen()
+        return door.getsockname(), S.create_connection(door.getsockname()), door.accept()[0]
+
+
+@case
+def who_closes_first_keeps_its_port():
+    seen = []
+    for option in S.SO_KEEPALIVE, S.SO_REUSEADDR, S.SO_REUSEPORT:
+        address, a, b = served(option)
+        b.close()
+        a.recv(1)
+        seen.append(who_may_bind(address))
+        a.close()
+        time.sleep(0.02)
+        seen.append(who_may_bind(address))
+    return seen
+
+
+@case
+def who_closes_second_or_resets_frees_its_port():
+    address, a, b = served()
+    a.close()
+    b.recv(1)
+    b.close()
+    for _ in range(1_000):  # until its FIN is acknowledged
+        if "EADDRINUSE" not in (seen := who_may_bind(address)):
+            break
+        time.sleep(0.01)
+    address, a, b = served()
+    reset(b)
+    return seen, who_may_bind(address)
+
+
+@case
+def a_peer_that_does_not_read_takes_what_its_buffer_holds():
+    seen = []
+    for asked, least, most in (0, 60_000, 140_000), (8_192, 4_000, 17_000):
+        with S.socket() as door, S.socket() as a:
+            if asked:
+                door.setsockopt(S.SOL_SOCKET, S.SO_RCVBUF, asked)
+            door.bind((HERE, 0))
+            door.listen()
+            a.setsockopt(S.SOL_SOCKET, S.SO_SNDBUF, 100_000)
+            a.connect(door.getsockname())
+            b = door.accept()[0]
+            size = b.getsockopt(S.SOL_SOCKET, S.SO_RCVBUF)
+            a.send(bytes(1_000_000), S.MSG_DONTWAIT)
+            while len(b.recv(1_000_000, S.MSG_PEEK)) < least:
+                time.sleep(0.01)
+            time.sleep(0.05)
+            seen.append((size, len(b.recv(1_000_000, S.MSG_PEEK)) < most))
+    return seen
+
+
 @case
 def a_listener_that_closes_resets_who_waits():
     with listener() as door:

@@ -23,6 +23,7 @@ namespace {
 using Option = std::pair<int, int>;  // its level and its name
 
 constexpr int kUsualBuffer = 212'992;
+constexpr int kMaxBuffer = 4 << 20;    // Linux's rmem_max and wmem_max
 constexpr socklen_t kMaxOption = 256;  // bytes
 constexpr std::size_t kMaxOptions = 100;
 
@@ -39,7 +40,12 @@ T option_of(const File& file, Option option, T usual = {}) {
 int buffer_of(const File& file, int name) {
   const int min = name == SO_SNDBUF ? 2'304 : 1'152;
   const int asked = option_of(file, {SOL_SOCKET, name}, kUsualBuffer / 2);
-  return 2 * (asked < 0 ? kUsualBuffer : std::clamp(asked, min, kUsualBuffer));
+  return 2 * (asked < 0 ? kMaxBuffer : std::clamp(asked, min, kMaxBuffer));
+}
+
+/// 0 if the program leaves the size to TCP.
+std::size_t fixed_buffer_of(const File& file, int name) {
+  return file.options.contains({SOL_SOCKET, name}) ? static_cast<std::size_t>(buffer_of(file, name)) : 0;
 }
 
 /// The interface that has this index, or else this address. 0 if both are 0, and -1 if there is none.
@@ -80,9 +86,8 @@ net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
                   .interval = seconds(TCP_KEEPINTVL, usual.interval),
                   .probes = option_of(file, {SOL_TCP, TCP_KEEPCNT}, usual.probes),
                   .user_timeout = option_of<int>(file, {SOL_TCP, TCP_USER_TIMEOUT}) * kMillisecond,
-                  .send_buffer = file.options.contains({SOL_SOCKET, SO_SNDBUF})
-                                     ? static_cast<std::size_t>(buffer_of(file, SO_SNDBUF))
-                                     : 0,
+                  .send_buffer = fixed_buffer_of(file, SO_SNDBUF),
+                  .receive_buffer = fixed_buffer_of(file, SO_RCVBUF),
                   .has_no_delay = is_set(SOL_TCP, TCP_NODELAY),
                   .is_corked = is_set(SOL_TCP, TCP_CORK)},
           .may_broadcast = is_set(SOL_SOCKET, SO_BROADCAST),
@@ -203,6 +208,9 @@ std::optional<int> number_of_option(File& file, Option option) {
   if (level == SOL_SOCKET && name == SO_ACCEPTCONN) return socket.is_listening() ? 1 : 0;
   if (is_tcp && option == Option{SOL_SOCKET, SO_SNDBUF} && !file.options.contains(option))
     return socket.tcp() == nullptr ? kBufferBeforeConnect : static_cast<int>(socket.tcp()->send_buffer());
+  if (is_tcp && option == Option{SOL_SOCKET, SO_RCVBUF} && !file.options.contains(option))
+    return static_cast<int>(socket.tcp() == nullptr ? net::ReceiveBuffer::kFirst
+                                                    : socket.tcp()->receive_buffer());
   if (level == SOL_SOCKET && (name == SO_RCVBUF || name == SO_SNDBUF)) return buffer_of(file, name);
   if (level == SOL_TCP && name == TCP_KEEPIDLE) return static_cast<int>(tcp.idle / kSecond);
   if (level == SOL_TCP && name == TCP_KEEPINTVL) return static_cast<int>(tcp.interval / kSecond);
