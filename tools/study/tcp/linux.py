@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """linux.py > linux.tsv: runs probe.py on this kernel, in about ten minutes. It needs root and iproute2.
+linux.py flow > linux-flow.tsv: runs flow.py, in about two minutes.
 
 Each node has a network namespace whose only link is a TUN device. This script carries the packets between the two.
 It drops some at random, delays the others by 1 to 5 ms, and keeps their order.
@@ -20,12 +21,12 @@ from typing import IO, Iterator
 
 import figures
 
-PROBE = pathlib.Path(__file__).resolve().with_name("probe.py")
+HERE = pathlib.Path(__file__).resolve().parent
 ROUNDS = 2
 
 
 @contextlib.contextmanager
-def machine(node: int, output: IO[str]) -> Iterator[int]:
+def machine(program: str, node: int, output: IO[str]) -> Iterator[int]:
     """Starts a node, and gives the other end of its link."""
     tunsetiff, tun_without_header = 0x400454CA, 0x1001
     name = f"tcp{os.getpid()}-{node}"
@@ -40,15 +41,16 @@ def machine(node: int, output: IO[str]) -> Iterator[int]:
             f"link set {name} addrgenmode none\nlink set {name} txqueuelen 10000 up\n"
             f"address add 10.0.0.{node + 1}/24 dev {name} noprefixroute\n"
             f"route add 10.0.0.0/24 dev {name} congctl cubic\n"))
-        probe = subprocess.Popen(["ip", "netns", "exec", name, sys.executable, PROBE, str(node), "10.0.0.1"],
+        probe = subprocess.Popen(["ip", "netns", "exec", name, sys.executable, HERE / program, str(node), "10.0.0.1"],
                                  stdout=output)
         stack.callback(probe.wait)
         stack.callback(probe.kill)
         yield link
 
 
-def measure(loss: int) -> list[str]:
-    with tempfile.NamedTemporaryFile("w") as log, machine(0, log) as server, machine(1, log) as client:
+def measure(program: str, loss: int) -> list[str]:
+    with (tempfile.NamedTemporaryFile("w") as log, machine(program, 0, log) as server,
+          machine(program, 1, log) as client):
         queues: dict[int, collections.deque[tuple[float, bytes]]] = {
             server: collections.deque(), client: collections.deque()}
         while True:
@@ -68,8 +70,9 @@ def measure(loss: int) -> list[str]:
 
 def main() -> None:
     print(f"# Linux {os.uname().release.split('-')[0]} with CUBIC and default settings, measured by linux.py.")
-    for loss in figures.LOSSES:
-        lines = [line for _ in range(ROUNDS) for line in measure(loss)[:-1]]
+    program, losses = ("flow.py", (0,)) if sys.argv[1:] == ["flow"] else ("probe.py", figures.LOSSES)
+    for loss in losses:
+        lines = [line for _ in range(ROUNDS) for line in measure(program, loss)[:-1]]
         for (test, figure), value in sorted(figures.figures_of([*lines, "done"], loss).items()):
             print(loss, test, figure, f"{value:.1f}", sep="\t", flush=True)
 
