@@ -201,6 +201,9 @@ target_compile_definitions(${host_tests} PRIVATE HEARSAY_HOST_CASES="$<TARGET_FI
                                                  HEARSAY_HOST_SOCKETS="${CMAKE_CURRENT_SOURCE_DIR}/host/programs/sockets.py"
                                                  HEARSAY_HOST_CONFINED="$<TARGET_FILE:host_confined>")
 
+target_compile_definitions(${cli_tests} PRIVATE HEARSAY_HOST_CONFINED="$<TARGET_FILE:host_confined>")
+add_dependencies(${cli_tests} host_confined)
+
 # Tests compile this server themselves, with the sanitizers that they need. The target gives the linter its flags.
 add_library(host_locks OBJECT EXCLUDE_FROM_ALL host/programs/locks.cpp)
 

@@ -27,10 +27,13 @@ inline bool is_real_folder(const std::filesystem::path& path) { return is_direct
 
 /// A file keeps this under a new name. The time of birth tells it from a later file with the same inode.
 using FileIdentity = std::tuple<ino_t, time_t, long>;
+inline FileIdentity identity_in(const struct statx& is) {
+  return {is.stx_ino, is.stx_btime.tv_sec, is.stx_btime.tv_nsec};
+}
 inline FileIdentity identity_of_file(const std::filesystem::path& path) {
   struct statx is = {};
   statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &is);
-  return {is.stx_ino, is.stx_btime.tv_sec, is.stx_btime.tv_nsec};
+  return identity_in(is);
 }
 
 /// A stamp changes when a system call touches the file. A write through mmap may leave it as it is.

@@ -16,7 +16,6 @@
 #include "base/unicode.hpp"
 #include "discovery/drafted_requests.hpp"
 #include "discovery/fault_free_run.hpp"
-#include "host/private_paths.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
@@ -130,16 +129,12 @@ std::string with_placeholders(const std::string& command, int base, const drafti
   return text + command.substr(done);
 }
 
-/// A folder that nodes share becomes private. A name in the command that nobody has stands for all nodes.
-/// Returns whether there was any.
-bool add_what_it_lacks(const drafting::FirstLook& seen, scenario::ProgramConfig& programs) {
-  std::vector<std::string>& paths = programs.server.value().private_paths;
-  const std::size_t before = paths.size() + programs.names.size();
-  if (!seen.shared_folders.empty() && host::PrivatePaths::are_allowed())
-    paths.append_range(seen.shared_folders);
+/// A name in the command that nobody has stands for all nodes. Returns whether there was any.
+bool add_missing_names(const drafting::FirstLook& seen, scenario::ProgramConfig& programs) {
+  const std::size_t before = programs.names.size();
   for (const std::string& name : seen.unknown_names)
     if (lower_case(programs.command).contains(name)) programs.names[name] = {};
-  return paths.size() + programs.names.size() > before;
+  return programs.names.size() > before;
 }
 
 std::string deployment_of(const scenario::ProgramConfig& programs) {
@@ -153,6 +148,10 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
     words.push_back(scenario::toml_string(path));
   if (!words.empty())
     add(fmt::format("private = [{}]", fmt::join(words, ", ")), "each node has its own; it begins empty");
+  words.clear();
+  for (const std::string& path : programs.shared) words.push_back(scenario::toml_string(path));
+  if (!words.empty())
+    add(fmt::format("shared = [{}]", fmt::join(words, ", ")), "all nodes change the real files there");
   for (const auto& [name, nodes] : programs.names)
     add(fmt::format("names.{} = \"*\"", scenario::toml_string(name)),
         "it gives all nodes; 0 gives the first");
@@ -163,7 +162,7 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
 Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
   const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.contains("{port");
-  Draft draft = {drafting::as_in_a_container(command), alone};
+  Draft draft = {drafting::as_in_a_container(command, alone.shared), alone};
   scenario::Server& server = draft.programs.server.value();
   if (!has_port) server.port = ports.front();
   for (const Ports* each : {&ports, &alone.tcp, &alone.udp})
@@ -183,7 +182,7 @@ Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
     return look(draft);
   }
   Draft apart = look(draft);
-  if (add_what_it_lacks(apart.seen, draft.programs)) apart = look(draft);
+  if (add_missing_names(apart.seen, draft.programs)) apart = look(draft);
   if (apart.seen.talks) return apart;
   server.one_host = true;
   draft.programs.subnet.reset();

@@ -203,8 +203,13 @@ DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const dr
   const bool has_more = has_members || is_judged_anyway;
   if (!works && !has_more) said += remark("nothing is checked yet: fix them, or write \"members\"");
   requests.versions = said + (works ? result.lines : as_comments(result.lines));
-  if (works && !result.trouble.has_changed_files)
-    requests.versions += "durable = false   # its files did not change, so it keeps its writes in memory\n";
+  constexpr std::string_view kRestartOfAll =
+      "[[fault]]\nkind = 'kill'\nnodes = '*'\nat = '5500ms'\nrestart_after = '1s'\n";
+  if (works &&
+      (!result.trouble.has_changed_files ||
+       why_not({.headers = requests.headers, .versions = result.lines}, kRestartOfAll).seems_in_memory))
+    requests.versions +=
+        "durable = false   # nothing shows that it stores its writes, so it keeps them in memory\n";
   if (!works && !has_more)
     requests.versions += "write = false   # replace these two lines with your requests\nread = false\n";
   return requests;

@@ -48,7 +48,8 @@ RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
   const metrics::ProgramResult& found = outcome.programs.value();
   if (bugs.empty())
     return {.why_cut_short = found.cut_short ? checks::why_cut_short(found) : "",
-            .has_changed_files = found.has_changed_files};
+            .has_changed_files = found.has_changed_files,
+            .seems_in_memory = found.seems_in_memory};
   RunTrouble trouble = {printable(bugs.front().text()), bugs.front().finding.kind};
   for (const verdict::Failure& each : bugs) trouble.requests.insert(each.finding.request);
   return trouble;

@@ -24,6 +24,7 @@ struct RunTrouble {
   std::set<std::string> requests = {};           ///< These have shown the bugs.
   std::string why_cut_short = {};                ///< The run has found no bug, but has not judged all.
   bool has_changed_files = false;  ///< The run has passed, and the files of a node have changed.
+  bool seems_in_memory = false;    ///< See metrics::ProgramResult.
 
   bool has_run() const { return why.empty() || bug; }
 };

@@ -10,7 +10,7 @@
 #include "harness/container.hpp"
 #include "harness/images/build.hpp"
 #include "harness/images/image.hpp"
-#include "host/private_paths.hpp"
+#include "host/isolation.hpp"
 #include "scenario/compose/service.hpp"
 #include "scenario/fault_writer.hpp"
 #include "scenario/groups.hpp"
@@ -78,7 +78,7 @@ void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
 }  // namespace
 
 CompletedDescription with_images(scenario::Table tree, const scenario::Scenario& read) {
-  host::PrivatePaths::check_for_images();
+  host::Isolation::check_for_images();
   const std::map<std::string, std::string> built_as = build_all(read);
   tree.table_at("nodes").erase("pinned");  // A failure of this run must name its own images.
   std::set<std::string> caveats;

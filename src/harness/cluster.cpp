@@ -10,7 +10,6 @@
 #include "base/text.hpp"
 #include "checks/traces/printed.hpp"
 #include "harness/coverage.hpp"
-#include "host/own_files.hpp"
 #include "host/virtual_clock.hpp"
 
 namespace hearsay::harness {
@@ -59,8 +58,6 @@ void remove_old_log(const std::string& log) {
     std::filesystem::remove(log, error);
 }
 
-constexpr Tick kUsualDate = (host::kDateOfBoot + host::kUpAtZero) / 1'000;
-
 }  // namespace
 
 Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options)
@@ -93,10 +90,9 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
          .command = programs_.command,
          .clock_step = date() - kUsualDate});
     if (options_.has_network) all_.back().stack->name_server = &name_server_;
+    all_.back().boot = boot_of(node, host::kUpAtZero);
     if (programs_.server && server(node).container)
       all_.back().container.emplace(server(node), directory_.name(node));
-    else if (programs_.server && !server(node).private_paths.empty())
-      prepare_folder(node);  // fails before any start
     if (!is_one_host()) continue;
     all_.back().stack->share(host_);
     for (const auto protocol : {host::net::Protocol::tcp, host::net::Protocol::udp})
@@ -105,6 +101,12 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
 }
 
 Tick Cluster::date() const { return programs_.date ? *programs_.date * kSecond : kUsualDate; }
+
+host::Boot Cluster::boot_of(NodeId node, host::Nanos up_at_zero) const {
+  if (!is_virtual()) return {};
+  const RandomKey key = randomness().with("machines");
+  return {key.block(node, 0, 0, 0), key.block(node, 1, of(node).incarnations, 0), up_at_zero};
+}
 
 std::optional<NodeId> Cluster::node_at(std::uint16_t port) const {
   for (const auto protocol : {host::net::Protocol::tcp, host::net::Protocol::udp})
@@ -179,16 +181,16 @@ NodeId Cluster::first() const {
 
 // ---- Programs start and end.
 
-/// A container gets only what `pass_env` names.
+/// A container gets only what `pass_env` names. Any other node has a temporary folder of its own.
 std::vector<std::string> Cluster::inherited_by(NodeId node, std::string scripts) const {
   const std::vector<std::string>& passed = programs_.passed_variables;
   if (programs_.server)
     for (const auto& [name, text] : server(node).files) scripts += '\n' + text;
   std::vector<std::string> all = inherited_variables(scripts, passed);
-  if (of(node).container)
-    std::erase_if(all, [&](const std::string& each) {
-      return !std::ranges::contains(passed, each.substr(0, each.find('=')));
-    });
+  std::erase_if(all, [&](const std::string& each) {
+    const std::string name = each.substr(0, each.find('='));
+    return (of(node).container || name == "TMPDIR") && !std::ranges::contains(passed, name);
+  });
   return all;
 }
 
@@ -202,7 +204,7 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
   host::NodeSetup setup = {
       .command = {scenario::filled_command(line, with),
                   scenario::filled(group != nullptr ? group->folder : programs_.folder, with),
-                  options_.environment, !is_client},
+                  options_.environment, !is_client, !machine.container},
       .folder = machine.folder,
       .log = machine.log->source(),
       .is_abandoned = options_.is_abandoned,
@@ -212,9 +214,10 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
       .has_debugger = !is_client && programs_.stop.has_value(),
       .traps_files = options_.traps_files || options_.may_lose_power,
       .disk = machine.disk.get(),
+      .keeps_counters = !programs_.coverage.empty() && !machine.container,
+      .boot = machine.boot,
       .clock_step = machine.clock_step,
       .hangs_after = programs_.bound_of_hang(node),
-      .private_paths = machine.private_paths,
       .absent = programs_.absent,
       .stalls = is_client ? std::vector<Stall>() : machine.stalls,
       .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr,
@@ -223,6 +226,8 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
     setup.command.container = machine.container->settings();
     setup.command.environment.append_range(setup.command.container->environment);
     if (!is_client) setup.command.words = machine.container->words_for(setup.command.line);
+  } else {
+    setup.command.environment.emplace_back("PYTHONDONTWRITEBYTECODE=1");  // No later node would find it.
   }
   if (is_client)
     setup.process_of_server = [&machine](pid_t shown) {
@@ -250,58 +255,15 @@ Tick Cluster::moment_of_start(Tick wanted) const {
   return wanted;
 }
 
-std::map<std::string, Fingerprint> Cluster::contents_in(const Machine& machine) {
-  namespace fs = std::filesystem;
-  std::map<std::string, Fingerprint> contents;
-  std::error_code error;
-  for (const fs::path& folder : {fs::path(machine.folder), fs::path(host::layer_of(machine.folder))})
-    for (fs::recursive_directory_iterator each(folder, error), end; !error && each != end;
-         each.increment(error))
-      if (S_ISREG(status_of_file(each->path()).st_mode) &&
-          !machine.files.contains(each->path().lexically_relative(machine.folder)))
-        contents[each->path()] = fingerprint_of(each->path());
-  return contents;
-}
-
-bool Cluster::has_changed(const Machine& machine) {
-  return machine.first_contents && !std::ranges::includes(*machine.first_contents, contents_in(machine));
-}
-
-bool Cluster::have_files_changed() const {
-  return have_files_changed_ || std::ranges::any_of(all_, has_changed);
-}
-
-/// A program may have changed one of its files, so each is written only if it is missing or has a new text.
-/// A loss of power may have replaced folders, so each start has its own mounts.
-void Cluster::prepare_folder(NodeId node) {
-  static const scenario::Server kNone;
-  Machine& machine = of(node);
-  const scenario::Server& own = programs_.server ? server(node) : kNone;
-  if (machine.disk) machine.disk->pass_time(now());
-  const host::NodeFolder folder = machine.container ? machine.container->prepare(machine.folder)
-                                                    : host::NodeFolder(machine.folder, own.private_paths);
-  std::vector<std::filesystem::path> made = folder.make();
-  for (const auto& [name, pattern] : own.files) {
-    const std::string text = scenario::filled_file(pattern, filling(node, {}));
-    if (std::exchange(machine.files[name], text) != text || !folder.has(name))
-      std::ranges::copy(folder.write(name, text), std::back_inserter(made));
-  }
-  if (options_.may_lose_power && is_virtual() && !machine.disk)
-    machine.disk = std::make_unique<host::Disk>(folder, now());
-  for (const std::filesystem::path& path : made)
-    if (machine.disk) machine.disk->sync(path);
-  if (machine.container)
-    machine.private_paths = machine.container->root_for(folder, machine.incarnations);
-  else if (!own.private_paths.empty())
-    machine.private_paths = std::make_shared<host::PrivatePaths>(folder);
-}
-
 void Cluster::start(NodeId node, Duration after) {
   if (runs(node)) return;
   Machine& machine = of(node);
   ++machine.incarnations;
-  prepare_folder(node);
+  prepare_disk(node);
+  if (!std::exchange(machine.has_power, true))
+    machine.boot = boot_of(node, host::kToBoot - clock_of(node) * 1000);
   if (machine.stack) machine.stack->set_power(true);
+  if (machine.container) machine.stack->release_ports();  // Docker gives it a new network namespace.
   machine.assertions.remove();
   machine.program = std::make_unique<host::Node>(setup_of(node, machine.command, {}, false));
   machine.runs = true;
@@ -342,40 +304,22 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
 
 void Cluster::kill(NodeId node, bool wipe) {
   Machine& machine = of(node);
-  have_files_changed_ |= has_changed(machine);
-  machine.first_contents.reset();
+  changed_files_.insert_range(changed_files_of(machine));
+  machine.first_files.reset();
   if (machine.program) machine.program->kill();
   machine.runs = false;
   machine.starts = kNever;
   identities_.give_up(node);
   directory_.set_running(first_of(node), false);
-  if (!wipe) return;
-  const host::WriteAccess of_run(folder_.path());
-  host::remove_tree(machine.folder);
-  if (machine.container) host::remove_tree(host::layer_of(machine.folder));
-  machine.disk.reset();
+  if (!wipe || !machine.disk) return;
+  note_spared_files(machine);
+  machine.disk->wipe();
 }
 
 void Cluster::collect_coverage() {
   if (programs_.coverage.empty()) return;
   stop(programs_.stop_within);
   collect_counters(folder_.path(), programs_.coverage);
-}
-
-std::string Cluster::power_off(NodeId node, bool syncs_first) {
-  Machine& machine = of(node);
-  if (machine.stack) machine.stack->set_power(false);
-  kill(node, false);
-  if (machine.stack) machine.stack->forget_connections();
-  if (!machine.disk || syncs_first) return "";
-  machine.disk->pass_time(now());
-  return machine.disk->lose_power();
-}
-
-std::string Cluster::doubt_of_disk(NodeId node) const {
-  return of(node).disk  ? of(node).disk->doubt()
-         : is_virtual() ? ""
-                        : "it runs in real time, where Hearsay sees no syncs";
 }
 
 void Cluster::move(NodeId node) {
@@ -402,6 +346,7 @@ void Cluster::stall(NodeId node, const Stall& stall, bool begins) {
 }
 
 std::unique_ptr<host::Node> Cluster::command(NodeId node, std::string_view line, const Details& details) {
+  if (!of(node).disk) prepare_disk(node);
   auto program = std::make_unique<host::Node>(setup_of(node, line, details, true));
   ++of(node).started;
   program->standard().close();

@@ -1,10 +1,11 @@
 #pragma once
 
-// The machines of a run, on one clock. Each has a folder, a log, the program of its node, and perhaps a
+// The machines of a run, on one clock. Each has a disk, a log, the program of its node, and perhaps a
 // network stack.
 
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <map>
 #include <memory>
@@ -15,12 +16,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/file_status.hpp"
 #include "base/random.hpp"
 #include "gossip/engine/nodes.hpp"
 #include "harness/assertion_file.hpp"
 #include "harness/colours.hpp"
 #include "harness/container.hpp"
+#include "harness/data_files.hpp"
 #include "harness/identities.hpp"
 #include "harness/log.hpp"
 #include "host/disk.hpp"
@@ -128,14 +129,21 @@ class Cluster {
   /// The nodes that run on the machine of a node are those from it until this one.
   NodeId end_of_machine(NodeId first) const { return options_.shares_machine ? nodes_ : first + 1; }
 
-  /// Whether the data directory has a file with data that Hearsay did not put there.
-  bool has_own_files(NodeId node) const {
-    return std::ranges::any_of(contents_in(of(node)),
-                               [](const auto& each) { return each.second != Fingerprint(); });
-  }
+  /// Null until the node first starts.
+  const host::Disk* disk(NodeId node) const { return of(node).disk.get(); }
 
-  /// Whether the files of some node have changed between time 0 and its first end, or now.
-  bool have_files_changed() const;
+  /// Whether its disk has a file with data that Hearsay did not put there.
+  bool has_own_files(NodeId node) const;
+
+  /// The names of such files that have changed between time 0 and the first end of their node, or now.
+  std::set<std::string> changed_files() const;
+
+  /// Whether a node has synced such a file.
+  bool is_synced(const std::string& file) const;
+
+  /// Names a shared file that a node has read after a wipe or a loss of power, and that may hold its writes.
+  /// Empty: there is none.
+  std::string why_faults_took_too_little() const;
 
   /// On one host: the node that has a port.
   std::optional<NodeId> node_at(std::uint16_t port) const;
@@ -193,15 +201,12 @@ class Cluster {
   /// How the node starts now, for a reader: the folder of each node is named as the node.
   metrics::RunLog::Start start_of(NodeId node) const;
 
-  /// Ends the program. `wipe`: its folder is empty when it starts again.
+  /// Ends the program. `wipe`: its disk is empty when it starts again.
   void kill(NodeId node, bool wipe);
 
-  /// Ends the program without a word. The machine is silent until it starts again, and its folder loses what
+  /// Ends the program without a word. The machine is silent until it boots again, and its disk loses what
   /// was not synced. Returns what that was.
   std::string power_off(NodeId node, bool syncs_first);
-
-  /// Why that may have taken less than a real loss of power. Empty: there is no such reason.
-  std::string doubt_of_disk(NodeId node) const;
 
   /// Whether the program runs, or is about to start.
   bool runs(NodeId node) const { return of(node).runs; }
@@ -260,10 +265,14 @@ class Cluster {
     std::string folder;
     std::string command;
     AssertionFile assertions{host::assertions_of(folder)};
-    std::optional<std::map<std::string, Fingerprint>> first_contents = {};  // from time 0 to its first end
+    std::optional<DataFiles> first_files = {};                       // from time 0 to its first end
+    std::map<std::filesystem::path, Fingerprint> first_shared = {};  // those that it had changed at time 0
+    std::set<std::filesystem::path> spared = {};  // shared files that a fault would else have taken
     std::unique_ptr<host::Disk> disk = {};
+    std::uint32_t mounts = 0;  // how often its disk was mounted
     std::optional<Container> container = {};
-    std::shared_ptr<const host::PrivatePaths> private_paths = {};
+    host::Boot boot = {};
+    bool has_power = true;
     std::map<std::string, std::string> files = {};  // as they were last written
     std::unique_ptr<host::Node> program = {};
     bool is_late = false;
@@ -278,6 +287,8 @@ class Cluster {
     std::size_t reads = 0;      // among these
   };
 
+  static constexpr Tick kUsualDate = (host::kDateOfBoot + host::kUpAtZero) / 1'000;
+
   bool is_one_host() const { return programs_.server && programs_.server->one_host; }
   NodeId first_of(NodeId node) const { return options_.shares_machine ? 0 : node; }
   Machine& of(NodeId node) { return all_[first_of(node)]; }
@@ -285,7 +296,14 @@ class Cluster {
   host::NodeSetup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client);
   std::vector<std::string> inherited_by(NodeId node, std::string scripts) const;
   Tick moment_of_start(Tick wanted) const;
-  void prepare_folder(NodeId node);
+  host::Boot boot_of(NodeId node, host::Nanos up_at_zero) const;
+  host::Privacy privacy() const;
+  host::NodeFolder folder_of(NodeId node) const;
+  std::unique_ptr<const host::Isolation> isolation_of(NodeId node, const host::NodeFolder& folder);
+  void prepare_disk(NodeId node);
+  static void note_spared_files(Machine& machine);
+  static DataFiles data_files_of(const Machine& machine);
+  static std::set<std::string> changed_files_of(const Machine& machine);
   Tick clock_of(NodeId node) const;
   Tick next(NodeId node) const;
   void wait_for_files(Duration max) const;
@@ -305,16 +323,14 @@ class Cluster {
   std::uint64_t calls_ = 0;
   int at_once_ = 0;  // how often programs have run since time last advanced
   std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
+  host::FileTimes file_times_{date() * 1000};
   host::Folder folder_;
   engine::NodeStates faults_;
   host::net::Directory directory_;
   host::net::NameServer name_server_{directory_};
   host::net::OneHost host_;
   Identities identities_;
-  static std::map<std::string, Fingerprint> contents_in(const Machine& machine);
-  static bool has_changed(const Machine& machine);
-
-  bool have_files_changed_ = false;  // on a machine that has gone down since
+  std::set<std::string> changed_files_;  // on machines that have gone down since
   std::vector<Machine> all_;
 };
 

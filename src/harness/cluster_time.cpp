@@ -43,7 +43,11 @@ void Cluster::begin() {
   began_ = now();
   for (Machine& machine : all_) {
     machine.log->begin(began_);
-    if (machine.runs) machine.first_contents = contents_in(machine);
+    if (!machine.runs) continue;
+    machine.first_files = data_files_of(machine);
+    for (const std::filesystem::path& path : machine.disk->uses.changed_shared)
+      if (std::filesystem::is_regular_file(status_of_name(path)))
+        machine.first_shared[path] = fingerprint_of(path);
   }
 }
 
@@ -86,7 +90,7 @@ void Cluster::wait_for_files(Duration max) const {
 
 /// A program sees only its own clock. If that is skewed, rounding must not wake it just before it is due.
 void Cluster::let_work(NodeId node, host::Node& program) const {
-  if (const auto& disk = of(node).disk) disk->pass_time(now());
+  if (host::PageCache* const cache = of(node).disk->cache()) cache->pass_time(now());
   program.run(is_virtual() ? std::max(clock_of(node), program.next()) : clock_of(node));
 }
 
@@ -100,7 +104,7 @@ std::string Cluster::let_work(NodeId node) try {
 
   if (std::exchange(all_[node].starts, kNever) != kNever) {
     directory_.set_running(node, true);
-    if (const auto& disk = of(node).disk) disk->pass_time(now());
+    if (host::PageCache* const cache = of(node).disk->cache()) cache->pass_time(now());
     program(node).start(clock_of(node));
   } else {
     let_work(node, program(node));

@@ -146,7 +146,7 @@ host::NodeFolder Container::prepare(const fs::path& path) const {
   for (const auto& [seen, mount] : mounts_)
     if (mount.shared.empty()) own.push_back(seen);
   const bool is_new = !host::open_folder(path);
-  host::NodeFolder folder(path, own, image_.root);
+  host::NodeFolder folder(path, own, image_.root, host::areas_of_image());
   for (const auto& [seen, mount] : mounts_)
     if (mount.shared.empty() && (is_new || mount.is_temporary))
       fill(mount, folder.inside(seen), folder);
@@ -155,13 +155,15 @@ host::NodeFolder Container::prepare(const fs::path& path) const {
   return folder;
 }
 
-std::shared_ptr<const host::PrivatePaths> Container::root_for(const host::NodeFolder& folder,
-                                                              std::uint32_t incarnation) const {
-  std::map<fs::path, fs::path> shared;
-  for (const auto& [seen, mount] : mounts_)
-    if (!mount.shared.empty()) shared[seen] = shared_place(folder, mount.shared);
-  return std::make_shared<host::PrivatePaths>(
-      folder, host::image_root_for(folder, shared, image_.resolved(settings_->folder), incarnation));
+std::unique_ptr<const host::Isolation> Container::root_for(const host::NodeFolder& folder,
+                                                           std::uint32_t incarnation) const {
+  host::ImageLayout layout = {.start = image_.resolved(settings_->folder)};
+  layout.volumes["/"] = written_.is_read_only;
+  for (const auto& [seen, mount] : mounts_) {
+    if (!mount.shared.empty()) layout.shared[seen] = shared_place(folder, mount.shared);
+    layout.volumes[seen] = mount.is_read_only;
+  }
+  return std::make_unique<host::Isolation>(folder, host::mounts_of_image(folder, layout, incarnation));
 }
 
 bool Container::has_program(const std::string& name) const {

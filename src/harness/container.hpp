@@ -12,8 +12,8 @@
 #include "harness/images/image.hpp"
 #include "host/command.hpp"
 #include "host/container.hpp"
+#include "host/isolation.hpp"
 #include "host/node_folder.hpp"
-#include "host/private_paths.hpp"
 #include "scenario/server.hpp"
 
 namespace hearsay::harness {
@@ -31,8 +31,8 @@ class Container {
   /// Returns the folder of the node. If that is new, its volumes get their first files. Throws CannotRun.
   host::NodeFolder prepare(const std::filesystem::path& path) const;
 
-  std::shared_ptr<const host::PrivatePaths> root_for(const host::NodeFolder& folder,
-                                                     std::uint32_t incarnation) const;
+  std::unique_ptr<const host::Isolation> root_for(const host::NodeFolder& folder,
+                                                  std::uint32_t incarnation) const;
 
   /// Whether a command would find this program in the image.
   bool has_program(const std::string& name) const;

@@ -50,6 +50,7 @@ class Inspector {
 
   /// The inspector must be on.
   void add_stacks(NodeId node, std::vector<std::string> lines) { run_log_->stacks[node] = std::move(lines); }
+  void add_files(NodeId node, std::string list) { run_log_->files[node] = std::move(list); }
 
   /// The run log is then one of packets.
   void add_to_pcap(const std::string& bytes);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "history/history_event.hpp"
@@ -10,6 +11,11 @@
 #include "scenario/scenario.hpp"
 
 namespace hearsay::harness {
+
+struct UseOfDisk {
+  std::set<std::string> synced_files;  ///< These have changed, and a node has synced them.
+  bool serves_again;                   ///< After a restart of all nodes, one still shows a write.
+};
 
 /// What one start of a cluster has shown.
 struct OneRun {
@@ -27,6 +33,7 @@ struct OneRun {
   std::optional<NodeId> writers = {};
   std::optional<history::FaultFreeWrites> writes = {};
   std::optional<history::Ambiguity> own_numbers = {};  ///< Its text is empty if the program has made none.
+  std::optional<UseOfDisk> use_of_disk = {};
 };
 
 inline bool has_lost_versions(const metrics::Outcome& outcome) {

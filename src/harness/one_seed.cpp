@@ -191,11 +191,14 @@ class OneSeed {
     BufferedRun reported = judged_run();
     if (const auto date = reported.shown().later_date; date && is_virtual_ && !reported.passes())
       check_date(reported, *date);
-    if (metrics::Finding* const loss = loss_by_restart(reported);
-        loss != nullptr && !reported.found().has_changed_files)
-      reported = run_as_in_memory(reported);
-    else if (loss != nullptr)
-      loss->text += ". If the nodes keep their data only in memory, set durable = false in [nodes]";
+    if (metrics::Finding* const loss = loss_by_restart(reported)) {
+      if (const StoresWrites stores = stores_writes(reported); stores == StoresWrites::yes) {
+        loss->text += ". If the nodes keep their data only in memory, set durable = false in [nodes]";
+      } else {
+        reported = run_as_in_memory(reported);
+        reported.found().seems_in_memory = stores == StoresWrites::no;
+      }
+    }
     if (!reported.shown().why_blind.empty()) check_description(reported);
     if (!is_virtual_ || reported.outcome().interrupted || scenario_.programs.is_second_run ||
         checks::storm_in(reported.outcome()) != nullptr)
@@ -244,6 +247,16 @@ class OneSeed {
     return nullptr;
   }
 
+  /// In real time, Hearsay sees no syncs.
+  StoresWrites stores_writes(BufferedRun& failed) {
+    if (!failed.found().has_changed_files) return StoresWrites::no;
+    if (!is_virtual_) return StoresWrites::yes;
+    SecondRuns controls(scenario_, unobserved_runs(observer_, true, kNever));
+    const StoresWrites stores = controls.stores_writes();
+    controls.report(failed.found());
+    return stores;
+  }
+
   /// Runs the seed with durable = false. What still fails needs no disk. If nothing does, only the user knows
   /// what the program promises.
   BufferedRun run_as_in_memory(BufferedRun& failed) {
@@ -253,7 +266,8 @@ class OneSeed {
     second.found().effort += failed.found().effort;
     if (!checks::judge(scenario_, second.outcome()).has_new_failure())
       second.found().description_error = fmt::format(
-          "{}. The files of the nodes did not change, so they may keep their data in memory. If they do, set "
+          "{}. Nothing shows that the nodes store their writes, so they may keep them in memory. If they do, "
+          "set "
           "durable = false in [nodes], and this run passes. With durable = true, it fails",
           loss);
     return second;

@@ -49,6 +49,7 @@ class Phases : private AfterTheRead {
                   : purpose == Purpose::calm_writers ? OneRun{.writers = count_writers()}
                   : purpose == Purpose::calm_writes  ? OneRun{.writes = measure_writes()}
                   : purpose == Purpose::calm_numbers ? OneRun{.own_numbers = read_own_numbers()}
+                  : purpose == Purpose::calm_files   ? OneRun{.use_of_disk = watch_disks()}
                                                      : run_all();
     metrics::ProgramResult& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(name_of(purpose), {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
@@ -65,6 +66,9 @@ class Phases : private AfterTheRead {
     if (!world_.history().has_formed() && world_.history().is_any_down() &&
         !scenario::has_containers(scenario_.programs))
       explained += fmt::format("{}{}", !explained.contains('\n') ? ". " : "\n", kHowToPassVariables);
+    if (!world_.history().has_formed() && !world_.cluster().is_virtual())
+      explained +=
+          "\nIf it must change files outside of {dir}, name their folder in [nodes]: shared = [\"PATH\"]";
     if (explained == error.what()) throw;
     throw CannotRun(explained);
   }
@@ -105,6 +109,24 @@ class Phases : private AfterTheRead {
     step_until(scenario_.run.length);
     if (goes_on()) read();
     return interrupted_ ? std::nullopt : std::optional(history::Ambiguity{world_.history().ambiguity()});
+  }
+
+  std::optional<UseOfDisk> watch_disks() {
+    start();
+    step_until(scenario_.run.length);
+    if (!goes_on()) return {};
+    UseOfDisk use = {world_.cluster().changed_files(), false};
+    std::erase_if(use.synced_files,
+                  [&](const std::string& file) { return !world_.cluster().is_synced(file); });
+    const history::ObservedVersions& observed = world_.history().observed_versions();
+    if (observed.versions() == 0) return use;
+    world_.restart_all();
+    step_until(now() + kMinute);
+    if (goes_on()) read();
+    for (VersionIndex index = 0; index < observed.versions(); ++index)
+      for (NodeId node = 0; node < observed.nodes(); ++node)
+        use.serves_again |= observed.is_shown_since_kill(index, node);
+    return goes_on() ? std::optional(use) : std::nullopt;
   }
 
   /// What the cluster does at rest.

@@ -297,7 +297,7 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
       .at = end, .phase = Phase::end, .fault_free_since = std::max(fault_free_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
   found_.has_fallen = has_fallen();
-  found_.has_changed_files = cluster_.have_files_changed();
+  found_.has_changed_files = !cluster_.changed_files().empty();
   if (is_whole) checks_.conclude();
   found_.unjudged_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
@@ -355,6 +355,11 @@ void ProgramRun::finish(const std::string& why_broken_off, const checks::RunWith
   }
   checks_.count();
   transport_->conclude(found_);
+  if (found_.description_error.empty() && checks::mistakes_in(found_).empty() &&
+      history_.observed_versions().versions() > 0)
+    found_.description_error = cluster_.why_faults_took_too_little();
+  for (NodeId node = 0; inspector_.is_on() && node < cluster_.nodes(); node = cluster_.end_of_machine(node))
+    if (const host::Disk* const disk = cluster_.disk(node)) inspector_.add_files(node, disk->list());
   found_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);
   if (!checks::mistakes_in(found_).empty()) cluster_.check_space();
   if (why_broken_off.empty()) transport_->stop_programs(found_);

@@ -50,6 +50,12 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   // ---- Rounds.
 
   /// Whether a step has ended the round. Then call `end_round`, which heals the faults and holds the clients.
+  /// Kills all nodes at once, and starts them again on their disks.
+  void restart_all() {
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) control_.kill(node, false);
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) control_.restart(node);
+  }
+
   bool is_settling() const { return control_.is_settling(); }
   void end_round();
 

@@ -62,6 +62,7 @@ constexpr auto kPurposes = [] {
       {"calm_writes",    yardstick, yes,   no,    no,      no,   no,    no,     no},
       {"calm_reads",     yardstick, yes,   no,    no,      no,   no,    no,     no},
       {"calm_numbers",   yardstick, yes,   no,    no,      no,   no,    no,     no},
+      {"calm_files",     yardstick, yes,   no,    no,      no,   no,    no,     no},
       {"without_excuse", variation, yes,   same,  same,    no,   no,    no,     no},
       {"without_blamed", variation, yes,   same,  same,    no,   no,    no,     no},
       {"stacks",         repeat,    yes,   same,  same,    same, same,  same,   same},

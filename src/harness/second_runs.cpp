@@ -74,10 +74,13 @@ OneRun SecondRuns::run_shared(const Scenario& fault_free) {
   auto& [own, made] = all[identity];
   lock.unlock();
   const std::scoped_lock measuring(own);
-  if (!made.fault_free && !made.writers && !made.own_numbers) made = run_(fault_free);
+  if (!made.fault_free && !made.writers && !made.own_numbers && !made.use_of_disk) made = run_(fault_free);
   effort_.add(name_of(fault_free.programs.purpose), made.outcome.programs.value().effort.total(),
               std::hash<std::string>()(identity) | 1);
-  return {.fault_free = made.fault_free, .writers = made.writers, .own_numbers = made.own_numbers};
+  return {.fault_free = made.fault_free,
+          .writers = made.writers,
+          .own_numbers = made.own_numbers,
+          .use_of_disk = made.use_of_disk};
 }
 
 // ---- Yardsticks.
@@ -128,6 +131,29 @@ std::optional<history::Ambiguity> SecondRuns::own_numbers(Tick until) try {
   return answer && !answer->text.empty() ? answer : std::nullopt;
 } catch (const CannotRun&) {
   return {};
+}
+
+/// A program that makes its own messages has no run without writes.
+StoresWrites SecondRuns::stores_writes() try {
+  using enum StoresWrites;
+  if (scenario::makes_messages(scenario_)) return yes;
+  constexpr std::uint64_t kWrites = 10;
+  Scenario fault_free = prepare(scenario_, {Purpose::calm_files});
+  fault_free.seed = 1;
+  fault_free.publish.versions = kWrites;
+  fault_free.run.length = (length_with_faults(scenario_) / kMinute + 1) * kMinute;
+  const auto use_with = [&](Duration interval) {
+    fault_free.publish.interval = interval;
+    return run_shared(fault_free).use_of_disk;
+  };
+  const std::optional<UseOfDisk> with = use_with(kSecond);
+  if (!with || with->serves_again) return yes;
+  if (with->synced_files.empty()) return no;
+  const std::optional<UseOfDisk> without =
+      use_with(kHour + fault_free.run.length * 2);  // It ends before a write.
+  return without && std::ranges::includes(without->synced_files, with->synced_files) ? unknown : yes;
+} catch (const CannotRun&) {
+  return StoresWrites::yes;
 }
 
 std::optional<history::FaultFreeWrites> SecondRuns::writes(Duration wait) try {

@@ -3,6 +3,7 @@
 // The one place that runs a scenario again to judge its first run. Each question takes at most one run, since
 // this remembers the answers. A second run asks only for yardsticks, so reruns do not nest.
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -20,6 +21,12 @@
 
 namespace hearsay::harness {
 
+enum class StoresWrites : std::uint8_t {
+  yes,
+  unknown,  ///< They sync files, but those also change without writes.
+  no,
+};
+
 class SecondRuns {
  public:
   /// The scenario is that of the first run, and must outlive this object.
@@ -28,7 +35,7 @@ class SecondRuns {
   /// Adds to the result of the first run what its control runs have needed.
   void report(metrics::ProgramResult& found) const;
 
-  // ---- Yardsticks. The first three do not depend on the seed, so all runs of a process share them.
+  // ---- Yardsticks. The first four do not depend on the seed, so all runs of a process share them.
 
   /// What a cluster of this size does without faults, on the same links. It has either no writes, or the same
   /// ones and at least the age that ours has at this time of its run. Nothing if such a cluster does not run,
@@ -41,6 +48,10 @@ class SecondRuns {
 
   /// Returns the ambiguity if a cluster with one write shows further numbers by this time of its run.
   std::optional<history::Ambiguity> own_numbers(Tick until);
+
+  /// Whether the nodes still show a write after all of them have restarted. A program that never loads its
+  /// files stores writes, too, if it syncs a file that changes only with writes.
+  StoresWrites stores_writes();
 
   /// Returns how well the last writes arrive without faults. It returns nothing if that run has no
   /// result.

@@ -96,6 +96,7 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
   set_variable(shell.environment, "NODE_DIR=" + node_folder);
   if (command.has_assertions)
     shell.environment.push_back(std::string(kAssertionsVariable) + assertions_of(node_folder));
+  if (command.has_temporary_folder) shell.environment.push_back("TMPDIR=" + temporary_folder_of(node_folder));
   std::error_code error;
   if (!command.folder.empty() && !command.container)
     set_variable(shell.environment,

@@ -9,6 +9,7 @@
 
 #include "host/container.hpp"
 #include "host/launch.hpp"
+#include "host/node_folder.hpp"
 
 namespace hearsay::host {
 
@@ -18,7 +19,8 @@ struct Command {
   std::string folder = {};                    ///< where it starts; empty: where Hearsay was started
   std::vector<std::string> environment = {};  ///< NAME=value; a later one wins
 
-  bool has_assertions = false;  ///< it is told of that file, unless the user has named another one
+  bool has_assertions = false;        ///< it is told of that file, unless the user has named another one
+  bool has_temporary_folder = false;  ///< TMPDIR names that of its node
 
   /// With this, the command runs in an image. It starts these words if it has any, and else its line.
   std::shared_ptr<const Container> container = {};
@@ -27,9 +29,6 @@ struct Command {
   friend auto operator<=>(const Command&, const Command&) = default;
 };
 
-/// The file for the assertions of the node that has this folder. It lies beside the folder, where no fault
-/// hits it.
-inline std::string assertions_of(const std::string& node_folder) { return node_folder + ".assert/all"; }
 inline constexpr std::string_view kAssertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT=";
 
 /// Sets a variable of the form NAME=value, in the place of an earlier one.

@@ -3,73 +3,71 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
-#include <system_error>
-#include <utility>
+#include <set>
 
-#include "base/file_status.hpp"
+#include "base/formatting.hpp"
+#include "base/unicode.hpp"
+#include "host/own_files.hpp"
 
 namespace hearsay::host {
 
-Disk::Disk(NodeFolder folder, Tick now) : folder_(std::move(folder)), safe_(folder_.path()), marked_(now) {}
+void Disk::isolate(std::unique_ptr<const Isolation> isolation) {
+  isolation_ = std::move(isolation);
+  is_mounted_ = true;
+}
 
-/// No program has worked since the last call, so the folder still is as it was at each mark in between.
-void Disk::pass_time(Tick now) {
-  constexpr Duration kToExpire = 30 * kSecond;
-  const std::int64_t marks = (now - marked_) / kToExpire;
-  marked_ += marks * kToExpire;
-  for (std::int64_t left = std::min<std::int64_t>(marks, 2); left > 0; --left) {
-    if (ageing_) safe_ = *std::move(ageing_);
-    ageing_.emplace(folder_.path());
+void Disk::follow_syncs(Tick now) {
+  if (!cache_) cache_.emplace(folder_, now);
+}
+
+std::string Disk::lose_power(Tick now, bool syncs_first) {
+  is_mounted_ = false;
+  if (!cache_) return "";
+  cache_->pass_time(now);
+  if (syncs_first) cache_->sync_all();
+  return cache_->lose_power([this](const Path& old, const Path& copy) {
+    times_.hand_over(identity_of_file(old), identity_of_file(copy));
+  });
+}
+
+void Disk::wipe() {
+  is_mounted_ = false;
+  cache_.reset();
+  const WriteAccess of_run(folder_.of_run());
+  for (const Path& each : folder_.folders_on_disk()) remove_tree(each);
+}
+
+void Disk::walk(const std::function<void(const Path&, const struct stat&)>& each) const {
+  namespace fs = std::filesystem;
+  for (const Path& folder : folder_.folders_on_disk()) {
+    std::error_code error;
+    for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, error),
+         end;
+         !error && at != end; at.increment(error))
+      if (struct stat is = {}; lstat(at->path().c_str(), &is) == 0) each(at->path(), is);
   }
 }
 
-/// Where we find a file that a program has at or below a private path. Any other path stays.
-std::filesystem::path Disk::outer_path(const std::filesystem::path& path) const {
-  std::error_code error;
-  const std::string seen = !folder_.private_paths().empty() && path.string().starts_with("/proc/")
-                               ? std::filesystem::read_symlink(path, error)
-                               : path;
-  return seen.ends_with(" (deleted)") ? path : folder_.place_of(seen).value_or(path);
+void Disk::for_each_file(const std::function<void(const Path&)>& each) const {
+  walk([&](const Path& place, const struct stat& is) {
+    if (S_ISREG(is.st_mode)) each(place);
+  });
 }
 
-void Disk::sync(const std::filesystem::path& path, std::optional<off_t> until) {
-  const std::filesystem::path outer = outer_path(path);
-  if (const auto length = resized_.extract(resized_.empty() ? 0 : status_of_file(outer).st_ino);
-      length && until)
-    until = std::max(*until, length.mapped());
-  if (ageing_) ageing_->sync(outer, until);
-  if (!safe_.sync(outer, until))
-    of_outside_ = "it syncs files outside of its data directory, and the fault does not affect those";
-}
-
-void Disk::sync_all() {
-  if (ageing_) ageing_->sync_all();
-  safe_.sync_all();
-}
-
-void Disk::resize(const std::filesystem::path& path, off_t length) {
-  if (const ino_t file = status_of_file(outer_path(path)).st_ino) resized_[file] = length;
-}
-
-bool Disk::is_with(const std::filesystem::path& path) const {
-  return status_of_file(path).st_dev == status_of_file(folder_.path()).st_dev;
-}
-
-std::string Disk::lose_power() {
-  constexpr std::size_t kMaxNamed = 3;
-  if (!safe_.error().empty()) keep_all("Hearsay cannot hold on to its files: " + safe_.error());
-  const auto name = [this](const std::filesystem::path& path) { return folder_.name_of(path); };
-  std::vector<std::string> losses =
-      why_all_is_kept_.empty() ? safe_.losses(name) : std::vector<std::string>();
-  if (losses.empty()) return "";
-  safe_.restore();
-  ageing_.reset();
-  resized_.clear();
-  safe_ = SyncedData(folder_.path());
-  const std::size_t more = losses.size() - std::min(losses.size(), kMaxNamed);
-  losses.resize(losses.size() - more);
-  return fmt::format("{}{}", fmt::join(losses, ", "), more == 0 ? "" : fmt::format(", and {} more", more));
+std::string Disk::list() const {
+  std::set<std::string> lines;
+  walk([&](const Path& place, const struct stat& is) {
+    if (S_ISDIR(is.st_mode)) return;
+    const std::string name = folder_.name_of(place);
+    const std::string what = S_ISREG(is.st_mode)
+                                 ? format_count(static_cast<std::uint64_t>(is.st_size), "byte")
+                             : is_removal(is)      ? "removed"
+                             : S_ISLNK(is.st_mode) ? "a link"
+                                                   : "a socket or a pipe";
+    const bool is_in_folder = folder_.seen_at(place) == place && is_within(place, folder_.path());
+    lines.insert(fmt::format("{}{} ({})\n", is_in_folder ? "{dir}/" : "", printable(name), what));
+  });
+  return fmt::to_string(fmt::join(lines, ""));
 }
 
 }  // namespace hearsay::host

@@ -1,60 +1,83 @@
 #pragma once
 
-// What a loss of power leaves of a node's folder: what programs have synced, and what Linux has written back
-// by itself.
+// The disk of one machine. A kill keeps it, a wipe empties it, and a loss of power takes what was not synced.
 
-#include <sys/stat.h>
-
+#include <cstdint>
 #include <filesystem>
-#include <map>
+#include <functional>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 
-#include "base/time.hpp"
+#include "host/file_times.hpp"
+#include "host/isolation.hpp"
 #include "host/node_folder.hpp"
-#include "host/synced.hpp"
+#include "host/page_cache.hpp"
 
 namespace hearsay::host {
 
 class Disk {
  public:
-  /// All that the folder has now is synced. Programs also reach the folder by its private paths.
-  explicit Disk(NodeFolder folder, Tick now = 0);
+  using Path = std::filesystem::path;
 
-  /// Call this before a program works, and before the power goes. As with the defaults of Linux, a change is
-  /// written back when it is 30 to 60 s old.
-  void pass_time(Tick now);
+  /// `owner` is "node 3". All disks of a run share the `times`, which must outlive them.
+  Disk(NodeFolder folder, std::string owner, FileTimes& times)
+      : folder_(std::move(folder)), owner_(std::move(owner)), times_(times) {}
 
-  /// Syncs a file or a folder; or only the first bytes of a file. `path` may be /proc/PID/fd/N.
-  void sync(const std::filesystem::path& path, std::optional<off_t> until = {});
-  void sync_all();
+  const NodeFolder& folder() const { return folder_; }
+  const std::string& owner() const { return owner_; }
+  FileTimes& times() const { return times_; }
 
-  /// A program sets the length of a file. Any later sync of that file keeps this length.
-  void resize(const std::filesystem::path& path, off_t length);
+  // ---- Its machine starts and stops.
 
-  /// Whether the folder is on the same file system as this file.
-  bool is_with(const std::filesystem::path& path) const;
+  /// What programs enter. Null: only the fence keeps them from the real files.
+  const Isolation* isolation() const { return isolation_.get(); }
+  void isolate(std::unique_ptr<const Isolation> isolation);
 
-  /// From now on, a loss of power takes nothing.
-  void keep_all(const std::string& why) { why_all_is_kept_ = why; }
+  /// False at first, and after a wipe or a loss of power.
+  bool is_mounted() const { return is_mounted_; }
 
-  /// Takes from the folder what was not synced. No program may use it now. Returns what is gone: `the last 9
-  /// bytes of "journal"`. Empty: nothing.
-  std::string lose_power();
+  /// From now on until a wipe, the disk knows what is synced. All that it has now is.
+  void follow_syncs(Tick now);
+  PageCache* cache() { return cache_ ? &*cache_ : nullptr; }
 
-  /// Why a loss of power may take less than a real one. Empty: there is no such reason.
-  const std::string& doubt() const { return why_all_is_kept_.empty() ? of_outside_ : why_all_is_kept_; }
+  /// Returns what is gone, as PageCache::lose_power does. With `syncs_first`, only the machine's memory is.
+  std::string lose_power(Tick now, bool syncs_first);
+  void wipe();
+
+  // ---- Programs use it.
+
+  /// Whether a program has tried to change it, or this area of it.
+  bool is_touched() const { return !touched_.empty(); }
+  bool is_touched(Area area) const { return touched_.contains(area); }
+  void touch(Area area) { touched_.insert(area); }
+
+  /// What programs have done with files, as far as a verdict needs it. Names have no folder.
+  struct Uses {
+    std::set<std::string> synced_names;
+    std::set<std::string> read_names;
+    std::set<Path> changed_shared;  ///< paths in the area `shared`
+  };
+  Uses uses;
+
+  /// Calls `each` with the place of each regular file that the disk has of its own.
+  void for_each_file(const std::function<void(const Path& place)>& each) const;
+
+  /// Returns a line for each file, link and removal: `./app.log (120 bytes)`. The lines are sorted.
+  std::string list() const;
 
  private:
-  std::filesystem::path outer_path(const std::filesystem::path& path) const;
+  void walk(const std::function<void(const Path& place, const struct stat& is)>& each) const;
 
   NodeFolder folder_;
-  SyncedData safe_;                   // what a loss of power leaves
-  std::optional<SyncedData> ageing_;  // the same with all that the folder had at `marked_`
-  Tick marked_;
-  std::map<ino_t, off_t> resized_;
-  std::string why_all_is_kept_;
-  std::string of_outside_;
+  std::string owner_;
+  FileTimes& times_;
+  std::unique_ptr<const Isolation> isolation_;
+  bool is_mounted_ = false;
+  std::optional<PageCache> cache_;
+  std::set<Area> touched_;
 };
 
 }  // namespace hearsay::host

@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "host/descriptor.hpp"
+#include "host/file_times.hpp"
 
 namespace hearsay::host {
 
@@ -37,9 +38,9 @@ struct File {
   } kind = Kind::plain;
   Descriptor ours = {};
   std::uint64_t signals = 0;
-  bool is_reopened = false;            ///< `ours` does not share the flags of the process's descriptor
-  bool is_cancelled = false;           ///< of a timer
-  std::optional<bool> is_synced = {};  ///< by O_SYNC or O_DSYNC; nothing: not yet known
+  bool is_reopened = false;   ///< `ours` does not share the flags of the process's descriptor
+  bool is_cancelled = false;  ///< of a timer
+  std::optional<FileTimes::Times*> times = {};  ///< null: it is no regular file; nothing: not yet known
 
   // ---- A virtual socket, and the options that the program set, by level and name.
   using Options = std::map<std::pair<int, int>, std::string>;

@@ -53,6 +53,8 @@ Instructions decide_call(const TrappedCall& call) {
     code.insert(code.end(), {load_argument(argument), jump_if(BPF_JEQ, value, 0, 2 * --left + 1)});
   if (!code.empty()) code.push_back(kSkip);
   const TrapCondition& when = call.when;
+  if (when.bits != 0)
+    return {load_argument(when.argument), jump_if(BPF_JSET, when.bits, 0, 1), kTrap, kAllow};
   code.push_back(when.values.empty() ? kTrap : load_argument(when.argument));
   if (when.values.empty()) return code;
   if (when.family != 0)
@@ -92,18 +94,10 @@ Instructions make_filter(SeccompFilter::Traps traps) {
   const sock_filter of_32_bits =
       traps.network ? kKill : kAllow;  // such a program would reach the real network
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
-  std::erase_if(calls, [&](const TrappedCall& call) {
-    if (call.is_of_containers) return !traps.users;
-    if (call.files == OnFiles::loads) return !traps.loads;
-    if (traps.files) return false;
-    return call.is_write ? !traps.output && !traps.network
-                         : call.files == OnFiles::looks || call.files == OnFiles::changes ||
-                               (call.files == OnFiles::names && !traps.network);
-  });
-  for (TrappedCall& call : calls) {
-    if (!traps.files && call.files == OnFiles::syncs) call.handle = nullptr;
-    if (traps.files && (call.number == SYS_write || call.number == SYS_writev)) call.when = {};
-  }
+  std::erase_if(calls, [&](const TrappedCall& call) { return call.is_of_containers && !traps.users; });
+  for (TrappedCall& call : calls)
+    if (call.is_write && !traps.network && !traps.output)
+      call.when = {0, {STDOUT_FILENO, STDERR_FILENO}, true};
   Instructions code = {load_word(offsetof(seccomp_data, arch)),
                        jump_if(BPF_JEQ, processor().audit_arch, 1, 0), of_32_bits,
                        load_word(offsetof(seccomp_data, nr))};

@@ -20,11 +20,9 @@ class SeccompFilter {
  public:
   /// What it traps, besides the calls that can wait.
   struct Traps {
-    bool output = false;
+    bool output = false;   ///< writes to standard output and error
     bool network = false;  ///< and with it all writes
-    bool files = false;    ///< see OnFiles
     bool users = false;    ///< The program runs in an image.
-    bool loads = false;    ///< A wipe or a power failure has spared files outside of its folder.
     auto operator<=>(const Traps&) const = default;
   };
 

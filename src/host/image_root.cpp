@@ -1,38 +1,20 @@
 #include "host/image_root.hpp"
 
-#include <fmt/format.h>
-
 #include <utility>
 
-#include "host/command.hpp"
 #include "host/own_files.hpp"
 
 namespace hearsay::host {
-namespace {
-
-namespace fs = std::filesystem;
-
-std::string escaped_for_overlay(const fs::path& path) {
-  std::string text;
-  for (const char letter : path.native())
-    text +=
-        letter == ',' || letter == ':' || letter == '\\' ? std::string{'\\', letter} : std::string{letter};
-  return text;
-}
-
-}  // namespace
-
-fs::path layer_of(const fs::path& node_folder) { return node_folder.string() + ".layer"; }
 
 /// The points of all mounts lie in a layer of their own above the image, or else in the mount that covers
-/// them. The overlay is volatile, since it would else sync the whole file system when it ends.
-ImageRoot image_root_for(const NodeFolder& folder, const std::map<fs::path, fs::path>& shared,
-                         const fs::path& start, std::uint32_t incarnation) {
+/// them.
+std::vector<Mount> mounts_of_image(const NodeFolder& folder, const ImageLayout& layout,
+                                   std::uint32_t incarnation) {
+  namespace fs = std::filesystem;
   const fs::path layer = layer_of(folder.path());
-  const fs::path work = layer / fmt::format("work-{}", incarnation);
-  std::map<fs::path, fs::path> mounts = shared;
-  for (const fs::path& path : folder.private_paths())
-    mounts.emplace(path, folder.place_of(path).value_or(""));
+  std::map<fs::path, fs::path> mounts = layout.shared;
+  for (const auto& [path, is_read_only] : layout.volumes)
+    if (path != "/") mounts.emplace(path, folder.inside(path));
   for (const char* const path :
        {"/proc", "/sys", "/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"})
     if (std::error_code error; fs::exists(path, error)) mounts.emplace(path, path);
@@ -46,13 +28,10 @@ ImageRoot image_root_for(const NodeFolder& folder, const std::map<fs::path, fs::
   make_folders(folder.of_run(), layer / "empty");
   mounts.emplace(folder.path() / "private", layer / "empty");
 
-  ImageRoot root = {fmt::format("userxattr,volatile,lowerdir={}:{},upperdir={},workdir={}",
-                                escaped_for_overlay(layer / "points"), escaped_for_overlay(folder.root()),
-                                escaped_for_overlay(layer / "upper"), escaped_for_overlay(work)),
-                    {}};
+  std::vector<Mount> plan;
   const auto place_of = [&](const fs::path& path) {
     fs::path place = layer / "points" / path.relative_path();
-    for (const BindMount& above : root.plan)
+    for (const Mount& above : plan)
       if (is_within(path, above.path))
         place =
             path == above.path ? fs::path(above.source) : above.source / path.lexically_relative(above.path);
@@ -64,19 +43,21 @@ ImageRoot image_root_for(const NodeFolder& folder, const std::map<fs::path, fs::
     make_folders(folder.of_run(), is_folder ? place : place.parent_path());
     if (!is_folder) open_to_write(place, 0);
   };
-  for (const fs::path& each : {layer / "upper", work}) make_folders(folder.of_run(), each);
   for (const char* const path : {"/etc/hosts", "/etc/hostname", "/etc/resolv.conf"}) make(path, false);
   for (const auto& [path, source] : mounts) {
     std::error_code error;
     make(path, fs::is_directory(source, error));
-    root.plan.push_back({path, source});
+    plan.push_back({path, source});
   }
-  if (start != "/") make(start, true);
+  if (layout.start != "/") make(layout.start, true);
   for (const auto& [name, target] :
        {std::pair("fd", ""), {"stdin", "/0"}, {"stdout", "/1"}, {"stderr", "/2"}})
     if (std::error_code exists; open_folder(layer / "points/dev"))
       fs::create_symlink(std::string("/proc/self/fd") + target, layer / "points/dev" / name, exists);
-  return root;
+  plan.insert(plan.begin(), overlay_for(folder, "/", {layer / "points", folder.root()}, incarnation));
+  for (const auto& [path, is_read_only] : layout.volumes)
+    if (is_read_only) plan.push_back({.path = path, .kind = Mount::Kind::seal});
+  return plan;
 }
 
 }  // namespace hearsay::host

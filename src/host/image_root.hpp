@@ -6,40 +6,28 @@
 // shows the first process as process 1. The kernel knows one user in a container, and
 // `host/syscalls/users.cpp` keeps the ids of each process.
 
+#include <cstdint>
 #include <filesystem>
 #include <map>
-#include <string>
 #include <vector>
 
+#include "host/mounts.hpp"
 #include "host/node_folder.hpp"
 
 namespace hearsay::host {
 
-/// The new root shows a folder or a file of the real machine at this path.
-struct BindMount {
-  std::string path;
-  std::string source;
-  bool may_vanish = false;  ///< Its source belongs to the user, who may remove it meanwhile.
+/// The layer of a node covers all of its image.
+inline Areas areas_of_image() { return {{"/", Area::layer}}; }
+
+/// What a container has besides its image. All paths are canonical in the image.
+struct ImageLayout {
+  std::map<std::filesystem::path, std::filesystem::path> shared = {};  ///< Each path shows this real folder.
+  std::map<std::filesystem::path, bool> volumes = {};  ///< True: it is read-only. "/" is the image.
+  std::filesystem::path start = "/";                   ///< This folder must exist.
 };
 
-struct ImageRoot {
-  std::string overlay;  ///< These are the options of its mount.
-  std::vector<BindMount> plan;
-};
-
-/// Returns the folder with all that the node has changed in its image. It lies beside the node's folder, so
-/// it loses no power.
-std::filesystem::path layer_of(const std::filesystem::path& node_folder);
-
-/// Returns the folder in which the nodes of a run leave their counters of coverage.
-inline std::filesystem::path counters_in(const std::filesystem::path& folder_of_run) {
-  return folder_of_run / ".coverage";
-}
-
-/// Prepares the root for one life of the node, whose private paths must exist. `shared` gives real folders by
-/// their canonical paths in the image. The root also gets the folder `start`. Throws CannotRun.
-ImageRoot image_root_for(const NodeFolder& folder,
-                         const std::map<std::filesystem::path, std::filesystem::path>& shared,
-                         const std::filesystem::path& start, std::uint32_t incarnation);
+/// Prepares the root for one life of the node, whose private paths must exist. Throws CannotRun.
+std::vector<Mount> mounts_of_image(const NodeFolder& folder, const ImageLayout& layout,
+                                   std::uint32_t incarnation);
 
 }  // namespace hearsay::host

@@ -17,6 +17,7 @@
 #include <filesystem>
 #include <fstream>
 #include <mutex>
+#include <ranges>
 #include <string_view>
 
 #include "base/errors.hpp"
@@ -28,8 +29,10 @@ namespace {
 
 constexpr std::string_view kNodeDir = "NODE_DIR=";
 
-std::string assertions_variable(const std::string& folder) {
-  return std::string(kAssertionsVariable) + assertions_of(folder);
+/// The variables that name a node's folder, or one beside it.
+std::array<std::string, 3> variables_of(const std::string& folder) {
+  return {std::string(kNodeDir) + folder, std::string(kAssertionsVariable) + assertions_of(folder),
+          "TMPDIR=" + temporary_folder_of(folder)};
 }
 
 /// The null-terminated array that `execve` takes.
@@ -53,7 +56,7 @@ struct Plan {
   std::array<int, 3> files;
   rlimit open_files;
   SeccompFilter* filter;
-  const PrivatePaths* paths;
+  const Isolation* isolation;
   std::uint64_t capabilities;
 };
 
@@ -91,7 +94,7 @@ void give_up_machine(std::uint64_t kept) {
 [[gnu::noinline]] void become(const Plan& plan) {
   constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
-  const bool has_paths = plan.paths == nullptr || plan.paths->enter();
+  const bool is_isolated = plan.isolation == nullptr || plan.isolation->enter();
   give_up_machine(plan.capabilities);
   syscall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   setrlimit(RLIMIT_NOFILE, &plan.open_files);
@@ -103,7 +106,7 @@ void give_up_machine(std::uint64_t kept) {
   for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &by_default, nullptr, 8);
   for (int file = 0; file < 3; ++file) dup2(plan.files[static_cast<std::size_t>(file)], file);
-  const bool is_there = has_paths && (*plan.folder == 0 || chdir(plan.folder) == 0);
+  const bool is_there = is_isolated && (*plan.folder == 0 || chdir(plan.folder) == 0);
   if (!is_there) syscall(SYS_write, STDERR_FILENO, kNoFolder.data(), kNoFolder.size());
   if ((plan.filter == nullptr || plan.filter->install()) && is_there)
     for (const Plan::Program& program : plan.programs)
@@ -145,8 +148,9 @@ std::vector<std::string> texts_in(const std::string& path) {
 }  // namespace
 
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
-            const PrivatePaths* paths) {
-  Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter, paths, kept_capabilities()};
+            const Isolation* isolation) {
+  Plan plan = {
+      {}, launches.front().folder.c_str(), files, file_limit(), filter, isolation, kept_capabilities()};
   for (const Launch& launch : launches)
     plan.programs.push_back(
         {launch.path.c_str(), pointers_to(launch.arguments), pointers_to(launch.environment)});
@@ -195,7 +199,7 @@ std::optional<Launch> launch_of(pid_t process, const std::string& folder) {
                    .environment = texts_in(self + "environ"),
                    .folder = std::filesystem::read_symlink(self + "cwd", error)};
   const auto names_folder = [&](const std::string& text) {
-    return text.contains(folder) && !text.starts_with(kNodeDir) && text != assertions_variable(folder);
+    return text.contains(folder) && !std::ranges::contains(variables_of(folder), text);
   };
   const bool is_told = std::ranges::any_of(launch.arguments, names_folder) ||
                        std::ranges::any_of(launch.environment, names_folder) || names_folder(launch.folder);
@@ -208,9 +212,9 @@ Launch with_folder(Launch launch, const std::string& folder) {
   const auto old = std::ranges::find_if(launch.environment,
                                         [](const std::string& each) { return each.starts_with(kNodeDir); });
   if (old == launch.environment.end()) return launch;
-  std::ranges::replace(launch.environment, assertions_variable(old->substr(kNodeDir.size())),
-                       assertions_variable(folder));
-  *old = std::string(kNodeDir) + folder;
+  for (const auto& [before, after] :
+       std::views::zip(variables_of(old->substr(kNodeDir.size())), variables_of(folder)))
+    std::ranges::replace(launch.environment, before, after);
   return launch;
 }
 

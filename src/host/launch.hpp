@@ -11,7 +11,7 @@
 #include "base/read_file.hpp"
 #include "host/descriptor.hpp"
 #include "host/filter.hpp"
-#include "host/private_paths.hpp"
+#include "host/isolation.hpp"
 
 namespace hearsay::host {
 
@@ -29,7 +29,7 @@ struct Launch {
 /// If none works, the process exits with 127. `files` become its standard input, output and error. If
 /// `filter` is not null, the calls of the program are trapped. Throws CannotRun if no process can be started.
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
-            const PrivatePaths* paths = nullptr);
+            const Isolation* isolation = nullptr);
 
 /// A file in memory for what a tool prints.
 class ToolOutput {

@@ -3,9 +3,11 @@
 // The machine that a node believes it runs on: its processes, threads, timers and clock. The handlers in
 // syscalls/ work on it, and the supervisor decides which thread goes next.
 
-#include <sys/types.h>
+#include <sys/stat.h>
 
+#include <array>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -17,9 +19,11 @@
 #include "base/process_exit.hpp"
 #include "base/random.hpp"
 #include "base/stall.hpp"
+#include "host/boot.hpp"
 #include "host/busy_loop.hpp"
 #include "host/descriptor.hpp"
 #include "host/end.hpp"
+#include "host/fence.hpp"
 #include "host/process.hpp"
 #include "host/thread.hpp"
 #include "host/traces.hpp"
@@ -48,10 +52,20 @@ struct Timer {
   int overruns = 0;
 };
 
-struct SyncedWrite {
-  pid_t process;
-  int descriptor;
-  std::optional<off_t> end;  ///< nothing: the position of the descriptor
+struct PendingSync {
+  std::filesystem::path place;
+  off_t from;
+  off_t to;
+};
+
+struct ChangedPath {
+  std::filesystem::path place;
+  Change change;
+  Nanos date;
+  bool existed;
+  bool is_new;  ///< If a file has the place afterwards, the call has made it.
+  bool is_resized;
+  std::array<timespec, 2> times = {{{0, UTIME_OMIT}, {0, UTIME_OMIT}}};  ///< as utimensat takes them
 };
 
 struct Machine {
@@ -72,7 +86,11 @@ struct Machine {
   std::vector<std::string> absent = {};                       ///< see NodeSetup
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
 
-  std::vector<Stall> stalls = {};  ///< see NodeSetup
+  // See NodeSetup for these.
+  std::vector<Stall> stalls = {};
+  Boot boot = {};
+  bool traps_files = false;
+  bool keeps_counters = false;
 
   std::shared_ptr<const Container> container = {};
   std::function<pid_t(pid_t)> process_of_server = {};  ///< see NodeSetup
@@ -108,12 +126,14 @@ struct Machine {
   std::function<bool(bool changes_file)> stops_before = {};
   bool has_stopped = false;
 
-  bool creates_files = false;  ///< since the node was last asked
-  bool has_written = false;    ///< a call that still waits has written a part, so a reader may go on
-  int moved_assertions = 0;    ///< how many files of assertions were renamed
+  bool has_opened_own_file = false;  ///< or may have. Until then, each descriptor has its real times
+  bool creates_files = false;        ///< since the node was last asked
+  bool has_written = false;          ///< a call that still waits has written a part, so a reader may go on
+  int moved_assertions = 0;          ///< how many files of assertions were renamed
 
   /// What the last call did in the kernel. Only the next one can see what came of it.
-  std::optional<SyncedWrite> synced_write = {};
+  std::vector<PendingSync> syncs = {};
+  std::vector<ChangedPath> changed_paths = {};
   std::string bound = {};  ///< the path of a new socket
 
   /// Files on their way through a Unix socket, and a process that may just have got some of them.
@@ -121,6 +141,8 @@ struct Machine {
   Process* receives = nullptr;
 
   std::vector<std::weak_ptr<File>> owned = {};  ///< virtual sockets that have an owner
+
+  Nanos date() const { return now + date_of_boot; }
 
   /// The instant at which a clock shows `time`.
   Nanos instant_of(const timespec& time, bool is_date) const {

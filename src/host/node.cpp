@@ -19,6 +19,7 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/free_memory.hpp"
+#include "host/disk.hpp"
 #include "host/last_words.hpp"
 #include "host/launch.hpp"
 #include "host/net/stack.hpp"
@@ -91,7 +92,7 @@ void Node::find_shortcut(Tick now) {
   const Machine& machine = supervisor_->machine();
   if (machine.processes.size() != 1 || machine.ended_count == 0) return;
   const std::optional<Launch> first = begun_;
-  if (!first || !launch_of(process_, setup_.folder)) return;
+  if (!first || has_touched_disk() || !launch_of(process_, setup_.folder)) return;
   kill();
   const std::string own = std::exchange(setup_.folder, setup_.folder + "-again");
   make_folders(setup_.folder, setup_.folder);
@@ -104,6 +105,8 @@ void Node::find_shortcut(Tick now) {
   launch(now);
 }
 
+bool Node::has_touched_disk() const { return setup_.disk != nullptr && setup_.disk->is_touched(); }
+
 void Node::launch(Tick now) {
   const bool has_network = setup_.network != nullptr;
   HEARSAY_CHECK(!has_network || setup_.randomness, "a virtual network needs virtual time");
@@ -115,19 +118,20 @@ void Node::launch(Tick now) {
   for (const Descriptor* ours : {&our_input, &our_output}) fcntl(ours->number(), F_SETFL, O_NONBLOCK);
   standard_.connect(std::move(our_input), std::move(our_output));
   std::optional<SeccompFilter> filter;
-  const bool loads = has_network && !setup_.network->remarks.spared.empty();
   if (setup_.randomness)
-    filter.emplace(SeccompFilter::Traps{setup_.traps_writes, has_network, setup_.traps_files || loads,
-                                        setup_.command.container != nullptr, loads});
+    filter.emplace(SeccompFilter::Traps{setup_.traps_writes || setup_.traps_files, has_network,
+                                        setup_.command.container != nullptr});
   if (filter && setup_.has_debugger) filter->admit_debuggers();
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
-  if (std::error_code error; shortcut && !std::filesystem::is_empty(setup_.folder, error)) shortcut.reset();
+  if (std::error_code error;
+      shortcut && (has_touched_disk() || !std::filesystem::is_empty(setup_.folder, error)))
+    shortcut.reset();
   process_ =
       host::start(shortcut ? std::vector{with_folder(*shortcut, setup_.folder)}
                            : launches_of(setup_.command, setup_.folder),
                   {their_input.number(), their_output.number(), (has_network ? their_output : log).number()},
-                  filter ? &*filter : nullptr, setup_.private_paths.get());
+                  filter ? &*filter : nullptr, setup_.disk != nullptr ? setup_.disk->isolation() : nullptr);
   if (!filter) return;
   if (is_traced_) tracer_ = std::make_unique<Tracer>(std::vector{process_}, process_);
   Files files;
@@ -137,10 +141,13 @@ void Node::launch(Tick now) {
   supervisor_ = std::make_unique<Supervisor>(
       Machine{standard_, filter->listener(), setup_.randomness->with(setup_.incarnation++),
               filter->holds_signals(), setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
-              kDateOfBoot + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000,
+              setup_.boot.date() + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000,
               setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->machine().stalls = setup_.stalls;
+  supervisor_->machine().boot = setup_.boot;
+  supervisor_->machine().traps_files = setup_.traps_files;
+  supervisor_->machine().keeps_counters = setup_.keeps_counters;
   supervisor_->machine().container = setup_.command.container;
   supervisor_->machine().process_of_server = setup_.process_of_server;
   if (setup_.command.container) supervisor_->machine().processes.front()->ids = setup_.command.container->ids;

@@ -16,6 +16,7 @@
 #include "base/random.hpp"
 #include "base/stall.hpp"
 #include "base/time.hpp"
+#include "host/boot.hpp"
 #include "host/busy_loop.hpp"
 #include "host/command.hpp"
 #include "host/end.hpp"
@@ -58,16 +59,20 @@ struct NodeSetup {
   /// likes.
   bool has_debugger = false;
 
-  /// In virtual time: whether calls that change files are trapped. `disk` needs that, and hears of all syncs.
+  /// In virtual time: whether a thread can lose its turn at a call that changes a file, or the node stop
+  /// there.
   bool traps_files = false;
-  Disk* disk = nullptr;
 
+  /// Without a disk, the program may change the real files.
+  Disk* disk = nullptr;
+  bool keeps_counters = false;  ///< In virtual time, gcov adds to its real files.
+
+  Boot boot = {};
   Duration clock_step = 0;  ///< by how much its wall clock is ahead
 
   /// In virtual time: the processor time after which a program that does not rest hangs.
   Duration hangs_after = 20 * kSecond;
 
-  std::shared_ptr<const PrivatePaths> private_paths = {};
   std::vector<std::string> absent = {};  ///< in virtual time: the paths that it cannot open
   std::vector<Stall> stalls = {};        ///< in virtual time. Their delays add up
 
@@ -194,6 +199,7 @@ class Node {
   std::string last_words() const;
 
  private:
+  bool has_touched_disk() const;
   void launch(Tick now);
   void find_shortcut(Tick now);
   void signal(int number) const;

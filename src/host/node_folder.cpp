@@ -19,11 +19,31 @@ namespace hearsay::host {
 namespace fs = std::filesystem;
 
 bool is_within(const fs::path& path, const fs::path& folder) {
-  return std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first == folder.end();
+  const std::string& text = path.native();
+  const std::string& start = folder.native();
+  return text.starts_with(start) &&
+         (text.size() == start.size() || start.ends_with('/') || text[start.size()] == '/');
 }
 
-NodeFolder::NodeFolder(Path path, const std::vector<std::string>& private_paths, Path root)
-    : path_(std::move(path)), root_(std::move(root)) {
+Areas::const_iterator area_above(const Areas& areas, const fs::path& seen) {
+  auto nearest = areas.end();
+  for (auto each = areas.begin(); each != areas.end(); ++each)
+    if (is_within(seen, each->first)) nearest = each;
+  return nearest;
+}
+
+std::string short_name_of(const fs::path& seen) {
+  std::error_code error;
+  const fs::path working = fs::current_path(error);
+  if (error || working == "/" || !is_within(seen, working)) return seen;
+  return "." + seen.native().substr(working.native().size());
+}
+
+NodeFolder::NodeFolder(Path path, const std::vector<std::string>& private_paths, Path root, Areas areas)
+    : path_(std::move(path)),
+      temporary_(temporary_folder_of(path_)),
+      root_(std::move(root)),
+      areas_(std::move(areas)) {
   std::set<Path> all;
   for (const std::string& each : private_paths) {
     const std::optional<Path> canonical = resolved(each);
@@ -33,6 +53,11 @@ NodeFolder::NodeFolder(Path path, const std::vector<std::string>& private_paths,
   }
   for (const Path& each : all)
     if (!private_above(each)) private_paths_.insert(each);
+  std::erase_if(areas_, [this](const auto& each) {
+    return private_above(each.first) || is_within(each.first, of_run());
+  });
+  for (const auto& [folder, area] : areas_)
+    if (area == Area::layer) covered_.push_back(folder);
 }
 
 std::optional<fs::path> NodeFolder::private_above(const Path& seen) const {
@@ -41,16 +66,55 @@ std::optional<fs::path> NodeFolder::private_above(const Path& seen) const {
   return found == private_paths_.end() ? std::nullopt : std::optional(*found);
 }
 
+Area NodeFolder::area_of(const Path& seen) const {
+  if (place_of(seen)) return Area::own;
+  const auto above = area_above(areas_, seen);
+  const Area area = above == areas_.end() ? Area::real : above->second;
+  if (!is_within(seen, of_run())) return area;
+  return area == Area::shared || is_for_hearsay(seen) ? Area::shared : Area::real;
+}
+
+bool NodeFolder::is_for_hearsay(const Path& seen) const {
+  return is_within(seen, counters_in(of_run())) || is_within(seen, Path(assertions_of(path_)).parent_path());
+}
+
 /// No private path hides the folder of the run.
 std::optional<fs::path> NodeFolder::place_of(const Path& seen) const {
-  if (is_within(seen, path_)) return seen;
-  if (is_within(seen, of_run()) || !private_above(seen)) return {};
+  if (is_within(seen, path_) || is_within(seen, temporary_)) return seen;
+  if (!private_above(seen) || is_within(seen, of_run())) return {};
   return inside(seen);
 }
 
-std::string NodeFolder::name_of(const Path& place) const {
+std::optional<fs::path> NodeFolder::place_on_disk(const Path& seen) const {
+  if (area_of(seen) != Area::layer) return place_of(seen);
+  const Path& covered = area_above(areas_, seen)->first;
+  const Path changes =
+      changed_in_layer() / std::to_string(std::ranges::find(covered_, covered) - covered_.begin());
+  return seen == covered ? changes : changes / seen.lexically_relative(covered);
+}
+
+fs::path NodeFolder::changed_in_layer() const { return layer_of(path_) / "changes"; }
+
+std::vector<fs::path> NodeFolder::folders_on_disk() const {
+  std::vector<Path> all = {path_};
+  if (!is_in_image()) all.push_back(temporary_);
+  if (!covered_.empty()) all.push_back(changed_in_layer());
+  return all;
+}
+
+fs::path NodeFolder::seen_at(const Path& place) const {
+  for (std::size_t i = 0; i < covered_.size(); ++i)
+    if (const Path changes = changed_in_layer() / std::to_string(i); is_within(place, changes))
+      return place == changes ? covered_[i] : covered_[i] / place.lexically_relative(changes);
   const Path seen = "/" / place.lexically_relative(path_ / "private");
-  return private_above(seen) ? seen : place.lexically_relative(path_);
+  return is_within(place, path_) && private_above(seen) ? seen : place;
+}
+
+std::string NodeFolder::name_of(const Path& place) const {
+  if (is_within(place, temporary_)) return "$TMPDIR" / place.lexically_relative(temporary_);
+  const Path seen = seen_at(place);
+  if (seen == place) return place.lexically_relative(path_);
+  return is_in_image() || is_within(place, path_) ? seen.string() : short_name_of(seen);
 }
 
 /// The canonical form of an absolute path, as programs see it. Its end may be missing. Nothing if its links
@@ -64,6 +128,7 @@ std::optional<fs::path> NodeFolder::resolved(const Path& seen) const {
 /// folder on which that is mounted.
 std::vector<fs::path> NodeFolder::make() const {
   std::vector<Path> made = make_folders(of_run(), path_);
+  if (!is_in_image()) made.append_range(make_folders(of_run(), temporary_));
   const auto make_inside = [&](const Path& seen) {
     const std::vector<Path> more = make_folders(of_run(), inside(seen));
     made.append_range(more);

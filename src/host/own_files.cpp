@@ -118,6 +118,10 @@ Descriptor open_to_write(const fs::path& path, int flags) {
 
 void remove_tree(const fs::path& path) { remove_in(open_folder(path.parent_path()), path.filename()); }
 
+bool can_be_copied(const struct stat& is) {
+  return geteuid() == 0 || (is.st_uid == geteuid() && is.st_gid == getegid());
+}
+
 WriteAccess::WriteAccess(const fs::path& path)
     : handle_(handle_in(open_folder(path.parent_path()), path.filename())), before_(allow_all(handle_)) {}
 

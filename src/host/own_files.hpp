@@ -3,7 +3,7 @@
 // Changes files that nodes can reach, too. A node may leave a link anywhere among them, so nothing here
 // follows a link, in any part of a path. So a path must have been canonical before a node ran.
 
-#include <sys/types.h>
+#include <sys/stat.h>
 
 #include <filesystem>
 #include <functional>
@@ -34,6 +34,13 @@ Descriptor open_to_write(const std::filesystem::path& path, int flags);
 
 /// Removes a file, a link, or a folder with all that it has, also if that is read-only.
 void remove_tree(const std::filesystem::path& path);
+
+/// Whether a layer can take its own copy of a real file or folder. Without root, it knows only our user and
+/// our group.
+bool can_be_copied(const struct stat& is);
+
+/// Whether a file in a layer says that the real one is removed.
+inline bool is_removal(const struct stat& is) { return S_ISCHR(is.st_mode) && is.st_rdev == 0; }
 
 /// While this exists, we can change a folder or a file, whatever its mode. Links and files with several
 /// names stay as they are.

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <csignal>
 #include <cstring>
 #include <map>
@@ -72,9 +73,13 @@ bool Process::write(std::uint64_t address, const void* from, std::size_t size) c
 }
 
 std::string Process::text_at(std::uint64_t address) const {
-  std::array<char, 256> text = {};
-  read(address, text.data(), text.size() - 1);  // a short read leaves zeros
-  return text.data();
+  std::string all;
+  for (std::array<char, 256> text = {}; all.size() < PATH_MAX; text = {}) {
+    read(address + all.size(), text.data(), text.size() - 1);  // a short read leaves zeros
+    all += text.data();
+    if (std::strlen(text.data()) < text.size() - 1) break;
+  }
+  return all;
 }
 
 bool Process::begin(Nanos date_of_boot) {

@@ -46,7 +46,7 @@ class Process {
     if (address != 0) write(address, &value, sizeof value);
   }
 
-  /// The beginning of the null-terminated text at an address.
+  /// The null-terminated text at an address, or as much of it as a path may have.
   std::string text_at(std::uint64_t address) const;
 
   /// Whether the process is new or called exec, and has made no trapped call since.

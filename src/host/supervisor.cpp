@@ -49,7 +49,7 @@ Supervisor::~Supervisor() {
 
 void Supervisor::run(Tick now) {
   StreamEnd& standard = machine_.standard;
-  machine_.began = machine_.now = std::max(machine_.now, kUpAtZero + now * 1000);
+  machine_.began = machine_.now = std::max(machine_.now, machine_.boot.up_at_zero + now * 1000);
   ++events_;
   first_call_ = machine_.calls;
   silence_ = {};
@@ -119,7 +119,7 @@ void Supervisor::rest() {
   for (const auto& thread : machine_.threads)
     if (thread->state == Thread::State::waiting) next = std::min(next, thread->wait.until);
   for (const Timer& timer : machine_.timers) next = std::min(next, timer.at);
-  next_ = next == kForever || machine_.has_stopped ? kNever : (next - kUpAtZero + 999) / 1000;
+  next_ = next == kForever || machine_.has_stopped ? kNever : (next - machine_.boot.up_at_zero + 999) / 1000;
 }
 
 // ---- Calls come.
@@ -149,14 +149,38 @@ void Supervisor::hear_call() {
     hear(call);
 }
 
+/// A thread that makes only quiet calls may wait for another one in a loop. So after many, they count.
+bool Supervisor::answers_quietly(Thread& thread, const seccomp_notif& call) {
+  constexpr std::uint64_t kMaxInARow = 10'000;
+  constexpr std::uint64_t kSome = 100;
+  const TrappedCall& row = trapped_call(call.data.nr, machine_.network != nullptr);
+  quiet_calls_ = is_quiet(machine_, row, call.data) ? quiet_calls_ + 1 : 0;
+  if (quiet_calls_ == 0 || quiet_calls_ > kMaxInARow || thread.process->may_be_new() ||
+      thread.state != Thread::State::running)
+    return false;
+  if (quiet_calls_ % kSome == 0) {
+    mind_caller();
+    mind_work();
+  }
+  thread.call = call;
+  Syscall quiet(machine_, thread);
+  note_last_change(machine_);
+  mind_write(quiet);
+  const SyscallResult answer = row.is_write ? SyscallResult::go_on() : row.handle(quiet);
+  if (answer.kind == SyscallResult::Kind::wait) return false;
+  send(thread, answer);
+  return true;
+}
+
 /// While several threads run, the order of their calls is chance. So no handler sees a call until all others
 /// have stopped.
 void Supervisor::hear(const seccomp_notif& call) {
   silence_.in_a_row = 0;
-  count_work();
   count_call(call.data.nr);
   const auto id = static_cast<pid_t>(call.pid);
   const auto known = std::ranges::find(machine_.threads, id, &Thread::id);
+  if (known != machine_.threads.end() && answers_quietly(**known, call)) return;
+  count_work();
   Thread& thread = known == machine_.threads.end() ? add_thread(id) : **known;
   thread.call = call;
   thread.state = Thread::State::unhandled;
@@ -208,18 +232,17 @@ void Supervisor::handle(Thread& thread) {
   const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
   thread.process->last_caller = thread.id;
   mind_busy_loop(thread, row);
-  note_synced_write(machine_);
+  note_last_change(machine_);
   note_bound_socket(machine_);
   take_passed_files(machine_);
   signal_owners(machine_);
-  if (machine_.network != nullptr) note_rereading(call);
   if (const Nanos stall = std::exchange(thread.is_late, false) ? 0 : stall_before(row); stall > 0) {
     thread.is_late = true;
     thread.process->output.add_stall(stall);
     return settle(thread, SyscallResult::wait({.until = call.after(stall)}));
   }
   machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
-  if (!machine_.has_stopped) mind_synced_write(call);
+  if (!machine_.has_stopped) mind_write(call);
   settle(thread, machine_.has_stopped ? SyscallResult::wait({}) : row.handle(call));
 }
 
@@ -242,14 +265,8 @@ void Supervisor::settle(Thread& thread, const SyscallResult& answer) {
   if (!is_running(spinner_) && !give_turn(&thread)) try_turn(thread);
 }
 
-void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
-  if (machine_.has_new_signals && machine_.holds_signals) await_sleep(thread);
-  if (last_process_ != thread.process && last_process_ != nullptr)
-    machine_.now = std::max(machine_.now, last_process_->clock());
-  last_process_ = thread.process;
-  thread.state = Thread::State::running;
-  thread.has_signal = false;
-  thread.process->resume_at(machine_.now);
+/// Returns false if a signal has ended the call or the thread.
+bool Supervisor::send(const Thread& thread, const SyscallResult& answer) const {
   seccomp_notif_resp response = {};
   response.id = thread.call.id;
   if (answer.kind != SyscallResult::Kind::give)
@@ -258,8 +275,18 @@ void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
     response.error = static_cast<std::int32_t>(answer.result);
   else
     response.val = answer.result;
-  if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) != 0)
-    return;  // a signal ended the call or the thread
+  return ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) == 0;
+}
+
+void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
+  if (machine_.has_new_signals && machine_.holds_signals) await_sleep(thread);
+  if (last_process_ != thread.process && last_process_ != nullptr)
+    machine_.now = std::max(machine_.now, last_process_->clock());
+  last_process_ = thread.process;
+  thread.state = Thread::State::running;
+  thread.has_signal = false;
+  thread.process->resume_at(machine_.now);
+  if (!send(thread, answer)) return;
   if (answer.kind == SyscallResult::Kind::fork) {
     birth_ = {thread.process, (answer.result & CLONE_THREAD) == 0};
     if ((answer.result & CLONE_VFORK) != 0) thread.state = Thread::State::vforked;

@@ -15,9 +15,9 @@
 // Only one thread of a node runs at a time. It may lose its turn at any trapped call, and the seed chooses
 // which thread goes next. So the same seed gives the same run, even on a busy machine.
 //
-// A thread may wait in a call that is not trapped, such as for a lock on a file. That breaks the law: the
-// thread sleeps although we trapped no call of it. Then virtual time is wrong for this program, and we throw
-// NotVirtual.
+// A thread may wait in a call that is not trapped, such as for a semaphore of System V. That breaks the law:
+// the thread sleeps although we trapped no call of it. Then virtual time is wrong for this program, and we
+// throw NotVirtual.
 //
 // syscalls/table.cpp lists the trapped calls and their handlers.
 
@@ -106,11 +106,13 @@ class Supervisor {
   void rest();
   bool is_running(const Thread* except = nullptr) const;
   void hear_call();
+  bool answers_quietly(Thread& thread, const seccomp_notif& call);
   void hear(const seccomp_notif& call);
   bool loses_turn(const Thread& thread);
   Nanos stall_before(const TrappedCall& row) const;
   void handle(Thread& thread);
   void settle(Thread& thread, const SyscallResult& answer);
+  bool send(const Thread& thread, const SyscallResult& answer) const;
   void resume(Thread& thread, const SyscallResult& answer);
   bool give_turn(const Thread* not_to = nullptr);
   bool try_turn(Thread& thread);
@@ -159,6 +161,7 @@ class Supervisor {
   std::uint64_t events_ = 0;                  // counts whatever may end a wait
   std::uint64_t first_call_ = 0;              // of this `run`
   std::optional<std::uint64_t> hidden_work_;  // of the network, when the node last rested
+  std::uint64_t quiet_calls_ = 0;             // in a row
   Silence silence_;
   Instant instant_;
   std::vector<seccomp_notif> early_calls_;  // that came while we waited for a debugger

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <sys/inotify.h>
 #include <sys/resource.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -61,10 +62,30 @@ Descriptor handle_of(const fs::path& path) {
   return {};
 }
 
-/// It may be read-only.
-void cut_file(const fs::path& path, off_t length) {
-  const WriteAccess file(path);
-  std::ignore = truncate(path.c_str(), length);
+Descriptor open_to_read(const Descriptor& handle) {
+  return Descriptor(open(handle.path().c_str(), O_RDONLY | O_CLOEXEC));
+}
+
+std::uint64_t count_overwritten(const Descriptor& handle, const OldBytes& old) {
+  return old.is_empty() ? 0 : old.count_changed(open_to_read(handle).number());
+}
+
+/// The file may be read-only.
+void restore_content(const fs::path& path, const OldBytes& old, off_t length) {
+  const mode_t mode = status_at(path).st_mode;
+  chmod(path.c_str(), mode | S_IRUSR | S_IWUSR);
+  const Descriptor file(open(path.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC));
+  if (!file || !old.write_back(file.number()) || ftruncate(file.number(), length) != 0)
+    throw CannotRun(fmt::format("cannot restore the synced file {} after a loss of power: {}",
+                                quoted_output(path.filename().string()), std::strerror(errno)));
+  chmod(path.c_str(), mode);
+}
+
+/// In a layer, this mark says that a folder has taken the place of the real one.
+void copy_mark_of_layer(const Descriptor& folder, const fs::path& copy) {
+  constexpr const char* kName = "user.overlay.opaque";
+  if (char value = 0; getxattr(folder.path().c_str(), kName, &value, 1) == 1)
+    setxattr(copy.c_str(), kName, &value, 1, 0);
 }
 
 Descriptor watch_names(const fs::path& folder) {
@@ -92,45 +113,69 @@ std::optional<std::set<std::string>> changed_names(const Descriptor& changes) {
 
 }  // namespace
 
-SyncedData::SyncedData(fs::path folder) : folder_(std::move(folder)), root_(status_at(folder_).st_ino) {
-  kept_[root_] = {.handle = handle_of(folder_), .mode = status_at(folder_).st_mode};
+SyncedData::SyncedData(const std::vector<fs::path>& folders, const std::set<ino_t>& mapped)
+    : mapped_(&mapped) {
+  for (const fs::path& folder : folders)
+    if (const struct stat is = status_at(folder); S_ISDIR(is.st_mode)) {
+      roots_[folder] = is.st_ino;
+      kept_[is.st_ino] = {.handle = handle_of(folder), .mode = is.st_mode};
+    }
   sync_all();
 }
 
-// ---- Programs sync.
+// ---- Programs write and sync.
 
-void SyncedData::sync_all() {
-  sync(folder_);
-  walk(folder_, [this](const fs::path& path) {
-    if (!S_ISLNK(status_at(path).st_mode)) sync(path);
-  });
+void SyncedData::before_write(ino_t file, ByteRange bytes) {
+  const auto known = kept_.find(file);
+  if (known == kept_.end() || !S_ISREG(known->second.mode) || bytes.from >= known->second.length) return;
+  Kept& kept = known->second;
+  if (const Descriptor content = open_to_read(kept.handle))
+    kept.overwritten.save(content.number(), bytes.from, std::min(bytes.to, kept.length));
+  else
+    error_ = std::generic_category().message(errno);
 }
 
-bool SyncedData::sync(const fs::path& path, std::optional<off_t> until) {
+void SyncedData::sync_all() {
+  for (const auto& [folder, number] : roots_) {
+    sync(folder);
+    walk(folder, [this](const fs::path& path) {
+      if (!S_ISLNK(status_at(path).st_mode)) sync(path);
+    });
+  }
+}
+
+void SyncedData::sync(const fs::path& path, ByteRange bytes, off_t min_length) {
   struct stat is = {};
-  if (stat(path.c_str(), &is) != 0 || (!S_ISREG(is.st_mode) && !S_ISDIR(is.st_mode))) return true;
+  if (stat(path.c_str(), &is) != 0 || (!S_ISREG(is.st_mode) && !S_ISDIR(is.st_mode))) return;
   std::error_code is_deleted;
   const fs::path real = fs::canonical(path, is_deleted);
-  if (!is_deleted && !keep_path(real)) return !S_ISREG(is.st_mode);
+  if (!is_deleted && !keep_path(real)) return;
   const auto known = kept_.find(is.st_ino);
   off_t& length = known == kept_.end() ? nameless_[is.st_ino] : known->second.length;
-  length = std::min(is.st_size, std::max(length, until.value_or(is.st_size)));
+  const off_t before = std::exchange(length, std::min(is.st_size, std::max({length, bytes.to, min_length})));
+  if (known != kept_.end())
+    for (const ByteRange& each : {bytes, ByteRange{length}})
+      known->second.overwritten.forget(each.from, each.to);
+  if (mapped_->contains(is.st_ino))
+    for (const ByteRange& each : {bytes, ByteRange{before}}) before_write(is.st_ino, each);
   if (S_ISDIR(is.st_mode) && !is_deleted) keep_names(is.st_ino, real);
   while (!dropped_.empty()) {
     const ino_t file = dropped_.back();
     dropped_.pop_back();
     forget(file);
   }
-  return true;
 }
 
-/// Returns false if the path is not in the folder.
+/// Returns false if the path is in none of the folders.
 bool SyncedData::keep_path(const fs::path& path) {
-  auto [outer, inner] = std::mismatch(folder_.begin(), folder_.end(), path.begin(), path.end());
-  if (outer != folder_.end()) return false;
-  ino_t folder = root_;
-  for (fs::path walked = folder_; inner != path.end(); ++inner) folder = keep_name(folder, walked /= *inner);
-  return true;
+  for (const auto& [root, number] : roots_) {
+    auto [outer, inner] = std::mismatch(root.begin(), root.end(), path.begin(), path.end());
+    if (outer != root.end()) continue;
+    ino_t folder = number;
+    for (fs::path walked = root; inner != path.end(); ++inner) folder = keep_name(folder, walked /= *inner);
+    return true;
+  }
+  return false;
 }
 
 /// A rename is atomic, so the file loses the names that it no longer has.
@@ -190,9 +235,10 @@ void SyncedData::forget(ino_t file) {
   if (status_at(now).st_ino == file)
     keep_path(now);
   else if (status_of_handle(kept.handle).st_nlink > 0)
-    walk(folder_, [&](const fs::path& path) {
-      if (status_at(path).st_ino == file) keep_path(path);
-    });
+    for (const auto& [root, number] : roots_)
+      walk(root, [&](const fs::path& path) {
+        if (status_at(path).st_ino == file) keep_path(path);
+      });
   if (!kept.places.empty()) return;
   for (const auto& [name, inner] : std::map(kept.names)) drop({file, name}, inner);
   kept_.erase(found);
@@ -209,9 +255,18 @@ void SyncedData::compare(const Kept& folder, const fs::path& path, const Name& n
     const struct stat is = status_at(each);
     const auto name = folder.names.find(each.filename());
     if (name == folder.names.end() || name->second != is.st_ino) {
-      losses.push_back((name == folder.names.end() ? "all of " : "the new ") + shown_path(each));
+      const char* const what = is_removal(is)               ? "the removal of "
+                               : name == folder.names.end() ? "all of "
+                                                            : "the new ";
+      losses.push_back(what + shown_path(each));
     } else if (const Kept& file = kept_.at(is.st_ino); S_ISDIR(is.st_mode)) {
       compare(file, each, name_of, losses);
+    } else if (S_ISREG(is.st_mode) && is.st_size < file.length) {
+      losses.push_back("the truncation of " + shown_path(each));
+    } else if (const std::uint64_t count = count_overwritten(file.handle, file.overwritten); count > 0) {
+      const auto appended = static_cast<std::uint64_t>(is.st_size - file.length);
+      losses.push_back(
+          fmt::format("{} of {}", format_count(count + appended, "changed byte"), shown_path(each)));
     } else if (S_ISREG(is.st_mode) && is.st_size > file.length) {
       losses.push_back(fmt::format("{} {} of {}", file.length == 0 ? "all" : "the last",
                                    format_count(static_cast<std::uint64_t>(is.st_size - file.length), "byte"),
@@ -224,32 +279,37 @@ void SyncedData::compare(const Kept& folder, const fs::path& path, const Name& n
 
 std::vector<std::string> SyncedData::losses(const Name& name) const {
   std::vector<std::string> all;
-  compare(kept_.at(root_), folder_, name, all);
+  for (const auto& [root, number] : roots_) compare(kept_.at(number), root, name, all);
   return all;
 }
 
 struct SyncedData::Rebuilt {
-  std::map<ino_t, nlink_t> names;  // how many each file has in the old folder
-  std::map<ino_t, fs::path> made;  // the first new name of each file
-  std::map<fs::path, off_t> cuts;
+  const Replaced& replaced;
+  std::map<ino_t, nlink_t> names = {};  // how many each file has in the old folders
+  std::map<ino_t, fs::path> made = {};  // the first new name of each file
+  std::map<fs::path, const Kept*> changed = {};
 };
 
-/// A file that has no name any more can only be copied. So is one that must be cut, and that has a name
-/// outside of the folder, too.
+/// A file that has no name any more can only be copied. So is one that must change, and that has a name
+/// outside of the folders, too.
 void SyncedData::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt) const {
-  const auto give_owner_and_mode = [](const Kept& file, const fs::path& target) {
+  const auto make_like = [&](const Kept& file, const fs::path& target) {
+    if (rebuilt.replaced) rebuilt.replaced(file.handle.path(), target);
     const struct stat is = status_of_handle(file.handle);
     std::ignore = lchown(target.c_str(), is.st_uid, is.st_gid);
     if (file.mode != 0) chmod(target.c_str(), file.mode);  // 0: the node has removed its folder
   };
   fs::create_directory(path);
+  copy_mark_of_layer(folder.handle, path);
   for (const auto& [name, number] : folder.names) {
     const Kept& file = kept_.at(number);
     const fs::path target = path / name;
     const auto [first, is_first] = rebuilt.made.try_emplace(number, target);
     const fs::path source = is_first ? fs::path(file.handle.path()) : first->second;
     const struct stat is = status_of_handle(file.handle);
-    const bool is_cut = is_first && S_ISREG(file.mode) && is.st_size > file.length;
+    const bool is_changed =
+        is_first && S_ISREG(file.mode) &&
+        (is.st_size != file.length || count_overwritten(file.handle, file.overwritten) > 0);
     std::array<char, PATH_MAX> link = {};
     std::error_code error;
     if (S_ISDIR(file.mode)) {
@@ -257,7 +317,7 @@ void SyncedData::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebu
     } else if (S_ISLNK(file.mode)) {
       if (readlinkat(file.handle.number(), "", link.data(), link.size() - 1) > 0)
         fs::create_symlink(link.data(), target);
-    } else if ((is_cut && is.st_nlink > rebuilt.names[number]) ||
+    } else if ((is_changed && is.st_nlink > rebuilt.names[number]) ||
                linkat(AT_FDCWD, source.c_str(), AT_FDCWD, target.c_str(), AT_SYMLINK_FOLLOW) != 0) {
       if (S_ISREG(file.mode))
         fs::copy_file(source, target, error);
@@ -266,24 +326,30 @@ void SyncedData::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebu
       if (error)
         throw CannotRun(fmt::format("cannot restore the synced file {} after a loss of power: {}",
                                     quoted_output(name), error.message()));
-      give_owner_and_mode(file, target);
+      make_like(file, target);
     }
-    if (is_cut) rebuilt.cuts[target] = file.length;
+    if (is_changed) rebuilt.changed[target] = &file;
   }
-  give_owner_and_mode(folder, path);
+  make_like(folder, path);
 }
 
-void SyncedData::restore() const {
-  const fs::path anew = folder_.string() + ".synced";
-  make_folders(folder_.parent_path(), folder_.parent_path());
-  const WriteAccess of_run(folder_.parent_path());
-  remove_tree(anew);
-  Rebuilt rebuilt;
-  walk(folder_, [&](const fs::path& path) { ++rebuilt.names[status_at(path).st_ino]; });
-  rebuild(kept_.at(root_), anew, rebuilt);
-  remove_tree(folder_);
-  for (const auto& [path, length] : rebuilt.cuts) cut_file(path, length);
-  fs::rename(anew, folder_);
+void SyncedData::restore(const Replaced& replaced) const {
+  const auto anew = [](const fs::path& root) { return fs::path(root.string() + ".synced"); };
+  Rebuilt rebuilt = {replaced};
+  for (const auto& [root, number] : roots_)
+    walk(root, [&](const fs::path& path) { ++rebuilt.names[status_at(path).st_ino]; });
+  for (const auto& [root, number] : roots_) {
+    make_folders(root.parent_path(), root.parent_path());
+    const WriteAccess parent(root.parent_path());
+    remove_tree(anew(root));
+    rebuild(kept_.at(number), anew(root), rebuilt);
+  }
+  for (const auto& [path, file] : rebuilt.changed) restore_content(path, file->overwritten, file->length);
+  for (const auto& [root, number] : roots_) {
+    const WriteAccess parent(root.parent_path());
+    remove_tree(root);
+    fs::rename(anew(root), root);
+  }
 }
 
 }  // namespace hearsay::host

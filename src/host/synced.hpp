@@ -1,42 +1,54 @@
 #pragma once
 
-// What is synced of a folder. No data is copied: a file keeps the length that it had when it was last synced,
-// and a folder keeps its names. An open descriptor keeps a file alive that the program has since deleted or
-// replaced. So overwritten bytes survive, which a real disk may also allow.
+// What is synced of some folders. A file keeps the length that it had when it was last synced, and the bytes
+// that were overwritten since. A folder keeps its names. An open descriptor keeps a file alive that the
+// program has since deleted or replaced.
 
 #include <sys/stat.h>
 
 #include <filesystem>
 #include <functional>
+#include <limits>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "host/descriptor.hpp"
+#include "host/old_bytes.hpp"
 
 namespace hearsay::host {
 
+/// By default, it is the whole file.
+struct ByteRange {
+  off_t from = 0;
+  off_t to = std::numeric_limits<off_t>::max();
+};
+
 class SyncedData {
  public:
-  /// All that the folder has now is synced. Its path must be canonical.
-  explicit SyncedData(std::filesystem::path folder);
+  /// All that the folders have now is synced. Their paths must be canonical. Programs may write to the
+  /// `mapped` files unseen, so all bytes of those are copied. That set must outlive this object.
+  SyncedData(const std::vector<std::filesystem::path>& folders, const std::set<ino_t>& mapped);
 
-  /// A file keeps its length, and a folder its names. Each also keeps its own path. With `until`, a file
-  /// keeps only so many bytes, or as many as before. `path` may be /proc/PID/fd/N. Returns false if it is a
-  /// file outside of the folder.
-  bool sync(const std::filesystem::path& path, std::optional<off_t> until = {});
+  void before_write(ino_t file, ByteRange bytes);
+
+  /// A file keeps these bytes, and a folder its names. Each also keeps its own path. The file keeps its
+  /// length up to the end of the bytes, and up to `min_length`. `path` may be /proc/PID/fd/N. A file outside
+  /// of the folders is ignored.
+  void sync(const std::filesystem::path& path, ByteRange bytes = {}, off_t min_length = 0);
   void sync_all();
 
-  /// What the folder has beyond that: `the last 9 bytes of "journal"`.
+  /// What the folders have beyond that: `the last 9 bytes of "journal"`.
   /// `name` gives what users call a path.
   using Name = std::function<std::string(const std::filesystem::path&)>;
   std::vector<std::string> losses(const Name& name) const;
 
-  /// Takes that from the folder. Afterwards this object is of no use.
-  void restore() const;
+  /// Takes that from the folders. Afterwards this object is of no use. `replaced` hears of each file and
+  /// folder whose place a copy takes.
+  using Replaced = std::function<void(const std::filesystem::path& old, const std::filesystem::path& copy)>;
+  void restore(const Replaced& replaced) const;
 
   /// Why some file is not held; empty: all are.
   const std::string& error() const { return error_; }
@@ -48,6 +60,7 @@ class SyncedData {
   struct Kept {
     std::set<Place> places = {};
     off_t length = 0;
+    OldBytes overwritten = {};
     Descriptor handle = {};
     mode_t mode = 0;
     std::map<std::string, ino_t> names = {};
@@ -65,8 +78,8 @@ class SyncedData {
   struct Rebuilt;
   void rebuild(const Kept& folder, const std::filesystem::path& path, Rebuilt& rebuilt) const;
 
-  std::filesystem::path folder_;
-  ino_t root_ = 0;
+  std::map<std::filesystem::path, ino_t> roots_;
+  const std::set<ino_t>* mapped_;
   std::map<ino_t, Kept> kept_;
   std::map<ino_t, off_t> nameless_;  // the lengths of files that had no name when they were synced
   std::vector<ino_t> dropped_;       // that may have lost their last place

@@ -136,6 +136,9 @@ struct ProgramResult {
   /// The files of some node have changed while clients wrote. Stores do not keep it.
   bool has_changed_files = false;
 
+  /// A restart has lost writes, and the nodes neither load nor sync a file. Stores do not keep it.
+  bool seems_in_memory = false;
+
   /// It counts this run, and all further runs that its result has needed. Stores do not keep it.
   SearchEffort effort = {};
 

@@ -114,9 +114,10 @@ struct RunLog {
   std::vector<Start> starts = {};  ///< each different one once
   std::vector<ResourceUsage> usage = {};
   std::map<NodeId, std::vector<std::string>> stacks =
-      {};                    ///< of nodes that run, but no longer answer in the end
-  std::string history = {};  ///< as lines of JSON
-  std::string pcap = {};     ///< of servers: all packets between machines, as a file
+      {};                                    ///< of nodes that run, but no longer answer in the end
+  std::map<NodeId, std::string> files = {};  ///< a line for each that the node has on its disk in the end
+  std::string history = {};                  ///< as lines of JSON
+  std::string pcap = {};                     ///< of servers: all packets between machines, as a file
   bool is_whole = true;
   /// The bodies of messages are any bytes, not JSON, and those of clients are left out.
   bool has_packets = false;

@@ -28,7 +28,8 @@ struct Mount {
   std::string shared = {};               ///< All mounts with this name show the same folder.
   bool is_empty = false;                 ///< It begins without the files of the image.
   bool is_temporary = false;             ///< It is empty at each start.
-  bool is_secret = false;                ///< Summaries mask its text.
+  bool is_read_only = false;
+  bool is_secret = false;  ///< Summaries mask its text.
 };
 
 /// What a container waits for before its first start.
@@ -63,6 +64,7 @@ struct Container {
   std::string stop_signal = {};
   Duration stop_grace = 10 * kSecond;
   bool has_init = false;
+  bool is_read_only = false;        ///< It can change only its volumes.
   bool needs_first_run = true;      ///< A first run must still find its ports and its program.
   std::optional<bool> is_job = {};  ///< If this is not known, it may exit with 0, and nobody waits for that.
   std::optional<std::uint32_t> address = {};

@@ -44,6 +44,7 @@ Mount read_mount(Node& node, std::vector<InputProblem>& problems) {
   fields.read(keys.shared, mount.shared);
   fields.read(keys.empty, mount.is_empty);
   fields.read(keys.temporary, mount.is_temporary);
+  fields.read(keys.read_only, mount.is_read_only);
   fields.read(keys.secret, mount.is_secret);
   fields.finish();
   return mount;
@@ -171,6 +172,7 @@ std::optional<Container> read_container(Fields& nodes, std::vector<InputProblem>
   fields.read(keys.stop_signal, container.stop_signal);
   fields.read(keys.stop_grace, container.stop_grace);
   fields.read(keys.init, container.has_init);
+  fields.read(keys.read_only, container.is_read_only);
   fields.read(keys.job, container.is_job);
   fields.read(keys.first_run, container.needs_first_run);
   fields.read(keys.address, container.address);

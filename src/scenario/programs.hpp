@@ -98,6 +98,7 @@ struct ProgramConfig {
   std::optional<Duration> expires = {};            ///< no node needs a version that is older
   std::vector<std::string> passed_variables = {};  ///< the names in `pass_env`
   std::vector<std::string> absent = {};            ///< the paths of files that no node can open
+  std::vector<std::string> shared = {};            ///< Nodes change these real files and folders.
   std::vector<std::string> outside = {};  ///< Nodes may try to reach these addresses without a warning.
 
   std::string coverage = {};  ///< This folder collects the counters of coverage, unless it is empty.

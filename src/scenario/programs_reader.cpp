@@ -133,6 +133,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.take(keys.secrets);  // `reveal_secrets` has read it.
   fields.read(keys.pass_env, programs.passed_variables);
   fields.read(keys.absent, programs.absent);
+  fields.read(keys.shared, programs.shared);
   fields.read(keys.outside, programs.outside);
   fields.read(keys.expires, programs.expires);
   if (fields.read(keys.coverage, programs.coverage)) programs.stop_within = 10 * kSecond;
@@ -140,6 +141,9 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.read(keys.owned, programs.owned);
   // A group accepts only those keys of [nodes] that are known by now.
   read_node_groups(fields, nodes->node.table(), members, programs, problems);
+  if (!programs.shared.empty() && has_containers(programs))
+    fields.refuse(*fields.find("shared"),
+                  "cannot be combined with an image: containers share a volume instead");
   if (programs.server) {
     complete_servers(programs, members.nodes.value_or(0), fields.where(), problems);
     read_addresses(fields, members, programs, problems);

@@ -42,6 +42,7 @@ enum class Purpose : std::uint8_t {
   calm_writes,   ///< It has no faults, and measures where new writes arrive.
   calm_reads,    ///< It has no faults, and shows whether clients see anything.
   calm_numbers,  ///< It has no faults and one write, and shows whether the program makes numbers itself.
+  calm_files,    ///< It has no faults, and shows whether the nodes store their writes.
   without_excuse,
   without_blamed,
   stacks,

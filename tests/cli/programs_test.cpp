@@ -73,7 +73,7 @@ constexpr const char* kSkew = "[[fault]]\nname = \"fast\"\nkind = \"skew\"\nnode
 
 TEST_P(Flaws, AreNamed) {
   const auto& [name, faults, said] = GetParam();
-  const Ended ended = run_program("python3 " + kExamples + "flawed.py " + name, faults);
+  const Ended ended = run_program("python3 " + kExamples + "flawed.py " + name, std::string("durable = true\n") + faults);
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
   EXPECT_THAT(unwrapped(ended.out), HasSubstr(said));
 }

@@ -8,10 +8,10 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "host/disk.hpp"
 #include "host/folder.hpp"
 #include "host/node_folder.hpp"
 #include "host/own_files.hpp"
+#include "host/page_cache.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -103,7 +103,7 @@ TEST_F(OwnFiles, ARemovalFollowsNoLink) {
 }
 
 TEST_F(OwnFiles, ALossOfPowerCutsNoFileThatTheMachineHasToo) {
-  Disk disk(node_);
+  PageCache disk(node_);
   fs::create_hard_link(real_ / "app.conf", own_ / "a");
   disk.sync(own_);
   EXPECT_EQ(disk.lose_power(), R"(all 4 bytes of "a")");
@@ -113,7 +113,7 @@ TEST_F(OwnFiles, ALossOfPowerCutsNoFileThatTheMachineHasToo) {
 TEST_F(OwnFiles, ALossOfPowerFollowsNoLink) {
   node_.write("a", "own");
   for (const fs::path& path : {fs::path(own_.string() + ".synced"), own_}) {
-    Disk disk(node_);
+    PageCache disk(node_);
     std::ofstream(own_ / "unsynced") << "text";
     link(path, real_);
     EXPECT_NE(disk.lose_power(), "");

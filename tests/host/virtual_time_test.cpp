@@ -213,12 +213,11 @@ TEST(VirtualTime, IsRefusedToThoseThatWaitForOthers) {
   EXPECT_THAT(refusal_of("import ctypes, os\nos._exit(ctypes.CDLL(None).syscall(425, 8, 0) < 0)"),
               HasSubstr("insists on io_uring"));
   EXPECT_THAT(refusal_of(R"(
-import fcntl, os, threading
-path = os.environ['NODE_DIR'] + '/lock'
-first, second = open(path, 'w'), open(path, 'w')
-fcntl.flock(first, fcntl.LOCK_EX)
-fcntl.flock(second, fcntl.LOCK_EX))"),
-              HasSubstr("waits in the system call flock"));
+import os
+path = os.environ['NODE_DIR'] + '/pipe'
+os.mkfifo(path)
+open(path))"),
+              HasSubstr("waits in the system call openat"));
 }
 
 }  // namespace

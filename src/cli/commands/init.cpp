@@ -160,7 +160,7 @@ DescriptionDraft text_for_program(const InitOptions& options) {
   const std::string command = checked_command(options.node);
   const std::string file = options.name == "-" ? kFile : options.name;
   try {
-    if (options.row.empty() && is_plain_node(command)) refuse_server(command);
+    if (options.row.empty() && is_plain_node(command)) refuse_server(command, options.program);
     const std::optional<ProbeResult> probed = probe_program(command, options.program);
     if (!probed) throw runner::Interrupted();
     const std::string row = options.row.empty() ? "loss" : options.row;

@@ -176,6 +176,8 @@ metrics::SearchEffort keep_run(const std::string& folder, const std::string& tom
 
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
     files[fmt::format("n{}.log", node)] = report::timed_log(run_log, node);
+  for (const auto& [node, list] : run_log.files)
+    if (!list.empty()) files[fmt::format("n{}.files", node)] = list;
   files["messages.jsonl"] = report::message_lines(run_log, result.scenario);
   files["history.jsonl"] = run_log.history;
   if (!run_log.pcap.empty()) files["traffic.pcap"] = run_log.pcap;

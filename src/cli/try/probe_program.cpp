@@ -59,13 +59,20 @@ std::string ProgramOptions::options() const {
          (from.empty() ? "" : " --from " + shell_word(from));
 }
 
+std::vector<std::string> ProgramOptions::shared_paths() const {
+  std::vector<std::string> settings = set;
+  std::erase_if(settings, [](const std::string& each) { return !trimmed(each).starts_with("nodes.shared"); });
+  if (settings.empty()) return {};
+  return runner::load_text("cluster.nodes = 2\nnodes.command = 'true'\n", "--set", settings).programs.shared;
+}
+
 UnknownServer::UnknownServer(const std::string& command, drafting::FirstLook its_ports)
     : CannotRun(why_undescribed(command, its_ports)), ports(std::move(its_ports)) {}
 
-drafting::FirstLook refuse_server(const std::string& command) {
+drafting::FirstLook refuse_server(const std::string& command, const ProgramOptions& options) {
   be_guarded();
   runner::catch_interrupts();
-  drafting::FirstLook ports = drafting::first_look(command, runner::interrupted);
+  drafting::FirstLook ports = drafting::first_look(command, options.shared_paths(), runner::interrupted);
   if (ports.any()) throw UnknownServer(command, std::move(ports));
   const auto is_of_server = [](std::string_view word) {
     return word == "address" || word == "port" || word == "peer" || word == "peers" || word == "first";
@@ -89,11 +96,12 @@ std::string why_it_ends_at_once(const std::string& command, const drafting::Firs
 }
 
 std::optional<ProbeResult> probe_unknown(const std::string& command, const ProgramOptions& options) {
-  const drafting::FirstLook alone = refuse_server(command);
+  const drafting::FirstLook alone = refuse_server(command, options);
   const harness::WorkloadProbe found = harness::probe({.command = command,
                                                        .nodes = options.nodes.value_or(search::kUsualNodes),
                                                        .workload = options.workload,
-                                                       .is_interrupted = runner::interrupted});
+                                                       .is_interrupted = runner::interrupted,
+                                                       .shared = alone.shared});
   if (found.interrupted) return {};
   const std::string hint = found.workloads.empty() ? why_it_may_not_start(command) : "";
   if (found.workloads.empty() && alone.ends_unasked && hint.empty())

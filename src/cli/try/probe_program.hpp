@@ -27,6 +27,9 @@ struct ProgramOptions {
 
   /// These as text: " --workload g-set --nodes 3".
   std::string options() const;
+
+  /// What --set gives `shared`. A program may need that to start, before it has a description.
+  std::vector<std::string> shared_paths() const;
 };
 
 struct ProbeResult {
@@ -43,7 +46,7 @@ struct UnknownServer : CannotRun {
 
 /// Starts the program on a virtual machine, and returns what that showed. Throws UnknownServer if it opens
 /// ports.
-drafting::FirstLook refuse_server(const std::string& command);
+drafting::FirstLook refuse_server(const std::string& command, const ProgramOptions& options);
 
 /// Finds the description of the program, or else starts it, and finds its workload. Call it before there are
 /// threads. Returns nothing if interrupted. Throws CannotRun if the program cannot be tested.

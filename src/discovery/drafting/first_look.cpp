@@ -11,12 +11,14 @@
 #include <string_view>
 #include <utility>
 
+#include "base/errors.hpp"
 #include "checks/traces/crash_report.hpp"
 #include "discovery/drafting/trial.hpp"
 #include "harness/maelstrom/protocol.hpp"
 #include "harness/servers/causes.hpp"
 #include "host/errors.hpp"
 #include "host/guard.hpp"
+#include "host/isolation.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::drafting {
@@ -113,8 +115,8 @@ class Look final : ServerTrial {
     const FailureCauses causes(server_, cluster());
     seen_.talks = have_talked();
     seen_.watched = cluster().now();
-    seen_.causes = causes.lacking().empty() || seen_.talks ? causes.collision() : causes.lacking();
-    seen_.shared_folders = causes.shared_folders();
+    seen_.causes =
+        causes.lacking().empty() || seen_.talks ? causes.unshared_file(seen_.talks) : causes.lacking();
     seen_.unknown_names = causes.unknown_names();
     return seen_;
   }
@@ -148,7 +150,7 @@ std::string FirstLook::ports_in_words() const {
 }
 
 /// A last name with a dot is that of a file.
-scenario::ProgramConfig as_in_a_container(const std::string& command) {
+scenario::ProgramConfig as_in_a_container(const std::string& command, std::vector<std::string> shared) {
   static const scenario::Pattern paths(R"([\s=]['"]?((?:/[\w-][\w.-]*)+))");
   scenario::Server server = {.port = kPortOfFirstLook};
   for (const std::string_view word : paths.all_in(command)) {
@@ -159,18 +161,28 @@ scenario::ProgramConfig as_in_a_container(const std::string& command) {
                                !folder.starts_with("/sys/") && !folder.starts_with("/dev/"))
       server.private_paths.push_back(folder);
   }
-  if (!server.private_paths.empty() && !host::PrivatePaths::are_allowed()) server.private_paths.clear();
-  return {.command = command, .server = std::move(server), .subnet = Subnet{10U << 24, 24}};
+  if (!server.private_paths.empty() && host::privacy_of_machine() == host::Privacy::none)
+    server.private_paths.clear();
+  return {.command = command,
+          .server = std::move(server),
+          .shared = std::move(shared),
+          .subnet = Subnet{10U << 24, 24}};
 }
 
-FirstLook first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
-  return look(as_in_a_container(command), is_interrupted, &Look::alone);
+FirstLook first_look(const std::string& command, const std::vector<std::string>& shared,
+                     const std::function<bool()>& is_interrupted) {
+  FirstLook seen = look(as_in_a_container(command, shared), is_interrupted, &Look::alone);
+  seen.shared = shared;
+  return seen;
 }
 
-std::vector<std::string> output_of(const std::string& command, const std::function<bool()>& is_interrupted) {
+std::vector<std::string> output_of(const std::string& command,
+                                   const std::function<bool()>& is_interrupted) try {
   return look({.command = command, .server = scenario::Server{.port = kPortOfFirstLook}}, is_interrupted,
               &Look::to_its_end)
       .log;
+} catch (const CannotRun&) {  // It may have tried to change a real file.
+  return {};
 }
 
 scenario::RequestSpec usual_write(const FirstLook& seen) {

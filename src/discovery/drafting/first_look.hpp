@@ -29,15 +29,15 @@ struct FirstLook {
   std::vector<std::uint16_t> http = {};  ///< those of TCP that answer in HTTP
   std::vector<std::uint16_t> sought = {};  ///< ports of localhost that it tried, and where nobody listened
   bool reads_input = false;
-  bool talks = false;                 ///< with other nodes
-  Duration watched = 0;               ///< how long the nodes ran
-  std::string end = {};               ///< "node 1 exited with status 2"; empty: all still run
-  bool ends_unasked = false;          ///< it ended before it had any input, and printed no stack trace
-  std::string causes = {};            ///< what the machines lack, or what nodes share; may be empty
+  bool talks = false;         ///< with other nodes
+  Duration watched = 0;       ///< how long the nodes ran
+  std::string end = {};       ///< "node 1 exited with status 2"; empty: all still run
+  bool ends_unasked = false;  ///< it ended before it had any input, and printed no stack trace
+  std::string causes = {};    ///< what the machines lack, or a file that nodes must share; may be empty
   std::vector<std::string> log = {};  ///< its first lines
 
-  std::set<std::string> shared_folders = {};  ///< see harness::FailureCauses
   std::set<std::string> unknown_names = {};
+  std::vector<std::string> shared = {};  ///< The user has shared these paths with it.
 
   std::string ports_in_words() const;
   bool any() const { return !tcp.empty() || !udp.empty(); }
@@ -45,11 +45,12 @@ struct FirstLook {
 
 /// A server with this command, as in a container. It has an address in 10.0.0.0/24. The folders in the
 /// command that this machine lacks are private, if the machine allows that.
-scenario::ProgramConfig as_in_a_container(const std::string& command);
+scenario::ProgramConfig as_in_a_container(const std::string& command, std::vector<std::string> shared);
 
 /// Runs the command alone on a virtual machine for some seconds, and returns the ports that it opened. There
 /// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.
-FirstLook first_look(const std::string& command, const std::function<bool()>& is_interrupted);
+FirstLook first_look(const std::string& command, const std::vector<std::string>& shared,
+                     const std::function<bool()>& is_interrupted);
 
 /// Runs the command alone on a virtual machine, and returns what it printed. Nothing unless it succeeds at
 /// once.

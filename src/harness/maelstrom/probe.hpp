@@ -15,6 +15,7 @@ struct UnknownProgram {
   NodeId nodes = 5;
   std::string workload = {};  ///< if the user named it; then the probe only checks that all nodes start
   std::function<bool()> is_interrupted = {};
+  std::vector<std::string> shared = {};  ///< as in [nodes]
 };
 
 struct WorkloadProbe {

@@ -16,7 +16,7 @@ namespace hearsay::harness {
 ProbedCluster::ProbedCluster(const UnknownProgram& program, bool is_virtual, Duration patience)
     : is_interrupted_(program.is_interrupted),
       patience_(patience),
-      cluster_({.command = program.command}, program.nodes,
+      cluster_({.command = program.command, .shared = program.shared}, program.nodes,
                {.randomness = is_virtual ? std::optional(RandomKey(1, "probe")) : std::nullopt,
                 .is_abandoned = is_interrupted_}),
       nodes_(program.nodes) {

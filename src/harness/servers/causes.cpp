@@ -25,33 +25,10 @@ bool is_about_dates(std::string_view line) {
   return (line.contains("alid") || line.contains("xpired")) && words.is_in(line);
 }
 
-/// Libraries try paths that most machines lack.
-bool is_in_a_folder(const std::string& path) {
-  std::error_code error;
-  return std::filesystem::is_directory(std::filesystem::path(path).parent_path(), error);
-}
-
 }  // namespace
 
 void FailureCauses::hear(std::string_view line) {
   doubts_certificate_ = doubts_certificate_ || is_about_dates(line);
-}
-
-/// No fault takes a file outside of a node's own folders. Only one that has changed since the node was ready
-/// can hold a write, unlike a pid file.
-void FailureCauses::hear(const history::NodeChange& change) {
-  using Change = history::NodeChange;
-  const bool loses_data =
-      change.what == Change::Type::wiped || change.stop_mode == Change::StopMode::power_off;
-  host::net::Remarks& remarks = cluster_.stack(change.node).remarks;
-  for (const std::string& path : remarks.written) {
-    const struct stat is = status_of_file(path);
-    if (!S_ISREG(is.st_mode) || is.st_size == 0 || scenario::is_private(cluster_.server(change.node), path))
-      continue;
-    if (change.what == Change::Type::ready) contents_when_ready_[path] = fingerprint_of(path);
-    if (change.was_up && fingerprint_of(path) != contents_when_ready_[path]) changed_files_.insert(path);
-    if (loses_data && changed_files_.contains(path)) remarks.spared[identity_of_file(path)] = path;
-  }
 }
 
 std::string FailureCauses::lacking() const {
@@ -61,47 +38,31 @@ std::string FailureCauses::lacking() const {
                      : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
 }
 
-std::vector<FailureCauses::Shared> FailureCauses::shared() const {
-  std::vector<Shared> all;
-  std::map<std::string, std::size_t> users;
-  for (const auto paths : {&host::net::Remarks::bound, &host::net::Remarks::written})
-    for (const host::net::Stack* stack : cluster_.stacks())
-      for (const std::string& path : stack->remarks.*paths) {
-        if (scenario::is_private(cluster_.server(static_cast<NodeId>(stack->machine())), path)) continue;
-        if (const std::size_t first = users.try_emplace(path, stack->machine()).first->second;
-            first != stack->machine() && is_in_a_folder(path))
-          all.push_back({path, first, stack->machine()});
-      }
-  return all;
-}
-
-std::set<std::string> FailureCauses::shared_folders() const {
-  std::set<std::string> folders;
-  for (const Shared& each : shared())
-    if (const std::string folder = std::filesystem::path(each.path).parent_path();
-        !scenario::is_at_or_below(std::filesystem::current_path().string(), folder) && folder != "/")
-      folders.insert(folder);
-  return folders;
-}
-
-std::string FailureCauses::collision() const {
-  const std::vector<Shared> all = shared();
-  if (all.empty()) return "";
-  const std::set<std::string> folders = shared_folders();
-  return fmt::format(
-      "nodes {} and {} both use {}: machines share all files. Give each node its own, in its data directory "
-      "{{dir}}{}",
-      all.front().one, all.front().other, printable(all.front().path),
-      folders.empty() ? "" : fmt::format(", or with private = [{}] in [nodes]", quote(*folders.begin())));
-}
-
-std::string FailureCauses::spared_file() const {
-  for (const host::net::Stack* stack : cluster_.stacks())
-    if (!stack->remarks.reread.empty())
-      return fmt::format(
-          "node {} should have lost data, but read {} again, which no fault can take. Let it keep that file "
-          "in its data directory {{dir}}, or name its folder in \"private\" in [nodes]",
-          stack->machine(), printable(*stack->remarks.reread.begin()));
+/// A node that has such a file itself, or that only lists its folder, may mean its own. That explains only a
+/// cluster whose nodes have not met.
+std::string FailureCauses::unshared_file(bool have_talked) const {
+  namespace fs = std::filesystem;
+  std::map<fs::path, std::set<NodeId>> writers;
+  for (NodeId node = 0; node < cluster_.stacks().size(); ++node)
+    if (const host::Disk* const disk = cluster_.disk(node); disk != nullptr && !disk->folder().is_in_image())
+      disk->for_each_file([&](const fs::path& place) {
+        if (host::is_within(place, disk->folder().changed_in_layer()))
+          writers[disk->folder().seen_at(place)].insert(node);
+      });
+  for (const auto& [path, nodes] : writers)
+    for (NodeId reader = 0; reader < cluster_.stacks().size(); ++reader) {
+      const host::net::Remarks& remarks = cluster_.stack(reader).remarks;
+      const auto writer = std::ranges::find_if(nodes, [reader](NodeId each) { return each != reader; });
+      const bool seeks_it = remarks.read.contains(path) || remarks.looked_for.contains(path);
+      const bool lists_it =
+          remarks.read.contains(path.parent_path()) || remarks.read.contains(path.parent_path() / "");
+      if (writer != nodes.end() && (have_talked ? seeks_it && !nodes.contains(reader) : seeks_it || lists_it))
+        return fmt::format(
+            "node {} looks for {}, but cannot see what node {} has written there: each node has its own "
+            "disk. If they must share it, set shared = [{}] in [nodes]",
+            reader, printable(host::short_name_of(path)), *writer,
+            quote(host::short_name_of(path.parent_path())));
+    }
   return "";
 }
 
@@ -143,14 +104,12 @@ std::string FailureCauses::no_private_address(const std::string& error) const {
 
 std::string FailureCauses::busy_mount(const std::string& error) const {
   static const scenario::Pattern words("(?i)resource busy|cross-device|EBUSY|EXDEV");
-  std::error_code failed;
   for (NodeId node = 0; node < cluster_.nodes() && words.is_in(error); ++node)
-    for (const std::string& path : cluster_.server(node).private_paths)
-      if (!std::filesystem::is_directory(path, failed))
-        return fmt::format(
-            "this machine lacks the private path {}, so it and the real files beside it are mounts, which no "
-            "node can remove or rename. If you make that folder, only the path itself is one",
-            quote(path));
+    if (const std::vector<std::string>& paths = cluster_.server(node).private_paths; !paths.empty())
+      return fmt::format(
+          "the private path {} is a mount. No node can remove or rename it, or rename a file into it from "
+          "outside",
+          quote(paths.front()));
   return "";
 }
 
@@ -234,7 +193,7 @@ std::string FailureCauses::wrong_date(const std::string& error) const {
 std::string FailureCauses::explained(const std::string& error, bool have_talked, bool has_any_packet) const {
   std::string text;
   for (const std::string& cause :
-       {have_talked ? "" : lacking(), wrong_date(error), collision(), foreign_address(),
+       {have_talked ? "" : lacking(), wrong_date(error), unshared_file(have_talked), foreign_address(),
         other_localhost(has_any_packet), address_of_host().empty() ? missing_name() : address_of_host(),
         no_private_address(error), busy_mount(error)})
     if (!cause.empty()) text += cause + ".\n";

@@ -4,15 +4,12 @@
 // log.
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "harness/cluster.hpp"
-#include "history/history_event.hpp"
 
 namespace hearsay::harness {
 
@@ -22,9 +19,8 @@ class FailureCauses {
   FailureCauses(const scenario::Server& server, const Cluster& cluster)
       : server_(server), cluster_(cluster) {}
 
-  /// A line of any log, and each change of a node.
+  /// A line of any log.
   void hear(std::string_view line);
-  void hear(const history::NodeChange& change);
 
   /// The error of a run that could not be judged, with the causes that may explain it. If nodes
   /// `have_talked`, they probably work without what the machines lack, so that comes last.
@@ -35,24 +31,14 @@ class FailureCauses {
 
   /// Each of these is a sentence without its full stop, or empty.
   std::string lacking() const;
-  std::string collision() const;
-  std::string spared_file() const;
+  std::string unshared_file(bool have_talked) const;
   std::string only_localhost() const;
   std::string other_localhost(bool has_any_packet) const;
 
-  /// The folders outside of the current one in which several nodes use one path.
-  std::set<std::string> shared_folders() const;
   /// The names that nodes looked up, and that nobody has.
   std::set<std::string> unknown_names() const;
 
  private:
-  struct Shared {
-    std::string path;
-    std::size_t one;
-    std::size_t other;
-  };
-
-  std::vector<Shared> shared() const;
   std::string missing_name() const;
   std::string no_private_address(const std::string& error) const;
   std::string busy_mount(const std::string& error) const;
@@ -63,8 +49,6 @@ class FailureCauses {
   const scenario::Server& server_;
   const Cluster& cluster_;
   bool doubts_certificate_ = false;
-  std::map<std::string, Fingerprint> contents_when_ready_;  // of files outside of the nodes' folders
-  std::set<std::string> changed_files_;                     // those that have changed while a node was up
 };
 
 }  // namespace hearsay::harness

@@ -37,6 +37,7 @@ class Packets final : public Transport {
         has_baseline_(parts.scenario.programs.has_baseline),
         has_clients_(!scenario::makes_messages(parts.scenario)),
         has_containers_(scenario::has_containers(parts.scenario.programs)),
+        shares_files_(!parts.scenario.programs.shared.empty()),
         causes_(parts.scenario.programs.server.value(), parts.cluster),
         client_(parts.scenario, parts.cluster, parts.history, parts.inspector, parts.network.faults(),
                 parts.is_right),
@@ -56,7 +57,6 @@ class Packets final : public Transport {
     if (const auto* reply = std::get_if<history::InvariantReply>(&record);
         reply != nullptr && has_containers_ && reply->holds == true)
       answers_[reply->node].emplace(reply->invariant, reply->answer);
-    if (const auto* change = std::get_if<history::NodeChange>(&record)) causes_.hear(*change);
     if (const auto* line = std::get_if<history::LogLine>(&record)) {
       causes_.hear(line->text);
       note_phrase(line->text);
@@ -115,24 +115,20 @@ class Packets final : public Transport {
     add_traffic(found.traffic);
     if (has_containers_) add_services(found.traffic.services);
     if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
-    if (checks::mistakes_in(found).empty()) {
-      if (found.description_error.empty()) found.description_error = causes_.spared_file();
-      return;
-    }
-    for (const std::string& cause : {causes_.lacking(), causes_.collision(), causes_.only_localhost()})
+    if (checks::mistakes_in(found).empty()) return;
+    for (const std::string& cause :
+         {causes_.lacking(), causes_.unshared_file(have_talked()), causes_.only_localhost()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
     if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty())
       found.add(checks::kWarning, {.text = cause, .kind = checks::kSeeksLocalhost});
   }
   std::optional<std::int64_t> later_date() const override { return causes_.later_date(); }
   std::string explained(const std::string& error) const override {
-    bool have_talked = true;
-    for (NodeId node = 0; node < cluster_.nodes(); ++node) have_talked &= packet_network_.is_addressed(node);
-    return causes_.explained(error, have_talked, has_any_packet());
+    return causes_.explained(error, have_talked(), has_any_packet());
   }
   void stop_programs(const metrics::ProgramResult& found) override {
     if (found.description_error.empty()) refuse_shared_data();  // Two messages of one name look alike.
-    refuse_peers_on_localhost(found);
+    refuse_nodes_that_cannot_meet(found);
     client_.stop_servers(found);
   }
 
@@ -148,6 +144,12 @@ class Packets final : public Transport {
   }
 
  private:
+  bool have_talked() const {
+    for (NodeId node = 0; node < cluster_.nodes(); ++node)
+      if (!packet_network_.is_addressed(node)) return false;
+    return true;
+  }
+
   bool has_any_packet() const {
     for (NodeId node = 0; node < cluster_.nodes(); ++node)
       if (packet_network_.is_addressed(node)) return true;
@@ -155,13 +157,13 @@ class Packets final : public Transport {
   }
 
   /// A crash is a bug whatever the description lacks. Beside a baseline, the program has changed.
-  void refuse_peers_on_localhost(const metrics::ProgramResult& found) const {
+  void refuse_nodes_that_cannot_meet(const metrics::ProgramResult& found) const {
     const std::vector<metrics::Finding> mistakes = checks::mistakes_in(found);
     const auto is_of_connection = [](const metrics::Finding& each) {
       return checks::metric_named(each.metric)->may_mend;
     };
     if (!has_baseline_ && !mistakes.empty() && std::ranges::all_of(mistakes, is_of_connection) &&
-        !has_any_packet() && !causes_.other_localhost(false).empty())
+        !has_any_packet() && !(causes_.other_localhost(false) + causes_.unshared_file(false)).empty())
       throw CannotRun("no node has sent anything to another one, so there is no cluster to test");
   }
 
@@ -204,7 +206,7 @@ class Packets final : public Transport {
   /// redirect, and a program may log its own message late. So it also takes a file that nodes share, or a
   /// node to which nobody has ever sent.
   void refuse_shared_data() const {
-    const bool share_a_file = has_clients_ && !causes_.collision().empty();
+    const bool share_a_file = has_clients_ && shares_files_;
     for (NodeId node = 0; cluster_.stacks().size() > 1 && node < observed_.nodes(); ++node) {
       if (!share_a_file && packet_network_.is_addressed(node)) continue;
       for (VersionIndex index = 0; index < observed_.versions(); ++index)
@@ -212,8 +214,8 @@ class Packets final : public Transport {
             observed_.write(index).node != node && observed_.trail(index, node).seen < reached)
           throw CannotRun(fmt::format(
               "node {} shows write {}, which a client made at node {}, though no packet had "
-              "reached it since. So nodes share a file or a Unix socket, where no fault can hit. Give "
-              "each its own, in its data directory {{dir}}",
+              "reached it since. So it came through a shared file, where no fault can hit. Let each "
+              "node keep its data on its own disk, such as in {{dir}}",
               node, index + 1, observed_.write(index).node));
     }
   }
@@ -262,6 +264,7 @@ class Packets final : public Transport {
   bool has_baseline_;
   bool has_clients_;
   bool has_containers_;
+  bool shares_files_;
   std::map<NodeId, std::map<std::string, std::string>> answers_;
   FailureCauses causes_;
   ServerClient client_;

@@ -4,6 +4,10 @@
 
 #include <sys/syscall.h>
 
+#ifndef SYS_fchmodat2
+#define SYS_fchmodat2 452
+#endif
+
 #if defined(__x86_64__)
 
 #define SYS_first_of_program SYS_arch_prctl
@@ -35,6 +39,13 @@
 #define SYS_stat (-22)
 #define SYS_chown (-23)
 #define SYS_lchown (-24)
+#define SYS_lstat (-25)
+#define SYS_chmod (-26)
+#define SYS_symlink (-27)
+#define SYS_mknod (-28)
+#define SYS_utime (-29)
+#define SYS_utimes (-30)
+#define SYS_futimesat (-31)
 
 #else
 #error "Hearsay needs x86-64 or arm64"

@@ -1,10 +1,10 @@
-// Calls that change or sync files. Only nodes that may lose power, or stop at such a call have them
-// trapped.
+// Calls that write to open files, or sync them.
 
 #include "host/syscalls/disk.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/aio_abi.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -15,65 +15,75 @@
 #include <cstdint>
 #include <cstdlib>
 #include <fstream>
-#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 
+#include "base/file_status.hpp"
 #include "host/disk.hpp"
-#include "host/net/stack.hpp"
 #include "host/syscalls/files.hpp"
-#include "host/syscalls/network/network.hpp"
+#include "host/syscalls/paths.hpp"
 
 namespace hearsay::host {
 namespace {
 
-SyscallResult on_fsync(Syscall& call) {
-  if (!is_open(call.process.id(), call.integer(0))) return SyscallResult::give(-EBADF);
-  if (Disk* disk = call.machine.disk) disk->sync(path_of_file(call.process.id(), call.integer(0)));
-  return SyscallResult::give(0);
+PageCache* cache_of(const Syscall& call) {
+  return call.machine.disk == nullptr ? nullptr : call.machine.disk->cache();
 }
 
-SyscallResult on_sync(Syscall& call) {
-  const std::string file = path_of_file(call.process.id(), call.integer(0));
-  if (Disk* disk = call.machine.disk; disk != nullptr && (call.number() == SYS_sync || disk->is_with(file)))
-    disk->sync_all();
-  return SyscallResult::give(0);
+std::filesystem::path place_at(const Syscall& call, int descriptor) {
+  return place_of(call.machine, call.process.id(), descriptor);
 }
 
-SyscallResult on_msync(Syscall& call) {
-  Disk* const disk = call.machine.disk;
-  if (disk == nullptr || (call.integer(2) & MS_SYNC) == 0) return SyscallResult::go_on();
-  const auto page = static_cast<std::uint64_t>(getpagesize());
-  std::ifstream maps(fmt::format("/proc/{}/maps", call.process.id()));
-  for (std::string line; std::getline(maps, line);) {
-    char* dash = nullptr;
-    const std::uint64_t begin = std::strtoull(line.c_str(), &dash, 16);
-    const std::uint64_t end = std::strtoull(dash + 1, &dash, 16);
-    const std::uint64_t offset = std::strtoull(dash + sizeof " rw-s", nullptr, 16);
-    const std::uint64_t until = std::min(end, (call.argument(0) + call.argument(1) + page - 1) / page * page);
-    if (const std::size_t path = line.find('/'); path != std::string::npos &&
-                                                 dash[sizeof " rw-" - 1] == 's' && begin < until &&
-                                                 end > call.argument(0))
-      disk->sync(line.substr(path), static_cast<off_t>(offset + until - begin));
+long flags_of(const Syscall& call, int descriptor) {
+  return file_info(call.process.id(), descriptor, "flags:", 8);
+}
+
+// ---- Writes.
+
+/// Stamps the regular file that has this descriptor. Returns false if there is none.
+bool stamp_written(const Syscall& call, int descriptor) {
+  if (call.machine.disk == nullptr) return false;
+  std::shared_ptr<File> file = call.process.files.known(descriptor);
+  if (!file && S_ISREG(status_of_file(path_of_file(call.process.id(), descriptor)).st_mode))
+    file = call.file(descriptor);
+  if (!file || file->kind != File::Kind::plain) return false;
+  if (!file->times) {
+    const std::filesystem::path place = place_at(call, descriptor);
+    file->times =
+        S_ISREG(status_of_file(place).st_mode) ? call.machine.disk->times().of(place, true) : nullptr;
   }
-  return SyscallResult::give(0);
+  if (*file->times != nullptr) (*file->times)->modified = (*file->times)->changed = call.machine.date();
+  return *file->times != nullptr;
 }
 
-SyscallResult on_resize(Syscall& call) {
-  const std::string file =
-      call.number() == SYS_truncate ? call.path(0) : path_of_file(call.process.id(), call.integer(0));
-  if (call.machine.network != nullptr && call.number() != SYS_fallocate && call.argument(1) == 0)
-    call.machine.network->remarks.spared.erase(identity_of_file(file));
-  Disk* const disk = call.machine.disk;
-  if (disk == nullptr) return SyscallResult::go_on();
-  if (call.number() != SYS_fallocate)
-    disk->resize(file, static_cast<off_t>(call.argument(1)));
-  else if ((call.integer(1) & FALLOC_FL_KEEP_SIZE) == 0)
-    disk->resize(file, static_cast<off_t>(call.argument(2) + call.argument(3)));
-  return SyscallResult::go_on();
+struct Write {
+  int descriptor;
+  std::optional<off_t> offset;  // nothing: the position of the descriptor
+  std::uint64_t size;
+  int flags = 0;  // those of pwritev2
+};
+
+std::uint64_t size_of(const std::vector<Buffer>& buffers) {
+  std::uint64_t size = 0;
+  for (const Buffer& buffer : buffers) size += buffer.size;
+  return size;
+}
+
+/// Linux writes at most 2 GiB in one call.
+void tell_cache(const Syscall& call, PageCache& cache, const Write& write) {
+  const long flags = flags_of(call, write.descriptor);
+  const std::filesystem::path place = place_at(call, write.descriptor);
+  const off_t from = (flags & O_APPEND) != 0 || (write.flags & RWF_APPEND) != 0
+                         ? status_of_file(place).st_size
+                     : write.offset ? *write.offset
+                                    : file_info(call.process.id(), write.descriptor, "pos:", 10);
+  const auto size = static_cast<off_t>(std::min<std::uint64_t>(write.size, INT32_MAX));
+  if (from < 0 || from > ByteRange().to - size) return;
+  cache.before_write(place, {from, from + size});
+  if ((flags & O_DSYNC) != 0 || (write.flags & (RWF_DSYNC | RWF_SYNC)) != 0)
+    call.machine.syncs.push_back({place, from, from + size});
 }
 
 /// The descriptor to which a call writes; -1: none.
@@ -94,55 +104,132 @@ int written_descriptor(const Syscall& call) {
   }
 }
 
-/// Where a write ends at most. Nothing: it moves the position of its descriptor there.
-std::optional<off_t> end_of_write(const Syscall& call, bool appends) {
-  const int number = call.number();
-  if (number == SYS_copy_file_range || number == SYS_splice)
-    return call.argument(3) == 0 ? std::nullopt
-                                 : std::optional(call.get<off_t>(3) + std::max(call.integer(4), 0));
+Write write_in(const Syscall& call, int descriptor) {
   const auto offset = static_cast<off_t>(call.argument(3));
-  if (number == SYS_write || number == SYS_writev || number == SYS_sendfile || offset < 0) return {};
-  if (appends || (number == SYS_pwritev2 && (call.integer(5) & RWF_APPEND) != 0))
-    return std::numeric_limits<off_t>::max();
-  std::uint64_t end = call.argument(3) + (number == SYS_pwrite64 ? call.argument(2) : 0);
-  if (number != SYS_pwrite64)
-    for (const Buffer& buffer : buffers_of(call)) end += buffer.size;
-  return static_cast<off_t>(end);
+  switch (call.number()) {
+    case SYS_write:
+    case SYS_writev:
+      return {descriptor, {}, size_of(buffers_of(call))};
+    case SYS_pwrite64:
+      return {descriptor, offset, call.argument(2)};
+    case SYS_sendfile:
+      return {descriptor, {}, call.argument(3)};
+    case SYS_copy_file_range:
+    case SYS_splice:
+      return {descriptor, offset == 0 ? std::nullopt : std::optional(call.get<off_t>(3)), call.argument(4)};
+    default:
+      return {descriptor, offset < 0 ? std::nullopt : std::optional(offset), size_of(buffers_of(call)),
+              call.number() == SYS_pwritev2 ? call.integer(5) : 0};
+  }
 }
 
-/// A file that gets a new name is written there.
-SyscallResult on_new_name(Syscall& call) {
-  const bool has_folders = call.number() != SYS_rename && call.number() != SYS_link;
-  const OpenRequest target = {has_folders ? call.integer(2) : AT_FDCWD, call.argument(has_folders ? 3 : 1),
-                              O_WRONLY};
-  if (call.machine.network == nullptr) return SyscallResult::go_on();
-  return mind_opening(call, call.process.text_at(target.path), target).value_or(SyscallResult::go_on());
+/// fallocate may also zero some bytes, or move all that follow.
+SyscallResult on_resize(Syscall& call) {
+  PageCache* const cache = stamp_written(call, call.integer(0)) ? cache_of(call) : nullptr;
+  if (cache == nullptr) return SyscallResult::go_on();
+  const std::filesystem::path place = place_at(call, call.integer(0));
+  const bool truncates = call.number() == SYS_ftruncate;
+  const auto from = static_cast<off_t>(call.argument(truncates ? 1 : 2));
+  const auto to = static_cast<off_t>(call.argument(2) + call.argument(3));
+  const int mode = truncates ? 0 : call.integer(1);
+  if (truncates || (mode & (FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE)) != 0)
+    cache->before_write(place, {from});
+  else if ((mode & ~FALLOC_FL_KEEP_SIZE) != 0)
+    cache->before_write(place, {from, to});
+  if ((mode & FALLOC_FL_KEEP_SIZE) == 0) cache->resize(place, truncates ? from : to);
+  return SyscallResult::go_on();
 }
 
-SyscallResult on_io_setup(Syscall& call) {
-  if (Disk* disk = call.machine.disk)
-    disk->keep_all("it uses asynchronous I/O, whose syncs Hearsay cannot see");
+/// Only a shared mapping of a file is trapped. mprotect may make it writable later.
+SyscallResult on_mmap(Syscall& call) {
+  const int descriptor = call.integer(4);
+  if ((call.integer(3) & MAP_ANONYMOUS) != 0) return SyscallResult::go_on();
+  if ((call.integer(2) & PROT_WRITE) != 0) stamp_written(call, descriptor);
+  if (PageCache* const cache = cache_of(call);
+      cache != nullptr && (flags_of(call, descriptor) & O_ACCMODE) == O_RDWR)
+    cache->before_mapping(place_at(call, descriptor));
+  return SyscallResult::go_on();
+}
+
+// ---- Syncs.
+
+SyscallResult on_fsync(Syscall& call) {
+  if (!is_open(call.process.id(), call.integer(0))) return SyscallResult::give(-EBADF);
+  if (Disk* const disk = call.machine.disk) {
+    const std::filesystem::path place = place_at(call, call.integer(0));
+    disk->uses.synced_names.insert(place.filename());
+    if (disk->cache() != nullptr) disk->cache()->sync(place);
+  }
+  return SyscallResult::give(0);
+}
+
+SyscallResult on_sync(Syscall& call) {
+  if (PageCache* const cache = cache_of(call);
+      cache != nullptr && (call.number() == SYS_sync ||
+                           call.machine.disk->folder().place_on_disk(absolute_path(call, {call.integer(0)}))))
+    cache->sync_all();
+  return SyscallResult::give(0);
+}
+
+SyscallResult on_msync(Syscall& call) {
+  if (call.machine.disk == nullptr || (call.integer(2) & MS_SYNC) == 0) return SyscallResult::go_on();
+  const auto page = static_cast<std::uint64_t>(getpagesize());
+  std::ifstream maps(fmt::format("/proc/{}/maps", call.process.id()));
+  for (std::string line; std::getline(maps, line);) {
+    char* dash = nullptr;
+    const std::uint64_t begin = std::strtoull(line.c_str(), &dash, 16);
+    const std::uint64_t end = std::strtoull(dash + 1, &dash, 16);
+    const std::uint64_t offset = std::strtoull(dash + sizeof " rw-s", nullptr, 16);
+    const std::uint64_t from = std::max(begin, call.argument(0));
+    const std::uint64_t until = std::min(end, (call.argument(0) + call.argument(1) + page - 1) / page * page);
+    const std::size_t path = line.find('/');
+    if (path == std::string::npos || dash[sizeof " rw-" - 1] != 's' || from >= until) continue;
+    const std::filesystem::path place = place_of(call.machine, call.process.id(), line.substr(path));
+    call.machine.disk->uses.synced_names.insert(place.filename());
+    if (FileTimes::Times* const times = call.machine.disk->times().of(place, true))
+      times->modified = times->changed = call.machine.date();
+    if (PageCache* const cache = cache_of(call))
+      cache->sync(place,
+                  {static_cast<off_t>(offset + from - begin), static_cast<off_t>(offset + until - begin)});
+  }
+  return SyscallResult::give(0);
+}
+
+/// Asynchronous I/O may write or sync. Such a sync follows the writes before it.
+SyscallResult on_io_submit(Syscall& call) {
+  constexpr std::uint64_t kMaxRequests = 65'536;
+  PageCache* const cache = cache_of(call);
+  for (std::uint64_t i = 0; i < std::min(call.argument(1), kMaxRequests); ++i) {
+    const auto request =
+        call.process.at<iocb>(call.process.at<std::uint64_t>(call.argument(2) + i * sizeof i));
+    const auto descriptor = static_cast<int>(request.aio_fildes);
+    const int operation = request.aio_lio_opcode;
+    if (cache != nullptr && (operation == IOCB_CMD_FSYNC || operation == IOCB_CMD_FDSYNC))
+      call.machine.syncs.push_back({place_at(call, descriptor), 0, ByteRange().to});
+    if ((operation == IOCB_CMD_PWRITE || operation == IOCB_CMD_PWRITEV) && stamp_written(call, descriptor) &&
+        cache != nullptr)
+      tell_cache(
+          call, *cache,
+          {descriptor, request.aio_offset,
+           operation == IOCB_CMD_PWRITE ? request.aio_nbytes
+                                        : size_of(buffers_at(call, request.aio_buf, request.aio_nbytes)),
+           request.aio_rw_flags});
+  }
   return SyscallResult::go_on();
 }
 
 }  // namespace
 
-void note_synced_write(Machine& machine) {
-  const std::optional<SyncedWrite> write = std::exchange(machine.synced_write, {});
-  if (!write) return;
-  machine.disk->sync(path_of_file(write->process, write->descriptor),
-                     write->end ? *write->end : file_info(write->process, write->descriptor, "pos:", 10));
+void note_last_change(Machine& machine) {
+  note_changed_paths(machine);
+  for (const PendingSync& each : std::exchange(machine.syncs, {}))
+    machine.disk->cache()->sync(each.place, {each.from, each.to});
 }
 
-void mind_synced_write(const Syscall& call) {
-  const int descriptor = call.machine.disk == nullptr ? -1 : written_descriptor(call);
-  const std::shared_ptr<File> file = descriptor < 0 ? nullptr : call.file(descriptor);
-  if (!file || file->kind != File::Kind::plain) return;
-  const auto flags = [&] { return file_info(call.process.id(), descriptor, "flags:", 8); };
-  if (!file->is_synced) file->is_synced = (flags() & O_DSYNC) != 0;
-  if (*file->is_synced || (call.number() == SYS_pwritev2 && (call.integer(5) & (RWF_DSYNC | RWF_SYNC)) != 0))
-    call.machine.synced_write = {call.process.id(), descriptor,
-                                 end_of_write(call, (flags() & O_APPEND) != 0)};
+void mind_write(const Syscall& call) {
+  const int descriptor = written_descriptor(call);
+  if (descriptor < 0 || !stamp_written(call, descriptor)) return;
+  if (PageCache* const cache = cache_of(call)) tell_cache(call, *cache, write_in(call, descriptor));
 }
 
 bool is_stop_before(const Syscall& call, const TrappedCall& row) {
@@ -155,31 +242,24 @@ bool is_stop_before(const Syscall& call, const TrappedCall& row) {
 }
 
 SyscallFamily disk_calls() {
-  return {about_files(HEARSAY_CALL(fsync), OnFiles::syncs, on_fsync),
-          about_files(HEARSAY_CALL(fdatasync), OnFiles::syncs, on_fsync),
-          about_files(HEARSAY_CALL(sync), OnFiles::syncs, on_sync),
-          about_files(HEARSAY_CALL(syncfs), OnFiles::syncs, on_sync),
-          about_files(HEARSAY_CALL(msync), OnFiles::changes, on_msync),
-          about_files(HEARSAY_CALL(pwritev2), OnFiles::changes),
-          about_files(HEARSAY_CALL(copy_file_range), OnFiles::changes),
-          about_files(HEARSAY_CALL(sendfile), OnFiles::looks),
-          about_files(HEARSAY_CALL(splice), OnFiles::looks),
-          about_files(HEARSAY_CALL(fallocate), OnFiles::changes, on_resize),
-          about_files(HEARSAY_CALL(pwrite64), OnFiles::changes),
-          about_files(HEARSAY_CALL(pwritev), OnFiles::changes),
-          about_files(HEARSAY_CALL(truncate), OnFiles::changes, on_resize),
-          about_files(HEARSAY_CALL(ftruncate), OnFiles::changes, on_resize),
-          about_files(HEARSAY_CALL(rename), OnFiles::names, on_new_name),
-          about_files(HEARSAY_CALL(renameat), OnFiles::names, on_new_name),
-          about_files(HEARSAY_CALL(renameat2), OnFiles::names, on_new_name),
-          about_files(HEARSAY_CALL(link), OnFiles::names, on_new_name),
-          about_files(HEARSAY_CALL(linkat), OnFiles::names, on_new_name),
-          about_files(HEARSAY_CALL(unlink), OnFiles::changes),
-          about_files(HEARSAY_CALL(unlinkat), OnFiles::changes),
-          about_files(HEARSAY_CALL(mkdir), OnFiles::changes),
-          about_files(HEARSAY_CALL(mkdirat), OnFiles::changes),
-          about_files(HEARSAY_CALL(rmdir), OnFiles::changes),
-          about_files(HEARSAY_CALL(io_setup), OnFiles::looks, on_io_setup)};
+  using enum OnFiles;
+  TrappedCall mapping = about_files(HEARSAY_CALL(mmap), quiet, on_mmap);
+  mapping.when = {.argument = 3, .bits = MAP_SHARED};
+  return {about_files(HEARSAY_CALL(fsync), changes, on_fsync),
+          about_files(HEARSAY_CALL(fdatasync), changes, on_fsync),
+          about_files(HEARSAY_CALL(sync), changes, on_sync),
+          about_files(HEARSAY_CALL(syncfs), changes, on_sync),
+          about_files(HEARSAY_CALL(msync), changes, on_msync),
+          about_files(HEARSAY_CALL(pwritev2), changes),
+          about_files(HEARSAY_CALL(copy_file_range), changes),
+          about_files(HEARSAY_CALL(sendfile), looks),
+          about_files(HEARSAY_CALL(splice), looks),
+          about_files(HEARSAY_CALL(fallocate), changes, on_resize),
+          about_files(HEARSAY_CALL(pwrite64), changes),
+          about_files(HEARSAY_CALL(pwritev), changes),
+          about_files(HEARSAY_CALL(ftruncate), changes, on_resize),
+          about_files(HEARSAY_CALL(io_submit), quiet, on_io_submit),
+          mapping};
 }
 
 }  // namespace hearsay::host

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <linux/close_range.h>
 #include <linux/openat2.h>
 #include <sys/epoll.h>
@@ -18,11 +19,12 @@
 #include <string>
 #include <utility>
 
-#include "host/command.hpp"
+#include "host/disk.hpp"
 #include "host/go_runtime.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/identity.hpp"
 #include "host/syscalls/network/network.hpp"
+#include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
 
 namespace hearsay::host {
@@ -85,6 +87,35 @@ Descriptor open_in_proc(const std::string& path, int flags) {
   return Descriptor(open(path.c_str(), flags | O_CLOEXEC, 0));
 }
 
+/// gcov adds its counters to a file beside the program's objects. With coverage, it gets the real one.
+SyscallResult open_counters(Syscall& call, const std::filesystem::path& path, int flags) {
+  if (std::error_code told_by_open; (flags & O_CREAT) != 0)
+    std::filesystem::create_directories(path.parent_path(), told_by_open);
+  return give_file(call, File::Kind::plain, Descriptor(open(path.c_str(), flags | O_CLOEXEC, DEFFILEMODE)),
+                   flags);
+}
+
+SyscallResult open_on_disk(Syscall& call, const NamedPath& path, int flags) {
+  Machine& machine = call.machine;
+  if (machine.disk == nullptr) return SyscallResult::go_on();
+  machine.has_opened_own_file = machine.has_opened_own_file || (flags & (O_ACCMODE | O_CREAT)) != O_RDONLY ||
+                                may_be_own(machine, absolute_path(call, path));
+  if ((flags & O_PATH) != 0 || (flags & O_TMPFILE) == O_TMPFILE) return SyscallResult::go_on();
+  if (machine.keeps_counters && path.text.ends_with(".gcda"))
+    return open_counters(call, absolute_path(call, path), flags);
+  const std::string name = path.text.substr(path.text.rfind('/') + 1);
+  if ((flags & O_DSYNC) != 0) machine.disk->uses.synced_names.insert(name);
+  if ((flags & O_ACCMODE) != O_WRONLY && !machine.disk->uses.changed_shared.empty())
+    machine.disk->uses.read_names.insert(name);
+  const bool writes = (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY;
+  if (!writes && (flags & O_CREAT) == 0) return SyscallResult::go_on();
+  const Change change = (flags & O_CREAT) == 0            ? Change::writes
+                        : writes && (flags & O_EXCL) == 0 ? Change::opens
+                                                          : Change::creates;
+  return before_change(call, path, change, (flags & O_TRUNC) != 0 ? std::optional<off_t>(0) : std::nullopt)
+      .value_or(SyscallResult::go_on());
+}
+
 SyscallResult on_open(Syscall& call) {
   const OpenRequest opening = opening_of(call).value();
   const std::string path = call.process.text_at(opening.path);
@@ -98,7 +129,12 @@ SyscallResult on_open(Syscall& call) {
   }
   if (path == "/proc/sys/kernel/random/uuid")
     return open_text(call, text_of_uuid(call.process.draw()), flags);
-  if (path == "/proc/sys/kernel/random/boot_id") return open_text(call, text_of_uuid({1, 2, 3, 4}), flags);
+  if (path == "/proc/sys/kernel/random/boot_id")
+    return open_text(call, text_of_uuid(call.machine.boot.id), flags);
+  if (!call.machine.container && (path == "/etc/machine-id" || path == "/var/lib/dbus/machine-id"))
+    return open_text(call, fmt::format("{:08x}\n", fmt::join(call.machine.boot.machine_id, "")), flags);
+  if (path == "/sys/class/dmi/id/product_uuid")
+    return open_text(call, text_of_uuid(call.machine.boot.machine_id), flags);
   if (path == "/proc/cpuinfo") return open_text(call, text_of_processors(), flags);
   if (path.ends_with("/clocksource0/current_clocksource")) return open_text(call, "hpet\n", flags);
   if (call.machine.network != nullptr) {
@@ -111,11 +147,10 @@ SyscallResult on_open(Syscall& call) {
     if (std::error_code error; std::filesystem::is_regular_file(log, error))
       return give_file(call, File::Kind::plain, open_in_proc(log, (flags & ~O_TRUNC) | O_APPEND), flags);
   }
-  // Java names a file there after its process id, and warns on standard output if two runs have the same.
-  if (path.starts_with("/tmp/hsperfdata_")) return SyscallResult::give(-EACCES);
+  if (path.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
   const std::string real = real_path(call.machine, path);
-  if (real == path) return SyscallResult::go_on();
-  return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);
+  if (real != path) return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);
+  return open_on_disk(call, {opening.folder, path, (flags & (O_NOFOLLOW | O_EXCL)) == 0}, flags);
 }
 
 // ---- Files that we make for the process. O_CLOEXEC has the same value in the flags of all these calls.
@@ -171,6 +206,10 @@ SyscallResult on_dup(Syscall& call) {
   if (number < 0) return SyscallResult::give(-EINVAL);
   while (call.process.files.known(number) || is_open(call.process.id(), number)) ++number;
   return SyscallResult::give(call.add_file(file, call.integer(1) == F_DUPFD_CLOEXEC ? O_CLOEXEC : 0, number));
+}
+
+SyscallResult on_control(Syscall& call) {
+  return call.integer(1) == F_SETLKW || call.integer(1) == F_OFD_SETLKW ? on_lock(call) : on_dup(call);
 }
 
 SyscallResult on_dup2(Syscall& call) {
@@ -243,7 +282,7 @@ SyscallFamily file_calls() {
           {HEARSAY_CALL(pidfd_open), on_pidfd_open},
           {HEARSAY_CALL(io_uring_setup), on_io_uring_setup},
           {HEARSAY_CALL(dup), on_dup},
-          {HEARSAY_CALL(fcntl), on_dup, {1, {F_DUPFD, F_DUPFD_CLOEXEC}}},
+          {HEARSAY_CALL(fcntl), on_control, {1, {F_DUPFD, F_DUPFD_CLOEXEC, F_SETLKW, F_OFD_SETLKW}}},
           {HEARSAY_CALL(dup2), on_dup2},
           {HEARSAY_CALL(dup3), on_dup2},
           {HEARSAY_CALL(close), on_close},

@@ -26,6 +26,7 @@
 #include "host/net/stack.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/network/network.hpp"
+#include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
 
 namespace hearsay::host {
@@ -96,8 +97,7 @@ SyscallResult on_bind(Syscall& call) {
     if (!is_taken(local)) own_sockets(call.machine).insert(local);
   } else if (!local.empty()) {
     if (identity_of(call.reachable(local)).empty()) call.machine.bound = call.reachable(local);
-    if (call.machine.network != nullptr)
-      net::Remarks::add(call.machine.network->remarks.bound, resolved(call, local));
+    if (const auto refusal = before_change(call, {AT_FDCWD, local, false}, Change::creates)) return *refusal;
   }
   const auto family = call.get<sa_family_t>(1);
   static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));

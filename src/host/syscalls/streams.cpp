@@ -106,7 +106,6 @@ bool writes_output_elsewhere(Syscall& call) {
          std::filesystem::read_symlink(path_of_file(call.process.id(), number), error) != "/dev/null";
 }
 
-/// Without a network or a disk, only writes to the descriptors 1 and 2 are trapped.
 SyscallResult on_write(Syscall& call) {
   constexpr std::uint64_t kMax = 64 << 20;  // bytes in one call; the program writes the rest again
   constexpr std::uint64_t kMaxRelayed = 1 << 20;
@@ -175,11 +174,10 @@ SyscallResult wait_to_read(Syscall& call, const File& file, std::optional<Syscal
 }
 
 SyscallFamily stream_calls() {
-  const TrapCondition to_output_or_error = {0, {STDOUT_FILENO, STDERR_FILENO}};
   return {{HEARSAY_CALL(read), on_read},
           {HEARSAY_CALL(readv), on_read},
-          {HEARSAY_CALL(write), on_write, to_output_or_error, true},
-          {HEARSAY_CALL(writev), on_write, to_output_or_error, true}};
+          {HEARSAY_CALL(write), on_write, {}, true},
+          {HEARSAY_CALL(writev), on_write, {}, true}};
 }
 
 }  // namespace hearsay::host

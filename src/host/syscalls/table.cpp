@@ -1,5 +1,8 @@
 #include "host/syscalls/table.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -34,10 +37,10 @@ std::vector<TrappedCall> with_families(std::vector<TrappedCall> table,
 
 const std::vector<TrappedCall>& trapped_calls(bool has_network) {
   using Kind = SyscallFamily;
-  static const std::vector<TrappedCall> plain =
-      with_families({}, {ROW(time_calls), ROW(timer_calls), ROW(futex_calls), ROW(file_calls),
-                         ROW(disk_calls), ROW(stream_calls), ROW(poll_calls), ROW(socket_calls),
-                         ROW(thread_calls), ROW(signal_calls), ROW(identity_calls), ROW(random_calls)});
+  static const std::vector<TrappedCall> plain = with_families(
+      {}, {ROW(time_calls), ROW(timer_calls), ROW(futex_calls), ROW(file_calls), ROW(disk_calls),
+           ROW(path_calls), ROW(status_calls), ROW(lock_calls), ROW(stream_calls), ROW(poll_calls),
+           ROW(socket_calls), ROW(thread_calls), ROW(signal_calls), ROW(identity_calls), ROW(random_calls)});
   static const std::vector<TrappedCall> with_network =
       with_families(plain, {ROW(network_socket_calls), ROW(network_option_calls), ROW(network_byte_calls),
                             ROW(network_watch_calls), ROW(network_machine_calls), ROW(network_owner_calls),
@@ -49,6 +52,16 @@ const TrappedCall& trapped_call(int number, bool has_network) {
   const TrappedCall* row = row_of(trapped_calls(has_network), number);
   HEARSAY_CHECK(row != nullptr, "a trapped call has a handler");
   return *row;
+}
+
+bool is_quiet(const Machine& machine, const TrappedCall& row, const seccomp_data& call) {
+  const bool has_network = machine.network != nullptr;
+  const auto argument = [&](int which) { return static_cast<int>(call.args[which]); };
+  if (call.nr == SYS_fcntl) return argument(1) == F_SETLKW || argument(1) == F_OFD_SETLKW;
+  if (row.is_write && !has_network)
+    return !machine.traps_files && argument(0) != STDOUT_FILENO && argument(0) != STDERR_FILENO;
+  if (row.files == OnFiles::none || (row.files == OnFiles::names && has_network)) return false;
+  return row.files == OnFiles::quiet || !machine.traps_files || (row.files == OnFiles::looks && !has_network);
 }
 
 SyscallResult handle_without_network(Syscall& call) {

@@ -13,19 +13,20 @@
 namespace hearsay::host {
 
 /// A call is trapped only if the lower half of an argument has one of these values, or `unless` it has.
-/// Without values, it is always trapped.
+/// Without values and bits, it is always trapped.
 struct TrapCondition {
   std::size_t argument = 0;
   std::vector<std::uint32_t> values = {};
   bool unless = false;
   std::uint32_t family = 0;  ///< if not 0: also all values that differ from this one only in their last byte
+  std::uint32_t bits = 0;    ///< If this is not 0, the call is trapped if the argument has one of these bits.
 };
 
-/// Calls on files are trapped only in nodes that ask for that. In others, a call that syncs does nothing: a
-/// killed process loses nothing that it wrote. A call that gives a file another name is also trapped on a
-/// network, since the file may be a socket that was just bound. One that loads a file is trapped only
-/// with Traps::loads.
-enum class OnFiles : std::uint8_t { none, loads, looks, changes, names, syncs };
+/// The disk must see the calls on files. But they never wait, so most are *quiet*: they are answered at once,
+/// no thread loses its turn there, and they are no work of the node. With Machine::traps_files, those that
+/// change files are calls like any other, and on a network also those that look. There `names` always is,
+/// since the file may be a new socket.
+enum class OnFiles : std::uint8_t { none, quiet, looks, changes, names };
 
 struct TrappedCall {
   int number;
@@ -33,7 +34,7 @@ struct TrappedCall {
   SyscallResult (*handle)(
       Syscall& call);  ///< null: the call does nothing, and returns 0 without being trapped
   TrapCondition when = {};
-  bool is_write = false;  ///< without a network, it is trapped only in nodes that ask for that
+  bool is_write = false;  ///< without a network, one to the output is trapped only if the node asks
 
   /// If each of these arguments has its value, the call returns 0 without being trapped.
   std::vector<std::pair<std::size_t, std::uint32_t>> is_skipped_if = {};
@@ -56,6 +57,9 @@ using SyscallFamily = std::vector<TrappedCall>;
 /// Sorted by number. With a virtual network, the rows of syscalls/network come in, and replace others.
 const std::vector<TrappedCall>& trapped_calls(bool has_network);
 const TrappedCall& trapped_call(int number, bool has_network);
+
+/// See OnFiles.
+bool is_quiet(const Machine& machine, const TrappedCall& row, const seccomp_data& call);
 
 /// Handles a call as in a node without a virtual network.
 SyscallResult handle_without_network(Syscall& call);

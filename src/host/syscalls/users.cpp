@@ -43,11 +43,7 @@ SyscallFamily user_calls() {
                        {HEARSAY_CALL(getresuid), on_get_ids<&UserIds::user>},
                        {HEARSAY_CALL(getresgid), on_get_ids<&UserIds::group>},
                        {HEARSAY_CALL(setgroups), nullptr},
-                       {HEARSAY_CALL(getgroups), nullptr},
-                       {HEARSAY_CALL(chown), nullptr},
-                       {HEARSAY_CALL(fchown), nullptr},
-                       {HEARSAY_CALL(lchown), nullptr},
-                       {HEARSAY_CALL(fchownat), nullptr}};
+                       {HEARSAY_CALL(getgroups), nullptr}};
   for (TrappedCall& row : all) row.is_of_containers = true;
   return all;
 }

@@ -34,6 +34,7 @@ struct Volume {
   std::string source;
   std::string target;
   bool is_empty = false;
+  bool is_read_only = false;
 };
 
 Volume short_volume(const std::string& text, std::set<std::string>& ignored) {
@@ -47,6 +48,8 @@ Volume short_volume(const std::string& text, std::set<std::string>& ignored) {
   for (const std::string_view each : option.all_in(std::string_view(rest).substr(volume.target.size())))
     if (each == "nocopy")
       volume.is_empty = true;
+    else if (each == "ro")
+      volume.is_read_only = true;
     else if (each != "rw")
       ignored.insert(fmt::format(":{} of volumes", each));
   return volume;
@@ -59,13 +62,13 @@ Volume long_volume(const Yaml& entry, std::set<std::string>& ignored) {
   note_unread(entry["bind"], "volumes.bind",
               {is_true(entry["bind"]["create_host_path"]) ? "create_host_path" : ""}, ignored);
   note_unread(entry["tmpfs"], "volumes.tmpfs", {}, ignored);
-  if (is_true(entry["read_only"])) ignored.insert(":ro of volumes");
-  return {entry["type"].text, entry["source"].text, entry["target"].text, is_true(entry["volume"]["nocopy"])};
+  return {entry["type"].text, entry["source"].text, entry["target"].text, is_true(entry["volume"]["nocopy"]),
+          is_true(entry["read_only"])};
 }
 
-ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::string>& ignored) {
-  const auto [type, source, target, is_empty] =
-      entry.is == Yaml::Type::map ? long_volume(entry, ignored) : short_volume(text_of(entry), ignored);
+ServiceMount mount_of(const Volume& volume, const Yaml& entry, const Project& project,
+                      std::set<std::string>& ignored) {
+  const auto& [type, source, target, is_empty, is_read_only] = volume;
   if (type == "bind") return bind_mount(source, target, entry.where, project);
   ServiceMount mount = mount_at(target, entry.where);
   if (type == "tmpfs") return {mount.written.set("temporary", true, entry.where)};
@@ -79,6 +82,14 @@ ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::
   note_unread(declared, "volumes", {"name"}, ignored);
   if (is_empty) mount.written.set("empty", true, entry.where);
   mount.source = source;
+  return mount;
+}
+
+ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::string>& ignored) {
+  const Volume volume =
+      entry.is == Yaml::Type::map ? long_volume(entry, ignored) : short_volume(text_of(entry), ignored);
+  ServiceMount mount = mount_of(volume, entry, project, ignored);
+  if (volume.is_read_only) mount.written.set("read_only", true, entry.where);
   return mount;
 }
 

@@ -133,12 +133,12 @@ void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
       "container_"
       "name|volumes|"
       "tmpfs|configs|secrets|restart|scale|deploy|profiles|init|links|extra_hosts|networks|depends_on|"
-      "healthcheck|"
+      "healthcheck|read_only|"
       "stop_signal|stop_grace_period)$");
   static const Pattern harmless(
       "^(?:ports|expose|labels?(?:_file)?|annotations|logging|mem\\w*|cpu\\w*|blkio_config|oom_\\w+|"
       "pids_limit|"
-      "shm_size|ulimits|cap_add|cap_drop|privileged|security_opt|read_only|group_add|sysctls|tty|stdin_open|"
+      "shm_size|ulimits|cap_add|cap_drop|privileged|security_opt|group_add|sysctls|tty|stdin_open|"
       "attach|"
       "pull_policy|platform|develop|dns\\w*|mac_address|cgroup\\w*|storage_opt|userns_mode|runtime|isolation)"
       "$");
@@ -212,7 +212,8 @@ Table container_of_service(const Yaml& service, const Project& project) {
                                      {"stop_grace_period", "stop_grace"}})
     if (const Yaml& value = service[theirs]; value && !text_of(value).empty())
       container.set_text(ours, value.text, value.where);
-  if (is_true(service["init"])) container.set("init", true, service["init"].where);
+  for (const char* const key : {"init", "read_only"})
+    if (is_true(service[key])) container.set(key, true, service[key].where);
   add_environment(service, project, container);
   return container;
 }

@@ -45,6 +45,7 @@ struct ContainerKeys : KeysOfTable {
   TypedKey<bool> init =
       add("init", yes_or_no(),
           {"the program is not process 1, so a signal that it does not handle ends it", "false"});
+  TypedKey<bool> read_only = add("read_only", yes_or_no(), {"it can change only its volumes", "false"});
   TypedKey<bool> job = add("job", yes_or_no(),
                            {"it works once and exits with 0; the cluster has formed only after that",
                             "true if it exits with 0 in a run without faults"});
@@ -97,6 +98,7 @@ struct MountKeys : KeysOfTable {
           {"all mounts with this name show the same folder, which a power loss does not affect", "none"});
   TypedKey<bool> empty = add("empty", yes_or_no(), {"it begins without the files of the image", "false"});
   TypedKey<bool> temporary = add("temporary", yes_or_no(), {"it is empty at each start", "false"});
+  TypedKey<bool> read_only = add("read_only", yes_or_no(), {"the container cannot change it", "false"});
   TypedKey<bool> secret =
       add("secret", yes_or_no(), {"summaries mask the text of this file", "true below /run/secrets"});
 };

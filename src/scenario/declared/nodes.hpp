@@ -335,6 +335,11 @@ struct NodesKeys : KeysWithRoles {
           {"the paths of files that nodes cannot open, as if they did not exist; that saves time if a server "
            "reads one very often",
            "none"});
+  TypedKey<std::vector<std::string>> shared = add("shared", KeyRole::start, one_or_more(plain_text("peers")),
+                                                  {"folders and files of your machine that all nodes change "
+                                                   "for real; they must exist, and no fault takes "
+                                                   "their data",
+                                                   "none"});
   TypedKey<std::vector<std::string>> outside =
       add("outside", KeyRole::neutral, one_or_more(plain_text("localhost:8500")),
           {"addresses outside of the cluster that servers are known "

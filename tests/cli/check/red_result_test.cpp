@@ -166,15 +166,16 @@ TEST_F(RedCheck, EightWorkersShareTheFirstRuns_AndGiveTheResultOfOne) {
   for (const std::string length : {"1s", "2s", "3s"})  // Equal runs would wait for each other's folder.
     add(length, "run.length = '" + length + "'");
   add("death", kDeath);
-  measure_baseline({"--set=nodes.values.timeout=4000"});
-  const Ended together = check({"--jobs=8", "--set=nodes.values.timeout=4000",
+  measure_baseline({"--set=nodes.values.timeout=4000", "--set=nodes.shared=."});
+  const Ended together = check({"--jobs=8", "--set=nodes.values.timeout=4000", "--set=nodes.shared=.",
                                 "--set=nodes.command=if [ {id} = 0 ]; then echo >>begun; until [ $(wc -l "
                                 "<begun) -ge 8 ]; do :; done; fi; "
                                 "exec ./beacon {salt} {timeout} {tries} {resend} {address} {peer}"});
   EXPECT_EQ(together.exit_code, 0) << together.out;
   for (const std::string timeout : {"4000", "9000"})
-    EXPECT_EQ(check({"--jobs=8", "--set=nodes.values.timeout=" + timeout, "--json=-"}).out,
-              check({"--jobs=1", "--set=nodes.values.timeout=" + timeout, "--json=-"}).out);
+    EXPECT_EQ(
+        check({"--jobs=8", "--set=nodes.values.timeout=" + timeout, "--set=nodes.shared=.", "--json=-"}).out,
+        check({"--jobs=1", "--set=nodes.values.timeout=" + timeout, "--set=nodes.shared=.", "--json=-"}).out);
 }
 
 TEST_F(RedCheck, AnUpdateWarnsOfTooFewRunsBeforeItMakesThem) {

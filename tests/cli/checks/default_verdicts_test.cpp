@@ -114,10 +114,10 @@ TEST_F(DefaultVerdicts, AServerInMemoryIsToldOfDurable_AlsoWithAPidFile) {
   EXPECT_EQ(once(nodes(":", kRestart) + "durable = true").exit_code, 1);
 }
 
-TEST_F(DefaultVerdicts, AFailureNamesDurable_IfOnlyALogFileMayHaveGrown) {
+TEST_F(DefaultVerdicts, ALogFileMakesNoServerDurable) {
   const Ended ended = once(nodes("exec >>{dir}/log", kRestart));
-  EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, HasSubstr("only in memory, set durable = false"));
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out, HasSubstr("Nothing shows that the nodes store"));
 }
 
 TEST_F(DefaultVerdicts, AMaelstromProgramInMemoryGetsAWholeSecondRun) {

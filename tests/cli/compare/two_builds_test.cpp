@@ -75,7 +75,7 @@ TEST_F(TwoBuilds, AreNeverMixedInOneResult) {
   const auto with_script = [this](const std::string& first_line) {
     folder_.write("node.sh", first_line + "\nexec ./beacon \"$@\"\n");
     return compare({"--set=nodes.command=sh node.sh {salt} {timeout} {tries} {resend} {address} {peer}",
-                    "--loss=0,1%", "--repeat=1"});
+                    "--set=nodes.shared=.", "--loss=0,1%", "--repeat=1"});
   };
   const Ended mixed = with_script("echo '# rebuilt' >>node.sh");
   EXPECT_EQ(mixed.exit_code, 69);

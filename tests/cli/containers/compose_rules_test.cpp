@@ -55,7 +55,7 @@ TEST_F(ComposeRules, EachDroppedPartOfAValueIsListed) {
       "  n3: { <<: *node, volumes: ['./node.sh:/node.sh:ro,z'], depends_on: { n1: { restart: true } } }\n");
   EXPECT_THAT(
       run_with("", {"--dry-run"}).err,
-      HasSubstr("Hearsay ignores :ro of volumes, :z of volumes, depends_on.restart, "
+      HasSubstr("Hearsay ignores :z of volumes, depends_on.restart, "
                 "deploy.restart_policy.delay, deploy.restart_policy.max_attempts, healthcheck.retries, "
                 "the options of tmpfs\n"));
 }

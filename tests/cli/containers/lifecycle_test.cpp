@@ -114,12 +114,22 @@ TEST_F(ContainerLife, SignalsNoProcessOutside) {
   EXPECT_THAT(log_of(0), HasSubstr("status 1.\n"));
 }
 
-TEST_F(ContainerLife, OnlyALossOfPowerTakesWhatAVolumeHasNotSynced) {
+TEST_F(ContainerLife, WhatIsReadOnlyCannotBeChanged) {
+  make_image("adds=peer");
+  write_pair(
+      "echo changes $(for at in /etc /data /fixed /dev/shm; do touch $at/new 2>/dev/null && echo $at; "
+      "done).; exec peer n1",
+      "    read_only: true\n", ", '/fixed:ro'");
+  EXPECT_EQ(run_with("").exit_code, 0);
+  EXPECT_THAT(log_of(0), HasSubstr("changes /data /dev/shm."));
+}
+
+TEST_F(ContainerLife, OnlyALossOfPowerTakesWhatAContainerHasNotSynced) {
   make_image("adds=peer");
   write_pair(R"(cd /data; echo finds $(cat /etc/layer kept synced unsynced 2>/dev/null).
 echo layer >/etc/layer; echo synced >synced; sync synced .; echo unsynced >unsynced; exec peer n1)");
   for (const auto& [kind, found] : {std::pair("stop", "finds layer shipped synced unsynced.\n"),
-                                    {"power-off", "finds layer shipped synced.\n"}}) {
+                                    {"power-off", "finds shipped synced.\n"}}) {
     EXPECT_EQ(run_with(fault("down", kind, "nodes = 1\nat = '1s'\nrestart_after = '1s'")).exit_code, 0);
     EXPECT_THAT(log_of(1), HasSubstr(found));
   }

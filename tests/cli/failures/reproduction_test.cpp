@@ -15,6 +15,8 @@ using ::testing::Not;
 
 class FoundFailures : public WithPair {
  protected:
+  static constexpr const char* kShared =
+      "nodes.shared = '.'\n";  // So a run can leave a mark for the next one.
   static constexpr const char* kInvariants =
       "nodes.invariants = { a = { send = '?', match = 'a' }, b = { send = '?', match = 'b' } }\n";
 };
@@ -30,15 +32,16 @@ TEST_F(FoundFailures, TwoCommandsGiveANodeTheSameSeeds) {
 }
 
 TEST_F(FoundFailures, ADifferenceDeepInAMessageIsShown) {
-  const std::string it = pair(
-      "due or (beat := bytes(300) + b'run %d' % (open('runs', 'a').write('x') * posix.stat('runs')[6]))");
+  const std::string it =
+      pair("due or (beat := bytes(300) + b'run %d' % (open('runs', 'a').write('x') * posix.stat('runs')[6]))",
+           kShared);
   EXPECT_THAT(command("run", it, {"--check-determinism"}).err,
               ContainsRegex("from byte 289 on: .*x00run [0-9] .*from byte 289 on: .*x00run [0-9]"));
 }
 
 TEST_F(FoundFailures, AReplayThatPassesIsNamed) {
   const std::string it =
-      pair("if back and not posix.access('seen', 0): posix.mkdir('seen'); print('BUG once')");
+      pair("if back and not posix.access('seen', 0): posix.mkdir('seen'); print('BUG once')", kShared);
   EXPECT_THAT(command("try", it, {"--only=partition"}).out, HasSubstr("did not show this failure"));
   EXPECT_THAT(text_of(folder_.path("hearsay-failure/report.md")),
               AllOf(HasSubstr("did not show this failure"), HasSubstr("BUG once")));
@@ -64,7 +67,7 @@ TEST_F(FoundFailures, AnInterruptedShrinkPrintsItsBestRun) {
       command("shrink", pair("if back == now: open('ran', 'a'); print('BUG')\n"
                              "    if not due and posix.access('ran', 0) and not posix.access('once', 0): "
                              "open('once', 'a'); posix.kill(posix.getppid(), 15)",
-                             kCut));
+                             std::string(kShared) + kCut));
   EXPECT_EQ(ended.exit_code, 130);
   EXPECT_THAT(ended.out, AllOf(HasSubstr("Shrinking was interrupted"), HasSubstr("kind = \"partition\"")));
 }
@@ -102,7 +105,8 @@ TEST_F(FoundFailures, TryWatchesInvariantsForAWholeMinute) {
 }
 
 TEST_F(FoundFailures, AFailureThatOnlyTheFirstRunShowsDoesNotRepeatExactly) {
-  const std::string it = pair("if not posix.access('seen', 0): posix.mkdir('seen'); print('BUG once')");
+  const std::string it =
+      pair("if not posix.access('seen', 0): posix.mkdir('seen'); print('BUG once')", kShared);
   EXPECT_THAT(command("run", it).out, HasSubstr("does not repeat exactly"));
 }
 

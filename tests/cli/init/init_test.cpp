@@ -38,6 +38,7 @@ TEST_F(InitWith, PipesATestThatRunsAnywhere) {
 TEST_F(InitWith, StandardWritesAllFilesOrNone) {
   // The node takes the name of a later file, so that one cannot be written.
   folder_.write("lone.sh", "mkdir -p suite/aged-restart.toml\n" + file("lone.sh"));
+  folder_.write("lone.toml", file("lone.toml") + "shared = '.'\n");
   EXPECT_THAT(here({"init", "--node=lone.toml", "--nodes=3", "--with=standard", "suite"}).err,
               HasSubstr("aged-restart.toml: cannot be created"));
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder_.path("suite")), {}), 1);

@@ -106,7 +106,7 @@ TEST_F(Answers, AsManyNodesMustTakeWritesAsWithoutFaults) {
 }
 
 TEST_F(Answers, ASharedFileIsNoGossip) {
-  EXPECT_THAT(error_of(server("shares", kFromLog)),
+  EXPECT_THAT(error_of(server("shares", kFromLog) + "shared = '.'\n"),
               AllOf(HasSubstr("no packet had reached it since"), HasSubstr("{dir}")));
 }
 

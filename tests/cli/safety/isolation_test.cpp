@@ -70,7 +70,7 @@ class Harmless : public WithServers, public ::testing::WithParamInterface<const 
 TEST_P(Harmless, ARestartWritesThroughNoLink) {
   const std::string said = log_of(
       "cd $NODE_DIR; echo $(cat a b); chmod u+w .; ln -sf $M/real/file a; ln -f $M/real/file b; chmod a-w .",
-      "files = { a = 'a {address} ', b = 'b {address}' }\n" +
+      "shared = '/'\nfiles = { a = 'a {address} ', b = 'b {address}' }\n" +
           fault("move", "stop", std::string(kAgain) + "address = 'new'"));
   EXPECT_THAT(said, HasSubstr("a 127.0.2.1 b 127.0.2.1"));
 }
@@ -78,10 +78,10 @@ TEST_P(Harmless, ARestartWritesThroughNoLink) {
 TEST_P(Harmless, NoLinkBesideTheFolderOfANodeLeadsHearsayAway) {
   const std::string script =
       R"(ln -sf $M/real/file $ANTITHESIS_SDK_LOCAL_OUTPUT; ln -sf $M/real/file logs/n1.log
-for each in $TMPDIR/*; do ln -sfn $M/real $each/real; done
+for each in $M/tmp/*; do ln -sfn $M/real $each/real; done
 rm -rf $NODE_DIR; ln -sfn $M/real $NODE_DIR.synced; ln -s $M/real $NODE_DIR)";
   for (const char* kind : {"stop", "kill", "power-off"})
-    EXPECT_THAT(log_of(script, "files.file = 'own'\n" + down(kind)), HasSubstr("up")) << kind;
+    EXPECT_THAT(log_of(script, "shared = '/'\nfiles.file = 'own'\n" + down(kind)), HasSubstr("up")) << kind;
 }
 
 TEST_P(Harmless, AWipeAndALossOfPowerTakeReadOnlyFolders) {
@@ -106,10 +106,9 @@ TEST_P(PrivatePath, ShowsNoRealFileInTheTemporaryFolder) {
   for (const std::string& paths :
        {own("data"), own("tmp/data"), own("tmp"), std::string("private = ['/hearsay-test']\n")})
     EXPECT_THAT(
-        log_of(
-            "echo finds $(find $TMPDIR -maxdepth 6 -mindepth 1 \\( -samefile /usr -o -samefile $M/real \\) "
-            "-print -quit || true).",
-            paths),
+        log_of("echo finds $(find $M/tmp -maxdepth 6 -mindepth 1 \\( -samefile /usr -o -samefile $M/real \\) "
+               "-print -quit || true).",
+               paths),
         HasSubstr("finds ."))
         << paths;
 }
@@ -135,25 +134,22 @@ TEST_P(PrivatePath, ThatHidesTheCurrentFolderIsTheCurrentFolder) {
               HasSubstr("in " + machine_ + "/data."));
 }
 
-TEST_P(PrivatePath, LeavesWhatIsBesideItAsItWas) {
-  folder_.write("machine/old", "");
-  const std::string said =
-      log_of("echo $1 >>$M/old; echo $1 >>$M/new; sleep 0.1; echo new $(sort $M/new) $(cat $M/real/file).",
-             own("data") + down("kill"));
-  EXPECT_THAT(said, HasSubstr("new 0 0 1 real."));
-  // These nodes never talk, so the check for islands runs both once more.
-  EXPECT_EQ(lines_of(text_of(machine_ + "/old")).size(), 3 + 2);
+TEST_P(PrivatePath, ThatIsMissingHidesNothingBesideIt) {
+  folder_.write("machine/old", "old");
+  for (const std::string shared : {"", "shared = 'machine'\n"})
+    EXPECT_THAT(log_of("touch $M/data/new; echo finds $(cat $M/old $M/real/file).", own("data") + shared),
+                HasSubstr("finds oldreal."));
   EXPECT_FALSE(fs::exists(machine_ + "/data"));
 }
 
-TEST_P(PrivatePath, SaysWhyAFileBesideItCannotBeRemoved) {
-  folder_.write("machine/old", "");
-  EXPECT_THAT(run("rm $M/old", own("data")).err, HasSubstr("this machine lacks the private path"));
+TEST_P(PrivatePath, SaysWhyItCannotBeRemoved) {
+  EXPECT_THAT(run("rmdir $M/data", own("data")).err, HasSubstr("is a mount. No node can remove"));
 }
 
 TEST_P(PrivatePath, AsTheTemporaryFolderCanBeEmptiedAndLosesOnlyWhatIsNotSynced) {
   const std::string script =
-      "echo finds $(ls $TMPDIR) $(cat $NODE_DIR/file).; rm -f $TMPDIR/*; touch $TMPDIR/synced; "
+      "TMPDIR=$M/tmp; echo finds $(ls $TMPDIR) $(cat $NODE_DIR/file).; rm -f $TMPDIR/*; touch "
+      "$TMPDIR/synced; "
       "sync $TMPDIR/synced; touch $TMPDIR/lost";
   const std::string said =
       log_of(script, own("tmp") + "files.file = 'kept'\n" + fault("off", "power-off", kAgain));

@@ -21,7 +21,7 @@ class NodeVariables : public ::testing::Test {
   Ended run(const std::string& script, const std::string& more = "") const {
     folder_.write(
         "it.toml",
-        "cluster.nodes = 3\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 1\n"
+        "cluster.nodes = 3\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 1\nshared = '.'\n"
         "ready.log = '^up'\ninvariants.well.run = 'env >asked'\ncheck = 'env >checked'\ncommand = '" +
             script + "; env; echo up; exec sleep infinity'\n" + more);
     return hearsay({"run", "it.toml", "--repeat=1", "--keep=kept"},

@@ -30,7 +30,7 @@ class Guard : public ::testing::Test {
     folder_.write("script", "echo up\n" + script + "\nexec sleep infinity\n");
     folder_.write("it.toml",
                   "cluster.nodes = 1\nrun.length = '1h'\n[nodes]\nport = 1\nready = { log = '^up' }\n"
-                  "invariants.up = { run = 'true' }\nlogs = 'logs'\ncommand = 'sh script'\n");
+                  "invariants.up = { run = 'true' }\nlogs = 'logs'\nshared = '.'\ncommand = 'sh script'\n");
     options.insert(options.begin(), {"run", "it.toml"});
     return options;
   }

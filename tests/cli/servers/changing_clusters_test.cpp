@@ -191,7 +191,7 @@ TEST_F(ChangingCluster, ARunThatDoesNotRepeatIsShown) {
                          "read = { log = 'version (\\d+)' }\nwrite = { run = 'echo {version} >> count; echo "
                          "$(cat count) > {dir}/all; python3 -S -c \"import socket,sys; "
                          "socket.socket(type=2).sendto(sys.stdin.buffer.read()[-4:], (sys.argv[1], 8000))\" "
-                         "{peer} < {dir}/all' }\n"),
+                         "{peer} < {dir}/all' }\nshared = '.'\n"),
               {"--check-determinism"});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("is the first that differs"));

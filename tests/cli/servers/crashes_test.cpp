@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "host/private_paths.hpp"
+#include "host/isolation.hpp"
 #include "tests/cli/single_runs.hpp"
 
 namespace hearsay::cli {
@@ -55,7 +55,8 @@ for got in map(json.loads, sys.stdin):
 }
 
 TEST_F(EndsOfProcesses, APrivateTemporaryFolderIsNoLostDataThatExcusesAFailedStart) {
-  if (!host::PrivatePaths::are_allowed()) GTEST_SKIP() << "this machine allows no mount namespace";
+  if (host::privacy_of_machine() == host::Privacy::none)
+    GTEST_SKIP() << "this machine allows no mount namespace";
   const std::string temporary = std::filesystem::canonical(folder_.path("")) / "tmp";
   std::filesystem::create_directory(temporary);
   folder_.write("it.toml",

@@ -9,7 +9,7 @@
 #include <string>
 #include <tuple>
 
-#include "host/private_paths.hpp"
+#include "host/isolation.hpp"
 #include "tests/cli/servers.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/needs.hpp"
@@ -233,7 +233,7 @@ TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {
       "private = ['" + path + "']\nfiles.'" + path + "/app.conf' = 'of {name} '\nfiles.'" + path +
           "/data/lives' = ''\n" + fault("kept", "stop", "nodes = 1\nat = '1s'\nrestart_after = '1s'") +
           fault("wiped", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'\nstate = 'wipe'"));
-  if (!host::PrivatePaths::are_allowed()) {
+  if (host::privacy_of_machine() == host::Privacy::none) {
     const Ended refused = command("run", scenario);
     EXPECT_EQ(refused.exit_code, 69);
     EXPECT_THAT(refused.err, HasSubstr("--security-opt seccomp=unconfined"));
@@ -247,6 +247,7 @@ TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {
 
 TEST_F(Deployment, AGroupStartsWhenTheOneBeforeIsReady) {
   const std::string scenario = machines("test -e up || exit 3", R"(after = 'first'
+shared = '.'
 [[nodes.group]]
 name = 'first'
 nodes = 2

@@ -233,7 +233,8 @@ print("later", os.read(timers[0], 8)[0]))"),
 
 TEST_F(OneMachine, ASyncedFileThatCannotBeRestoredIsAnError) {
   const std::string big = folder_.write("big", std::string(200'000, 'x'));
-  folder_.write("it.toml", description("mv " + big + " .; sync; rm big", power_off("1s")));
+  // Without mounts, the file moves without a copy.
+  folder_.write("it.toml", description("mv " + big + " .; sync; rm big", "shared = '/'\n" + power_off("1s")));
   const Ended ended =
       hearsay({"run", "it.toml", "--repeat=1"}, {.folder = folder_.path(""), .most_bytes = 100'000});
   EXPECT_EQ(ended.exit_code, 69);

@@ -132,7 +132,7 @@ TEST_F(OrdinaryProgram, EachNodeGetsTheAddressesOfANameInAnyOrder) {
 TEST_F(OrdinaryProgram, AStaggeredStartUsesUpNoRestarts) {
   folder_.write("start", "[ $1 = 127.0.1.1 ] && touch up\n[ -e up ] && exec ./truthful set \"$@\"\nexit 1\n");
   std::string scenario =
-      with_client("{address} {peer}", "publish.versions = 1", "restart = 'on-failure:1'\n");
+      with_client("{address} {peer}", "publish.versions = 1", "restart = 'on-failure:1'\nshared = '.'\n");
   scenario.replace(scenario.find("./truthful set"), std::string("./truthful set").size(), "sh start");
   for (const char* seed : {"--seed=1", "--seed=2", "--seed=3"}) {
     std::filesystem::remove(folder_.path("up"));

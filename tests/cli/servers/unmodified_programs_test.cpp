@@ -104,7 +104,6 @@ TEST_F(AsItIs, ARequestHasHeadersAndAPartOfJson) {
 
 TEST_F(AsItIs, AnErrorNamesItsCauseFirst) {
   EXPECT_THAT(refusal_of(course("raw", view())), ContainsRegex("machines lack: raw sockets.*exited"));
-  EXPECT_THAT(refusal_of(course("locks", view())), ContainsRegex("nodes . and . both use /.*/node.pid"));
   EXPECT_THAT(refusal_of(course("tls", view())),
               HasSubstr("not valid on 2026-01-01, which the clocks of the nodes show. \"date\""));
   EXPECT_THAT(refusal_of(course("7001", view(), false)), HasSubstr("one_host = true"));

@@ -95,9 +95,10 @@ class AHungProgram : public ::testing::TestWithParam<int> {};
 // The node never answers. Without the signal, each command would wait ten seconds, and then complain.
 TEST_P(AHungProgram, EndsWithEveryCommand) {
   const Folder folder;
-  const std::string started = folder.path("started");
   const std::string node =
-      "sh " + folder.write("node.sh", "trap '' TERM INT; : > " + started + "; while :; do :; done");
+      "sh " + folder.write(
+                  "node.sh",
+                  "trap '' TERM INT; exec env LC_HEARSAY_LOOPS=$LC_HEARSAY_HUNG sh -c 'while :; do :; done'");
   const std::string file =
       folder.write("it.toml", fmt::format("cluster.nodes = 2\nnodes.command = '{}'\n", node));
   const std::vector<std::vector<std::string>> commands = {
@@ -113,9 +114,9 @@ TEST_P(AHungProgram, EndsWithEveryCommand) {
   const std::string mark = fmt::format("LC_HEARSAY_HUNG={}", getpid());  // Nodes inherit the locale.
   for (const std::vector<std::string>& command : commands) {
     SCOPED_TRACE(command[0]);
-    std::filesystem::remove(started);
     Process process(command, {.environment = {mark}});
-    ASSERT_TRUE(testing::wait_until([&] { return std::filesystem::exists(started); }));
+    ASSERT_TRUE(
+        testing::wait_until([] { return any_process_has(fmt::format("LC_HEARSAY_LOOPS={}", getpid())); }));
     process.signal(GetParam());
     const Ended ended = process.wait();
     EXPECT_EQ(ended.exit_code, GetParam() == SIGKILL ? -SIGKILL : 130);

@@ -16,13 +16,11 @@
 #include <filesystem>
 #include <string>
 
-#include "base/file_status.hpp"
 #include "base/unicode.hpp"
-#include "host/build.hpp"
-#include "host/command.hpp"
 #include "host/net/stack.hpp"
 #include "host/syscalls/network/interfaces.hpp"
 #include "host/syscalls/network/network.hpp"
+#include "host/syscalls/paths.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -56,33 +54,6 @@ std::string text_of_hosts(const net::Stack& stack, int flags) {
   return text;
 }
 
-/// Programs read /etc/hosts again only if its time or its size has changed.
-SyscallResult on_stat(Syscall& call) {
-  const int path = call.number() == SYS_stat ? 0 : 1;
-  if (call.process.text_at(call.argument(path)) != "/etc/hosts") return SyscallResult::go_on();
-  const net::Stack& stack = *call.machine.network;
-  const time_t changed = kDateOfBoot / kNanosInSecond + stack.name_server->hosts_of(stack).version;
-  const std::size_t size = text_of_hosts(stack, 0).size();
-  constexpr std::uint16_t kMode = S_IFREG | 0644;
-  if (call.number() == SYS_statx) {
-    struct statx about = {};
-    about.stx_mask = STATX_BASIC_STATS;
-    about.stx_mode = kMode;
-    about.stx_nlink = 1;
-    about.stx_size = size;
-    about.stx_mtime.tv_sec = about.stx_ctime.tv_sec = changed;
-    call.put(4, about);
-  } else {
-    struct stat about = {};
-    about.st_mode = kMode;
-    about.st_nlink = 1;
-    about.st_size = static_cast<off_t>(size);
-    about.st_mtime = about.st_ctime = changed;
-    call.put(path + 1, about);
-  }
-  return SyscallResult::give(0);
-}
-
 /// /proc/self/stat of a process that has used no time, and always the same memory.
 std::string stat_of(const Syscall& call) {
   constexpr std::uint64_t kBytes = 16 << 20;
@@ -95,18 +66,15 @@ std::string stat_of(const Syscall& call) {
 
 }  // namespace
 
-/// Only the program that wrote a file loads data from it. Others, such as tail and gzip, handle a log.
-void note_rereading(const Syscall& call) {
-  constexpr std::array kReads = {SYS_read, SYS_readv,    SYS_pread64, SYS_preadv,         SYS_preadv2,
-                                 SYS_mmap, SYS_sendfile, SYS_splice,  SYS_copy_file_range};
-  net::Remarks& remarks = call.machine.network->remarks;
-  if (remarks.spared.empty() || call.machine.is_client || !std::ranges::contains(kReads, call.number()))
-    return;
-  const int source = call.integer(call.number() == SYS_mmap ? 4 : call.number() == SYS_sendfile ? 1 : 0);
-  if (const auto spared = remarks.spared.find(identity_of_file(path_of_file(call.process.id(), source)));
-      spared != remarks.spared.end() &&
-      remarks.writers.contains({spared->second, program_of(call.process.id())}))
-    remarks.reread.insert(spared->second);
+struct statx status_of_hosts(const net::Stack& stack) {
+  struct statx about = {};
+  about.stx_mask = STATX_BASIC_STATS;
+  about.stx_mode = S_IFREG | 0644;
+  about.stx_nlink = 1;
+  about.stx_size = text_of_hosts(stack, 0).size();
+  about.stx_mtime.tv_sec = about.stx_ctime.tv_sec =
+      kDateOfBoot / kNanosInSecond + stack.name_server->hosts_of(stack).version;
+  return about;
 }
 
 /// Without "search", resolvers would try each name in the domain of the host, too. They ask only DNS, so
@@ -130,23 +98,16 @@ std::optional<std::string> text_of_machine(const Syscall& call, const std::strin
 
 std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
                                           const OpenRequest& opening) {
-  constexpr std::size_t kMaxPaths = 4'096;
   constexpr std::array kOfSystem = {"/usr/", "/lib", "/proc/", "/sys/", "/dev/"};
-  constexpr std::array kOfTools = {"/__pycache__/", "/.cache/", ".gcda", ".profraw"};  // caches, and coverage
   const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
   const auto has_it = [&](const char* folder) { return path.starts_with(folder); };
   if (reads && (call.machine.container || std::ranges::any_of(kOfSystem, has_it))) return {};
   net::Stack& stack = *call.machine.network;
-  std::error_code error;
-  const std::string link = opening.folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", call.process.id())
-                                                      : path_of_file(call.process.id(), opening.folder);
-  const std::filesystem::path from = path.starts_with('/') ? "" : std::filesystem::read_symlink(link, error);
-  const std::string whole = (from / path).lexically_normal();
+  const std::string whole = absolute_path(call, {opening.folder, path}).lexically_normal();
   if (reads) {
-    net::Remarks::add(stack.remarks.read, whole, kMaxPaths);
+    net::Remarks::add(stack.remarks.read, whole, net::Remarks::kMaxPaths);
     return {};
   }
-  if ((opening.flags & O_TRUNC) != 0) stack.remarks.spared.erase(identity_of_file(whole));
   if (whole == "/dev/net/tun") {
     stack.lacks("TUN and TAP devices");
     return SyscallResult::give(-EPERM);
@@ -155,26 +116,12 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
     stack.lacks(fmt::format("settings of the kernel that can be changed ({})", printable(whole)));
     return SyscallResult::give(-EROFS);
   }
-  const auto is_part = [&](const char* part) { return whole.contains(part); };
-  if (!call.machine.container && std::ranges::none_of(kOfTools, is_part) && !whole.starts_with("/dev/") &&
-      !whole.starts_with("/proc/") && !whole.starts_with(call.machine.folder + '/') &&
-      whole != assertions_of(call.machine.folder)) {
-    net::Remarks::add(stack.remarks.written, whole, kMaxPaths);
-    net::Remarks::add(stack.remarks.writers, {whole, program_of(call.process.id())}, kMaxPaths);
-  }
   return {};
 }
 
 SyscallFamily network_machine_calls() {
   const auto refuse = [](Syscall&) { return SyscallResult::give(-EPERM); };
-  return {about_files(HEARSAY_CALL(stat), OnFiles::looks, on_stat),
-          about_files(HEARSAY_CALL(newfstatat), OnFiles::looks, on_stat),
-          about_files(HEARSAY_CALL(statx), OnFiles::looks, on_stat),
-          about_files(HEARSAY_CALL(pread64), OnFiles::loads),
-          about_files(HEARSAY_CALL(preadv), OnFiles::loads),
-          about_files(HEARSAY_CALL(preadv2), OnFiles::loads),
-          {HEARSAY_CALL(mmap), go_on, {4, {UINT32_MAX}, true}, false, {}, OnFiles::loads},  // of a file
-          {HEARSAY_CALL(sethostname), refuse},
+  return {{HEARSAY_CALL(sethostname), refuse},
           {HEARSAY_CALL(setdomainname), refuse},
           {HEARSAY_CALL(uname), on_uname},
           {HEARSAY_CALL(getrusage), on_getrusage}};

@@ -4,6 +4,7 @@
 // The process holds an unconnected Unix socket in the place of each, which only keeps the flags.
 
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 #include <cerrno>
 #include <cstdint>
@@ -85,12 +86,14 @@ std::optional<SyscallResult> give_virtual_events(Syscall& call, File& epoll);
 /// Call these before each trapped call, and the second also when packets have come.
 void take_passed_files(Machine& machine);
 void signal_owners(Machine& machine);
-void note_rereading(const Syscall& call);
 
-/// Refuses to open a file through which a program could change the real machine, and notes others that it
-/// writes or reads.
+/// Refuses to open a file through which a program could change the real machine, and notes those that it
+/// reads.
 std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
                                           const OpenRequest& opening);
+
+/// Programs read /etc/hosts again only if its time or its size has changed.
+struct statx status_of_hosts(const net::Stack& stack);
 
 /// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
 /// The program opens it with `flags`.

@@ -47,7 +47,7 @@ void signal_owners(Machine& machine) {
 }
 
 SyscallFamily network_owner_calls() {
-  return {{HEARSAY_CALL(fcntl), on_fcntl, {1, {F_DUPFD, F_DUPFD_CLOEXEC, F_SETOWN}}}};
+  return {{HEARSAY_CALL(fcntl), on_fcntl, {1, {F_DUPFD, F_DUPFD_CLOEXEC, F_SETLKW, F_OFD_SETLKW, F_SETOWN}}}};
 }
 
 }  // namespace hearsay::host

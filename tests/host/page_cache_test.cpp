@@ -4,11 +4,13 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <random>
 #include <string>
 
-#include "host/disk.hpp"
+#include "base/read_file.hpp"
 #include "host/folder.hpp"
 #include "host/guard.hpp"
+#include "host/page_cache.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -28,6 +30,10 @@ class PowerLoss : public ::testing::Test {
   void append(const std::string& name, const std::string& text) const {
     std::ofstream(root_ / name, std::ios::app) << text;
   }
+  void overwrite(const std::string& name, off_t at, const std::string& text) {
+    disk_.value().before_write(root_ / name, {at, at + std::ssize(text)});
+    std::fstream(root_ / name).seekp(at) << text;
+  }
   void sync(const std::string& name) { disk_.value().sync(root_ / name); }
   void rename(const std::string& from, const std::string& to) const { fs::rename(root_ / from, root_ / to); }
 
@@ -41,7 +47,7 @@ class PowerLoss : public ::testing::Test {
 
   Folder folder_;
   fs::path root_ = folder_.path() + "/node";
-  std::optional<Disk> disk_;
+  std::optional<PageCache> disk_;
   std::string lost_;
 };
 
@@ -134,16 +140,60 @@ TEST_F(PowerLoss, FollowsTheNamesOfALargeFolder) {
   EXPECT_EQ(left(), synced);
 }
 
-TEST_F(PowerLoss, KeepsLinksAndAllIfItCannotTell) {
+TEST_F(PowerLoss, KeepsLinks) {
   fs::create_symlink("state", root_ / "link");
   sync(".");
   append("state", "+a");
   EXPECT_EQ(left(), (Texts{{"link", "old"}, {"state", "old"}}));
-  EXPECT_EQ(disk_.value().doubt(), "");
-  disk_.value().keep_all("why");
-  append("state", "+a");
-  EXPECT_EQ(left().at("state"), "old+a");
-  EXPECT_EQ(disk_.value().doubt(), "why");
+}
+
+TEST_F(PowerLoss, TakesOverwrittenBytesUnlessTheyAreSynced) {
+  overwrite("state", 0, "O");
+  overwrite("state", 0, "OLD");
+  disk_.value().sync(root_ / "state", {1, 2});
+  EXPECT_EQ(left(), (Texts{{"state", "oLd"}}));
+  EXPECT_EQ(lost_, R"(2 changed bytes of "state")");
+  overwrite("state", 0, "oLd");
+  EXPECT_EQ(left(), (Texts{{"state", "oLd"}}));
+  EXPECT_EQ(lost_, "");
+}
+
+TEST_F(PowerLoss, UndoesATruncation) {
+  disk_.value().before_write(root_ / "state");
+  std::ofstream(root_ / "state") << "n";
+  EXPECT_EQ(left(), (Texts{{"state", "old"}}));
+  EXPECT_EQ(lost_, R"(the truncation of "state")");
+}
+
+TEST_F(PowerLoss, TakesWhatAMappingHasWrittenUnseen) {
+  const auto write_unseen = [&](const char* text) { std::fstream(root_ / "state") << text; };
+  disk_.value().before_mapping(root_ / "state");
+  write_unseen("one");
+  sync("state");
+  write_unseen("two");
+  EXPECT_EQ(left(), (Texts{{"state", "one"}}));
+}
+
+/// The model is the text that the file has on the disk. Its zeros lie in holes at first.
+TEST_F(PowerLoss, LeavesExactlyTheSyncedBytesAfterAnyWritesAndSyncs) {
+  constexpr std::size_t kSize = 200'000;
+  std::minstd_rand random(1);
+  fs::resize_file(root_ / "state", kSize);
+  sync("state");
+  std::string on_disk = read_file(root_ / "state");
+  for (int step = 1; step <= 300; ++step) {
+    const std::size_t from = random() % kSize;
+    const std::size_t size = 1 + random() % std::min<std::size_t>(kSize - from, 1U << random() % 18);
+    if (random() % 3 != 0) {
+      overwrite("state", static_cast<off_t>(from), std::string(size, static_cast<char>(step % 5)));
+    } else {
+      disk_.value().sync(root_ / "state", {static_cast<off_t>(from), static_cast<off_t>(from + size)});
+      on_disk.replace(from, size, read_file(root_ / "state"), from, size);
+    }
+    if (step % 20 != 0) continue;
+    disk_.value().lose_power();
+    ASSERT_TRUE(read_file(root_ / "state") == on_disk) << step;
+  }
 }
 
 }  // namespace

@@ -1,0 +1,153 @@
+// The disks of a cluster's machines: what is on them at a start, and what faults take.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "harness/cluster.hpp"
+#include "host/mounts.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+std::vector<std::filesystem::path> canonical_shared_paths(const scenario::ProgramConfig& programs) {
+  std::vector<std::filesystem::path> paths;
+  for (const std::string& path : programs.shared) {
+    std::error_code error;
+    paths.push_back(std::filesystem::canonical(path, error));
+    if (error)
+      throw CannotRun(fmt::format("\"shared\" in [nodes] names {}: {}. Make it before the run", quote(path),
+                                  error.message()));
+  }
+  std::ranges::sort(paths);
+  return paths;
+}
+
+}  // namespace
+
+/// A node that shares all files needs no namespace.
+host::Privacy Cluster::privacy() const {
+  return std::ranges::contains(programs_.shared, "/") ? host::Privacy::none : host::privacy_of_machine();
+}
+
+host::NodeFolder Cluster::folder_of(NodeId node) const {
+  const Machine& machine = of(node);
+  if (machine.container) return machine.container->prepare(machine.folder);
+  if (machine.disk) return machine.disk->folder();
+  const scenario::Group* const group = scenario::group_of(programs_, node);
+  const std::string start =
+      scenario::filled(group != nullptr ? group->folder : programs_.folder, filling(node, {}));
+  std::error_code is_missing;  // The start of the program says so.
+  host::Areas areas = host::areas_for(
+      privacy(), {std::filesystem::current_path(), std::filesystem::canonical(start, is_missing)},
+      canonical_shared_paths(programs_));
+  if (!options_.has_network) host::show_real_sockets(areas);  // A server reaches only its own.
+  return host::NodeFolder(machine.folder,
+                          programs_.server ? server(node).private_paths : std::vector<std::string>(), "/",
+                          std::move(areas));
+}
+
+/// In real time there is no fence, so something else must keep a program from the real files.
+std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node, const host::NodeFolder& folder) {
+  Machine& machine = of(node);
+  if (machine.container) return machine.container->root_for(folder, ++machine.mounts);
+  if (privacy() != host::Privacy::none || !folder.private_paths().empty())
+    return std::make_unique<host::Isolation>(folder, ++machine.mounts);
+  if (is_virtual() || folder.area_of("/") == host::Area::shared) return nullptr;
+  return std::make_unique<host::Isolation>(folder, std::filesystem::path(machine.log->source()));
+}
+
+/// A program may have changed one of its files, so each is written only if it is missing or has a new text.
+/// A container gets new mounts at each start, as in Docker.
+void Cluster::prepare_disk(NodeId node) {
+  static const scenario::Server kNone;
+  Machine& machine = of(node);
+  if (machine.disk && machine.disk->cache() != nullptr) machine.disk->cache()->pass_time(now());
+  const host::NodeFolder folder = folder_of(node);
+  if (!machine.disk)
+    machine.disk = std::make_unique<host::Disk>(folder, fmt::format("node {}", node), file_times_);
+  host::Disk& disk = *machine.disk;
+  std::vector<std::filesystem::path> made = folder.make();
+  for (const auto& [name, pattern] : (programs_.server ? server(node) : kNone).files) {
+    const std::string text = scenario::filled_file(pattern, filling(node, {}));
+    if (std::exchange(machine.files[name], text) != text || !folder.has(name))
+      made.append_range(folder.write(name, text));
+  }
+  const host::Nanos date_of_node = (kUsualDate + machine.clock_step + clock_of(node)) * 1000;
+  for (const std::filesystem::path& path : made) {
+    if (disk.cache() != nullptr) disk.cache()->sync(path);
+    if (host::FileTimes::Times* const times = file_times_.of(path, false))
+      *times = {date_of_node, date_of_node, date_of_node, date_of_node};
+  }
+  if (machine.container || !disk.is_mounted()) disk.isolate(isolation_of(node, folder));
+  if (options_.may_lose_power && is_virtual()) disk.follow_syncs(now());
+}
+
+std::string Cluster::power_off(NodeId node, bool syncs_first) {
+  Machine& machine = of(node);
+  if (machine.stack) machine.stack->set_power(false);
+  kill(node, false);
+  if (machine.stack) machine.stack->forget_connections();
+  machine.has_power = false;
+  if (machine.disk && !syncs_first) note_spared_files(machine);
+  return machine.disk ? machine.disk->lose_power(now(), syncs_first) : "";
+}
+
+DataFiles Cluster::data_files_of(const Machine& machine) {
+  return machine.disk ? data_files_on(*machine.disk, machine.files) : DataFiles();
+}
+
+bool Cluster::has_own_files(NodeId node) const {
+  return std::ranges::any_of(data_files_of(of(node)),
+                             [](const auto& each) { return each.second != Fingerprint(); });
+}
+
+std::set<std::string> Cluster::changed_files_of(const Machine& machine) {
+  return machine.first_files ? changes_between(*machine.first_files, data_files_of(machine))
+                             : std::set<std::string>();
+}
+
+std::set<std::string> Cluster::changed_files() const {
+  std::set<std::string> all = changed_files_;
+  for (const Machine& machine : all_) all.insert_range(changed_files_of(machine));
+  return all;
+}
+
+bool Cluster::is_synced(const std::string& file) const {
+  const std::string name = std::filesystem::path(file).filename();
+  return std::ranges::any_of(all_, [&](const Machine& machine) {
+    return machine.disk && machine.disk->uses.synced_names.contains(name);
+  });
+}
+
+/// Only a file that has changed since time 0 can hold a write.
+void Cluster::note_spared_files(Machine& machine) {
+  for (const std::filesystem::path& path : machine.disk->uses.changed_shared)
+    if (const auto first = machine.first_shared.find(path);
+        std::filesystem::is_regular_file(status_of_name(path)) &&
+        (first == machine.first_shared.end() || first->second != fingerprint_of(path)))
+      machine.spared.insert(path);
+  machine.disk->uses.read_names.clear();
+}
+
+std::string Cluster::why_faults_took_too_little() const {
+  for (NodeId node = 0; programs_.durable && node < all_.size(); ++node)
+    for (const std::filesystem::path& path : all_[node].spared)
+      if (const std::set<std::string>& read = all_[node].disk->uses.read_names;
+          read.contains(path.filename()) || read.contains(path.parent_path().filename()))
+        return fmt::format(
+            "node {} should have lost data, but read {} again, which no fault takes, since \"shared\" in "
+            "[nodes] names it. Let it keep that file in {{dir}}",
+            node, printable(host::short_name_of(path)));
+  return "";
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,85 @@
+#include "host/fence.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <optional>
+
+#include "base/errors.hpp"
+#include "base/file_status.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "host/isolation.hpp"
+#include "host/own_files.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The real file or folder on the way to `seen` that the layer cannot take.
+std::optional<fs::path> obstacle_in_layer(const NodeFolder& folder, fs::path seen) {
+  for (; !is_taken(folder.place_on_disk(seen).value()); seen = seen.parent_path())
+    if (struct stat is = {}; lstat(seen.c_str(), &is) == 0 && !can_be_copied(is)) return seen;
+  return {};
+}
+
+/// What Linux would answer on the real machine: 0 if it would change nothing, an error, or nothing if it
+/// would make the change.
+std::optional<int> answer_without_change(const fs::path& seen, Change change) {
+  struct stat is = {};
+  const bool exists = lstat(seen.c_str(), &is) == 0;
+  const int why_missing = errno;
+  const bool is_written = change == Change::opens || change == Change::writes;
+  if (exists && (change == Change::creates || (is_written && !S_ISREG(is.st_mode)))) return 0;
+  if (!exists && (change == Change::writes || change == Change::removes || change == Change::attributes))
+    return why_missing;
+  if (change == Change::attributes && is.st_uid == geteuid()) return {};
+  const bool is_of_file = exists && (is_written || change == Change::attributes);
+  if (access((is_of_file ? seen : seen.parent_path()).c_str(), W_OK) != 0) return errno;
+  return {};
+}
+
+}  // namespace
+
+int check_change(const NodeFolder& folder, const fs::path& seen, Change change, std::string_view who) {
+  const Area area = folder.area_of(seen);
+  if (folder.is_in_image() || (area != Area::real && area != Area::layer)) return 0;
+  const std::optional<fs::path> obstacle = area == Area::layer ? obstacle_in_layer(folder, seen) : seen;
+  if (!obstacle) return 0;
+  if (const std::optional<int> answer = answer_without_change(seen, change)) return *answer;
+  if (is_within(seen, folder.of_run()))
+    throw CannotRun(
+        printable(fmt::format("{} tried to change {{dir}}/{}, which is not on its disk. Name a folder in "
+                              "\"shared\" in [nodes], and "
+                              "let the nodes use that",
+                              who, seen.lexically_relative(folder.path()).string())));
+  const std::string why = area == Area::real
+                              ? ""
+                              : fmt::format(". Its layer cannot copy {}, which another user or group owns",
+                                            short_name_of(*obstacle));
+  refuse_real_thing(who, fmt::format("tried to change {}{}", short_name_of(seen), why), seen.parent_path());
+}
+
+void refuse_real_thing(std::string_view who, std::string_view deed, const fs::path& folder_to_share) {
+  const Privacy privacy = privacy_of_machine();
+  std::string text = printable(fmt::format("{} {}. Hearsay has refused that, since it {}.", who, deed,
+                                           privacy >= Privacy::layers
+                                               ? "would reach the real machine"
+                                               : "cannot give the node a disk of its own on this machine"));
+  text += "\n- Let the server keep its files in {dir}, or in $TMPDIR.";
+  if (privacy != Privacy::none && !is_within(fs::current_path(), folder_to_share))
+    text += fmt::format("\n- Or give each node an empty folder there: private = [{}] in [nodes].",
+                        quote(folder_to_share.string()));
+  text += fmt::format(
+      "\n- Or let all nodes use the real one, which no fault takes: shared = [{}] in [nodes], or --set "
+      "nodes.shared={}.",
+      quote(short_name_of(folder_to_share)), shell_word(short_name_of(folder_to_share)));
+  if (privacy < Privacy::layers)
+    text += fmt::format("\n- Or allow namespaces and overlays. {}.", kToAllowNamespaces);
+  throw CannotRun(text);
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,44 @@
+#include "host/file_times.hpp"
+
+#include <fcntl.h>
+
+namespace hearsay::host {
+namespace {
+
+Nanos nanos_of(const statx_timestamp& time) { return nanos(timespec{time.tv_sec, time.tv_nsec}); }
+
+/// Some file systems keep only whole seconds.
+Nanos real_second() {
+  timespec now = {};
+  clock_gettime(CLOCK_REALTIME_COARSE, &now);
+  return now.tv_sec * kNanosInSecond;
+}
+
+}  // namespace
+
+FileTimes::FileTimes(Nanos date) : date_(date), real_date_(real_second()) {}
+
+bool FileTimes::is_recent(const struct statx& file) const { return nanos_of(file.stx_ctime) >= real_date_; }
+
+FileTimes::Times* FileTimes::of(const std::filesystem::path& place, bool follows_link) {
+  struct statx is = {};
+  if (statx(AT_FDCWD, place.c_str(), follows_link ? 0 : AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS | STATX_BTIME,
+            &is) != 0)
+    return nullptr;
+  const auto shown = [this](const statx_timestamp& time) {
+    return nanos_of(time) >= real_date_ ? date_ : nanos_of(time);
+  };
+  const Times first = {shown(is.stx_atime), shown(is.stx_mtime), shown(is.stx_ctime), shown(is.stx_btime)};
+  return &all_.try_emplace(identity_in(is), first).first->second;
+}
+
+const FileTimes::Times* FileTimes::find(const FileIdentity& file) const {
+  const auto found = all_.find(file);
+  return found == all_.end() ? nullptr : &found->second;
+}
+
+void FileTimes::hand_over(const FileIdentity& from, const FileIdentity& to) {
+  if (const Times* const times = find(from)) all_[to] = *times;
+}
+
+}  // namespace hearsay::host

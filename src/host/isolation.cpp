@@ -1,0 +1,299 @@
+#include "host/isolation.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/landlock.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/file_status.hpp"
+#include "base/unicode.hpp"
+#include "host/folder.hpp"
+#include "host/image_root.hpp"
+#include "host/own_files.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// What the process that makes the namespace needs, and what it finds. It shares our memory and our files.
+struct Builder {
+  std::string stage;
+  std::string root;         // in the stage
+  std::vector<Mount> plan;  // its paths begin with `root`
+  int users = -1;
+  int mounts = -1;
+  int objects = -1;
+  int error = 0;
+  const Mount* failed = nullptr;  // null: the namespace itself is refused
+
+  std::string failed_path() const { return printable(failed->path.substr(root.size())); }
+};
+
+Builder builder_for(const NodeFolder& folder, std::vector<Mount> plan) {
+  const fs::path stage = folder.of_run() / "stage";
+  make_folders(folder.of_run(), stage);
+  Builder builder = {stage, stage / "root", std::move(plan)};
+  for (Mount& step : builder.plan) step.path.insert(0, builder.root);
+  return builder;
+}
+
+bool make_read_only(const char* path, unsigned flags) {
+  mount_attr how = {};
+  how.attr_set = MOUNT_ATTR_RDONLY;
+  return mount_setattr(AT_FDCWD, path, flags, &how, sizeof how) == 0;
+}
+
+bool make_mount(const Mount& step) {
+  const char* const path = step.path.c_str();
+  switch (step.kind) {
+    case Mount::Kind::overlay:
+      return mount("overlay", path, "overlay", 0, step.source.c_str()) == 0;
+    case Mount::Kind::memory:
+      return mount("tmpfs", path, "tmpfs", MS_NOSUID | MS_NODEV, nullptr) == 0;
+    case Mount::Kind::folder:
+      return mkdir(path, 0755) == 0;
+    case Mount::Kind::seal:
+      return make_read_only(path, 0);
+    case Mount::Kind::bind:
+      break;
+  }
+  if (mount(step.source.c_str(), path, nullptr, MS_BIND | MS_REC, nullptr) != 0) return step.may_vanish;
+  return !step.is_read_only || make_read_only(path, AT_RECURSIVE);
+}
+
+/// No mount reaches the real machine, since all become private first. The new root grows on a stage that is
+/// unbindable. Else a mount of the temporary folder would bring it along, with all the real files in it.
+bool build_root(Builder& builder) {
+  const char* const stage = builder.stage.c_str();
+  builder.failed = nullptr;
+  if ((builder.users >= 0 && setns(builder.users, CLONE_NEWUSER) != 0) ||
+      unshare(CLONE_NEWNS | CLONE_NEWIPC) != 0 ||
+      mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
+      mount("tmpfs", stage, "tmpfs", 0, nullptr) != 0 ||
+      mount(nullptr, stage, nullptr, MS_UNBINDABLE, nullptr) != 0 || mkdir(builder.root.c_str(), 0700) != 0)
+    return false;
+  for (const Mount& step : builder.plan) {
+    builder.failed = &step;
+    if (!make_mount(step)) return false;
+  }
+  builder.failed = nullptr;
+  if (chdir(builder.root.c_str()) != 0 || mount(".", "/", nullptr, MS_MOVE, nullptr) != 0) return false;
+  const auto open_own = [](const char* path) {
+    return static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC));
+  };
+  builder.objects = open_own("/proc/self/ns/ipc");
+  if (builder.objects >= 0) builder.mounts = open_own("/proc/self/ns/mnt");
+  return builder.mounts >= 0;
+}
+
+/// Starts a process that shares our memory and our files. `stack` must outlive it.
+pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack, int flags) {
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
+  const pid_t process = clone(work, stack.data() + stack.size(), flags | CLONE_VM | CLONE_FILES, argument);
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return process;
+}
+
+/// Hearsay has threads, so only a new process can enter a user namespace.
+void run_builder(Builder& builder) {
+  constexpr std::size_t kStack = 256 << 10;
+  std::vector<char> stack(kStack);
+  const auto work = [](void* own) {
+    Builder& it = *static_cast<Builder*>(own);
+    it.error = build_root(it) ? 0 : errno;
+    return static_cast<int>(syscall(SYS_exit, 0));
+  };
+  const pid_t process = start_beside(work, &builder, stack, CLONE_VFORK);
+  if (process < 0) builder.error = errno;
+  if (process > 0) waitpid(process, nullptr, __WALL);
+}
+
+bool write_at_once(const std::string& path, const std::string& text) {
+  const Descriptor file(open(path.c_str(), O_WRONLY | O_CLOEXEC));
+  return file && write(file.number(), text.data(), text.size()) > 0;
+}
+
+/// Maps each id that exists here to itself. That needs CAP_SETUID or CAP_SETGID.
+bool map_all(const std::string& process, const std::string& map) {
+  std::ifstream ours("/proc/self/" + map);
+  std::string text;
+  for (std::uint64_t first = 0, outer = 0, count = 0; ours >> first >> outer >> count;)
+    text += fmt::format("{0} {0} {1}\n", first, count);
+  return write_at_once(process + map, text);
+}
+
+/// The namespace gets all users and groups that this process could become, with the same numbers.
+bool map_ids(const std::string& process) {
+  const auto map_one = [&](const char* map, unsigned id) {
+    return write_at_once(process + map, fmt::format("{0} {0} 1", id));
+  };
+  return (map_all(process, "uid_map") || map_one("uid_map", geteuid())) &&
+         (map_all(process, "gid_map") ||
+          (write_at_once(process + "setgroups", "deny") && map_one("gid_map", getegid())));
+}
+
+bool map_to_root(const std::string& process) {
+  return write_at_once(process + "uid_map", fmt::format("0 {} 1", geteuid())) &&
+         write_at_once(process + "setgroups", "deny") &&
+         write_at_once(process + "gid_map", fmt::format("0 {} 1", getegid()));
+}
+
+/// Makes a user namespace, in which a process may mount. `map` gives it its users and groups. If that fails,
+/// errno says why.
+///
+/// Only a new process can get one, and only a process outside can map other users. So the new process sleeps
+/// while we do that.
+Descriptor make_user_namespace(bool (*map)(const std::string& process)) {
+  constexpr std::size_t kStack = 64 << 10;
+  std::vector<char> stack(kStack);
+  const auto sleep = [](void*) {
+    return static_cast<int>(syscall(SYS_ppoll, nullptr, 0, nullptr, nullptr, 0));
+  };
+  const pid_t sleeper = start_beside(sleep, nullptr, stack, CLONE_NEWUSER);
+  if (sleeper < 0) return {};
+  const std::string process = fmt::format("/proc/{}/", sleeper);
+  Descriptor users(map(process) ? open((process + "ns/user").c_str(), O_RDONLY | O_CLOEXEC) : -1);
+  const int error = errno;
+  kill(sleeper, SIGKILL);
+  while (waitpid(sleeper, nullptr, __WALL) < 0 && errno == EINTR) continue;
+  errno = error;
+  return users;
+}
+
+/// All nodes outside of images share one user namespace. If there is none, errno says why.
+Descriptor users_of_nodes() {
+  static const std::pair<Descriptor, int> made = {make_user_namespace(map_ids), errno};
+  errno = made.second;
+  return made.first ? Descriptor(fcntl(made.first.number(), F_DUPFD_CLOEXEC, 0)) : Descriptor();
+}
+
+bool allows(Privacy privacy) try {
+  const Folder run;
+  const NodeFolder node(run.path() + "/node", {}, "/", areas_for(privacy, {fs::current_path()}, {}));
+  node.make();
+  const Isolation tried(node, 0);
+  return true;
+} catch (const CannotRun&) {
+  return false;
+}
+
+}  // namespace
+
+Privacy privacy_of_machine() {
+  static const Privacy found = [] {
+    if (geteuid() == 0 && allows(Privacy::wide_layers)) return Privacy::wide_layers;
+    for (const Privacy privacy : {Privacy::layers, Privacy::namespaces})
+      if (allows(privacy)) return privacy;
+    return Privacy::none;
+  }();
+  return found;
+}
+
+/// Root with all of its capabilities needs no user namespace.
+Isolation::Isolation(const NodeFolder& folder, std::uint32_t generation)
+    : start_(fs::current_path()), above_start_(folder.private_above(start_).value_or("")) {
+  Builder builder = builder_for(folder, mounts_for(folder, generation));
+  if (geteuid() == 0) run_builder(builder);
+  if (builder.mounts < 0) {
+    users_ = users_of_nodes();
+    builder.error = errno;
+    builder.users = users_.number();
+    if (users_) run_builder(builder);
+  }
+  objects_ = Descriptor(builder.objects);
+  mounts_ = Descriptor(builder.mounts);
+  if (mounts_) return;
+  const char* const why = std::strerror(builder.error);
+  if (builder.failed != nullptr && builder.error != EPERM)
+    throw CannotRun(fmt::format("{} cannot be mounted for a node: {}", builder.failed_path(), why));
+  if (folder.private_paths().empty())
+    throw CannotRun(fmt::format("this machine refuses one more namespace for a node: {}", why));
+  throw CannotRun(
+      fmt::format("\"private\" in [nodes] needs a mount namespace, which this machine refuses ({}). {}. Or "
+                  "let the command use the folder {{dir}}",
+                  why, kToAllowNamespaces));
+}
+
+Isolation::Isolation(const NodeFolder& folder, std::vector<Mount> of_image) : start_("/") {
+  Builder builder = builder_for(folder, std::move(of_image));
+  users_ = make_user_namespace(map_to_root);
+  builder.error = errno;
+  builder.users = users_.number();
+  if (users_) run_builder(builder);
+  objects_ = Descriptor(builder.objects);
+  mounts_ = Descriptor(builder.mounts);
+  if (mounts_) return;
+  const char* const why = std::strerror(builder.error);
+  if (builder.failed == nullptr)
+    throw CannotRun(fmt::format("an image needs a user namespace, which this machine refuses ({}). {}", why,
+                                kToAllowNamespaces));
+  if (builder.failed->kind != Mount::Kind::overlay)
+    throw CannotRun(fmt::format("{} cannot be mounted in the image: {}", builder.failed_path(), why));
+  throw CannotRun(
+      fmt::format("an image needs an overlay, which this machine refuses ({}). That takes Linux 5.11, and a "
+                  "temporary folder that is no "
+                  "overlay itself: let TMPDIR name one, such as a volume or a tmpfs",
+                  why));
+}
+
+/// Landlock's first version forbids each move to another folder, and only its third sees `truncate`.
+Isolation::Isolation(const NodeFolder& folder, const fs::path& log) {
+  constexpr std::uint64_t kTruncate = 1 << 14;
+  constexpr std::uint64_t kOfNames = (LANDLOCK_ACCESS_FS_REFER << 1) - LANDLOCK_ACCESS_FS_REMOVE_DIR;
+  const long version = syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION);
+  const std::uint64_t of_files = LANDLOCK_ACCESS_FS_WRITE_FILE | (version >= 3 ? kTruncate : 0);
+  const landlock_ruleset_attr handled = {of_files | kOfNames};
+  rules_ = Descriptor(syscall(SYS_landlock_create_ruleset, &handled, sizeof handled, 0));
+  if (!rules_)
+    throw CannotRun(fmt::format(
+        "in real time, Hearsay needs namespaces or Landlock to keep nodes from your files, and this machine "
+        "has neither. {}. Or let nodes change all of them: shared = [\"/\"] in [nodes]",
+        kToAllowNamespaces));
+  const auto allow = [this](const fs::path& path, std::uint64_t changes) {
+    const Descriptor handle(open(path.c_str(), O_PATH | O_CLOEXEC));
+    const landlock_path_beneath_attr rule = {changes, handle.number()};
+    syscall(SYS_landlock_add_rule, rules_.number(), LANDLOCK_RULE_PATH_BENEATH, &rule, 0);
+  };
+  open_to_write(log, O_APPEND);
+  for (const fs::path& path : {log, fs::path("/dev")}) allow(path, of_files);
+  allow(folder.of_run(), handled.handled_access_fs);
+  for (const auto& [path, area] : folder.areas())
+    if (area == Area::shared) allow(path, is_real_folder(path) ? handled.handled_access_fs : of_files);
+}
+
+void Isolation::check_for_images() {
+  const Folder run;
+  const NodeFolder node(run.path() + "/node", {}, run.path() + "/image", areas_of_image());
+  make_folders(node.of_run(), node.root());
+  const Isolation empty(node, mounts_of_image(node, {}, 1));
+}
+
+/// In any other folder, a relative path would lead to real files that the command does not mean.
+bool Isolation::enter() const {
+  if (rules_)
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+           syscall(SYS_landlock_restrict_self, rules_.number(), 0) == 0;
+  if ((users_ && setns(users_.number(), CLONE_NEWUSER) != 0) || setns(mounts_.number(), CLONE_NEWNS) != 0 ||
+      setns(objects_.number(), CLONE_NEWIPC) != 0)
+    return false;
+  return chdir(start_.c_str()) == 0 || chdir(above_start_.c_str()) == 0;
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,266 @@
+#include "host/mounts.hpp"
+
+#include <fmt/format.h>
+#include <mntent.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <climits>
+#include <cstdlib>
+#include <fstream>
+#include <map>
+#include <set>
+#include <sstream>
+#include <tuple>
+#include <utility>
+
+#include "base/digest.hpp"
+#include "base/errors.hpp"
+#include "base/file_status.hpp"
+#include "base/unicode.hpp"
+#include "host/own_files.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+// ---- The areas.
+
+const std::set<fs::path>& real_mount_points() {
+  static const std::set<fs::path> all = [] {
+    std::set<fs::path> points;
+    FILE* const table = setmntent("/proc/self/mounts", "re");
+    if (table == nullptr) return points;
+    std::array<char, std::size_t{2} * PATH_MAX> line = {};
+    for (mntent entry = {}; getmntent_r(table, &entry, line.data(), line.size()) != nullptr;)
+      points.emplace(entry.mnt_dir);
+    endmntent(table);
+    return points;
+  }();
+  return all;
+}
+
+/// The mount points below a folder that lie below no other one of them.
+std::vector<fs::path> mounts_below(const fs::path& folder) {
+  std::vector<fs::path> outermost;
+  for (const fs::path& point : real_mount_points())
+    if (point != folder && is_within(point, folder) &&
+        (outermost.empty() || !is_within(point, outermost.back())))
+      outermost.push_back(point);
+  return outermost;
+}
+
+/// Whether a layer above a folder already takes the changes to it.
+bool is_covered(const Areas& areas, fs::path folder) {
+  const auto above = area_above(areas, folder);
+  if (above == areas.end() || above->second != Area::layer) return false;
+  for (; folder != above->first; folder = folder.parent_path())
+    if (!can_be_copied(status_of_file(folder))) return false;
+  return true;
+}
+
+/// An overlay does not show the mounts below its folder, so they are mounted again. Without wide layers,
+/// the folders inside are covered instead, unless these are too many to mount for each node.
+void cover(const fs::path& folder, Privacy privacy, Areas& areas) {
+  constexpr std::size_t kMaxInside = 64;
+  if (is_covered(areas, folder)) return;
+  const std::vector<fs::path> mounts = mounts_below(folder);
+  if (mounts.empty() || privacy == Privacy::wide_layers) {
+    areas[folder] = Area::layer;
+    for (const fs::path& point : mounts) areas.try_emplace(point, Area::real);
+    return;
+  }
+  std::vector<fs::path> inside;
+  std::error_code error;
+  for (const fs::path& each : fs::directory_iterator(folder, error))
+    if (!std::ranges::contains(mounts, each) && is_real_folder(each) && access(each.c_str(), W_OK) == 0)
+      inside.push_back(each);
+  if (inside.size() <= kMaxInside)
+    for (const fs::path& each : inside) cover(each, privacy, areas);
+}
+
+// ---- The mounts.
+
+[[noreturn]] void refuse_private(const std::string& path, const std::string& why) {
+  throw CannotRun(fmt::format("\"private\" in [nodes]: {} cannot be mounted: {}", printable(path), why));
+}
+
+/// The missing private paths, by the nearest real folder above them.
+std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeFolder& folder) {
+  std::map<fs::path, std::vector<fs::path>> all;
+  std::error_code error;
+  for (const fs::path& path : folder.private_paths()) {
+    fs::path parent = path;
+    for (; !fs::is_directory(parent, error); parent = parent.parent_path())
+      if (parent != path && fs::exists(parent, error))
+        refuse_private(path, printable(parent.string()) + " is no folder");
+    if (parent != path) all[parent].push_back(path);
+  }
+  return all;
+}
+
+/// Gives a stand-in the owner and the mode of the real folder. If it must stay ours, we may write to it only
+/// if we may write to the real one.
+void imitate(const fs::path& real, const fs::path& stand_in) {
+  struct stat is = {};
+  if (stat(real.c_str(), &is) != 0) return;
+  if (chown(stand_in.c_str(), is.st_uid, is.st_gid) != 0)
+    is.st_mode = (is.st_mode & ~mode_t{S_IWUSR}) | (access(real.c_str(), W_OK) == 0 ? S_IWUSR : 0);
+  chmod(stand_in.c_str(), is.st_mode & ALLPERMS);
+}
+
+/// Makes a folder of the layer, and those above it. Each looks like the real one that it hides.
+void make_in_layer(const NodeFolder& folder, const fs::path& place) {
+  for (const fs::path& made : make_folders(folder.of_run(), place))
+    if (made != folder.changed_in_layer() && is_within(made, folder.changed_in_layer()))
+      imitate(folder.seen_at(made), made);
+}
+
+/// Makes a copy of a link, or else an empty folder or file. Returns whether the entry can be mounted on that.
+bool make_mount_point(const fs::directory_entry& entry, const fs::path& point) {
+  std::error_code error;
+  const bool is_folder = entry.is_directory(error);
+  if (entry.is_symlink(error)) {
+    fs::copy_symlink(entry, point, error);
+    return false;
+  }
+  std::ignore = is_folder ? mkdir(point.c_str(), 0755) : mknod(point.c_str(), S_IFREG, 0);
+  return fs::symlink_status(point, error).type() ==
+         (is_folder ? fs::file_type::directory : fs::file_type::regular);
+}
+
+/// Mounts are made in the order of their paths, and those of one path in this order.
+enum class Rank : std::uint8_t { point, area, stand_in, own };
+using MountPlan = std::map<std::pair<fs::path, Rank>, Mount>;
+
+/// A mount needs a folder to cover. So a stand-in covers the real parent of missing paths. It has these
+/// paths, and shows each entry of the real parent.
+void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, const NodeFolder& folder,
+                  MountPlan& plan) {
+  const fs::path stand_in = folder.of_run() / ("parent-" + hash_of_text(parent.native()));
+  const bool is_real = folder.area_of(parent) != Area::shared;
+  make_folders(folder.of_run(), stand_in);
+  plan[{parent, Rank::stand_in}] = {.path = parent, .source = stand_in, .is_read_only = is_real};
+  std::error_code error;
+  const fs::directory_iterator entries(parent, error);
+  if (error && access(parent.c_str(), X_OK) == 0)
+    refuse_private(missing.front(), fmt::format("the machine lacks it, and {} cannot be read: {}",
+                                                printable(parent.string()), error.message()));
+  for (const fs::path& path : missing) make_folders(stand_in, stand_in / path.lexically_relative(parent));
+  {
+    const WriteAccess open(stand_in);
+    for (const fs::directory_entry& entry : entries)
+      if (make_mount_point(entry, stand_in / entry.path().filename()))
+        plan[{entry, Rank::point}] = {entry.path(), entry.path(), Mount::Kind::bind, is_real, true};
+  }
+  imitate(parent, stand_in);
+}
+
+void add_private_paths(const NodeFolder& folder, MountPlan& plan) {
+  for (const auto& [parent, missing] : missing_paths(folder))
+    if (const Area area = folder.area_of(parent); area == Area::layer)
+      for (const fs::path& path : missing)
+        make_in_layer(folder, folder.place_on_disk(parent).value() / path.lexically_relative(parent));
+    else if (area != Area::memory)
+      add_stand_in(parent, missing, folder, plan);
+  for (const fs::path& path : folder.private_paths())
+    plan[{path, Rank::own}] = {path, folder.place_of(path).value_or("")};
+}
+
+std::string escaped_for_overlay(const fs::path& path) {
+  std::string text;
+  for (const char letter : path.native())
+    text +=
+        letter == ',' || letter == ':' || letter == '\\' ? std::string{'\\', letter} : std::string{letter};
+  return text;
+}
+
+}  // namespace
+
+/// Programs start sooner if their files come from no overlay, so a wide layer leaves /usr out.
+Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_folders,
+                const std::vector<fs::path>& shared) {
+  Areas areas;
+  std::error_code error;
+  if (privacy >= Privacy::layers) {
+    std::set<fs::path> wanted(working_folders.begin(), working_folders.end());
+    const char* const home = std::getenv("HOME");
+    for (const char* const path : {home != nullptr ? home : "", "/tmp", "/var/tmp"})
+      wanted.insert(fs::canonical(path, error));
+    if (geteuid() == 0)
+      for (const char* const path : {"/run", "/var"}) wanted.insert(fs::canonical(path, error));
+    wanted.erase("/");
+    if (privacy == Privacy::wide_layers) {
+      wanted.emplace("/");
+      if (is_real_folder("/usr")) areas["/usr"] = Area::real;
+    }
+    for (const fs::path& folder : wanted)
+      if (access(folder.c_str(), W_OK) == 0) cover(folder, privacy, areas);
+  }
+  if (const fs::path memory = fs::canonical("/dev/shm", error); !error && privacy != Privacy::none)
+    areas[memory] = Area::memory;
+  for (const fs::path& path : shared) {
+    std::erase_if(areas, [&](const auto& each) { return is_within(each.first, path); });
+    areas[path] = Area::shared;
+  }
+  areas["/proc"] = Area::shared;  // A process may change its own files there.
+  return areas;
+}
+
+/// The table has each path as its server wrote it.
+void show_real_sockets(Areas& areas) {
+  std::ifstream table("/proc/net/unix");
+  for (std::string line; std::getline(table, line);) {
+    std::istringstream fields(line);
+    std::string path;
+    for (int field = 0; field < 7; ++field) fields >> path;
+    std::error_code error;
+    if (!std::getline(fields >> std::ws, path) || !fs::is_socket(path, error)) continue;
+    const fs::path socket = fs::canonical(path, error);
+    if (const auto above = area_above(areas, socket); above != areas.end() && above->second == Area::layer)
+      areas[socket] = Area::real;
+  }
+}
+
+/// An overlay is volatile, since it would else sync the whole file system when it ends. Its folder for work
+/// then serves only once.
+Mount overlay_for(const NodeFolder& folder, const fs::path& path, const std::vector<fs::path>& lower,
+                  std::uint32_t generation) {
+  const fs::path upper = folder.place_on_disk(path).value();
+  const fs::path work = layer_of(folder.path()) / fmt::format("{}-{}", upper.filename().string(), generation);
+  for (const fs::path& each : {upper, work}) make_folders(folder.of_run(), each);
+  std::string folders;
+  for (const fs::path& each : lower) folders += (folders.empty() ? "" : ":") + escaped_for_overlay(each);
+  return {path,
+          fmt::format("userxattr,volatile,lowerdir={},upperdir={},workdir={}", folders,
+                      escaped_for_overlay(upper), escaped_for_overlay(work)),
+          Mount::Kind::overlay};
+}
+
+/// The folder of the run is one mount, so that a node can rename a temporary file into its own folder.
+std::vector<Mount> mounts_for(const NodeFolder& folder, std::uint32_t generation) {
+  using Kind = Mount::Kind;
+  MountPlan plan;
+  plan[{"/", Rank::area}] = {"/", "/", Kind::bind, true};
+  for (const auto& [path, area] : folder.areas()) {
+    if (area == Area::layer) make_in_layer(folder, folder.place_on_disk(path).value());
+    plan[{path, Rank::area}] = area == Area::layer    ? overlay_for(folder, path, {path}, generation)
+                               : area == Area::memory ? Mount{.path = path, .kind = Kind::memory}
+                               : area == Area::real   ? Mount{path, path, Kind::bind, true, true}
+                                                      : Mount{path, path};
+  }
+  add_private_paths(folder, plan);
+  plan[{folder.of_run(), Rank::own}] = {folder.of_run(), folder.of_run()};
+  for (const auto& [key, mount] : MountPlan(plan))
+    for (fs::path path = key.first; path != "/" && folder.area_of(path.parent_path()) == Area::memory;
+         path = path.parent_path())
+      plan[{path, Rank::point}] = {.path = path, .kind = Kind::folder};
+  std::vector<Mount> mounts;
+  for (auto& [key, mount] : plan) mounts.push_back(std::move(mount));
+  return mounts;
+}
+
+}  // namespace hearsay::host

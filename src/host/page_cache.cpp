@@ -1,0 +1,74 @@
+#include "host/page_cache.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/file_status.hpp"
+
+namespace hearsay::host {
+
+PageCache::PageCache(NodeFolder folder, Tick now)
+    : folder_(std::move(folder)), safe_(folder_.folders_on_disk(), mapped_), marked_(now) {}
+
+/// No program has worked since the last call, so the disk still is as it was at each mark in between.
+void PageCache::pass_time(Tick now) {
+  constexpr Duration kToExpire = 30 * kSecond;
+  const std::int64_t marks = (now - marked_) / kToExpire;
+  marked_ += marks * kToExpire;
+  for (std::int64_t left = std::min<std::int64_t>(marks, 2); left > 0; --left) {
+    if (ageing_) safe_ = *std::move(ageing_);
+    ageing_.emplace(folder_.folders_on_disk(), mapped_);
+  }
+}
+
+void PageCache::before_write(const std::filesystem::path& path, ByteRange bytes) {
+  const ino_t file = status_of_file(path).st_ino;
+  if (ageing_) ageing_->before_write(file, bytes);
+  safe_.before_write(file, bytes);
+}
+
+void PageCache::before_mapping(const std::filesystem::path& path) {
+  mapped_.insert(status_of_file(path).st_ino);
+  before_write(path);
+}
+
+void PageCache::sync(const std::filesystem::path& path, ByteRange bytes) {
+  const auto resized = resized_.extract(resized_.empty() ? 0 : status_of_file(path).st_ino);
+  const off_t length = resized ? resized.mapped() : 0;
+  if (ageing_) ageing_->sync(path, bytes, length);
+  safe_.sync(path, bytes, length);
+}
+
+void PageCache::sync_all() {
+  if (ageing_) ageing_->sync_all();
+  safe_.sync_all();
+}
+
+void PageCache::resize(const std::filesystem::path& path, off_t length) {
+  if (const ino_t file = status_of_file(path).st_ino) resized_[file] = length;
+}
+
+std::string PageCache::lose_power(const SyncedData::Replaced& replaced) {
+  constexpr std::size_t kMaxNamed = 3;
+  if (!safe_.error().empty())
+    throw CannotRun(fmt::format(
+        "a node cannot lose power, since Hearsay could not keep each of its synced files open: {}",
+        safe_.error()));
+  std::vector<std::string> losses =
+      safe_.losses([this](const std::filesystem::path& path) { return folder_.name_of(path); });
+  if (losses.empty()) return "";
+  safe_.restore(replaced);
+  ageing_.reset();
+  resized_.clear();
+  mapped_.clear();
+  safe_ = SyncedData(folder_.folders_on_disk(), mapped_);
+  const std::size_t more = losses.size() - std::min(losses.size(), kMaxNamed);
+  losses.resize(losses.size() - more);
+  return fmt::format("{}{}", fmt::join(losses, ", "), more == 0 ? "" : fmt::format(", and {} more", more));
+}
+
+}  // namespace hearsay::host

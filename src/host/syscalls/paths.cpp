@@ -1,0 +1,298 @@
+// Calls that change the names or the attributes of files.
+
+#include "host/syscalls/paths.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <utime.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <tuple>
+#include <utility>
+
+#include "base/file_status.hpp"
+#include "base/units.hpp"
+#include "host/disk.hpp"
+#include "host/net/stack.hpp"
+#include "host/own_files.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path target_of(const std::string& link) {
+  std::error_code error;
+  return fs::read_symlink(link, error);
+}
+
+std::string root_of(pid_t process) { return fmt::format("/proc/{}/root", process); }
+
+/// Where we read a link in /proc/self for the process. Its standard streams may lead to Hearsay's own files.
+fs::path link_in_proc(const Syscall& call, const fs::path& at) {
+  const fs::path inside = at.lexically_relative("/proc/self");
+  const bool leads_to_a_file =
+      inside == "cwd" || inside == "root" ||
+      (inside.parent_path() == "fd" && parse_number<int>(inside.filename().native()) > STDERR_FILENO);
+  return leads_to_a_file ? fmt::format("/proc/{}", call.process.id()) / inside : fs::path();
+}
+
+/// The canonical path, as the machine sees it: a process may have another root.
+std::optional<fs::path> seen_path(const Syscall& call, const NamedPath& named) {
+  fs::path path = absolute_path(call, named);
+  if (!path.is_absolute() || (named.text.empty() && path.native().ends_with(" (deleted)"))) return {};
+  if (named.text.empty()) return path;
+  const std::string root = root_of(call.process.id());
+  const fs::path top = target_of(root);
+  if (top != "/" && !named.text.starts_with('/')) path = "/" / path.lexically_relative(top);
+  if (!path.has_filename()) path = path.parent_path();
+  const bool keeps_last = !named.follows_link && path.filename() != "." && path.filename() != "..";
+  std::optional<fs::path> seen =
+      resolved_path(keeps_last ? path.parent_path() : path, [&](const fs::path& at) {
+        return is_within(at, "/proc") ? link_in_proc(call, at) : fs::path(root + at.native());
+      });
+  if (seen && seen->native().ends_with(" (deleted)")) return {};
+  if (seen && keeps_last) *seen /= path.filename();
+  return seen && top != "/" ? top / seen->relative_path() : seen;
+}
+
+/// The first change of a real file copies it into the layer. No loss of power may leave half of that copy, so
+/// we have it made now. A change of the owner to the same one does that.
+void copy_into_layer(const Syscall& call, const fs::path& seen, PageCache& cache) {
+  const fs::path place = place_of(call.machine, call.process.id(), seen);
+  if (!is_taken(place) && lchown((root_of(call.process.id()) + seen.native()).c_str(), ~0U, ~0U) == 0)
+    cache.sync(place);
+}
+
+/// An argument is -1 if the call lacks it.
+struct PathArgument {
+  int folder = -1;
+  int path = -1;
+  Change change = Change::attributes;
+  bool follows_link = false;
+};
+
+std::optional<SyscallResult> before(Syscall& call, const PathArgument& argument) {
+  return before_change(call, named_path(call, argument.folder, argument.path, argument.follows_link),
+                       argument.change);
+}
+
+template <int Folder, int Path, Change What, bool Follows = false>
+SyscallResult on_path(Syscall& call) {
+  return before(call, {Folder, Path, What, Follows}).value_or(SyscallResult::go_on());
+}
+
+/// `Flags` is the argument that may have AT_SYMLINK_NOFOLLOW.
+template <int Flags>
+SyscallResult on_attributes_at(Syscall& call) {
+  return before(call, {0, 1, Change::attributes, (call.integer(Flags) & AT_SYMLINK_NOFOLLOW) == 0})
+      .value_or(SyscallResult::go_on());
+}
+
+/// The files of a container have one owner.
+template <SyscallResult (*Handle)(Syscall&)>
+SyscallResult on_chown(Syscall& call) {
+  return call.machine.container ? SyscallResult::give(0) : Handle(call);
+}
+
+/// A rename between two mounts fails, as between two file systems. So does that of a folder which an overlay
+/// shows from below. A program that then fails is told why.
+void note_failing_rename(const Syscall& call, const NamedPath& from, const NamedPath& to) {
+  if (call.machine.network == nullptr || call.machine.disk == nullptr || call.machine.container) return;
+  const NodeFolder& folder = call.machine.disk->folder();
+  const std::optional<fs::path> old = seen_path(call, from);
+  const std::optional<fs::path> next = seen_path(call, to);
+  if (!old || !next || call.machine.disk->isolation() == nullptr) return;
+  const auto mount_of = [&](const fs::path& seen) -> fs::path {
+    if (is_within(seen, folder.of_run())) return folder.of_run();
+    const auto above = area_above(folder.areas(), seen);
+    return folder.private_above(seen).value_or(above == folder.areas().end() ? "/" : above->first);
+  };
+  if (mount_of(*old) != mount_of(*next))
+    call.machine.network->lacks(
+        fmt::format("a way to rename a file into {} from another file system. Keep both files in {{dir}}",
+                    is_within(*next, folder.of_run()) ? "{dir}" : short_name_of(next->parent_path())));
+  else if (folder.area_of(*old) == Area::layer && is_real_folder(*old))
+    call.machine.network->lacks(
+        fmt::format("a way to rename {}, since that folder was there before the run", short_name_of(*old)));
+}
+
+/// rename and link, and their forms with folders. The old name is copied into the layer as if it changed.
+SyscallResult on_new_name(Syscall& call) {
+  const int number = call.number();
+  const bool has_folders = number != SYS_rename && number != SYS_link;
+  const bool renames = number != SYS_link && number != SYS_linkat;
+  const bool follows = number == SYS_linkat && (call.integer(4) & AT_SYMLINK_FOLLOW) != 0;
+  const NamedPath from = named_path(call, has_folders ? 0 : -1, has_folders ? 1 : 0, follows);
+  const NamedPath to = named_path(call, has_folders ? 2 : -1, has_folders ? 3 : 1, false);
+  if (renames) note_failing_rename(call, from, to);
+  return before_change(call, to, renames ? Change::replaces : Change::creates)
+      .or_else([&] { return renames ? before_change(call, from, Change::removes) : std::nullopt; })
+      .or_else([&] { return before_change(call, from, Change::attributes); })
+      .value_or(SyscallResult::go_on());
+}
+
+SyscallResult on_truncate(Syscall& call) {
+  return before_change(call, named_path(call, -1, 0, true), Change::writes,
+                       static_cast<off_t>(call.argument(1)))
+      .value_or(SyscallResult::go_on());
+}
+
+/// The times of access and of modification that a call sets.
+std::array<timespec, 2> times_to_set(const Syscall& call) {
+  const int number = call.number();
+  const int argument = number == SYS_utime || number == SYS_utimes ? 1 : 2;
+  if (call.argument(argument) == 0) return {{{0, UTIME_NOW}, {0, UTIME_NOW}}};
+  if (number == SYS_utimensat) return call.get<std::array<timespec, 2>>(argument);
+  if (number == SYS_utime) return {{{call.get<utimbuf>(1).actime, 0}, {call.get<utimbuf>(1).modtime, 0}}};
+  const auto given = call.get<std::array<timeval, 2>>(argument);
+  return {timespec_of(nanos(given[0])), timespec_of(nanos(given[1]))};
+}
+
+SyscallResult on_set_times(Syscall& call) {
+  const bool has_folder = call.number() == SYS_utimensat || call.number() == SYS_futimesat;
+  const bool follows = call.number() != SYS_utimensat || (call.integer(3) & AT_SYMLINK_NOFOLLOW) == 0;
+  if (const auto refusal =
+          before(call, {has_folder ? 0 : -1, has_folder ? 1 : 0, Change::attributes, follows}))
+    return *refusal;
+  if (!call.machine.changed_paths.empty()) call.machine.changed_paths.back().times = times_to_set(call);
+  return SyscallResult::go_on();
+}
+
+void stamp(FileTimes& all, const ChangedPath& path) {
+  struct stat is = {};
+  const bool exists = lstat(path.place.c_str(), &is) == 0 && !is_removal(is);
+  const Nanos date = path.date;
+  if (FileTimes::Times* const folder = exists != path.existed || path.change == Change::replaces
+                                           ? all.of(path.place.parent_path(), true)
+                                           : nullptr)
+    folder->modified = folder->changed = date;
+  FileTimes::Times* const file = exists ? all.of(path.place, false) : nullptr;
+  if (file == nullptr) return;
+  if (path.is_new) *file = {date, date, date, date};
+  if (path.is_resized) file->modified = file->changed = date;
+  if (path.change == Change::attributes || path.change == Change::replaces) file->changed = date;
+  for (const auto& [time, given] :
+       {std::pair(&file->accessed, path.times[0]), {&file->modified, path.times[1]}})
+    if (given.tv_nsec != UTIME_OMIT) *time = given.tv_nsec == UTIME_NOW ? date : nanos(given);
+}
+
+}  // namespace
+
+NamedPath named_path(const Syscall& call, int folder_argument, int path_argument, bool follows_link) {
+  return {folder_argument < 0 ? AT_FDCWD : call.integer(folder_argument),
+          path_argument < 0 ? "" : call.process.text_at(call.argument(path_argument)), follows_link};
+}
+
+fs::path absolute_path(const Syscall& call, const NamedPath& path) {
+  if (path.text.starts_with('/')) return path.text;
+  if (path.text.empty() && path.folder == AT_FDCWD) return {};
+  const fs::path from = target_of(path.folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", call.process.id())
+                                                          : path_of_file(call.process.id(), path.folder));
+  return !from.is_absolute() ? fs::path() : path.text.empty() ? from : from / path.text;
+}
+
+bool may_be_own(const Machine& machine, const fs::path& path) {
+  if (machine.container || path.native().contains("/..")) return true;
+  const Area area = machine.disk->folder().area_of(path);
+  return area == Area::layer ? machine.disk->is_touched(area)
+                             : area != Area::real && !is_within(path, "/proc");
+}
+
+fs::path place_of(const Machine& machine, pid_t process, const fs::path& seen) {
+  const NodeFolder& folder = machine.disk->folder();
+  return folder.place_on_disk(seen).value_or(
+      folder.area_of(seen) == Area::memory ? fs::path(root_of(process) + seen.native()) : seen);
+}
+
+fs::path place_of(const Machine& machine, pid_t process, int descriptor) {
+  const std::string link = path_of_file(process, descriptor);
+  const fs::path seen = target_of(link);
+  if (!seen.is_absolute() || seen.native().ends_with(" (deleted)")) return link;
+  return place_of(machine, process, seen);
+}
+
+std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path, Change change,
+                                           std::optional<off_t> new_length) {
+  Disk* const disk = call.machine.disk;
+  if (disk == nullptr) return {};
+  if (path.text.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
+  const std::optional<fs::path> seen = seen_path(call, path);
+  if (!seen) return {};
+  if (const int error = check_change(disk->folder(), *seen, change, disk->owner()))
+    return SyscallResult::give(-error);
+  const Area area = disk->folder().area_of(*seen);
+  const fs::file_status status = status_of_name(root_of(call.process.id()) + seen->native());
+  const bool is_written = change == Change::opens || change == Change::writes;
+  if (area == Area::real || is_within(*seen, "/proc") ||
+      (exists(status)
+           ? change == Change::creates || (is_written && !is_regular_file(status))
+           : change == Change::writes || change == Change::removes || change == Change::attributes))
+    return {};
+  disk->touch(area);
+  if (area == Area::shared && !disk->folder().is_for_hearsay(*seen)) disk->uses.changed_shared.insert(*seen);
+  const fs::path place = place_of(call.machine, call.process.id(), *seen);
+  if (PageCache* const cache = disk->cache()) {
+    const bool keeps_file = exists(status) && (is_written || change == Change::attributes);
+    if (area == Area::layer) copy_into_layer(call, keeps_file ? *seen : seen->parent_path(), *cache);
+    if (new_length) cache->before_write(place, {*new_length});
+    if (new_length) cache->resize(place, *new_length);
+  }
+  call.machine.changed_paths.push_back({.place = place,
+                                        .change = change,
+                                        .date = call.machine.date(),
+                                        .existed = exists(status),
+                                        .is_new = !exists(status) && change != Change::replaces &&
+                                                  call.number() != SYS_link && call.number() != SYS_linkat,
+                                        .is_resized = new_length.has_value()});
+  return {};
+}
+
+void note_changed_paths(Machine& machine) {
+  for (const ChangedPath& each : std::exchange(machine.changed_paths, {})) stamp(machine.disk->times(), each);
+}
+
+SyscallFamily path_calls() {
+  using enum Change;
+  using enum OnFiles;
+  return {about_files(HEARSAY_CALL(truncate), changes, on_truncate),
+          about_files(HEARSAY_CALL(rename), names, on_new_name),
+          about_files(HEARSAY_CALL(renameat), names, on_new_name),
+          about_files(HEARSAY_CALL(renameat2), names, on_new_name),
+          about_files(HEARSAY_CALL(link), names, on_new_name),
+          about_files(HEARSAY_CALL(linkat), names, on_new_name),
+          about_files(HEARSAY_CALL(unlink), changes, on_path<-1, 0, removes>),
+          about_files(HEARSAY_CALL(unlinkat), changes, on_path<0, 1, removes>),
+          about_files(HEARSAY_CALL(rmdir), changes, on_path<-1, 0, removes>),
+          about_files(HEARSAY_CALL(mkdir), changes, on_path<-1, 0, creates>),
+          about_files(HEARSAY_CALL(mkdirat), changes, on_path<0, 1, creates>),
+          about_files(HEARSAY_CALL(mknod), quiet, on_path<-1, 0, creates>),
+          about_files(HEARSAY_CALL(mknodat), quiet, on_path<0, 1, creates>),
+          about_files(HEARSAY_CALL(symlink), quiet, on_path<-1, 1, creates>),
+          about_files(HEARSAY_CALL(symlinkat), quiet, on_path<1, 2, creates>),
+          about_files(HEARSAY_CALL(chmod), quiet, on_path<-1, 0, attributes, true>),
+          about_files(HEARSAY_CALL(fchmod), quiet, on_path<0, -1, attributes>),
+          about_files(HEARSAY_CALL(fchmodat), quiet, on_path<0, 1, attributes, true>),
+          about_files(HEARSAY_CALL(fchmodat2), quiet, on_attributes_at<3>),
+          about_files(HEARSAY_CALL(chown), quiet, on_chown<on_path<-1, 0, attributes, true>>),
+          about_files(HEARSAY_CALL(lchown), quiet, on_chown<on_path<-1, 0, attributes>>),
+          about_files(HEARSAY_CALL(fchown), quiet, on_chown<on_path<0, -1, attributes>>),
+          about_files(HEARSAY_CALL(fchownat), quiet, on_chown<on_attributes_at<4>>),
+          about_files(HEARSAY_CALL(setxattr), quiet, on_path<-1, 0, attributes, true>),
+          about_files(HEARSAY_CALL(lsetxattr), quiet, on_path<-1, 0, attributes>),
+          about_files(HEARSAY_CALL(fsetxattr), quiet, on_path<0, -1, attributes>),
+          about_files(HEARSAY_CALL(removexattr), quiet, on_path<-1, 0, attributes, true>),
+          about_files(HEARSAY_CALL(lremovexattr), quiet, on_path<-1, 0, attributes>),
+          about_files(HEARSAY_CALL(fremovexattr), quiet, on_path<0, -1, attributes>),
+          about_files(HEARSAY_CALL(utime), quiet, on_set_times),
+          about_files(HEARSAY_CALL(utimes), quiet, on_set_times),
+          about_files(HEARSAY_CALL(futimesat), quiet, on_set_times),
+          about_files(HEARSAY_CALL(utimensat), quiet, on_set_times)};
+}
+
+}  // namespace hearsay::host

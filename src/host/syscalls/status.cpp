@@ -1,0 +1,117 @@
+// Calls that read the status of a file. One that a node has changed shows the times of FileTimes.
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/openat2.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <optional>
+#include <utility>
+
+#include "base/file_status.hpp"
+#include "host/disk.hpp"
+#include "host/net/stack.hpp"
+#include "host/syscalls/network/network.hpp"
+#include "host/syscalls/paths.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// Finds the file as the process would. For us, a link would lead to the real machine.
+Descriptor open_as_process(const Syscall& call, const NamedPath& named) {
+  const std::filesystem::path path = absolute_path(call, named);
+  if (call.machine.network != nullptr && !call.machine.container &&
+      call.machine.disk->folder().area_of(path) == Area::layer)
+    net::Remarks::add(call.machine.network->remarks.looked_for, path.lexically_normal().native(),
+                      net::Remarks::kMaxPaths);
+  if (path.empty() || !may_be_own(call.machine, path)) return {};
+  const Descriptor root(open(fmt::format("/proc/{}/root", call.process.id()).c_str(), O_PATH | O_CLOEXEC));
+  const open_how how = {O_PATH | O_CLOEXEC | (named.follows_link ? 0U : O_NOFOLLOW), 0, RESOLVE_IN_ROOT};
+  return Descriptor(syscall(SYS_openat2, root.number(), path.c_str(), &how, sizeof how));
+}
+
+/// A file without a place on the disk is found by what the process sees of it.
+const FileTimes::Times* times_of(const Syscall& call, const std::string& link, const struct statx& is) {
+  Disk& disk = *call.machine.disk;
+  std::error_code error;
+  const std::filesystem::path seen = std::filesystem::read_symlink(link, error);
+  const std::optional<std::filesystem::path> place =
+      seen.is_absolute() ? disk.folder().place_on_disk(seen) : std::nullopt;
+  const FileTimes::Times* const own = place ? disk.times().of(*place, false) : nullptr;
+  return own != nullptr ? own : disk.times().find(identity_in(is));
+}
+
+/// Returns nothing if the kernel's answer is right.
+std::optional<struct statx> own_status(const Syscall& call, const NamedPath& named, unsigned mask) {
+  if (call.machine.network != nullptr && named.text == "/etc/hosts")
+    return status_of_hosts(*call.machine.network);
+  if (call.machine.disk == nullptr) return {};
+  const Descriptor file = named.text.empty() ? Descriptor() : open_as_process(call, named);
+  if (!named.text.empty() && !file) return {};
+  const std::string link = file ? file.path() : path_of_file(call.process.id(), named.folder);
+  struct statx is = {};
+  if (statx(AT_FDCWD, link.c_str(), 0, mask | STATX_BASIC_STATS | STATX_BTIME, &is) != 0 ||
+      !call.machine.disk->times().is_recent(is))
+    return {};
+  const FileTimes::Times* const times = times_of(call, link, is);
+  if (times == nullptr) return {};
+  for (const auto& [shown, date] : {std::pair(&is.stx_atime, times->accessed),
+                                    {&is.stx_mtime, times->modified},
+                                    {&is.stx_ctime, times->changed},
+                                    {&is.stx_btime, times->born}}) {
+    shown->tv_sec = timespec_of(date).tv_sec;
+    shown->tv_nsec = static_cast<std::uint32_t>(timespec_of(date).tv_nsec);
+  }
+  return is;
+}
+
+struct stat in_old_form(const struct statx& is) {
+  struct stat old = {};
+  old.st_dev = makedev(is.stx_dev_major, is.stx_dev_minor);
+  old.st_rdev = makedev(is.stx_rdev_major, is.stx_rdev_minor);
+  old.st_ino = is.stx_ino;
+  old.st_mode = is.stx_mode;
+  old.st_nlink = is.stx_nlink;
+  old.st_uid = is.stx_uid;
+  old.st_gid = is.stx_gid;
+  old.st_size = static_cast<off_t>(is.stx_size);
+  old.st_blksize = static_cast<blksize_t>(is.stx_blksize);
+  old.st_blocks = static_cast<blkcnt_t>(is.stx_blocks);
+  old.st_atim = {is.stx_atime.tv_sec, is.stx_atime.tv_nsec};
+  old.st_mtim = {is.stx_mtime.tv_sec, is.stx_mtime.tv_nsec};
+  old.st_ctim = {is.stx_ctime.tv_sec, is.stx_ctime.tv_nsec};
+  return old;
+}
+
+/// Each parameter is the number of an argument, or -1.
+template <int Folder, int Path, int Flags, int Result>
+SyscallResult on_status(Syscall& call) {
+  const int flags = Flags >= 0 ? call.integer(Flags) : call.number() == SYS_lstat ? AT_SYMLINK_NOFOLLOW : 0;
+  const bool is_of_descriptor = Path < 0 || ((flags & AT_EMPTY_PATH) != 0 && call.integer(0) != AT_FDCWD);
+  if (is_of_descriptor && !call.machine.has_opened_own_file) return SyscallResult::go_on();
+  const NamedPath named = named_path(call, Folder, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
+  if (Path >= 0 && named.text.empty() && (flags & AT_EMPTY_PATH) == 0) return SyscallResult::go_on();
+  const bool is_new_form = call.number() == SYS_statx;
+  std::optional<struct statx> is =
+      own_status(call, named, is_new_form ? static_cast<unsigned>(call.argument(3)) : 0);
+  if (!is) return SyscallResult::go_on();
+  if (call.machine.container && is->stx_uid == geteuid()) is->stx_uid = is->stx_gid = 0;  // as it maps us
+  is_new_form ? call.put(Result, *is) : call.put(Result, in_old_form(*is));
+  return SyscallResult::give(0);
+}
+
+}  // namespace
+
+SyscallFamily status_calls() {
+  return {about_files(HEARSAY_CALL(stat), OnFiles::looks, on_status<-1, 0, -1, 1>),
+          about_files(HEARSAY_CALL(newfstatat), OnFiles::looks, on_status<0, 1, 3, 2>),
+          about_files(HEARSAY_CALL(statx), OnFiles::looks, on_status<0, 1, 2, 4>),
+          about_files(HEARSAY_CALL(lstat), OnFiles::quiet, on_status<-1, 0, -1, 1>),
+          about_files(HEARSAY_CALL(fstat), OnFiles::quiet, on_status<0, -1, -1, 1>)};
+}
+
+}  // namespace hearsay::host
