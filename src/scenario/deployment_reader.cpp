@@ -122,7 +122,7 @@ ValueType<std::string> private_path() {
               quote(text), quote(targets.front())));
         if (!text.starts_with('/') || text.size() > kMaxBytes || !form.is_in(text) || dots.is_in(text))
           return bad_value(mismatch(allowed, node));
-        const std::string path = text.substr(0, text.find_last_not_of('/') + 1);
+        std::string path = text.substr(0, text.find_last_not_of('/') + 1);
         constexpr std::array<std::string_view, 9> kOfPrograms = {
             "", "/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/usr/bin", "/usr/lib"};
         if (std::ranges::contains(kOfPrograms, path))

@@ -211,7 +211,7 @@ fs::path place_of(const Machine& machine, pid_t process, const fs::path& seen) {
 }
 
 fs::path place_of(const Machine& machine, pid_t process, int descriptor) {
-  const std::string link = path_of_file(process, descriptor);
+  fs::path link = path_of_file(process, descriptor);
   const fs::path seen = target_of(link);
   if (!seen.is_absolute() || seen.native().ends_with(" (deleted)")) return link;
   return place_of(machine, process, seen);
