@@ -177,7 +177,7 @@ TEST_F(PowerLoss, TakesWhatAMappingHasWrittenUnseen) {
 /// The model is the text that the file has on the disk. Its zeros lie in holes at first.
 TEST_F(PowerLoss, LeavesExactlyTheSyncedBytesAfterAnyWritesAndSyncs) {
   constexpr std::size_t kSize = 200'000;
-  std::minstd_rand random(1);
+  std::minstd_rand random(1);  // NOLINT(bugprone-random-generator-seed): the test must repeat
   fs::resize_file(root_ / "state", kSize);
   sync("state");
   std::string on_disk = read_file(root_ / "state");

@@ -58,7 +58,7 @@ TEST_F(TcpFlow, FillsASendBufferThatHasGrownWithTheCongestionWindow) {
   open();
   EXPECT_EQ(client->tcp()->send_buffer(), 46'080);
   stream(kSecond, 0);
-  EXPECT_EQ(client->unacknowledged(), 2 * 2'304 * client->tcp()->congestion_window());
+  EXPECT_EQ(client->unacknowledged(), client->tcp()->congestion_window() * 2 * 2'304);
   EXPECT_NEAR(static_cast<double>(waiting()), 370'000, 50'000);
 }
 
@@ -113,6 +113,7 @@ TEST_F(TcpFlow, DeliversAllThroughAWindowThatClosesWhilePacketsGetLost) {
   for (const std::size_t buffer : {0, 2'304, 8'192}) {
     machines.passes = [](const net::Packet&) { return true; };
     open(200'000, buffer);
+    // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must repeat
     machines.passes = [random = std::minstd_rand(1)](const net::Packet&) mutable {
       return random() % 10 != 0;
     };

@@ -196,6 +196,7 @@ TEST_F(OwnMachine, InitTakesTheAdvisedSettingBeforeThereIsADescription) {
 
 TEST_F(OwnLayer, AMaelstromProgramReachesASocketOfTheRealMachine) {
   const host::Descriptor listener(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!listener) FAIL() << "there is no socket";
   sockaddr_un address = {AF_UNIX, {}};
   folder_.path("socket").copy(address.sun_path, sizeof address.sun_path - 1);
   ASSERT_EQ(bind(listener.number(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
