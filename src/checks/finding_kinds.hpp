@@ -183,8 +183,6 @@ inline const metrics::FindingKind kTrafficStorm = {"traffic-storm",
                                                    "a node should not multiply the messages that it gets"};
 inline const metrics::FindingKind kWallClock = {"wall-clock",
                                                 "a node should measure silence by a monotonic clock"};
-inline const metrics::FindingKind kKeepsUnsynced = {"keeps-unsynced",
-                                                    "a node should keep its data in its data directory"};
 inline const metrics::FindingKind kCommandFails = {"command-fails",
                                                    "the commands of an operator should succeed"};
 inline const metrics::FindingKind kStrayNumber = {"stray-number", "a pattern should match only writes"};

@@ -98,6 +98,7 @@ std::string Cluster::power_off(NodeId node, bool syncs_first) {
   if (machine.stack) machine.stack->forget_connections();
   machine.has_power = false;
   if (machine.disk && !syncs_first) note_spared_files(machine);
+  machine.keeps_unsynced |= !is_virtual() && options_.may_lose_power && !syncs_first && has_own_files(node);
   return machine.disk ? machine.disk->lose_power(now(), syncs_first) : "";
 }
 
@@ -139,6 +140,12 @@ void Cluster::note_spared_files(Machine& machine) {
 }
 
 std::string Cluster::why_faults_took_too_little() const {
+  for (NodeId node = 0; programs_.durable && node < all_.size(); ++node)
+    if (all_[node].keeps_unsynced)
+      return fmt::format(
+          "node {} has lost power, but kept all of its files, since Hearsay sees no syncs in real time. Use "
+          "the fault \"kill\". Or set durable = false in [nodes], if the node need not keep its writes",
+          node);
   for (NodeId node = 0; programs_.durable && node < all_.size(); ++node)
     for (const std::filesystem::path& path : all_[node].spared)
       if (const std::set<std::string>& read = all_[node].disk->uses.read_names;

@@ -111,15 +111,6 @@ void Control::start(NodeId node, Duration after, std::string words) {
     cluster_.move(node);
     words = "starts at the new address " + cluster_.directory().address(node).ip_text();
   }
-  if (down && down.mapped().how == Mode::power_off && !down.mapped().wipe && !cluster_.is_virtual() &&
-      !std::exchange(has_doubted_, true))
-    history_.add(
-        metrics::Finding{.text = fmt::format("node {} may have kept data that a real power failure would "
-                                             "destroy: it runs in real time, where Hearsay sees no syncs",
-                                             node),
-                         .kind = checks::kKeepsUnsynced,
-                         .node = node,
-                         .at = now()});
   orchestrator_.note_staggered_start(cluster_.now() + after);
   cluster_.start(node, after);
   tell(node, NodeChange::Type::starts, std::move(words));

@@ -100,7 +100,6 @@ class Control final : public faults::NodeControl {
   std::uint32_t busy_draws_ = 0;
   std::map<NodeId, Departure> departures_;
   std::map<NodeId, faults::Takedown> down_;  // how faults took them down
-  bool has_doubted_ = false;
   bool has_ended_ = false;
   bool is_settling_ = false;
 };

@@ -48,6 +48,11 @@ void PageCache::sync_all() {
   safe_.sync_all();
 }
 
+void PageCache::hand_over(const std::filesystem::path& old, const std::filesystem::path& copy) {
+  if (ageing_) ageing_->hand_over(old, copy);
+  safe_.hand_over(old, copy);
+}
+
 void PageCache::resize(const std::filesystem::path& path, off_t length) {
   if (const ino_t file = status_of_file(path).st_ino) resized_[file] = length;
 }

@@ -38,6 +38,9 @@ class PageCache {
   void sync(const std::filesystem::path& path, ByteRange bytes = {});
   void sync_all();
 
+  /// A new folder takes the part of an old one, as if that were renamed.
+  void hand_over(const std::filesystem::path& old, const std::filesystem::path& copy);
+
   /// A program sets the length of a file. Any later sync of that file keeps this length.
   void resize(const std::filesystem::path& path, off_t length);
 

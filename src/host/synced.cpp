@@ -25,9 +25,9 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Does not follow a symbolic link. All is 0 if there is no such file.
-struct stat status_at(const fs::path& path, int folder = AT_FDCWD) {
+struct stat status_at(const fs::path& path) {
   struct stat is = {};
-  fstatat(folder, path.c_str(), &is, AT_SYMLINK_NOFOLLOW);
+  lstat(path.c_str(), &is);
   return is;
 }
 
@@ -81,11 +81,9 @@ void restore_content(const fs::path& path, const OldBytes& old, off_t length) {
   chmod(path.c_str(), mode);
 }
 
-/// In a layer, this mark says that a folder has taken the place of the real one.
 void copy_mark_of_layer(const Descriptor& folder, const fs::path& copy) {
-  constexpr const char* kName = "user.overlay.opaque";
-  if (char value = 0; getxattr(folder.path().c_str(), kName, &value, 1) == 1)
-    setxattr(copy.c_str(), kName, &value, 1, 0);
+  if (char value = 0; getxattr(folder.path().c_str(), kHidesRealFolder, &value, 1) == 1)
+    setxattr(copy.c_str(), kHidesRealFolder, &value, 1, 0);
 }
 
 Descriptor watch_names(const fs::path& folder) {
@@ -178,7 +176,25 @@ bool SyncedData::keep_path(const fs::path& path) {
   return false;
 }
 
-/// A rename is atomic, so the file loses the names that it no longer has.
+void SyncedData::hand_over(const fs::path& old, const fs::path& copy) {
+  auto entry = kept_.extract(status_at(old).st_ino);
+  if (!entry) return;
+  const ino_t number = status_at(copy).st_ino;
+  Kept& folder = entry.mapped();
+  for (const auto& [parent, name] : folder.places) kept_.at(parent).names[name] = number;
+  for (const auto& [name, file] : folder.names) {
+    kept_.at(file).places.erase({entry.key(), name});
+    kept_.at(file).places.emplace(number, name);
+  }
+  folder.changes = {};
+  folder.handle = handle_of(copy);
+  if (!folder.handle) error_ = std::generic_category().message(errno);
+  entry.key() = number;
+  kept_.insert(std::move(entry));
+}
+
+/// A rename is atomic, so the file loses the names that it no longer has. In a layer, the real file stays
+/// removed there.
 ino_t SyncedData::keep_name(ino_t folder, const fs::path& path) {
   const struct stat is = status_at(path);
   const Place place = {folder, path.filename()};
@@ -189,9 +205,11 @@ ino_t SyncedData::keep_name(ino_t folder, const fs::path& path) {
   if (is_new && !file.handle) error_ = std::generic_category().message(errno);
   if (const auto synced = nameless_.extract(is.st_ino)) file.length = synced.mapped();
   if (file.places.contains(place)) return is.st_ino;
-  for (const Place& other : std::set(file.places))
-    if (status_at(other.second, kept_.at(other.first).handle.number()).st_ino != is.st_ino)
-      drop(other, is.st_ino);
+  for (const Place& other : std::set(file.places)) {
+    const fs::path old = fs::path(kept_.at(other.first).handle.path()) / other.second;
+    if (status_at(old).st_ino != is.st_ino) drop(other, is.st_ino);
+    if (is_removal(status_at(old)) && !is_removal(is)) keep_name(other.first, old);
+  }
   std::map<std::string, ino_t>& names = kept_.at(folder).names;
   if (const auto replaced = names.find(place.second); replaced != names.end()) drop(place, replaced->second);
   names[place.second] = is.st_ino;

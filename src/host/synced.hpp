@@ -40,6 +40,9 @@ class SyncedData {
   void sync(const std::filesystem::path& path, ByteRange bytes = {}, off_t min_length = 0);
   void sync_all();
 
+  /// A new folder takes the part of an old one, as if that were renamed.
+  void hand_over(const std::filesystem::path& old, const std::filesystem::path& copy);
+
   /// What the folders have beyond that: `the last 9 bytes of "journal"`.
   /// `name` gives what users call a path.
   using Name = std::function<std::string(const std::filesystem::path&)>;

@@ -106,10 +106,8 @@ std::string FailureCauses::busy_mount(const std::string& error) const {
   static const scenario::Pattern words("(?i)resource busy|cross-device|EBUSY|EXDEV");
   for (NodeId node = 0; node < cluster_.nodes() && words.is_in(error); ++node)
     if (const std::vector<std::string>& paths = cluster_.server(node).private_paths; !paths.empty())
-      return fmt::format(
-          "the private path {} is a mount. No node can remove or rename it, or rename a file into it from "
-          "outside",
-          quote(paths.front()));
+      return fmt::format("the private path {} is a mount. No node can remove or rename it",
+                         quote(paths.front()));
   return "";
 }
 

@@ -17,7 +17,7 @@
 #include "base/file_status.hpp"
 #include "base/units.hpp"
 #include "host/disk.hpp"
-#include "host/net/stack.hpp"
+#include "host/mover.hpp"
 #include "host/own_files.hpp"
 #include "host/syscalls/table.hpp"
 
@@ -61,14 +61,6 @@ std::optional<fs::path> seen_path(const Syscall& call, const NamedPath& named) {
   return seen && top != "/" ? top / seen->relative_path() : seen;
 }
 
-/// The first change of a real file copies it into the layer. No loss of power may leave half of that copy, so
-/// we have it made now. A change of the owner to the same one does that.
-void copy_into_layer(const Syscall& call, const fs::path& seen, PageCache& cache) {
-  const fs::path place = place_of(call.machine, call.process.id(), seen);
-  if (!is_taken(place) && lchown((root_of(call.process.id()) + seen.native()).c_str(), ~0U, ~0U) == 0)
-    cache.sync(place);
-}
-
 /// An argument is -1 if the call lacks it.
 struct PathArgument {
   int folder = -1;
@@ -100,26 +92,16 @@ SyscallResult on_chown(Syscall& call) {
   return call.machine.container ? SyscallResult::give(0) : Handle(call);
 }
 
-/// A rename between two mounts fails, as between two file systems. So does that of a folder which an overlay
-/// shows from below. A program that then fails is told why.
-void note_failing_rename(const Syscall& call, const NamedPath& from, const NamedPath& to) {
-  if (call.machine.network == nullptr || call.machine.disk == nullptr || call.machine.container) return;
-  const NodeFolder& folder = call.machine.disk->folder();
+/// Makes the new name if the kernel cannot.
+SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const NamedPath& to,
+                            Mover::Mode mode) {
+  if (call.machine.disk == nullptr) return SyscallResult::go_on();
+  const Mover mover(*call.machine.disk, root_of(call.process.id()));
   const std::optional<fs::path> old = seen_path(call, from);
   const std::optional<fs::path> next = seen_path(call, to);
-  if (!old || !next || call.machine.disk->isolation() == nullptr) return;
-  const auto mount_of = [&](const fs::path& seen) -> fs::path {
-    if (is_within(seen, folder.of_run())) return folder.of_run();
-    const auto above = area_above(folder.areas(), seen);
-    return folder.private_above(seen).value_or(above == folder.areas().end() ? "/" : above->first);
-  };
-  if (mount_of(*old) != mount_of(*next))
-    call.machine.network->lacks(
-        fmt::format("a way to rename a file into {} from another file system. Keep both files in {{dir}}",
-                    is_within(*next, folder.of_run()) ? "{dir}" : short_name_of(next->parent_path())));
-  else if (folder.area_of(*old) == Area::layer && is_real_folder(*old))
-    call.machine.network->lacks(
-        fmt::format("a way to rename {}, since that folder was there before the run", short_name_of(*old)));
+  return old && next && mover.is_needed(*old, *next, mode)
+             ? SyscallResult::give(-mover.move(*old, *next, mode))
+             : SyscallResult::go_on();
 }
 
 /// rename and link, and their forms with folders. The old name is copied into the layer as if it changed.
@@ -130,11 +112,16 @@ SyscallResult on_new_name(Syscall& call) {
   const bool follows = number == SYS_linkat && (call.integer(4) & AT_SYMLINK_FOLLOW) != 0;
   const NamedPath from = named_path(call, has_folders ? 0 : -1, has_folders ? 1 : 0, follows);
   const NamedPath to = named_path(call, has_folders ? 2 : -1, has_folders ? 3 : 1, false);
-  if (renames) note_failing_rename(call, from, to);
-  return before_change(call, to, renames ? Change::replaces : Change::creates)
-      .or_else([&] { return renames ? before_change(call, from, Change::removes) : std::nullopt; })
-      .or_else([&] { return before_change(call, from, Change::attributes); })
-      .value_or(SyscallResult::go_on());
+  const int flags = number == SYS_renameat2 ? call.integer(4) : 0;
+  const Mover::Mode mode = !renames                          ? Mover::Mode::link
+                           : (flags & RENAME_EXCHANGE) != 0  ? Mover::Mode::exchange
+                           : (flags & RENAME_NOREPLACE) != 0 ? Mover::Mode::keep_existing
+                                                             : Mover::Mode::replace;
+  const std::optional<SyscallResult> refusal =
+      before_change(call, to, renames ? Change::replaces : Change::creates)
+          .or_else([&] { return renames ? before_change(call, from, Change::removes) : std::nullopt; })
+          .or_else([&] { return before_change(call, from, Change::attributes); });
+  return refusal ? *refusal : give_new_name(call, from, to, mode);
 }
 
 SyscallResult on_truncate(Syscall& call) {
@@ -239,7 +226,7 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
   const fs::path place = place_of(call.machine, call.process.id(), *seen);
   if (PageCache* const cache = disk->cache()) {
     const bool keeps_file = exists(status) && (is_written || change == Change::attributes);
-    if (area == Area::layer) copy_into_layer(call, keeps_file ? *seen : seen->parent_path(), *cache);
+    Mover(*disk, root_of(call.process.id())).copy_into_layer(keeps_file ? *seen : seen->parent_path());
     if (new_length) cache->before_write(place, {*new_length});
     if (new_length) cache->resize(place, *new_length);
   }

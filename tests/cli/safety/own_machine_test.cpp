@@ -211,9 +211,50 @@ TEST_F(OwnLayer, AMaelstromProgramReachesASocketOfTheRealMachine) {
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
 }
 
-TEST_F(OwnLayer, ARenameBetweenFileSystemsIsNamed) {
-  EXPECT_THAT(run("save(D + '/a', ''); os.rename(D + '/a', 'mine/a')").err,
-              HasSubstr("a way to rename a file into ./mine"));
+TEST_F(OwnLayer, AFileMovesBetweenAllAreasAndKeepsItsDescriptors) {
+  std::filesystem::create_directory(folder_.path("peers"));
+  const Ended ended = run(R"(
+log, at = open('mine/work', 'a', 1), 'mine/work'
+for to in D + '/a', 'new', '/var/tmp/hearsay-moved', 'peers/' + sys.argv[1], 'mine/work':
+    assert not os.path.exists(to)
+    os.rename(at, to)
+    assert not os.path.exists(at) and os.path.basename(to) in os.listdir(os.path.dirname(to) or '.')
+    at = to
+    if 'peers' not in to and 'mine' not in to: log.write('+\n')
+say(text(at).replace('\n', ''))
+os.link(at, D + '/b'); save(D + '/b', 'linked'); say(text(at))
+save(D + '/c', 'swapped'); ctypes.CDLL(None).renameat2(-100, at.encode(), -100, (D + '/c').encode(), 2)
+say(text(at), text(D + '/c')))",
+                          "shared = 'peers'\n");
+  EXPECT_THAT(said_by(1), ElementsAre("a year+++", "linked", "swapped linked")) << ended.err;
+}
+
+TEST_F(OwnLayer, ARenameFailsAsOnLinuxAndThenChangesNothing) {
+  const Ended ended = run(R"(import errno
+save(D + '/file', 'x'); os.makedirs(D + '/full/inner')
+for old, new in ((D + '/none', 'new'), (D + '/file', 'none/new'), (D + '/file', 'mine'), (D + '/full', 'mine'),
+                 (D + '/full', 'mine/work'), ('mine', D + '/full'), ('mine', 'mine/inner')):
+    try: os.rename(old, new)
+    except OSError as error: say(errno.errorcode[error.errno])
+say(text('mine/work'), text(D + '/file'), os.listdir(D + '/full')))");
+  EXPECT_THAT(said_by(1), ElementsAre("ENOENT", "ENOENT", "EISDIR", "ENOTEMPTY", "ENOTDIR", "ENOTEMPTY",
+                                      "EINVAL", "a year x ['inner']"))
+      << ended.err;
+}
+
+TEST_F(OwnLayer, ARenameOfAnOldFolderIsAtomicAtALossOfPower) {
+  const std::string script = R"(
+say(text('mine/work'), text('new/work'), text('new/more'))
+if not os.path.exists('new'):
+    save('mine/more', 'x', True)
+    os.rename('mine', 'new')
+)";
+  EXPECT_THAT(lives(script, down("kill")), ElementsAre("a year None None", "None a year x"));
+  EXPECT_THAT(lives(script, down("power-off")), ElementsAre("a year None None", "a year None None"));
+  for (const char* const synced : {".", "new/more"})
+    EXPECT_THAT(lives(script + fmt::format("    os.fsync(os.open('{}', 0))", synced), down("power-off")),
+                ElementsAre("a year None None", "None a year x"))
+        << synced;
 }
 
 TEST_F(OwnLayer, NodesThatMeetThroughAFileAreToldOfTheKey) {
@@ -307,6 +348,18 @@ command = 'rm mine/work; touch "$NODE_DIR/own" && exec )" HEARSAY_EXAMPLE_NODE "
     const Ended ended = hearsay({"run", scenario, "--repeat=1"}, surroundings);
     EXPECT_TRUE(ended.exit_code == 0 || ended.err.contains("Landlock")) << ended.err;
   }
+}
+
+TEST_F(OwnMachine, InRealTimeALossOfPowerGivesNoPassToANodeWithFiles) {
+  folder_.write("start", "tee -a \"$NODE_DIR/journal\" | " HEARSAY_EXAMPLE_NODE);
+  const Ended ended = hearsay({"run", folder_.write("real.toml", R"(cluster.nodes = 2
+publish = { versions = 1, interval = "500ms" }
+nodes = { time = "real", command = "sh start" }
+fault = [{ kind = "power-off", nodes = 1, at = "10ms", restart_after = "10ms" }])"),
+                               "--repeat=1"},
+                              {.folder = folder_.path("")});
+  EXPECT_EQ(ended.exit_code, 2) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("node 1 has lost power, but kept all"));
 }
 
 }  // namespace

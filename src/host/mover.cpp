@@ -1,0 +1,170 @@
+#include "host/mover.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <system_error>
+#include <tuple>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/file_status.hpp"
+#include "base/unicode.hpp"
+#include "host/fence.hpp"
+#include "host/own_files.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+int error_of(int result) { return result == 0 ? 0 : errno; }
+
+/// The folder of the run comes last, since no other mount hides it.
+std::vector<fs::path> mount_points_of(const NodeFolder& folder) {
+  std::vector<fs::path> all;
+  for (const auto& [path, area] : folder.areas()) all.push_back(path);
+  all.append_range(folder.private_paths());
+  all.push_back(folder.of_run());
+  return all;
+}
+
+fs::path mount_of(const NodeFolder& folder, const fs::path& seen) {
+  fs::path last = "/";
+  for (const fs::path& point : mount_points_of(folder))
+    if (is_within(seen, point)) last = point;
+  return last;
+}
+
+/// A shared folder may lie on another file system than the node's disk.
+int move_place(const fs::path& from, const fs::path& to) {
+  const WriteAccess of_folder(from);
+  if (const int error = error_of(std::rename(from.c_str(), to.c_str())); error != EXDEV) return error;
+  const fs::path copy = fmt::format("{}.{}", to.native(), gettid());
+  std::error_code error;
+  fs::copy(from, copy, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
+  if (!error) fs::rename(copy, to, error);
+  remove_tree(error ? copy : from);
+  return error.value();
+}
+
+}  // namespace
+
+bool Mover::is_needed(const Path& from, const Path& to, Mode mode) const {
+  const NodeFolder& folder = disk_.folder();
+  const auto is_on_disk = [&](const Path& seen) {
+    const Area area = folder.area_of(seen);
+    return area != Area::real && area != Area::memory && !is_within(seen, "/proc") &&
+           seen != mount_of(folder, seen) && seen.parent_path() != folder.of_run();
+  };
+  const auto is_from_below = [&](const Path& seen) { return is_in_layer(seen) && is_real_folder(seen); };
+  return disk_.isolation() != nullptr && !folder.is_in_image() && from != to && is_on_disk(from) &&
+         is_on_disk(to) &&
+         (mount_of(folder, from) != mount_of(folder, to) || is_from_below(from) ||
+          (mode == Mode::exchange && is_from_below(to)));
+}
+
+/// A change of the owner to the same one makes the copy.
+void Mover::copy_into_layer(const Path& seen) const {
+  const Path place = place_of(seen);
+  if (is_in_layer(seen) && !is_taken(place) && lchown(view_of(seen).c_str(), ~0U, ~0U) == 0 &&
+      disk_.cache() != nullptr)
+    disk_.cache()->sync(place);
+}
+
+int Mover::check(const Path& from, const Path& to, Mode mode) const {
+  struct stat is = {};
+  if (lstat(view_of(from).c_str(), &is) != 0 || access((view_of(to.parent_path()) / "").c_str(), W_OK) != 0 ||
+      (mode != Mode::link && access(view_of(from.parent_path()).c_str(), W_OK) != 0))
+    return errno;
+  const bool exists = is_taken(view_of(to));
+  if (mode == Mode::exchange && !exists) return ENOENT;
+  if ((mode == Mode::keep_existing || mode == Mode::link) && exists) return EEXIST;
+  if (mode == Mode::link) return S_ISDIR(is.st_mode) ? EPERM : 0;
+  if (is_within(to, from) || (mode == Mode::exchange && is_within(from, to))) return EINVAL;
+  if (is_within(from, to)) return ENOTEMPTY;
+  for (const Path& point : mount_points_of(disk_.folder()))
+    if (is_within(point, from) || (mode == Mode::exchange && is_within(point, to)))
+      throw CannotRun(printable(fmt::format(
+          "{} tried to rename a folder above {}, which is a mount of its machine. Let the server keep that "
+          "folder in {{dir}}",
+          disk_.owner(), short_name_of(point))));
+  return 0;
+}
+
+int Mover::move(const Path& from, const Path& to, Mode mode) const {
+  if (const int error = check(from, to, mode)) return error;
+  const Path staged = disk_.folder().path().native() + ".moved";
+  if (mode == Mode::link) {
+    copy_into_layer(from);
+    if (link(place_of(from).c_str(), staged.c_str()) != 0) return errno;
+    const int error = put_in(staged, to);
+    remove_tree(staged);
+    return error;
+  }
+  const Path swapped = disk_.folder().path().native() + ".swapped";
+  if (const int error = take_out(from, staged)) return error;
+  int error = mode == Mode::exchange ? take_out(to, swapped) : 0;
+  if (error == 0) error = put_in(staged, to);
+  if (error != 0 || mode == Mode::exchange) put_in(error != 0 ? staged : swapped, from);
+  return error;
+}
+
+/// An overlay remembers its names, so each removal goes through it.
+int Mover::take_out(const Path& seen, const Path& staged) const {
+  if (!is_in_layer(seen)) return move_place(place_of(seen), staged);
+  copy_into_layer(seen);
+  if (!is_taken(place_of(seen)))
+    refuse_real_thing(disk_.owner(),
+                      fmt::format("tried to move {}, which its layer cannot copy", short_name_of(seen)),
+                      seen.parent_path());
+  if (is_real_folder(view_of(seen))) return take_folder_out_of_layer(seen, staged);
+  if (link(place_of(seen).c_str(), staged.c_str()) != 0) return errno;
+  const int error = error_of(unlink(view_of(seen).c_str()));
+  if (error != 0) remove_tree(staged);
+  return error;
+}
+
+/// A new folder takes the part of the old one.
+int Mover::take_folder_out_of_layer(const Path& seen, const Path& staged) const {
+  const Path view = view_of(seen);
+  const struct stat is = status_of_file(view);
+  disk_.times().of(place_of(seen), false);
+  if (mkdir(staged.c_str(), S_IRWXU) != 0) return errno;
+  chmod(view.c_str(), is.st_mode | S_IRWXU);
+  std::error_code error;
+  for (const Path& each : std::vector<Path>(fs::directory_iterator(view, error), fs::directory_iterator()))
+    if (!error)
+      error.assign(take_out(seen / each.filename(), staged / each.filename()), std::generic_category());
+  std::ignore = chown(staged.c_str(), is.st_uid, is.st_gid);
+  chmod(staged.c_str(), is.st_mode);
+  disk_.times().hand_over(identity_of_file(place_of(seen)), identity_of_file(staged));
+  if (disk_.cache() != nullptr) disk_.cache()->hand_over(place_of(seen), staged);
+  if (!error && rmdir(view.c_str()) == 0) return 0;
+  throw CannotRun(printable(fmt::format("{} tried to rename {}, and its layer cannot do that: {}",
+                                        disk_.owner(), short_name_of(seen),
+                                        std::generic_category().message(error ? error.value() : errno))));
+}
+
+/// An overlay forgets a name that is removed through it, and then finds what lies at its place. That removal
+/// fails for the same reasons as a rename.
+int Mover::put_in(const Path& staged, const Path& seen) const {
+  const Path place = place_of(seen);
+  if (!is_in_layer(seen)) return move_place(staged, place);
+  const Path view = view_of(seen);
+  const bool is_folder = is_real_folder(staged);
+  if (!is_taken(view) && (is_folder ? mkdir(view.c_str(), 0) : mknod(view.c_str(), S_IFREG, 0)) != 0)
+    return errno;
+  if ((is_folder ? rmdir(view.c_str()) : unlink(view.c_str())) != 0) return errno;
+  remove_tree(place);  // the mark of that removal
+  const int error = move_place(staged, place);
+  if (const WriteAccess of_folder(place); is_folder) setxattr(place.c_str(), kHidesRealFolder, "y", 1, 0);
+  return error;
+}
+
+}  // namespace hearsay::host
