@@ -1,0 +1,136 @@
+#include "base/build_files.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdlib>
+#include <fstream>
+#include <iterator>
+#include <memory>
+#include <ranges>
+#include <string_view>
+#include <system_error>
+
+#include "base/shell.hpp"
+#include "base/unicode.hpp"
+
+namespace hearsay {
+namespace {
+
+constexpr std::string_view kHeadOfBuild = "\n# The nodes executed or read these files:";
+constexpr std::size_t kDigitsOfHash = 16;
+
+std::string variable_or_empty(const char* name) {
+  const char* const value = std::getenv(name);
+  return value != nullptr ? value : "";
+}
+
+std::filesystem::path program_on_path(const std::string& name) {
+  std::error_code error;
+  for (const std::string& each : paths_of_program(name, variable_or_empty("PATH")))
+    if (std::filesystem::is_regular_file(each, error) && access(each.c_str(), X_OK) == 0) return each;
+  return {};
+}
+
+/// The reverse of name_in_build.
+std::filesystem::path file_in_build(const std::string& name) {
+  if (name.starts_with("~/")) return variable_or_empty("HOME") + name.substr(1);
+  return name.contains('/') ? std::filesystem::path(name) : program_on_path(name);
+}
+
+std::string percent_encoded(std::string_view name) {
+  std::string text;
+  for (const char letter : name)
+    text += letter >= ' ' && letter <= '~' && letter != '%'
+                ? std::string(1, letter)
+                : fmt::format("%{:02x}", static_cast<unsigned char>(letter));
+  return text;
+}
+
+std::string percent_decoded(std::string_view text) {
+  std::string name;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    auto letter = static_cast<unsigned char>(text[i]);
+    if (letter == '%' && i + 2 < text.size()) {
+      const std::string_view digits = text.substr(i + 1, 2);
+      std::from_chars(std::to_address(digits.begin()), std::to_address(digits.end()), letter, 16);
+      i += 2;
+    }
+    name += static_cast<char>(letter);
+  }
+  return name;
+}
+
+}  // namespace
+
+std::string content_hash(const std::filesystem::path& file) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(file, error)) return "";
+  std::ifstream in(file, std::ios::binary);
+  const std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> state(XXH3_createState(), XXH3_freeState);
+  if (!in || !state) return "";
+  XXH3_64bits_reset(state.get());
+  std::string block(std::size_t{1} << 16, '\0');
+  while (in.read(block.data(), std::ssize(block)).gcount() > 0)
+    XXH3_64bits_update(state.get(), block.data(), static_cast<std::size_t>(in.gcount()));
+  return fmt::format("{:016x}", XXH3_64bits_digest(state.get()));
+}
+
+/// A file is near if it shares a folder with the working folder that is neither the home folder nor one such
+/// as /tmp. So it probably moves with a checkout.
+std::string name_in_build(const std::filesystem::path& file) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const fs::path here = fs::current_path(error);
+  const fs::path home = variable_or_empty("HOME");
+  const auto depth_shared_with = [&](const fs::path& folder) {
+    return std::distance(folder.begin(), std::ranges::mismatch(folder, file).in1);
+  };
+  const auto is_below = [&](const fs::path& folder) {
+    return folder.has_filename() && depth_shared_with(folder) == std::ranges::distance(folder);
+  };
+  if (is_below(here)) return "./" + file.lexically_relative(here).string();
+  if (depth_shared_with(here) > std::max<std::ptrdiff_t>(2, is_below(home) ? depth_shared_with(home) : 0))
+    return file.lexically_relative(here);
+  if (fs::equivalent(program_on_path(file.filename()), file, error)) return file.filename();
+  return is_below(home) ? "~/" + file.lexically_relative(home).string() : file.string();
+}
+
+std::string differing_file(const BuildFiles& one, const BuildFiles& other) {
+  for (const auto& [name, hash] : one)
+    if (const auto found = other.find(name); found != other.end() && found->second != hash)
+      return printable(name);
+  return "";
+}
+
+std::string change_since(const BuildFiles& build, MissingFile missing) {
+  for (const auto& [name, hash] : build)
+    if (const std::string now = content_hash(file_in_build(name));
+        now != hash && (!now.empty() || missing == MissingFile::is_change))
+      return printable(name) + (now.empty() ? " has vanished" : " has changed");
+  return "";
+}
+
+std::string lines_of_build(const BuildFiles& build) {
+  std::string text(kHeadOfBuild);
+  for (const auto& [name, hash] : build) text += fmt::format("\n# {} {}", hash, percent_encoded(name));
+  return text;
+}
+
+std::optional<BuildFiles> take_build(std::string& text) {
+  const std::size_t begin = text.rfind(kHeadOfBuild);
+  if (begin == std::string::npos) return {};
+  BuildFiles build;
+  const std::string_view lines = std::string_view(text).substr(begin);
+  for (const auto each : lines | std::views::split('\n'))
+    if (const std::string_view line(each); line.size() > kDigitsOfHash + 3 && line != kHeadOfBuild.substr(1))
+      build[percent_decoded(line.substr(kDigitsOfHash + 3))] = line.substr(2, kDigitsOfHash);
+  if (lines_of_build(build) != lines) return {};
+  text.resize(begin);
+  return build;
+}
+
+}  // namespace hearsay

@@ -1,0 +1,38 @@
+#pragma once
+
+// A build is the user's files that nodes execute or read. A result belongs to one build.
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace hearsay {
+
+/// The hash of each file, by its name. Two runs of one build may use different files.
+using BuildFiles = std::map<std::string, std::string>;
+
+/// Returns 16 digits, or an empty text if the file cannot be read.
+std::string content_hash(const std::filesystem::path& file);
+
+/// Names an absolute path so that the name also holds in another checkout, or on another machine: "./lib.py"
+/// or "../bin/server" near the working folder, "serf" on PATH, "~/lib.py", or else the path.
+std::string name_in_build(const std::filesystem::path& file);
+
+/// Returns a file that has other bytes in each build, or an empty text if they may be the same build.
+std::string differing_file(const BuildFiles& one, const BuildFiles& other);
+
+/// A machine that only collects results need not have the files.
+enum class MissingFile : std::uint8_t { is_change, is_fine };
+
+/// Says how the files of this machine differ: "./lib.py has changed". It is empty if they do not.
+std::string change_since(const BuildFiles& build, MissingFile missing = MissingFile::is_change);
+
+/// Returns comments in ASCII that end a stored text.
+std::string lines_of_build(const BuildFiles& build);
+
+/// Removes those comments, and returns their build. Returns nothing if the text has none.
+std::optional<BuildFiles> take_build(std::string& text);
+
+}  // namespace hearsay
