@@ -13,6 +13,7 @@
 #include "base/units.hpp"
 #include "host/image_root.hpp"
 #include "host/own_files.hpp"
+#include "host/used_files.hpp"
 #include "scenario/words.hpp"
 
 namespace hearsay::harness {
@@ -97,6 +98,11 @@ Container::Container(const scenario::Server& server, const std::string& hostname
     for (const std::string& path : *paths) mounts_[image_.resolved(path)] = {path};
   for (const scenario::Mount& mount : written_.mounts) mounts_[image_.resolved(mount.path)] = mount;
   mounts_.erase("/");
+  for (const auto& [seen, mount] : mounts_)
+    if (!mount.from.empty()) {
+      host::note_mount(seen, mount.from);
+      host::note_mount(mount.path, mount.from);
+    }
 }
 
 /// As in Docker, a command becomes the arguments of the entry point. An empty entry point keeps the

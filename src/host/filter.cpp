@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstddef>
@@ -21,6 +22,7 @@
 #include "base/text.hpp"
 #include "host/arch/processor.hpp"
 #include "host/errors.hpp"
+#include "host/file_calls.hpp"
 #include "host/proc.hpp"
 #include "host/syscalls/table.hpp"
 
@@ -95,6 +97,10 @@ Instructions make_filter(SeccompFilter::Traps traps) {
       traps.network ? kKill : kAllow;  // such a program would reach the real network
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) { return call.is_of_containers && !traps.users; });
+  if (traps.only_files)
+    std::erase_if(calls, [](const TrappedCall& call) {
+      return !std::ranges::contains(kFileCalls, call.number, &FileCall::number);
+    });
   for (TrappedCall& call : calls)
     if (call.is_write && !traps.network && !traps.output)
       call.when = {0, {STDOUT_FILENO, STDERR_FILENO}, true};
@@ -149,7 +155,7 @@ struct Parcel {
 
 }  // namespace
 
-SeccompFilter::SeccompFilter(Traps traps) : code_(filter_code(traps)) {
+SeccompFilter::SeccompFilter(Traps traps) : code_(filter_code(traps)), is_in_real_time_(traps.only_files) {
   std::array<int, 2> pair = {};
   if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair.data()) != 0)
     throw NotVirtual("too many files are open");
@@ -165,7 +171,8 @@ bool SeccompFilter::install() {
   close_range(kSocket + 1, ~0U, 0);            // files of other nodes, and of other runs
   prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   if (admits_debuggers_) prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY, 0, 0, 0);
-  personality(ADDR_NO_RANDOMIZE);  // if this is refused, runs of some runtimes do not repeat exactly
+  // If this is refused, runs of some runtimes do not repeat exactly.
+  if (!is_in_real_time_) personality(ADDR_NO_RANDOMIZE);
   const sock_fprog program = {static_cast<unsigned short>(code_.size()),
                               const_cast<sock_filter*>(code_.data())};
   const auto install_with = [&](unsigned flags) {
@@ -176,7 +183,7 @@ bool SeccompFilter::install() {
   holds_signals_ = listener >= 0;
   if (listener < 0 && errno == EINVAL) listener = install_with(0);
   if (listener >= 0) {
-    take_turns_on_one_processor(listener);
+    if (!is_in_real_time_) take_turns_on_one_processor(listener);
     Parcel parcel;
     cmsghdr* header = CMSG_FIRSTHDR(&parcel.message);
     *header = {CMSG_LEN(sizeof listener), SOL_SOCKET, SCM_RIGHTS};

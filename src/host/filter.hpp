@@ -20,9 +20,10 @@ class SeccompFilter {
  public:
   /// What it traps, besides the calls that can wait.
   struct Traps {
-    bool output = false;   ///< writes to standard output and error
-    bool network = false;  ///< and with it all writes
-    bool users = false;    ///< The program runs in an image.
+    bool output = false;      ///< writes to standard output and error
+    bool network = false;     ///< and with it all writes
+    bool users = false;       ///< The program runs in an image.
+    bool only_files = false;  ///< The program runs in real time: see file_calls.hpp.
     auto operator<=>(const Traps&) const = default;
   };
 
@@ -44,6 +45,7 @@ class SeccompFilter {
 
  private:
   const std::vector<sock_filter>& code_;
+  bool is_in_real_time_;
   Descriptor ours_;  // of a pair of sockets, which carries the listener
   Descriptor theirs_;
   bool admits_debuggers_ = false;

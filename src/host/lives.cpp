@@ -8,12 +8,14 @@
 #include <cerrno>
 #include <csignal>
 
+#include "host/disk.hpp"
 #include "host/errors.hpp"
 #include "host/python_runtime.hpp"
 #include "host/supervisor.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/futex.hpp"
 #include "host/syscalls/identity.hpp"
+#include "host/used_files.hpp"
 
 namespace hearsay::host {
 
@@ -38,6 +40,7 @@ void Supervisor::begin_program(Thread& thread) {
   Process& process = *thread.process;
   if (!process.begin(machine_.date_of_boot)) return;
   if (machine_.on_program) machine_.on_program(process.id());
+  if (machine_.disk != nullptr) note_program(machine_.disk->folder(), process.id());
   give_lasting_id(machine_, process);
   std::erase_if(machine_.timers,
                 [&](const Timer& timer) { return timer.process == &process && timer.id != 0; });

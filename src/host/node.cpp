@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
@@ -27,6 +28,7 @@
 #include "host/proc.hpp"
 #include "host/supervisor.hpp"
 #include "host/tracer.hpp"
+#include "host/used_files.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -65,6 +67,30 @@ std::array<Descriptor, 2> open_pipe() {
   if (pipe2(ends.data(), O_CLOEXEC) != 0)
     throw CannotRun(fmt::format("cannot open a pipe for a node: {}", std::strerror(errno)));
   return {Descriptor(ends[0]), Descriptor(ends[1])};
+}
+
+std::atomic<bool>& cannot_see_openings() {
+  static std::atomic<bool> is_so = false;
+  return is_so;
+}
+
+/// Starts a program in real time. Where the machine allows it, the calls that name its files are trapped.
+pid_t start_in_real_time(const std::vector<Launch>& launches, const std::array<int, 3>& files,
+                         const Disk* disk) {
+  const Isolation* const isolation = disk != nullptr ? disk->isolation() : nullptr;
+  pid_t process = 0;
+  try {
+    if (disk != nullptr && watches_build()) {
+      SeccompFilter filter({.only_files = true});
+      process = start(launches, files, &filter, isolation);
+      note_calls_of(filter.listener(), disk->folder());
+      return process;
+    }
+  } catch (const NotVirtual&) {
+    if (process > 0 && kill(process, SIGKILL) == 0) waitpid(process, nullptr, 0);
+    cannot_see_openings() = true;
+  }
+  return start(launches, files, nullptr, isolation);
 }
 
 }  // namespace
@@ -127,12 +153,20 @@ void Node::launch(Tick now) {
   if (std::error_code error;
       shortcut && (has_touched_disk() || !std::filesystem::is_empty(setup_.folder, error)))
     shortcut.reset();
+  const std::vector<Launch> launches = shortcut ? std::vector{with_folder(*shortcut, setup_.folder)}
+                                                : launches_of(setup_.command, setup_.folder);
+  if (std::error_code error; setup_.disk != nullptr)
+    note_execution(
+        setup_.disk->folder(),
+        std::filesystem::absolute(std::filesystem::path(launches[0].folder) / launches[0].path, error));
+  const std::array standard = {their_input.number(), their_output.number(),
+                               (has_network ? their_output : log).number()};
+  if (!filter) {
+    process_ = start_in_real_time(launches, standard, setup_.disk);
+    return;
+  }
   process_ =
-      host::start(shortcut ? std::vector{with_folder(*shortcut, setup_.folder)}
-                           : launches_of(setup_.command, setup_.folder),
-                  {their_input.number(), their_output.number(), (has_network ? their_output : log).number()},
-                  filter ? &*filter : nullptr, setup_.disk != nullptr ? setup_.disk->isolation() : nullptr);
-  if (!filter) return;
+      host::start(launches, standard, &*filter, setup_.disk != nullptr ? setup_.disk->isolation() : nullptr);
   if (is_traced_) tracer_ = std::make_unique<Tracer>(std::vector{process_}, process_);
   Files files;
   files.set(STDIN_FILENO, std::make_shared<File>(File{File::Kind::input, std::move(their_input)}));
@@ -258,6 +292,8 @@ void Node::resume() const { signal(SIGCONT); }
 
 /// A program that runs as another user is left behind. It may end when nobody writes to it.
 void Node::kill() {
+  if (process_ > 0 && setup_.disk != nullptr && cannot_see_openings())
+    note_program(setup_.disk->folder(), process_, false);
   if (tracer_) stack_ = std::exchange(tracer_, nullptr)->finish();
   signal(SIGKILL);
   const bool is_ours = process_ > 0 && ::kill(process_, SIGKILL) == 0;

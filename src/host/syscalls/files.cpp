@@ -26,6 +26,7 @@
 #include "host/syscalls/network/network.hpp"
 #include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
+#include "host/used_files.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -100,6 +101,7 @@ SyscallResult open_on_disk(Syscall& call, const NamedPath& path, int flags) {
   if (machine.disk == nullptr) return SyscallResult::go_on();
   machine.has_opened_own_file = machine.has_opened_own_file || (flags & (O_ACCMODE | O_CREAT)) != O_RDONLY ||
                                 may_be_own(machine, absolute_path(call, path));
+  if (watches_build()) note_opening(machine.disk->folder(), absolute_path(call, path), flags);
   if ((flags & O_PATH) != 0 || (flags & O_TMPFILE) == O_TMPFILE) return SyscallResult::go_on();
   if (machine.keeps_counters && path.text.ends_with(".gcda"))
     return open_counters(call, absolute_path(call, path), flags);

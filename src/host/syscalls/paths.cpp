@@ -20,6 +20,7 @@
 #include "host/mover.hpp"
 #include "host/own_files.hpp"
 #include "host/syscalls/table.hpp"
+#include "host/used_files.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -223,6 +224,9 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
     return {};
   disk->touch(area);
   if (area == Area::shared && !disk->folder().is_for_hearsay(*seen)) disk->uses.changed_shared.insert(*seen);
+  if (area == Area::shared && change != Change::attributes && !is_directory(status) && watches_build() &&
+      !is_within(*seen, disk->folder().of_run()))
+    leave_out_of_build(*seen);
   const fs::path place = place_of(call.machine, call.process.id(), *seen);
   if (PageCache* const cache = disk->cache()) {
     const bool keeps_file = exists(status) && (is_written || change == Change::attributes);

@@ -9,12 +9,15 @@
 #include <vector>
 
 #include "host/build.hpp"
+#include "host/disk.hpp"
 #include "host/filter.hpp"
 #include "host/go_runtime.hpp"
 #include "host/net/stack.hpp"
 #include "host/proc.hpp"
 #include "host/python_runtime.hpp"
+#include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
+#include "host/used_files.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -30,6 +33,8 @@ SyscallResult on_clone(Syscall& call) {
 
 SyscallResult on_execve(Syscall& call) {
   call.now();  // the new program gets a new clock
+  if (const int path = call.number() == SYS_execveat ? 1 : 0; call.machine.disk != nullptr && watches_build())
+    note_execution(call.machine.disk->folder(), absolute_path(call, named_path(call, path - 1, path, true)));
   call.process.calls_exec();
   return SyscallResult::go_on();
 }

@@ -1,0 +1,260 @@
+#include "host/used_files.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/seccomp.h>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <climits>
+#include <cstdint>
+#include <fstream>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/file_status.hpp"
+#include "base/unicode.hpp"
+#include "host/file_calls.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+class UsedFiles {
+ public:
+  std::atomic<bool> is_watched = false;
+
+  void add(const fs::path& path) {
+    const std::scoped_lock lock(mutex_);
+    if (files_.contains(path.native())) return;
+    const FileStamp stamp = stamp_of(status_of_file(path));
+    std::string hash = content_hash(path);
+    if (std::error_code error; !hash.empty())
+      files_[path.native()] = {name_in_build(path), fs::canonical(path, error), stamp, std::move(hash)};
+  }
+
+  void add_output(fs::path real) {
+    const std::scoped_lock lock(mutex_);
+    outputs_.insert(std::move(real));
+  }
+
+  void add_mount(const fs::path& seen, const fs::path& source) {
+    const std::scoped_lock lock(mutex_);
+    mounts_.emplace(seen, source);
+  }
+
+  std::set<std::pair<fs::path, fs::path>> mounts() {
+    const std::scoped_lock lock(mutex_);
+    return mounts_;
+  }
+
+  BuildFiles build() {
+    const std::scoped_lock lock(mutex_);
+    BuildFiles all;
+    for (const auto& [path, file] : files_)
+      if (!is_output(file.real)) all.emplace(file.name, file.hash);
+    return all;
+  }
+
+  /// Reads a file again only if something has touched it.
+  std::string changed_file() {
+    const std::scoped_lock lock(mutex_);
+    for (auto& [path, file] : files_)
+      if (const FileStamp stamp = stamp_of(status_of_file(path));
+          changed_.empty() && std::exchange(file.stamp, stamp) != stamp && !is_output(file.real) &&
+          content_hash(path) != file.hash)
+        changed_ = file.name;
+    return changed_;
+  }
+
+ private:
+  struct UsedFile {
+    std::string name;
+    fs::path real;
+    FileStamp stamp;
+    std::string hash;
+  };
+
+  bool is_output(fs::path real) const {
+    for (; real.has_filename(); real = real.parent_path())
+      if (outputs_.contains(real)) return true;
+    return false;
+  }
+
+  std::mutex mutex_;
+  std::map<std::string, UsedFile> files_;  // A path keeps its links, since they may change, too.
+  std::set<fs::path> outputs_;
+  std::set<std::pair<fs::path, fs::path>> mounts_;
+  std::string changed_;
+};
+
+/// It is never destroyed, since the threads of note_calls_of may outlast main.
+UsedFiles& used_files() {
+  static auto* const all = new UsedFiles;
+  return *all;
+}
+
+/// Whether a path is one of those that tell machines apart. Nodes get their own version of most.
+bool describes_machine(const fs::path& path) {
+  constexpr std::array kStarts = {
+      "/proc/",           "/sys/",           "/dev/",         "/run/", "/var/run/", "/etc/host",
+      "/etc/resolv.conf", "/etc/machine-id", "/var/lib/dbus/"};
+  return std::ranges::any_of(kStarts, [&](const char* start) { return path.native().starts_with(start); });
+}
+
+/// The package manager does not own /usr/local and /usr/src. And a checkout may lie anywhere.
+bool belongs_to_system(const fs::path& path) {
+  constexpr std::array kStarts = {"/usr/lib", "/usr/share/", "/usr/include/", "/usr/bin/", "/usr/sbin/",
+                                  "/lib",     "/bin/",       "/sbin/",        "/etc/",     "/var/cache/"};
+  static const fs::path here = [] {
+    std::error_code error;
+    return fs::current_path(error);
+  }();
+  if (here.parent_path().has_filename() && is_within(path, here)) return false;
+  return describes_machine(path) ||
+         std::ranges::any_of(kStarts, [&](const char* start) { return path.native().starts_with(start); });
+}
+
+/// ".." may follow a link.
+fs::path without_dots(const fs::path& path) {
+  std::error_code error;
+  return path.native().contains("/../") ? fs::weakly_canonical(path.parent_path(), error) / path.filename()
+                                        : path.lexically_normal();
+}
+
+/// Python does not open a module whose cache is up to date, and the cache comes and goes.
+fs::path source_of_cache(const fs::path& path) {
+  if (path.parent_path().filename() != "__pycache__") return path;
+  const std::string name = path.filename();
+  return path.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
+}
+
+void note_use(const NodeFolder& folder, const fs::path& used, bool counts_in_system) {
+  if (!watches_build() || !used.is_absolute()) return;
+  if (folder.is_in_image()) {
+    const fs::path seen = source_of_cache(used.lexically_normal());
+    for (const auto& [top, source] : used_files().mounts())
+      if (is_within(seen, top))
+        used_files().add(seen == top ? source : source / seen.lexically_relative(top));
+    return;
+  }
+  fs::path path = without_dots(used);
+  if (belongs_to_system(path) && (!counts_in_system || describes_machine(path))) return;
+  if (const std::optional<fs::path> place = folder.place_on_disk(path); place && is_taken(*place)) {
+    std::error_code error;  // The node has its own file there, or a link to a real one.
+    if (const fs::path real = fs::canonical(*place, error); !error && !is_within(real, folder.of_run()))
+      note_use(folder, real, counts_in_system);
+  } else if (!folder.place_of(path) && !is_within(path, folder.of_run())) {
+    used_files().add(source_of_cache(path));
+  }
+}
+
+/// Notes one call in real time. Its thread sleeps meanwhile.
+void note_real_call(const NodeFolder& folder, const seccomp_notif& call) {
+  const auto* const row = std::ranges::find(kFileCalls, call.data.nr, &FileCall::number);
+  if (row == kFileCalls.end()) return;
+  const std::string self = fmt::format("/proc/{}/", call.pid);
+  const Descriptor memory(open((self + "mem").c_str(), O_RDONLY | O_CLOEXEC));
+  const auto argument = [&](int index) { return call.data.args[index]; };
+  const auto read_at = [&](int index, void* to, std::size_t size) {
+    return pread(memory.number(), to, size, static_cast<off_t>(argument(index))) > 0;
+  };
+  std::array<char, PATH_MAX + 1> text = {};
+  if (!read_at(row->path, text.data(), PATH_MAX)) return;
+  const int from = row->folder < 0 ? AT_FDCWD : static_cast<int>(argument(row->folder));
+  std::error_code error;
+  const fs::path path =
+      fs::read_symlink(self + (from == AT_FDCWD ? "cwd" : fmt::format("fd/{}", from)), error) / text.data();
+  note_program(folder, static_cast<pid_t>(call.pid));
+  if (row->use == FileCall::Use::executes) return note_execution(folder, path);
+  std::uint64_t flags = row->use == FileCall::Use::opens ? argument(row->path + 1) : O_WRONLY;
+  if (row->number == SYS_openat2) read_at(row->path + 1, &flags, sizeof flags);
+  if ((flags & (O_ACCMODE | O_CREAT)) != O_RDONLY && (flags & O_DIRECTORY) == 0)
+    if (const fs::path real = fs::weakly_canonical(path, error);
+        folder.area_of(real) == Area::shared && !is_within(real, folder.of_run()))
+      leave_out_of_build(real);
+  note_opening(folder, path, static_cast<int>(flags));
+}
+
+}  // namespace
+
+void watch_build() { used_files().is_watched = true; }
+
+bool watches_build() { return used_files().is_watched; }
+
+BuildFiles build_so_far() { return used_files().build(); }
+
+void refuse_changed_build() {
+  if (const std::string name = used_files().changed_file(); !name.empty())
+    throw CannotRun(printable(name) +
+                    " has changed while Hearsay was measuring it. No later run counts, since a result "
+                    "belongs to one build. Start again once the build is done");
+}
+
+void leave_out_of_build(const fs::path& path) {
+  std::error_code error;
+  used_files().add_output(fs::weakly_canonical(fs::absolute(path, error), error));
+}
+
+void note_mount(const fs::path& seen, const fs::path& source) {
+  std::error_code error;
+  used_files().add_mount(seen, without_dots(fs::absolute(source, error)));
+}
+
+void note_opening(const NodeFolder& folder, const fs::path& seen, int flags) {
+  if ((flags & O_ACCMODE) != O_WRONLY && (flags & (O_TRUNC | O_APPEND | O_PATH | O_DIRECTORY)) == 0)
+    note_use(folder, seen, false);
+}
+
+/// Hearsay itself starts commands through the shell and env.
+void note_execution(const NodeFolder& folder, const fs::path& seen) {
+  std::error_code error;
+  if (watches_build() && !fs::equivalent(seen, "/bin/sh", error) &&
+      !fs::equivalent(seen, "/usr/bin/env", error))
+    note_use(folder, seen, true);
+}
+
+void note_program(const NodeFolder& folder, pid_t process, bool sees_openings) {
+  if (!watches_build()) return;
+  const std::string self = fmt::format("/proc/{}/", process);
+  std::error_code error;
+  note_execution(folder, fs::read_symlink(self + "exe", error));
+  std::ifstream arguments(self + "cmdline", std::ios::binary);
+  std::string word;
+  for (std::getline(arguments, word, '\0'); std::getline(arguments, word, '\0');) {
+    if (word.starts_with('-')) word.erase(0, word.find('=') + 1);
+    if (belongs_to_system(word))
+      note_execution(folder, word);
+    else if (!sees_openings)
+      note_use(folder, fs::read_symlink(self + "cwd", error) / word, false);
+  }
+}
+
+void note_calls_of(Descriptor listener, const NodeFolder& folder) {
+  std::thread([listener = std::move(listener), folder] {
+    for (pollfd calls = {listener.number(), POLLIN, 0}; (calls.revents & ~POLLIN) == 0;) {
+      seccomp_notif call = {};
+      if (poll(&calls, 1, -1) <= 0 || (calls.revents & POLLIN) == 0 ||
+          ioctl(calls.fd, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0)
+        continue;
+      note_real_call(folder, call);
+      seccomp_notif_resp go_on = {
+          .id = call.id, .val = 0, .error = 0, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+      ioctl(calls.fd, SECCOMP_IOCTL_NOTIF_SEND, &go_on);
+    }
+  }).detach();
+}
+
+}  // namespace hearsay::host

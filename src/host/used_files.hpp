@@ -1,0 +1,46 @@
+#pragma once
+
+// Learns the build from what nodes do: see base/build_files.hpp. One process has one build, whichever of its
+// runs used a file. Any thread may call these functions.
+//
+// A file counts if a node executes it, or reads it outside of the system's folders. A node's own files never
+// count, and neither does a real file that a node changes.
+
+#include <sys/types.h>
+
+#include <filesystem>
+
+#include "base/build_files.hpp"
+#include "host/descriptor.hpp"
+#include "host/node_folder.hpp"
+
+namespace hearsay::host {
+
+/// From now on, the files of nodes are noted. That reads each of them once.
+void watch_build();
+bool watches_build();
+
+/// Each file has the hash that it had when a node first used it.
+BuildFiles build_so_far();
+
+/// Throws CannotRun once a file has had other bytes since then.
+void refuse_changed_build();
+
+/// This real file or folder is an output.
+void leave_out_of_build(const std::filesystem::path& path);
+
+/// In an image, only the copies of real files count. Containers find a copy of `source` at `seen`.
+void note_mount(const std::filesystem::path& seen, const std::filesystem::path& source);
+
+/// Call these before a node opens or executes a path, which is absolute. It need not exist.
+void note_opening(const NodeFolder& folder, const std::filesystem::path& seen, int flags);
+void note_execution(const NodeFolder& folder, const std::filesystem::path& seen);
+
+/// Notes the program that a process runs. A file in the system's folders counts if an argument names it, such
+/// as a configuration in /etc. If nobody sees what the process opens, each file among its arguments counts.
+void note_program(const NodeFolder& folder, pid_t process, bool sees_openings = true);
+
+/// In real time: notes the calls of a filter with Traps::only_files, until its last process has ended.
+void note_calls_of(Descriptor listener, const NodeFolder& folder);
+
+}  // namespace hearsay::host
