@@ -8,7 +8,6 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
-#include <functional>
 #include <map>
 #include <set>
 #include <string_view>
@@ -17,7 +16,6 @@
 
 #include "base/errors.hpp"
 #include "base/own_path.hpp"
-#include "base/read_file.hpp"
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 #include "runner/interrupt.hpp"
@@ -78,19 +76,13 @@ std::string pattern_of_logs(const std::string& folder) {
   return !pattern.contains('\\') ? pattern + "/%a.log" : "/dev/null";
 }
 
-/// A file that is gone counts as empty, and so as changed.
-std::size_t hash_of_file(const std::string& path) {
-  std::error_code gone;
-  return std::hash<std::string>()(read_file(path, gone));
-}
-
 class JobArray {
  public:
   JobArray(const SlurmPlan& plan, SlurmWork& work, Listener& listener)
       : plan_(plan), work_(work), listener_(listener), line_(listener), slurm_(plan.name) {}
 
   void run() {
-    for (const std::string& input : plan_.inputs) inputs_[input] = hash_of_file(input);
+    for (const std::string& input : plan_.inputs) inputs_[input] = content_hash(input);
     queue_ = slurm_.queue();
     open_folder();
     if (!queue_.empty())
@@ -187,7 +179,7 @@ class JobArray {
       std::filesystem::remove(part_of(task), error);
       if (!interrupted()) mind_inputs();
       const std::string machine = read_task_log(log_of(task)).machine;
-      if (machine.empty())
+      if (machine.empty() || !started_.contains(task))
         listener_.notice(refused.what());
       else
         leave_out(machine, refused.what());
@@ -197,14 +189,14 @@ class JobArray {
 
   /// Call this when a task has failed: no machine is to blame if the work itself has changed.
   void mind_inputs() const {
-    for (const auto& [path, hash] : inputs_) {
-      if (hash_of_file(path) == hash) continue;
-      slurm_.cancel();
-      throw CannotRun(
-          fmt::format("{} has changed while tasks waited, so they are cancelled; undo the change to "
-                      "continue, or start a new sweep or search",
-                      path));
-    }
+    std::string change = change_since(work_.build(), MissingFile::is_fine);
+    for (const auto& [path, hash] : inputs_)
+      if (content_hash(path) != hash) change = path + " has changed";
+    if (change.empty()) return;
+    slurm_.cancel();
+    throw CannotRun(change +
+                    " while tasks waited, so they are cancelled; undo the change to continue, or start a new "
+                    "sweep or search");
   }
 
   void leave_out(const std::string& machine, const std::string& why) {
@@ -308,7 +300,7 @@ class JobArray {
   std::set<std::uint32_t> started_;  // were in the queue while this command ran
   std::set<std::uint32_t> given_up_;
   std::map<std::uint32_t, int> failures_;
-  std::map<std::string, std::size_t> inputs_;  // the hash of each
+  std::map<std::string, std::string> inputs_;  // the hash of each
   std::set<std::string> unfit_;                // machines
 };
 

@@ -6,12 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "base/build_files.hpp"
 #include "base/shard.hpp"
 #include "runner/progress.hpp"
 
 namespace hearsay::runner {
 
-/// The variable that tells a task which Hearsay and which program it must have.
+/// The variable that tells a task which Hearsay and which description it must have.
 inline constexpr const char* kMakerVariable = "HEARSAY_MAKER";
 
 struct SlurmPlan {
@@ -40,6 +41,9 @@ class SlurmWork {
   /// Takes in the results of a part, and returns whether any were new. Throws InputError if the part is
   /// damaged or of other work.
   virtual bool collect(Shard shard, const std::string& part) = 0;
+
+  /// The files that the results so far have used.
+  virtual BuildFiles build() { return {}; }
 };
 
 /// Submits the shards that are neither done nor in Slurm's queue, until all are done. Then removes their

@@ -40,24 +40,25 @@ std::optional<PartMark> take_mark(SweepPlan& plan) {
 }
 
 std::size_t copy_rows(Store& from, Store& to, Shard shard) {
+  const BuildFiles build = from.plan().build.value_or(BuildFiles());
   std::size_t copied = 0;
   for (std::size_t row = 0; row < from.plan().rows.size(); ++row) {
     if (!shard.has(row) || !from.has(row) || to.has(row)) continue;
-    to.keep(row, from.load(std::array{row}).front());
+    to.keep(row, from.load(std::array{row}).front(), build);
     ++copied;
   }
   return copied;
 }
 
-PartFile::PartFile(std::string path, const SweepPlan& plan)
-    : path_(std::move(path)), store_(path_, plan, Store::InMemory{}) {
+PartFile::PartFile(std::string path, const SweepPlan& plan, const BuildCheck& check)
+    : path_(std::move(path)), store_(path_, plan, Store::InMemory{}, check) {
   if (const std::string why = why_not_replaceable(path_); !why.empty())
     throw InputError(fmt::format("{}: cannot be written: {}", path_, why));
 }
 
-void PartFile::keep(std::size_t row, const StoredRow& measured) {
+void PartFile::keep(std::size_t row, const StoredRow& measured, const BuildFiles& build) {
   const std::lock_guard lock(mutex_);
-  if (!store_.has(row)) store_.keep(row, measured);
+  if (!store_.has(row)) store_.keep(row, measured, build);
   const Clock::time_point begin = Clock::now();
   if (begin < next_save_) return;
   save();

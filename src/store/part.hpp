@@ -16,7 +16,7 @@ namespace hearsay::store {
 /// What makes a store a part. It stands in the last line of the stored scenario.
 struct PartMark {
   Shard shard;
-  std::string maker;  ///< the Hearsay and the user's program, in one line
+  std::string maker;  ///< the release of Hearsay, in one line
 };
 
 SweepPlan with_mark(SweepPlan whole, const PartMark& mark);
@@ -33,12 +33,12 @@ std::size_t copy_rows(Store& from, Store& to, Shard shard = {});
 class PartFile {
  public:
   /// `plan` has its mark. Begins with the rows of the file, if there is one. Throws as a Store does.
-  PartFile(std::string path, const SweepPlan& plan);
+  PartFile(std::string path, const SweepPlan& plan, const BuildCheck& check = {});
 
   Store& store() { return store_; }
 
   /// Keeps a row, and saves if the last save was a while ago. Safe to call from several threads at once.
-  void keep(std::size_t row, const StoredRow& measured);
+  void keep(std::size_t row, const StoredRow& measured, const BuildFiles& build = {});
 
   /// Writes the file, also with the rows that another process has saved there. Throws CannotRun.
   void save();

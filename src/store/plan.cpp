@@ -45,10 +45,14 @@ std::vector<std::string> lines_of(const std::string& text) {
 
 std::string shown(const std::string& line) { return line.empty() ? "nothing" : "`" + line + "`"; }
 
+std::string scenario_with_build(const SweepPlan& plan) {
+  return plan.build ? plan.scenario + lines_of_build(*plan.build) : plan.scenario;
+}
+
 /// The checksum of everything that the results depend on.
 std::string checksum_of(const SweepPlan& plan) {
   Checksum checksum;
-  for_all(checksum, plan.program, plan.scenario, plan.repeat);
+  for_all(checksum, plan.program, scenario_with_build(plan), plan.repeat);
   for (const Settings& row : plan.rows) {
     checksum(row.size());
     for (const Setting& setting : row) checksum(setting.key), checksum(setting.value);
@@ -76,6 +80,7 @@ StoredPlan read_plan(Database& database, Schema schema) {
   plan.command = sweep.take_text();
   plan.file = sweep.take_text();
   plan.scenario = sweep.take_text();
+  plan.build = take_build(plan.scenario);
   plan.repeat = static_cast<std::uint32_t>(sweep.take_number());
   const std::string checksum = sweep.take_text();
   read_rows(database, stored);
@@ -89,7 +94,7 @@ StoredPlan read_plan(Database& database, Schema schema) {
 
 void write_plan(Database& database, const SweepPlan& plan) {
   Statement insertion = database.prepare("INSERT INTO sweep VALUES (1, ?, ?, ?, ?, ?, ?)");
-  execute_with(insertion, plan.program, plan.command, plan.file, plan.scenario, plan.repeat,
+  execute_with(insertion, plan.program, plan.command, plan.file, scenario_with_build(plan), plan.repeat,
                checksum_of(plan));
 }
 
@@ -97,6 +102,11 @@ void write_names(Database& database, const SweepPlan& plan) {
   Statement update =
       database.prepare("UPDATE sweep SET (command, file) = (?1, ?2) WHERE (command, file) IS NOT (?1, ?2)");
   execute_with(update, plan.command, plan.file);
+}
+
+void write_build(Database& database, const SweepPlan& plan) {
+  Statement update = database.prepare("UPDATE sweep SET (scenario, checksum) = (?, ?)");
+  execute_with(update, scenario_with_build(plan), checksum_of(plan));
 }
 
 void write_rows(Database& database, const SweepPlan& plan, const StoredPlan& stored) {
@@ -127,6 +137,9 @@ std::optional<std::string> difference(const SweepPlan& stored, const SweepPlan& 
                                                  scenario::secrets_in(stored.scenario)),
                        shown(is == new_lines.end() ? "" : *is));
   }
+  if (const std::string file = stored.build && asked.build ? differing_file(*stored.build, *asked.build) : "";
+      !file.empty())
+    return fmt::format("its nodes had another {}", file);
   if (stored.repeat != asked.repeat)
     return fmt::format("its rows have --repeat {}, not {}", stored.repeat, asked.repeat);
   const std::set<Settings> rows(asked.rows.begin(), asked.rows.end());

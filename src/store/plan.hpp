@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/build_files.hpp"
 #include "base/setting.hpp"
 #include "store/columns.hpp"
 #include "store/sqlite.hpp"
@@ -22,6 +23,10 @@ struct SweepPlan {
   std::string scenario;        ///< all of it, with the settings in force, as TOML
   std::uint32_t repeat = 1;    ///< how many runs each row has
   std::vector<Settings> rows;  ///< in their order; no two alike
+
+  /// The files that the finished rows have used. Built-in nodes have no build, and neither have the stores of
+  /// 0.13 and earlier. In the file, it ends the scenario.
+  std::optional<BuildFiles> build = {};
 };
 
 /// A plan, as read from a file.
@@ -38,6 +43,9 @@ void write_plan(Database& database, const SweepPlan& plan);
 
 /// Writes the fields that are only for display. Call this within a transaction.
 void write_names(Database& database, const SweepPlan& plan);
+
+/// Writes the build. Call this within a transaction.
+void write_build(Database& database, const SweepPlan& plan);
 
 /// Replaces the rows of `stored` by those of `plan`. Rows that are in both keep their numbers. Call this
 /// within a transaction.

@@ -56,7 +56,7 @@ void use_wal(Database& database) {
 
 }  // namespace
 
-Store::Store(const std::string& path, const SweepPlan& plan)
+Store::Store(const std::string& path, const SweepPlan& plan, const BuildCheck& check)
     : file_lock_(std::in_place, path), database_(path, Access::write) {
   database_.set_busy_timeout(kPatience);
   if (is_empty(database_)) {
@@ -65,20 +65,21 @@ Store::Store(const std::string& path, const SweepPlan& plan)
   } else {
     schema_ = check_schema(database_);
     use_wal(database_);
-    resume(plan);
+    resume(plan, check);
   }
   read();
   database_.opened();
   database_.set_busy_timeout(kPatienceOfASweep);
 }
 
-Store::Store(const std::string& path, const SweepPlan& plan, InMemory) : database_(path, Access::memory) {
+Store::Store(const std::string& path, const SweepPlan& plan, InMemory, const BuildCheck& check)
+    : database_(path, Access::memory) {
   std::error_code error;
   if (fs::exists(path, error) && fs::file_size(path, error) != 0) {
     Store file(path, WithoutLocks{});
     database_.copy(file.database_);
     schema_ = file.schema_;
-    resume(plan);
+    resume(plan, check);
   } else {
     create(plan);
   }
@@ -113,18 +114,25 @@ void Store::create(const SweepPlan& plan) {
   transaction.commit();
 }
 
-void Store::resume(SweepPlan plan) {
+void Store::resume(SweepPlan plan, const BuildCheck& check) {
   refuse_other_method(plan);
   Transaction transaction(database_);
   const StoredPlan stored = read_plan(database_, schema_);
+  if (plan.build && !stored.plan.build && stored.plan.program != plan.program)
+    throw InputError(fmt::format(
+        "{}: another release of Hearsay measured it, and did not record the files of the program; "
+        "use another --store. `hearsay report` still shows it",
+        database_.path()));
   if (const auto why = difference(stored.plan, plan))
     throw InputError(
         fmt::format("{} is the store of another sweep: {}; use another --store, or the options that the "
                     "sweep started with",
                     database_.path(), *why));
-  // The file keeps these two, and its checksum covers them. The new scenario may spell a secret otherwise.
+  if (check && stored.plan.build) check(*stored.plan.build);
+  // The file keeps these three, and its checksum covers them. The new scenario may spell a secret otherwise.
   plan.program = stored.plan.program;
   plan.scenario = stored.plan.scenario;
+  plan.build = stored.plan.build;
   write_names(database_, plan);
   if (stored.plan.rows != plan.rows) write_rows(database_, plan, stored);
   transaction.commit();
@@ -172,13 +180,25 @@ std::vector<Origin> Store::origins() {
   return all;
 }
 
-void Store::keep(std::size_t row, const StoredRow& measured) {
+void Store::keep(std::size_t row, const StoredRow& measured, const BuildFiles& build) {
   const std::lock_guard lock(mutex_);
   HEARSAY_CHECK(!finished_[row], "a row is measured once");
   if (file_lock_) file_lock_->hold();
   Transaction transaction(database_);
   write_row(database_, numbers_[row], measured);
+  std::optional<BuildFiles> grown;
+  if (plan_.build && !std::ranges::includes(*plan_.build, build)) {
+    if (const std::string file = differing_file(*plan_.build, build); !file.empty())
+      throw CannotRun(
+          fmt::format("{} has changed since the first rows of {} were measured", file, database_.path()));
+    grown = *plan_.build;
+    grown->insert_range(build);
+    SweepPlan plan = plan_;
+    plan.build = grown;
+    write_build(database_, plan);
+  }
   transaction.commit();
+  if (grown) plan_.build = std::move(grown);
   finished_[row] = true;
 }
 

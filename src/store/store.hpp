@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <span>
@@ -17,6 +18,9 @@
 
 namespace hearsay::store {
 
+/// Sees the build of a store before the store changes, and refuses it by throwing.
+using BuildCheck = std::function<void(const BuildFiles&)>;
+
 /// An SQLite file in WAL mode. A row is written in one transaction: it is stored completely or not at all,
 /// even if the process dies or the disk is full. A store is safe to use from several threads at once.
 class Store {
@@ -28,7 +32,7 @@ class Store {
   ///
   /// Throws InputError if the file is not a store, is damaged, cannot be written, has another plan, or
   /// was measured by another method. Throws CannotRun if another process fills or locks the file.
-  Store(const std::string& path, const SweepPlan& plan);
+  Store(const std::string& path, const SweepPlan& plan, const BuildCheck& check = {});
 
   /// Opens a store to read it, as it is at this instant. Another process may fill it meanwhile, and the file
   /// need not be writable. It keeps its schema. Throws as above, and also if there is no file.
@@ -38,7 +42,7 @@ class Store {
   struct WithoutLocks {};
 
   /// Opens a copy of a store to fill it, as above. The file does not change, and need not exist.
-  Store(const std::string& path, const SweepPlan& plan, InMemory);
+  Store(const std::string& path, const SweepPlan& plan, InMemory, const BuildCheck& check = {});
 
   /// Opens a store to read it, as above. Others may replace the file meanwhile, but must not write to it.
   Store(const std::string& path, WithoutLocks);
@@ -55,16 +59,17 @@ class Store {
   /// What measured each finished row.
   std::vector<Origin> origins();
 
-  /// Stores the results of a row that is not finished yet. Throws CannotRun, or InputError if the file turns
-  /// out to be damaged. Then the store is unchanged.
-  void keep(std::size_t row, const StoredRow& measured);
+  /// Stores the results of a row that is not finished yet, and adds the files of its `build`. Throws
+  /// CannotRun, also if that is another build, or InputError if the file turns out to be damaged. Then the
+  /// store is unchanged.
+  void keep(std::size_t row, const StoredRow& measured, const BuildFiles& build = {});
 
   /// The results of finished rows, in the order given. Throws InputError if they are damaged.
   std::vector<StoredRow> load(std::span<const std::size_t> rows);
 
  private:
   void create(const SweepPlan& plan);
-  void resume(SweepPlan plan);
+  void resume(SweepPlan plan, const BuildCheck& check);
   void refuse_other_method(const SweepPlan& plan);
   void begin_to_read();
   void read();

@@ -162,7 +162,7 @@ TEST_F(Sweep, OfAProgramEndsWhenTheProgramChanges) {
   folder_.write("my node.py", "import sys\n");
   const Ended changed = Process(command({"--vary", "cluster.nodes=2,3,4"}, text)).wait();
   EXPECT_EQ(changed.exit_code, 64);
-  EXPECT_THAT(changed.err, HasSubstr("checksum of the program"));
+  EXPECT_THAT(changed.err, HasSubstr("my node.py has changed"));
 }
 
 TEST_F(Sweep, GrowsWithItsGrid) {

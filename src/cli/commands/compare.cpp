@@ -19,11 +19,11 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
-#include "cli/runs/one_build.hpp"
 #include "cli/runs/rows.hpp"
 #include "compare/compare.hpp"
 #include "compare/compared_runs.hpp"
 #include "harness/purpose.hpp"
+#include "host/used_files.hpp"
 #include "regression/unpaired_test.hpp"
 #include "report/compare/comparison.hpp"
 #include "runner/interrupt.hpp"
@@ -102,10 +102,8 @@ std::uint32_t runs_for(const std::vector<runner::Runs>& first) {
 std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std::size_t reference,
                                        const CompareOptions& options) {
   runner::Listener& listener = progress_line(options.quiet);
-  std::vector<const scenario::Scenario*> scenarios;
-  scenarios.reserve(variants.size());
-  for (const Variant& each : variants) scenarios.push_back(&each.scenario);
-  runner::LocalRunner local(options.jobs, listener, guard_of_build(scenarios));
+  host::watch_build();
+  runner::LocalRunner local(options.jobs, listener, host::refuse_changed_build);
   const auto goes_on = [&](std::uint32_t made, std::uint32_t next) {
     if (!options.quiet)
       options.rows.outputs.say_line(fmt::format("undecided after {} runs; going on to {}", made, next));

@@ -13,24 +13,22 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/read_file.hpp"
 #include "checks/judging/judge.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/load.hpp"
 #include "cli/input/notices.hpp"
-#include "cli/input/started_program.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "cli/runs/one_build.hpp"
 #include "cli/runs/rows.hpp"
 #include "cli/runs/stored.hpp"
 #include "cli/shards/shards.hpp"
 #include "cli/shards/sweep_parts.hpp"
 #include "compare/compared_runs.hpp"
+#include "host/used_files.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/progress.hpp"
@@ -39,7 +37,6 @@
 #include "scenario/given_secrets.hpp"
 #include "scenario/reader.hpp"
 #include "sim/theory/commit_chance.hpp"
-#include "store/checksum.hpp"
 #include "store/part.hpp"
 #include "store/store.hpp"
 
@@ -63,40 +60,28 @@ std::string command_of(const SweepOptions& options) {
          options.measuring() + options.shards.options() + " --store " + shell_file(options.store);
 }
 
-/// A checksum of the program in [nodes], as a comment. A changed program gives other results, so it cannot
-/// continue a sweep.
-std::string checksum_of_programs(const std::vector<Variant>& variants) {
-  std::set<std::string> files;
-  for (const Variant& variant : variants) {
-    scenario::Scenario scenario = variant.scenario;
-    for (const std::string* command : scenario::commands_in(scenario)) {
-      const std::filesystem::path found = checksummed_file(*command, scenario.programs.folder);
-      if (!found.empty()) files.insert(found);
-    }
-  }
-  if (files.empty()) return "";
-  store::Checksum checksum;
-  for (const std::string& file : files) checksum(read_file(file));
-  return fmt::format("# checksum of the program: {}\n", checksum.text());
-}
-
-/// A warning if the command of [nodes] names no file. Then nobody knows whether the program has changed.
-std::string unknown_program(const std::vector<Variant>& variants, const SweepOptions& options) {
-  const bool runs_programs = !variants.front().scenario.programs.command.empty();
-  if (!runs_programs || !checksum_of_programs(variants).empty()) return "";
-  return fmt::format("; if the program has changed since, remove {} and start again", options.store);
+/// A changed program gives other results, so it cannot continue a sweep.
+store::BuildCheck check_of_build(const SweepOptions& options) {
+  return [&options](const BuildFiles& build) {
+    const MissingFile missing = options.shards.on_slurm ? MissingFile::is_fine : MissingFile::is_change;
+    if (const std::string change = change_since(build, missing); !change.empty())
+      throw InputError(
+          fmt::format("{} is the store of another build: {} since its nodes used it; undo that, or use "
+                      "another --store",
+                      options.store, change));
+  };
 }
 
 store::SweepPlan plan_of(const SweepOptions& options, const std::vector<Variant>& variants) {
-  store::SweepPlan plan{
-      .program = own_release(),
-      .command = scenario::concealed_options(command_of(options)),
-      .file = options.path,
-      .scenario = checksum_of_programs(variants) + text_of_sweep(options.path, options.overrides),
-      .repeat = options.repeat.value_or(1),
-      .rows = {}};
+  store::SweepPlan plan{.program = own_release(),
+                        .command = scenario::concealed_options(command_of(options)),
+                        .file = options.path,
+                        .scenario = text_of_sweep(options.path, options.overrides),
+                        .repeat = options.repeat.value_or(1),
+                        .rows = {}};
   std::set<Settings> seen;
   for (const Variant& variant : variants) {
+    if (!variant.scenario.programs.command.empty()) plan.build.emplace();
     plan.rows.push_back(variant.settings);
     if (!seen.insert(plan.rows.back()).second)
       throw InputError(
@@ -162,7 +147,7 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& va
     keep(missing[i],
          {std::move(outcome), theory::commit_chance(*scenarios[i]), {own_release()}, scenarios[i]->caveats});
   };
-  runner::LocalRunner(options.jobs, listener, guard_of_build(scenarios))
+  runner::LocalRunner(options.jobs, listener, host::refuse_changed_build)
       .run_grid(scenarios, runs, keep_outcome, watch);
 }
 
@@ -178,21 +163,11 @@ Failure try_filling(const std::function<void()>& fill) {
   }
 }
 
-std::string maker_of_rows(const std::vector<Variant>& variants) {
-  std::vector<std::string> commands;
-  for (const Variant& variant : variants) {
-    if (variant.scenario.programs.command.empty()) continue;
-    scenario::Scenario scenario = variant.scenario;
-    for (const std::string* command : scenario::commands_in(scenario)) commands.push_back(*command);
-  }
-  return maker_of(commands, variants.front().scenario.programs.folder);
-}
-
 /// Slurm's signal to end a task reaches the user's programs, too. So rows that end after it do not count.
 int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variants,
                 const store::SweepPlan& plan) {
   const Shard shard = options.shards.shard.value();
-  store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of_rows(variants)}));
+  store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of()}), check_of_build(options));
   options.rows.outputs.say_line(headline(plan, variants));
   const Failure filled = try_filling([&] {
     measure_missing(options, variants, part.store(), [&](std::size_t row, const store::StoredRow& measured) {
@@ -200,7 +175,7 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variant
         throw CannotRun(
             "the program has no virtual time on this machine, so its results would not fit those of "
             "other shards; to measure all rows in real time, add --set nodes.time=real");
-      if (!runner::interrupted()) part.keep(row, measured);
+      if (!runner::interrupted()) part.keep(row, measured, host::build_so_far());
     });
   });
   part.save();
@@ -219,12 +194,12 @@ Failure fill_store(const SweepOptions& options, const std::vector<Variant>& vari
   if (store.finished() == variants.size()) return {kPass, ""};
   const Failure filled = try_filling([&] {
     if (!options.shards.on_slurm)
-      return measure_missing(
-          options, variants, store,
-          [&](std::size_t row, const store::StoredRow& measured) { store.keep(row, measured); });
-    sweep_on_slurm(
-        {"sweep " + shell_file(options.path) + options.measuring(), options.store, maker_of_rows(variants)},
-        variants, store, options.shards, options.quiet);
+      return measure_missing(options, variants, store,
+                             [&](std::size_t row, const store::StoredRow& measured) {
+                               store.keep(row, measured, host::build_so_far());
+                             });
+    sweep_on_slurm({"sweep " + shell_file(options.path) + options.measuring(), options.store, maker_of()},
+                   variants, store, options.shards, options.quiet);
   });
   return filled.exit_code == kPass && store.finished() < variants.size() ? Failure{kInterrupted, ""} : filled;
 }
@@ -234,6 +209,7 @@ std::vector<Variant> read_rows(const SweepOptions& options) {
   std::vector<Variant> rows = variants({options.path}, options.overrides, settings);
   if (rows.size() != settings.size()) throw InputError(options.path + ": sweep takes one scenario");
   std::vector<std::string> files = files_of_store(options.store);
+  for (const std::string& file : files) host::leave_out_of_build(file);
   for (const Variant& row : rows) std::ranges::move(files_needed_by(row.scenario), std::back_inserter(files));
   options.rows.outputs.check(files);
   return rows;
@@ -259,6 +235,7 @@ void refuse_other_setting(const store::SweepPlan& stored, const store::SweepPlan
 int sweep(const SweepOptions& options) {
   if (options.shards.shard && !options.rows.judging().empty())
     throw InputError("a shard has only some of the rows; give --gate and --reference to `hearsay merge`");
+  host::watch_build();
   std::vector<Variant> variants = read_rows(options);
   print_notices(variants.front().scenario);
   const std::size_t reference = reference_of(variants, options.rows.reference);
@@ -270,13 +247,13 @@ int sweep(const SweepOptions& options) {
   }
   runner::catch_interrupts();
   if (options.shards.shard) return sweep_shard(options, variants, plan);
-  store::Store store(options.store, plan);
+  store::Store store(options.store, plan, check_of_build(options));
   if (options.rows.gate && store.finished() > 0) refuse_other_setting(store.plan(), plan, options);
   for (Variant& variant : variants) variant.scenario.file = store.plan().file;
   options.rows.outputs.say_line(sweep_in_force(store.plan(), variants, options));
   if (store.finished() > 0)
-    options.rows.outputs.say(fmt::format("{} of {} rows were measured before{}\n", store.finished(),
-                                         variants.size(), unknown_program(variants, options)));
+    options.rows.outputs.say(
+        fmt::format("{} of {} rows were measured before\n", store.finished(), variants.size()));
   for (const std::string& name : scenario::references_in(store.plan().scenario + plan.scenario))
     if (store.finished() > 0)
       options.rows.outputs.say_line(

@@ -15,7 +15,6 @@
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/input/started_program.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
@@ -23,9 +22,9 @@
 #include "cli/shards/shards.hpp"
 #include "cli/try/probe_program.hpp"
 #include "cli/try/try_printer.hpp"
+#include "host/used_files.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
-#include "scenario/groups.hpp"
 #include "scenario/mount_date.hpp"
 #include "scenario/secret_references.hpp"
 #include "scenario/written.hpp"
@@ -37,7 +36,9 @@ namespace hearsay::cli {
 namespace {
 
 int try_here(const search::TryPlan& plan, const TryOptions& options, record::SearchRecord record) try {
-  runner::LocalRunner local(options.jobs);
+  runner::LocalRunner local(options.jobs, runner::nobody(), [&] {
+    if (plan.shard) host::refuse_changed_build();
+  });
   TryPrinter printer(options, plan.program, record);
   search::LocalSearchState trial = search::try_program(local, plan, record, printer);
   if (!options.warning.empty()) return printer.keep_warning();
@@ -115,6 +116,8 @@ std::string conditions_of(const search::ProgramUnderTest& program, const TryOpti
 int try_program(const TryOptions& options) {
   const std::string command = tried_command(options.command);
   const ShardOptions& shards = options.shards;
+  host::watch_build();
+  if (!options.store.empty()) host::leave_out_of_build(options.store);
   const std::optional<ProbeResult> probed = probe_program(command, options.program);
   if (!probed) return kInterrupted;
   const search::ProgramUnderTest& program = probed->program;
@@ -130,10 +133,6 @@ int try_program(const TryOptions& options) {
                                 options.warning,
                                 conditions_of(program, options),
                                 options.only};
-  const scenario::ProgramConfig& programs = program.file.programs;
-  std::vector commands = {command, program.command, program.from};
-  if (!scenario::has_containers(programs))
-    for (const scenario::Group& group : programs.groups) commands.push_back(group.command);
   const std::string description =
       program.file.written
           ? scenario::to_toml(scenario::without_date_of_mounts(*program.file.written)) + program.from
@@ -141,16 +140,21 @@ int try_program(const TryOptions& options) {
   const std::uint32_t count = shards.shard      ? shards.shard->count
                               : shards.on_slurm ? shards.tasks.value_or(kUsualTasksOfSearch)
                                                 : 1;
-  record::SearchRecord search = {
-      {command, options_of(options), options.seed, maker_of(commands, programs.folder, description), count}};
+  record::SearchRecord search = {{command, options_of(options), options.seed, maker_of(description), count}};
   if ((!shards.shard && !shards.on_slurm) || !options.warning.empty())
     return try_here(plan, options, std::move(search));
 
   if (!options.store.empty()) open_search(search, options.store);
+  if (const std::string change = change_since(
+          search.identity.build, shards.on_slurm ? MissingFile::is_fine : MissingFile::is_change);
+      !change.empty())
+    throw InputError(
+        fmt::format("{} belongs to another search: {} since its nodes used it; undo that, or name another "
+                    "file with --store",
+                    options.store, change));
   if (shards.shard) return try_shard(plan, options, search);
   std::vector<std::string> inputs = probed->files;
-  for (const std::filesystem::path& file : checksummed_files(commands, programs.folder))
-    inputs.push_back(file);
+  inputs.append_range(files_needed_by(program.file));
   return try_on_slurm(options, inputs, std::move(search));
 }
 

@@ -108,8 +108,7 @@ ProgramInCommand program_in(const std::string& command) {
   return {command.substr(0, words[0].begin), words[0].text, command.substr(words[0].end)};
 }
 
-/// A word that is no file may be a command itself, as after `sh -c`. Stored checksums rely on this very
-/// order.
+/// A word that is no file may be a command itself, as after `sh -c`.
 std::vector<fs::path> files_in(const std::string& command, const std::string& folder) {
   std::vector<fs::path> files;
   for (std::size_t at = 0; at < command.size();) {

@@ -31,7 +31,7 @@ std::filesystem::path executable_file(const std::string& program, const std::fil
 }
 
 /// Whether `program` is an interpreter, and may take `file` for its script. It goes only by their names.
-bool interprets(const std::filesystem::path& program, const std::filesystem::path& file = {}) {
+bool interprets(const std::filesystem::path& program, const std::filesystem::path& file) {
   static const Pattern interpreter(
       R"(^(?:env|python|pypy|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
   // Many servers are called "node", too, and their first file is a configuration.
@@ -172,12 +172,6 @@ bool has_other_language(const std::filesystem::path& file, const StartedProgram&
   return theirs.empty() ? file.extension() == ".sh" : theirs != ours;
 }
 
-/// The file that the shell finds for a name such as "serf". Empty for a path and for an interpreter.
-std::filesystem::path found_on_path(const std::string& name) {
-  if (std::getenv("PATH") == nullptr || name.contains('/') || interprets(name)) return {};
-  return installed_file(name);
-}
-
 /// Adds the words of a part of a command that begins at `offset`. The words within a quoted one follow it,
 /// since that may be a command itself, as after `sh -c`.
 void add_nested_words(std::string_view part, std::size_t offset, std::vector<ShellWord>& all) {
@@ -246,24 +240,6 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
   }
   if (changed_from != std::string::npos) return command;
   return runs_alone && started_by(command) == own ? shell_word(path) : "";
-}
-
-std::filesystem::path checksummed_file(const std::string& command, const std::string& folder) {
-  std::filesystem::path found;
-  for (const std::filesystem::path& path : files_in(command, folder)) {
-    if (!found.empty() && !interprets(found, path)) break;  // others may be logs or data, which change
-    found = path;
-  }
-  return found;
-}
-
-std::set<std::filesystem::path> checksummed_files(const std::vector<std::string>& commands,
-                                                  const std::string& folder) {
-  std::set<std::filesystem::path> files;
-  for (const std::string& command : std::set(commands.begin(), commands.end()))
-    files.insert({checksummed_file(command, folder), found_on_path(program_in(command).program)});
-  files.erase("");
-  return files;
 }
 
 }  // namespace hearsay::cli

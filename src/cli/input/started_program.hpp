@@ -3,7 +3,6 @@
 // Finds the program that a command starts, behind the shell and other wrappers.
 
 #include <filesystem>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -37,14 +36,5 @@ StartedProgram program_started_by(const std::string& command, const std::string&
 /// interpreter.
 std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
                                const std::string& folder);
-
-/// Returns the file that stands for a command in a checksum: the first file that it names, except an
-/// interpreter before another file. It is empty if there is none. Stores hold these checksums, so the rule
-/// cannot change.
-std::filesystem::path checksummed_file(const std::string& command, const std::string& folder);
-
-/// Returns those files of all commands, and the programs that the shell finds on PATH.
-std::set<std::filesystem::path> checksummed_files(const std::vector<std::string>& commands,
-                                                  const std::string& folder = "");
 
 }  // namespace hearsay::cli

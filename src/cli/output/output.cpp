@@ -18,6 +18,7 @@
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
+#include "host/used_files.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 
@@ -164,6 +165,7 @@ void Outputs::check(const std::vector<std::string>& inputs) const {
   std::deque<Trial> trials;
   for (auto name = names.begin(); name != names.end(); ++name) {
     if (*name != kStdout) trials.emplace_back(*name);
+    host::leave_out_of_build(*name);
     if (any_is_same(inputs.begin(), inputs.end(), *name))
       throw InputError(fmt::format(
           "{}: this command needs this file, and the output would replace it; write to another file", *name));

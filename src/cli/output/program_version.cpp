@@ -2,14 +2,16 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <xxhash.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <map>
-#include <memory>
+#include <set>
 #include <system_error>
 
+#include "base/build_files.hpp"
+#include "base/file_status.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/started_program.hpp"
@@ -41,6 +43,13 @@ std::string version_in(const std::filesystem::path& file) {
   return known[file];
 }
 
+/// The hash tells two files apart that have the same version, or none.
+std::string size_and_hash(const std::filesystem::path& file) {
+  const std::string hash = content_hash(file);
+  return hash.empty() ? "it cannot be read"
+                      : fmt::format("{} bytes, XXH3 {}", status_of_file(file).st_size, hash);
+}
+
 /// A link keeps its name, since one file may hold several programs that differ by it.
 std::string file_in_words(const NamedFile& file, const std::string& version = "") {
   if (file.path.empty()) return file.name;
@@ -53,8 +62,7 @@ std::string file_in_words(const NamedFile& file, const std::string& version = ""
 }
 
 /// Fills in the placeholders of a node. Its folder and its address name no file that outlasts the run.
-StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command,
-                          bool has_placeholders = true) {
+StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command) {
   const scenario::ProgramConfig& programs = scenario.programs;
   const scenario::Group* const group = scenario::group_of(programs, node);
   const scenario::PlaceholderValues with = {
@@ -67,7 +75,7 @@ StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const
       .programs = &programs};
   std::vector<std::string> variables = group != nullptr ? group->environment : programs.environment;
   for (std::string& variable : variables) variable = scenario::filled_variable(variable, with);
-  return program_started_by(has_placeholders ? scenario::filled_command(command, with) : command,
+  return program_started_by(scenario::filled_command(command, with),
                             scenario::filled(group != nullptr ? group->folder : programs.folder, with),
                             variables);
 }
@@ -94,50 +102,19 @@ std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, No
   return all;
 }
 
-/// Returns nothing for another kind of file.
-std::vector<std::string> lines_of_shell_script(const std::filesystem::path& file) {
-  static const scenario::Pattern shell(R"(^#!\S*(env )?\w*sh\b)");
-  std::ifstream in(file);
-  std::vector<std::string> lines;
-  if (in.peek() != '#') return lines;
-  for (std::string line; std::getline(in, line);) lines.push_back(line);
-  return shell.is_in(lines.front()) ? lines : std::vector<std::string>();
-}
-
 }  // namespace
-
-std::string size_and_hash(const std::filesystem::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  const std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> state(XXH3_createState(), XXH3_freeState);
-  if (!in || !state) return "it cannot be read";
-  XXH3_64bits_reset(state.get());
-  std::string block(std::size_t{1} << 16, '\0');
-  std::streamsize size = 0;
-  for (; in.read(block.data(), std::ssize(block)).gcount() > 0; size += in.gcount())
-    XXH3_64bits_update(state.get(), block.data(), static_cast<std::size_t>(in.gcount()));
-  return fmt::format("{} bytes, XXH3 {:016x}", size, XXH3_64bits_digest(state.get()));
-}
-
-std::set<std::filesystem::path> files_of_programs(const scenario::Scenario& scenario) {
-  std::set<std::filesystem::path> files;
-  if (scenario.programs.command.empty() || scenario::has_containers(scenario.programs)) return files;
-  for (NodeId node = 0; node < scenario.cluster.nodes; ++node)
-    for (const std::string& command : commands_of_node(scenario, node)) {
-      const StartedProgram started = started_on(scenario, node, command);
-      for (const std::filesystem::path& file : {started.program.path, started.script.path})
-        if (files.insert(file).second)
-          for (const std::string& line : lines_of_shell_script(file)) {
-            const StartedProgram inner = started_on(scenario, node, line, false);
-            files.insert({inner.program.path, inner.script.path});
-          }
-    }
-  files.erase("");
-  return files;
-}
 
 std::vector<std::string> files_needed_by(const scenario::Scenario& scenario) {
   std::vector<std::string> files = scenario.files;
-  for (const std::filesystem::path& file : files_of_programs(scenario)) files.push_back(file);
+  if (scenario.programs.command.empty() || scenario::has_containers(scenario.programs)) return files;
+  std::set<std::string> named;
+  for (NodeId node = 0; node < scenario.cluster.nodes; ++node)
+    for (const std::string& command : commands_of_node(scenario, node)) {
+      const StartedProgram started = started_on(scenario, node, command);
+      named.insert({started.program.path.string(), started.script.path.string()});
+    }
+  named.erase("");
+  files.append_range(named);
   return files;
 }
 

@@ -2,8 +2,6 @@
 
 // Names the programs of the nodes, for reports.
 
-#include <filesystem>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -11,13 +9,8 @@
 
 namespace hearsay::cli {
 
-/// The hash tells two builds apart that have the same version, or none.
-std::string size_and_hash(const std::filesystem::path& file);
-
-/// Returns the programs and scripts that the nodes start. Those in images are pinned, and do not count.
-std::set<std::filesystem::path> files_of_programs(const scenario::Scenario& scenario);
-
-/// Returns those, and the files that the scenario was read from. No output may replace them.
+/// Returns the files that the scenario was read from, and the programs and scripts that its commands name. No
+/// output may replace them.
 std::vector<std::string> files_needed_by(const scenario::Scenario& scenario);
 
 /// Returns the program that this command of [nodes] starts, and what it prints for --version on a virtual

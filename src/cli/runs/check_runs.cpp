@@ -13,7 +13,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/annotate.hpp"
-#include "cli/runs/one_build.hpp"
+#include "host/used_files.hpp"
 #include "report/notes_text.hpp"
 #include "runner/interrupt.hpp"
 
@@ -60,15 +60,6 @@ void say_checks(const report::CheckResults& checks, const report::Conclusion& co
   outputs.say(report::to_text(checks, {conclusion, outputs.style()}));
 }
 
-std::function<void()> guard_of_jobs(const std::vector<CheckJob>& all) {
-  std::vector<const scenario::Scenario*> scenarios;
-  for (const CheckJob& work : all) {
-    scenarios.push_back(&work.scenario);
-    if (work.older) scenarios.push_back(&*work.older);
-  }
-  return guard_of_build(scenarios);
-}
-
 }  // namespace
 
 std::string why_not_in_baseline(const CheckJob& work, const CheckOptions& options) {
@@ -78,7 +69,8 @@ std::string why_not_in_baseline(const CheckJob& work, const CheckOptions& option
 
 int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
   const runner::Stopwatch stopwatch;
-  runner::LocalRunner local(options.jobs, progress_line(options.quiet), guard_of_jobs(all));
+  host::watch_build();
+  runner::LocalRunner local(options.jobs, progress_line(options.quiet), host::refuse_changed_build);
   std::vector<compare::CheckJobResult> checked =
       compare::check(local, all, options, progress_line(options.quiet));
   report::CheckResults checks;
@@ -97,7 +89,8 @@ int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
 
 int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
   const bool exists = std::filesystem::exists(options.baseline);
-  runner::LocalRunner local(options.jobs, progress_line(options.quiet), guard_of_jobs(all));
+  host::watch_build();
+  runner::LocalRunner local(options.jobs, progress_line(options.quiet), host::refuse_changed_build);
   std::vector<compare::NewBaseline> made =
       compare::measure_baseline(local, all, exists ? baseline::read(options.baseline) : baseline::Baseline(),
                                 options, progress_line(options.quiet));

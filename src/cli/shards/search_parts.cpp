@@ -43,9 +43,12 @@ class SearchTasks final : public runner::SlurmWork {
       return std::tuple(part.is_finished, part.rounds, part.found.size());
     };
     const auto before = progress();
+    refuse_build_of_task(read_search(file).identity.build);
     take_parts(search_, file);
     return progress() != before;
   }
+
+  BuildFiles build() override { return search_.identity.build; }
 
   record::SearchRecord& search_;
 };

@@ -1,16 +1,12 @@
 #include "cli/shards/shards.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <cstdlib>
-#include <set>
 #include <string_view>
 
 #include "base/errors.hpp"
-#include "base/read_file.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/input/started_program.hpp"
 #include "runner/slurm.hpp"
 #include "store/checksum.hpp"
 
@@ -93,14 +89,14 @@ std::string short_checksum(const std::string& text) {
   return checksum.text().substr(0, kDigitsOfName);
 }
 
-std::string maker_of(const std::vector<std::string>& commands, const std::string& folder,
-                     const std::string& description) {
-  std::set<std::string> sums;  // paths may differ from machine to machine
-  for (const std::filesystem::path& file : checksummed_files(commands, folder))
-    sums.insert(short_checksum(read_file(file)));
-  std::string maker = sums.empty()
-                          ? own_release()
-                          : fmt::format("{} with the program {}", own_release(), fmt::join(sums, "+"));
+void refuse_build_of_task(const BuildFiles& build) {
+  if (const std::string change = change_since(build, MissingFile::is_fine); !change.empty())
+    throw InputError(
+        fmt::format("a task has run another build: {} since, or differs on its machine", change));
+}
+
+std::string maker_of(const std::string& description) {
+  std::string maker = own_release();
   if (!description.empty()) maker += " and the description " + short_checksum(description);
   const char* const wanted = std::getenv(runner::kMakerVariable);
   if (wanted != nullptr && wanted != maker)

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/build_files.hpp"
 #include "base/shard.hpp"
 
 namespace hearsay::cli {
@@ -35,10 +36,12 @@ struct ShardOptions {
 /// Returns a checksum of twelve digits.
 std::string short_checksum(const std::string& text);
 
-/// Who makes results: this release of Hearsay, and checksums of the programs of `commands` and of
-/// their description. Parts belong together only if they have the same maker. In a task of Slurm, throws
-/// CannotRun if the submitting command had another one.
-std::string maker_of(const std::vector<std::string>& commands, const std::string& folder = "",
-                     const std::string& description = "");
+/// Who makes results: this release of Hearsay, and a checksum of the description. Parts belong together only
+/// if they have the same maker. In a task of Slurm, throws CannotRun if the submitting command had another
+/// one.
+std::string maker_of(const std::string& description = "");
+
+/// Throws InputError if a task of Slurm has used other files than this machine has.
+void refuse_build_of_task(const BuildFiles& build);
 
 }  // namespace hearsay::cli

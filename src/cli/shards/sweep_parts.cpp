@@ -14,7 +14,7 @@
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/input/started_program.hpp"
+#include "cli/output/program_version.hpp"
 #include "cli/runs/stored.hpp"
 #include "runner/local.hpp"
 #include "runner/slurm.hpp"
@@ -110,8 +110,11 @@ class SweepTasks final : public runner::SlurmWork {
   bool collect(Shard /*shard*/, const std::string& path) override {
     OpenPart part(path);
     part.must_belong_to(store_.plan(), sweep_.maker, "this sweep");
+    refuse_build_of_task(part.plan.build.value_or(BuildFiles()));
     return store::copy_rows(part.results, store_) > 0;
   }
+
+  BuildFiles build() override { return store_.plan().build.value_or(BuildFiles()); }
 
   const SweepToShare& sweep_;
   const std::vector<Variant>& variants_;
@@ -123,15 +126,18 @@ class SweepTasks final : public runner::SlurmWork {
 
 bool merge_sweep(const std::vector<std::string>& parts, const std::string& path, const Outputs& outputs) {
   const OpenPart first(parts.front());
-  for (std::size_t i = 1; i < parts.size(); ++i)
-    OpenPart(parts[i]).must_belong_to(first.plan, first.mark.maker, "the sweep of " + first.path);
+  store::SweepPlan plan = first.plan;
+  for (std::size_t i = 1; i < parts.size(); ++i) {
+    const OpenPart part(parts[i]);
+    part.must_belong_to(plan, first.mark.maker, "the sweep of " + first.path);
+    if (plan.build && part.plan.build) plan.build->insert_range(*part.plan.build);
+  }
   if (status_of_file(path).st_size > 0) {
     store::Store before(path);
     if (const auto others = other_origins(before, first.plan.program); !others.empty())
       throw InputError(fmt::format("{} cannot take parts of {}. {} Use another --store.", path,
                                    first.plan.program, others.front()));
   }
-  store::SweepPlan plan = first.plan;
   plan.command = command_of_whole(plan.command, path);
   store::Store whole(path, plan);
   std::size_t copied = 0;
@@ -155,17 +161,12 @@ bool merge_sweep(const std::vector<std::string>& parts, const std::string& path,
 void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& variants, store::Store& store,
                     const ShardOptions& options, bool quiet) {
   SweepTasks tasks(sweep, variants, store, options.tasks);
-  scenario::Scenario first = variants.front().scenario;
-  std::vector<std::string> inputs = first.files;
-  for (const std::string* command : scenario::commands_in(first))
-    for (const std::filesystem::path& file : checksummed_files({*command}, first.programs.folder))
-      inputs.push_back(file);
   runner::run_on_slurm(
       {.name = options.job_name({sweep.command, sweep.path, sweep.maker, store.plan().scenario}),
        .maker = sweep.maker,
        .command = sweep.command,
        .options = options.sbatch,
-       .inputs = std::move(inputs)},
+       .inputs = files_needed_by(variants.front().scenario)},
       tasks, progress_line(quiet));
 }
 

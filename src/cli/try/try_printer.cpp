@@ -20,6 +20,7 @@
 #include "cli/try/described.hpp"
 #include "faults/kinds.hpp"
 #include "harness/images/image.hpp"
+#include "host/used_files.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/given_secrets.hpp"
@@ -50,6 +51,7 @@ void TryPrinter::advanced(double share) {
 }
 
 report::SearchResult TryPrinter::result() const {
+  record_.identity.build.insert_range(host::build_so_far());
   return {record::summarize(record_, record::SummaryScope::own_part), record_};
 }
 
@@ -58,6 +60,7 @@ void TryPrinter::save_part() try {
   constexpr Duration kBetweenSaves = 10 * kSecond;
   next_save_ = stopwatch_.passed() + kBetweenSaves;
   saved_signatures_ = part_.found.size();
+  record_.identity.build.insert_range(host::build_so_far());
   if (saves_a_part()) save_search(record_, options_.store);
 } catch (const CannotRun& error) {
   complain(fmt::format("{}\n", error.what()));

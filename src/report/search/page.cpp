@@ -216,9 +216,9 @@ class PageOfHistory {
           "%H:%M}<td><code>{}</code><small>{}{}</small><td "
           "class=\"number\">{}<td class=\"number\">{}<td class=\"number\">{}",
           number, markup(night.label), fmt::gmtime(night.date),
-          markup(fmt::format("try{} {}", identity.options, identity.program)), markup(identity.maker),
-          night.record.missing().empty() ? "" : "; not finished", total.runs, total.bugs.size(),
-          std::ranges::count(trends_, number, &record::Trend::first_night));
+          markup(fmt::format("try{} {}", identity.options, identity.program)),
+          markup(identity.maker_and_build()), night.record.missing().empty() ? "" : "; not finished",
+          total.runs, total.bugs.size(), std::ranges::count(trends_, number, &record::Trend::first_night));
     }
     return html + "\n</table>\n";
   }

@@ -154,7 +154,7 @@ std::string to_json(const SearchResult& result) {
          {"checks", record::counts_of(summary.counts, Category::check)}}},
        {"first_runs", first_runs},
        {"options", summary.identity.options},
-       {"build", summary.identity.maker},
+       {"build", summary.identity.maker_and_build()},
        {"nights", array_of(result.trends, trend_object)},
        {"record", timeless ? Json(record::object_of(*timeless)) : Json()}});
 }

@@ -140,7 +140,8 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
                                                                   : 0;
     if (i > last && !may_hide(bug.signature, nights[last], nights[i]))
       own.since = std::max(own.since, std::min({counts->clean, counts->runs, judged}));
-    if (i <= last && (has_come || nights[i].record->identity.maker == first->record->identity.maker))
+    if (i <= last && (has_come || nights[i].record->identity.maker_and_build() ==
+                                      first->record->identity.maker_and_build()))
       own.before = std::max(own.before, counts->runs);
   }
   for (const auto& [seed, own] : seeds) {

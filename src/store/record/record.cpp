@@ -3,8 +3,11 @@
 #include "scenario/secrets.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <xxhash.h>
 
 #include <algorithm>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -94,7 +97,16 @@ std::string SearchIdentity::difference(const SearchIdentity& other) const {
     return fmt::format("it is of `try{} {}`, not of `try{} {}`", theirs, other.program, ours, program);
   if (other.shards != shards) return fmt::format("its search has {} shards, not {}", other.shards, shards);
   if (other.maker != maker) return fmt::format("it was made by {}, not by {}", other.maker, maker);
-  return "";
+  const std::string file = differing_file(build, other.build);
+  return file.empty() ? "" : "its nodes had another " + file;
+}
+
+/// The names do not count, since the folder of a program may change from night to night.
+std::string SearchIdentity::maker_and_build() const {
+  if (build.empty()) return maker;
+  const std::string hashes =
+      fmt::format("{}", fmt::join(std::ranges::to<std::set>(std::views::values(build)), ""));
+  return fmt::format("{} with the program {:012x}", maker, XXH3_64bits(hashes.data(), hashes.size()) >> 16);
 }
 
 bool SearchRecord::has_finished(std::uint32_t shard) const {
@@ -156,6 +168,7 @@ void join(SearchGoal& own, const SearchGoal& other) {
 }
 
 void join(SearchRecord& own, const SearchRecord& other) {
+  own.identity.build.insert_range(other.identity.build);
   raise(own.conditions, other.conditions);
   raise(own.pairs, other.pairs);
   unite(own.tests, other.tests, [](TestRecord& one, const TestRecord& two) { join(one, two); });

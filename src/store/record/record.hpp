@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/build_files.hpp"
 #include "base/time.hpp"
 
 namespace hearsay::record {
@@ -179,8 +180,12 @@ struct SearchIdentity {
   std::string program = {};
   std::string options = {};  ///< These are the options of `try`, as text.
   std::uint64_t seed = 1;
-  std::string maker = {};  ///< It names the builds of Hearsay and of the program.
+  std::string maker = {};  ///< It names the release of Hearsay, and the description.
   std::uint32_t shards = 1;
+  BuildFiles build = {};  ///< It has the files that the runs have used. In a file, it ends the maker.
+
+  /// Returns the maker, with a checksum of the build.
+  std::string maker_and_build() const;
 
   /// Returns how `other` differs, or an empty text if it is the same search.
   std::string difference(const SearchIdentity& other) const;

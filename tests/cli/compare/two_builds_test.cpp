@@ -71,21 +71,6 @@ TEST_F(TwoBuilds, TheChartSaysWhichBuildFails) {
   EXPECT_THAT(text_of(folder_.path("it.svg")), HasSubstr("✗ old build: fails"));
 }
 
-TEST_F(TwoBuilds, AreNeverMixedInOneResult) {
-  const auto with_script = [this](const std::string& first_line) {
-    folder_.write("node.sh", first_line + "\nexec ./beacon \"$@\"\n");
-    return compare({"--set=nodes.command=sh node.sh {salt} {timeout} {tries} {resend} {address} {peer}",
-                    "--set=nodes.shared=.", "--loss=0,1%", "--repeat=1"});
-  };
-  const Ended mixed = with_script("echo '# rebuilt' >>node.sh");
-  EXPECT_EQ(mixed.exit_code, 69);
-  EXPECT_THAT(mixed.err, HasSubstr("node.sh has changed"));
-  EXPECT_EQ(with_script("touch node.sh").exit_code, 0);
-  folder_.write("helper.sh", "true\n");
-  EXPECT_THAT(with_script("#!/bin/sh\nsh helper.sh\necho '# rebuilt' >>helper.sh").err,
-              HasSubstr("helper.sh has changed"));
-}
-
 TEST_F(TwoBuilds, BuiltInNodesHaveNoOlderBuild) {
   folder_.write("it.toml", "cluster.nodes = 3");
   const Ended ended = compare({kOld});

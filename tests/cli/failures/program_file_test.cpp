@@ -62,16 +62,5 @@ TEST(ProgramOfACommand, IsReplacedInsideAnyQuotes_ButNeverAtARedirection) {
   EXPECT_EQ(with_old("2>/dev/null ./server"), "");
 }
 
-// Stores hold the checksums of these files, so even the odd choices must stay.
-TEST(ProgramOfACommand, HasTheSameFileInAChecksumAsInEarlierReleases) {
-  const Folder folder;
-  for (const char* file : {"python3", "app.py", "server", "other"}) folder.write(file, "");
-  for (const auto& [command, file] : {std::pair("./server other", "server"),
-                                      {"./python3 -S app.py other", "app.py"},
-                                      {"A=other sh -c './server 2>other'", "server"},
-                                      {"A='x|./other y'; ./server", "other"}})
-    EXPECT_EQ(checksummed_file(command, folder.path("")).filename(), file) << command;
-}
-
 }  // namespace
 }  // namespace hearsay::cli

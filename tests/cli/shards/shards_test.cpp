@@ -119,7 +119,7 @@ TEST_F(Shards, OfDifferentProgramsAreRefused) {
   folder_.write("node.py", std::string(kNodeThatKeepsAll) + "# changed\n");
   ASSERT_EQ(sweep({"--shard", "2/7"}).exit_code, 0);
   EXPECT_THAT(here({"merge", "it.1-of-7.db", "it.2-of-7.db", "--store", "it.db"}).err,
-              AllOf(HasSubstr("it was made by hearsay"), HasSubstr("with the program")));
+              HasSubstr("its nodes had another ./node.py"));
 }
 
 // A program that connects to a real port has no virtual time.
@@ -253,7 +253,7 @@ TEST_F(OnSlurm, AMachineWithAnotherProgramIsLeftOut) {
   const Ended ended =
       here({"sweep", "it.toml", "--loss", "0,1%", "--on", "slurm", "--tasks", "2", "--sbatch=-xn9"});
   EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(ended.err, HasSubstr("machine n1 is left out: cannot run here: this machine has hearsay"));
+  EXPECT_THAT(ended.err, HasSubstr("machine n1 is left out: a task has run another build: ./node.py"));
   EXPECT_THAT(text("submitted"), HasSubstr("\n--exclude=n9,n1\n"));
 }
 

@@ -65,7 +65,7 @@ TEST_F(NamedProgram, MayBeCalledNode) {
   ASSERT_EQ(here({"sweep", "it.toml", "--vary", "seed=1", "--store", "it.db"}).exit_code, 0);
   write_server("node", "changed");
   EXPECT_THAT(here({"sweep", "it.toml", "--vary", "seed=1,2", "--store", "it.db"}).err,
-              HasSubstr("checksum of the program"));
+              HasSubstr("./node has changed"));
 }
 
 TEST_F(NamedProgram, KeepsPartsOfASearchApartInAnyFolderAndGroup) {
