@@ -1,6 +1,7 @@
 #include "host/recent_output.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 #include <vector>
 
@@ -10,14 +11,21 @@ namespace {
 constexpr std::size_t kHalfOfRecentOutput = 64 << 10;
 
 std::vector<std::string> split_output(std::string_view text) {
-  constexpr std::size_t kMaxOfLine = 300;
   std::vector<std::string> lines;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
-    lines.emplace_back(text.substr(0, std::min(end, kMaxOfLine)));
+    lines.emplace_back(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return lines;
+}
+
+/// Whether the bytes may begin a trace after which a program can still write much.
+bool may_announce_end(std::string_view bytes) {
+  constexpr auto kHeadings =
+      std::to_array<std::string_view>({"panic: ", " panicked at ", "fatal error: ", "Traceback (most",
+                                       "Exception in thread ", "Unhandled exception", ":in '", ":in `"});
+  return std::ranges::any_of(kHeadings, [&](std::string_view heading) { return bytes.contains(heading); });
 }
 
 }  // namespace
@@ -36,14 +44,23 @@ RecentOutput::Write RecentOutput::Writes::pop() {
 
 void RecentOutput::add(pid_t thread, Nanos now, std::string_view bytes) {
   constexpr std::size_t kMaxOfWrite = kHalfOfRecentOutput / 2;
+  constexpr std::size_t kMaxWithTraces = 4 << 20;
   now -= stalled_;
   for (Writes* writes : {&first_, &last_})
     while (!writes->all.empty() && now - writes->all.front().at >= kNanosInSecond) writes->pop();
   last_.push({thread, now, std::string(bytes.substr(0, kMaxOfWrite))});
   if (bytes.size() > kMaxOfWrite)
     last_.push({thread, now, std::string(bytes.substr(std::max(kMaxOfWrite, bytes.size() - kMaxOfWrite)))});
-  while (last_.size > kHalfOfRecentOutput)
-    if (Write oldest = last_.pop(); first_.size < kHalfOfRecentOutput) first_.push(std::move(oldest));
+  while (last_.size > kHalfOfRecentOutput) {
+    Write oldest = last_.pop();
+    if (first_.size < kMaxWithTraces && may_announce_end(oldest.bytes)) {
+      if (first_.size >= kHalfOfRecentOutput) oldest.bytes.insert(0, "\n");  // It may follow a gap.
+      first_.push(std::move(oldest));
+      while (last_.size > kHalfOfRecentOutput / 2) first_.push(last_.pop());
+    } else if (first_.size < kHalfOfRecentOutput) {
+      first_.push(std::move(oldest));
+    }
+  }
 }
 
 void RecentOutput::add_child(const RecentOutput& child, Nanos now) {
