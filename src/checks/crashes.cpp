@@ -16,7 +16,9 @@
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
+#include "checks/traces/causes.hpp"
 #include "checks/traces/crash_report.hpp"
+#include "checks/traces/printed.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -28,10 +30,15 @@ class Crashes final : public Check {
   void observe(const history::HistoryEvent& record) override {
     if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
     if (const auto* finding = std::get_if<metrics::Finding>(&record)) add(*finding);
+    if (const std::optional<history::PrintedLine> line = printed_in(record, context_.scenario))
+      panics_[line->node].add(line->thread, line->text);
 
     if (const auto* change = std::get_if<history::NodeChange>(&record);
         change != nullptr && change->exit && !change->is_supervised_exit() && !is_of_description(*change))
       add(finding_of(*change));
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && change->what == history::NodeChange::Type::starts)
+      panics_.erase(change->node);
     const auto* operation = std::get_if<history::Operation>(&record);
     if (operation != nullptr && operation->result == history::Operation::Result::open &&
         history_.is_virtual())
@@ -58,7 +65,9 @@ class Crashes final : public Check {
     const std::vector<std::string_view> log = history_.last_lines(crash.node).before(crash.at);
     crash.mark = exit.words;
     std::set<std::string> reported;
+    std::vector<ErrorName> chain;
     if (const std::optional<CrashReport> report = crash_report_of(exit, log)) {
+      chain = report->chain;
       crash.mark = report->reason;
       crash.frame = report->frame;
       quote(*report, crash);
@@ -66,6 +75,14 @@ class Crashes final : public Check {
         for (const std::string_view line : report->lines) reported.insert(masked(line));
       reported.erase("");
     }
+    // `resume_unwind` prints nothing.
+    if (LastPanicOfRust::passes_on(crash.mark) || (exit.has_status(kStatusOfRust) && !crash.frame))
+      if (const std::optional<Trace> cause = panics_[crash.node].cause()) {
+        chain.push_back({crash.mark, crash.frame.value_or("")});
+        crash.mark = cause->reason;
+        crash.frame = cause->frame;
+      }
+    keep_guarded_name(crash, chain, context_.scenario);
     const std::vector<std::string_view> own = exit.output ? exit.output->lines() : log;
     for (metrics::Finding& other : context_.found.findings) {
       if (other.node != crash.node || crash.at - other.at >= kSecond) continue;
@@ -122,6 +139,7 @@ class Crashes final : public Check {
   }
 
   std::map<NodeId, Last> last_;
+  std::map<NodeId, LastPanicOfRust> panics_;
 };
 
 }  // namespace

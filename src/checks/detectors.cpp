@@ -18,6 +18,8 @@
 namespace hearsay::checks {
 namespace {
 
+constexpr std::size_t kQuotedOfReport = 200;  // lines
+
 std::string words_of(const DetectorReport::Place& place) {
   if (place.function.empty()) return "a place that the report does not name";
   return printable(place.function + (place.source.empty() ? "" : " at " + place.source));
@@ -66,11 +68,11 @@ class Detectors final : public Check {
   };
 
   void take(const history::PrintedLine& line) {
-    constexpr std::size_t kMaxLines = 200;
-    constexpr std::size_t kMaxBytes = 1'000;
+    constexpr std::size_t kOfName = 1'000;
     const Writer writer = {line.node, line.thread};
-    const std::string_view text = line.text.substr(0, kMaxBytes);
-    if (const std::optional<std::string_view> prefix = prefix_of_report(text)) {
+    const std::optional<std::string_view> prefix = prefix_of_report(line.text);
+    const std::string_view text = prefix ? line.text : line.text.substr(0, kOfName);
+    if (prefix) {
       close(writer);
       open_[writer] = {line.at, line.at, !history_.has_begun(), std::string(*prefix),
                        is_copy(line, text.substr(prefix->size()))};
@@ -85,10 +87,13 @@ class Detectors final : public Check {
     }
     open->second.last_at = line.at;
     open->second.lines.emplace_back(after_prefix(text, open->second.prefix).value_or(text));
-    if (open->second.lines.size() == kMaxLines || is_whole_report(open->second.lines)) close(writer);
+    const bool has_gone_on =
+        open->second.lines.size() >= kQuotedOfReport && std::abs(line.at - open->second.at) >= kSecond;
+    if (has_gone_on || is_whole_report(open->second.lines)) close(writer);
   }
 
-  /// Whether a wrapper prints a report that another thread has given it. The wrapper may have changed it.
+  /// Whether a wrapper may be printing a report that another thread has given it. The wrapper may have
+  /// changed it.
   bool is_copy(const history::PrintedLine& line, std::string_view heading) {
     constexpr std::size_t kMaxRelayed = 100;
     std::vector<std::pair<int, std::string>>& relayed = relayed_[line.node];
@@ -99,6 +104,12 @@ class Detectors final : public Check {
     if (is_found) relayed.erase(original);
     if (line.is_relayed && relayed.size() < kMaxRelayed) relayed.emplace_back(line.thread, heading);
     return is_found;
+  }
+
+  static bool has_all_places(const DetectorReport& report) {
+    return std::ranges::all_of(report.places, [&](const DetectorReport::Place& place) {
+      return !place.function.empty() && (report.kind == &kDataRace || !place.source.empty());
+    });
   }
 
   static bool is_trailer(std::string_view line) {
@@ -116,10 +127,12 @@ class Detectors final : public Check {
   /// Adds the report unless this node has made one with its signature. Its forbidden lines become a part of
   /// it.
   std::optional<metrics::Finding> add(NodeId node, const Pending& open) const {
-    constexpr std::size_t kMaxReports = 1'000;
     const std::optional<DetectorReport> report = read_report(open.lines);
-    if (!report || open.is_copy) return {};
+    if (!report) return {};
     metrics::Finding finding = finding_of(*report, node, open);
+    // Two threads may also write different reports with one heading.
+    if (open.is_copy && (!has_all_places(*report) || report_with(signature_of(finding), node) != nullptr))
+      return {};
     std::set<std::string> marks;
     for (metrics::Finding& other : found_.findings) {
       if (other.metric != kForbidden || other.node != node) continue;
@@ -132,7 +145,7 @@ class Detectors final : public Check {
     finding.counts_as = signature_of(finding);
     if (metrics::Finding* const earlier = report_with(finding.counts_as, node))
       earlier->places.insert_range(finding.places);
-    else if (found_.count_of(kReports) < kMaxReports)
+    else
       found_.add(kReports, finding);
     return finding;
   }
@@ -145,7 +158,8 @@ class Detectors final : public Check {
         .kind = *report.kind,
         .node = node,
         .at = open.is_early ? 0 : open.at,
-        .log = {open.lines.begin(), open.lines.begin() + static_cast<std::ptrdiff_t>(report.lines)},
+        .log = {open.lines.begin(),
+                open.lines.begin() + static_cast<std::ptrdiff_t>(std::min(report.lines, kQuotedOfReport))},
         .metric = std::string(kReports),
         .scope = {{metrics::Symptom::crash}}};
     if (report.kind == &kDataRace) {

@@ -11,6 +11,7 @@
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
 #include "checks/judging/signature.hpp"
+#include "checks/traces/causes.hpp"
 #include "checks/traces/printed.hpp"
 #include "checks/traces/trace.hpp"
 
@@ -51,13 +52,16 @@ class Panics final : public Check {
   };
 
   void take(const history::PrintedLine& line) {
-    constexpr std::size_t kMaxLines = 500;
-    constexpr std::size_t kMaxBytes = 1'000;
+    constexpr std::size_t kOfName = 1'000;
     const std::pair writer(line.node, line.thread);
-    const std::string_view text = line.text.substr(0, kMaxBytes);
-    if (begins_panic(text)) open_.try_emplace(writer, Pending{line.at, !context_.history.has_begun()});
-    if (const auto open = open_.find(writer); open != open_.end() && open->second.lines.size() < kMaxLines)
-      open->second.lines.emplace_back(text);
+    const bool begins = begins_panic(line.text);
+    if (begins) open_.try_emplace(writer, Pending{line.at, !context_.history.has_begun()});
+    const auto open = open_.find(writer);
+    if (open == open_.end()) return;
+    // Ruby ends its line with the class of the exception.
+    const std::string_view text = line.text.substr(0, kOfName);
+    const bool is_needed_whole = text.contains(":in ") || (begins && !begins_panic(text));
+    open->second.lines.emplace_back(is_needed_whole ? line.text : text);
   }
 
   /// A panic that ends a process is a crash, and no warning.
@@ -67,7 +71,6 @@ class Panics final : public Check {
   }
 
   void add(NodeId node, const Pending& open) const {
-    constexpr std::size_t kMaxPanics = 100;
     const std::vector<std::string_view> lines(open.lines.begin(), open.lines.end());
     for (const Trace& trace : survived_traces_in(lines)) {
       const std::string frame = printable(trace.frame);
@@ -80,8 +83,8 @@ class Panics final : public Check {
           .at = open.is_early ? 0 : open.at,
           .mark = trace.reason,
           .frame = frame};
-      if (signatures_.size() < kMaxPanics && signatures_.insert(signature_of(finding)).second)
-        context_.found.add(kPanics, std::move(finding));
+      keep_guarded_name(finding, trace.chain, context_.scenario);
+      if (signatures_.insert(signature_of(finding)).second) context_.found.add(kPanics, std::move(finding));
     }
   }
 

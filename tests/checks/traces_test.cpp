@@ -45,8 +45,9 @@ std::vector<Output> forms_of(const Output& plain) {
   return forms;
 }
 
-metrics::Finding crash_after(const Output& lines, ProcessExit ending) {
-  Written run(written_server());
+metrics::Finding crash_after(const Output& lines, ProcessExit ending,
+                             scenario::Scenario scenario = written_server()) {
+  Written run(std::move(scenario));
   run.add(history::LogLine{0, 1, "an old ValueError"});
   for (const std::string& line : lines) run.add(history::LogLine{9 * kSecond, 1, line});
   run.add(history::NodeChange{
@@ -63,8 +64,9 @@ bool is_panic_after(const Output& lines, const ProcessExit& ending) {
 }
 
 /// The signatures of a metric in a run whose node prints these lines, and goes on.
-std::vector<std::string> signatures_after(const Output& lines, std::string_view figure) {
-  Written run;
+std::vector<std::string> signatures_after(const Output& lines, std::string_view figure,
+                                          scenario::Scenario scenario = written_scenario()) {
+  Written run(std::move(scenario));
   for (const std::string& line : lines) run.add(history::LogLine{kSecond, 0, line});
   std::vector<std::string> signatures;
   for (const metrics::Finding& finding : run.end().findings)
@@ -95,7 +97,7 @@ TEST(Traces, NameACrashByItsKindAndTheFirstFrameOfTheProgram) {
            {"python-group", 1, "KeyError: # in ring.py:merge"},
            {"python-chained", 1,
             "json.decoder.JSONDecodeError: Expecting property name enclosed in double quotes: line # column "
-            "# (char #) in ring.py:parse"},
+            "# (char #) in ring.py:parse, while handling KeyError: # in ring.py:merge"},
            {"node-type", 1, "TypeError: Cannot read properties of undefined (reading #) in merge"},
            {"node-promise", 1, "SyntaxError: Expected property name or # in JSON at position # in gossip"},
            {"ruby-key", 1, "KeyError: key not found: :leader in ring.rb:fetch"}})
@@ -105,6 +107,158 @@ TEST(Traces, NameACrashByItsKindAndTheFirstFrameOfTheProgram) {
       EXPECT_TRUE(is_panic_after(lines, ProcessExit::of_wait(status * kStatus)));
       EXPECT_FALSE(is_panic_after(lines, ProcessExit::of_wait(3 * kStatus)));
     }
+}
+
+const std::string kNilMap = "panic: assignment to entry in nil map in main.(*Ring).merge";
+const std::string kKey = "KeyError: # in ring.py:merge";
+const std::string kLeader = "KeyError: key not found: :leader in ring.rb:Ring#merge";
+const std::string kUndefinedInMerge = "TypeError: Cannot read properties of undefined (reading #) in merge";
+
+// These are of Go 1.26, Rust 1.96, Java 25, .NET 10, Python 3.15, Node.js 26 and Ruby 4.0.
+TEST(Traces, NameACrashByItsInnermostCause) {
+  for (const auto& [names, status, mark] : std::vector<std::tuple<Output, int, std::string>>{
+           {{"go-again", "go-wrapped", "go-logged", "go-deferred", "go-twice", "go-group", "go-labels",
+             "go-system"},
+            2 * kStatus,
+            kNilMap},
+           {{"rust-resumed", "rust-joined", "rust-scope", "rust-full"},
+            101 * kStatus,
+            kUnwrap + "ring::owner_of"},
+           {{"rust-drop"}, SIGABRT, kUnwrap + "ring::owner_of"},
+           {{"java-suppressed", "java-only-suppressed", "java-future"}, kStatus, kIndex},
+           {{"dotnet-nested"},
+            SIGABRT,
+            "System.Collections.Generic.KeyNotFoundException: The given key # was not present in the "
+            "dictionary. "
+            "in Gossip.Ring.Merge"},
+           {{"python-cause", "python-nested", "python-group-cause", "python-group-wrapped",
+             "python-interrupted"},
+            kStatus,
+            kKey},
+           {{"python-unthrown"}, kStatus, "TimeoutError: no quorum in ring.py:unthrown"},
+           {{"python-group-unthrown"}, kStatus, "TimeoutError: no quorum in ring.py:group_unthrown"},
+           {{"python-timeout"}, kStatus, "TimeoutError in ring.py:wait"},
+           {{"node-cause", "node-nested", "node-group", "node-any", "node-suppressed", "node-event"},
+            kStatus,
+            kUndefinedInMerge},
+           {{"node-custom"}, kStatus, "Conflict: two owners in ring.js"},
+           {{"node-text"}, kStatus, "Error: round failed: no quorum in text"},
+           {{"node-object"}, kStatus, "Error: round failed in object"},
+           {{"node-deeper"}, kStatus, "Error: f in wrap"},
+           {{"ruby-quotes", "ruby-cause", "ruby-nested"}, kStatus, kLeader},
+           {{"ruby-unthrown"}, kStatus, "IOError: no quorum in ring.rb:<main>"},
+           {{"ruby-handler"},
+            kStatus,
+            "KeyError: key not found: :leader in poll.rb:Object#tick, while handling IO::EAGAINWaitReadable: "
+            "Resource temporarily unavailable - read would block in poll.rb:Object#poll"}})
+    for (const std::string& name : names)
+      for (const Output& lines : forms_of(printed("crashes/" + name)))
+        EXPECT_EQ(signature_of(crash_after(lines, status)), "crash: " + mark)
+            << name << ": " << lines.front();
+}
+
+TEST(Traces, OfNodeHaveNoCauseInAnotherProperty) {
+  EXPECT_EQ(signature_of(crash_after(printed("crashes/node-property"), kStatus)),
+            "crash: Conflict: two owners in property");
+}
+
+TEST(Traces, NameASurvivedPanicByItsInnermostCause) {
+  for (const auto& [name, mark] : std::vector<std::pair<std::string, std::string>>{
+           {"go-handler-labels", kNilMap},
+           {"go-handler-wrapped",
+            "panic: round failed: assignment to entry in nil map in main.(*Ring).merge"},
+           {"java-virtual", kIndex},
+           {"python-thread-cause", kKey},
+           {"ruby-thread-cause", kLeader}})
+    for (const Output& lines : forms_of(printed("crashes/" + name)))
+      EXPECT_THAT(signatures_after(lines, "panics"), ElementsAre("survived-panic: " + mark)) << lines.front();
+  Output lines = printed("crashes/go-handler-labels");
+  for (const char* heading :
+       {"goroutine 9 [running] {request: \"PUT /panic\"}:", "goroutine 9 [running, locked to thread]:",
+        "goroutine 9 gp=0xc000002380 m=0 mp=0x97bcc0 [running]:"}) {
+    lines[1] = heading;
+    EXPECT_THAT(signatures_after(lines, "panics"), ElementsAre("survived-panic: " + kNilMap)) << heading;
+  }
+}
+
+TEST(Traces, OfRustNameACrashThatPassesOnAnOldPanic) {
+  for (const std::string name : {"rust-joined", "rust-resumed"}) {
+    Written run;
+    Tick at = kSecond;
+    for (const std::string& line : printed("crashes/" + name)) {
+      if (line.starts_with("thread 'main'")) at = 9 * kSecond;
+      run.add(history::LogLine{at, 1, line});
+    }
+    run.add(history::NodeChange{.at = 9 * kSecond,
+                                .node = 1,
+                                .what = history::NodeChange::Type::crashed,
+                                .exit = ProcessExit::of_wait(101 * kStatus)});
+    EXPECT_EQ(signature_of(run.end().findings_of(kCrashes).at(0)), "crash: " + kUnwrap + "ring::owner_of");
+  }
+}
+
+TEST(Traces, KeepTheNameOfAWrapperInATestThatWasKeptForIt) {
+  const auto guarding = [](const std::string& signature) {
+    scenario::Scenario scenario = written_scenario();
+    scenario::Condition& absent = scenario.expectations.emplace_back().condition;
+    absent.metric = scenario::MetricId::signature;
+    absent.field = signature;
+    return scenario;
+  };
+  for (const auto& [name, status, kept] : std::vector<std::tuple<std::string, int, std::string>>{
+           {"go-again", 2, "crash: panic: assignment to entry in nil map in main.again"},
+           {"node-cause", 1, "crash: Error: round failed in wrap"},
+           {"python-cause", 1, "crash: RuntimeError: round failed in ring.py:cause"},
+           {"python-group-cause", 1, "crash: RuntimeError: round failed in ring.py:cause"},
+           {"ruby-cause", 1, "crash: KeyError: key not found: :leader in ring.rb:Hash#fetch"}})
+    EXPECT_EQ(signature_of(crash_after(printed("crashes/" + name), ProcessExit::of_wait(status * kStatus),
+                                       guarding(kept))),
+              kept);
+  const std::string kept = "survived-panic: RuntimeError: round failed in ring.py:cause";
+  EXPECT_THAT(signatures_after(printed("crashes/python-thread-cause"), "panics", guarding(kept)),
+              ElementsAre(kept));
+}
+
+TEST(Traces, AreFoundBeforeManyCaughtOnes) {
+  Output plain = printed("crashes/python-key");
+  Output prefixed = forms_of(plain)[1];
+  for (char letter = 'a'; letter <= 'z'; ++letter)
+    for (const std::string& line : printed("crashes/python-caught")) {
+      plain.push_back(line);
+      prefixed.push_back(fmt::format("worker {}: {}", letter, line));
+    }
+  EXPECT_TRUE(is_panic_after(plain, ProcessExit::of_wait(kStatus)));
+  EXPECT_TRUE(is_panic_after(prefixed, ProcessExit::of_wait(kStatus)));
+}
+
+TEST(Traces, AreFoundAmongManyLinesAndInLongOnes) {
+  Output panic(1'000, "no panic so far");
+  panic.append_range(printed("crashes/go-handler"));
+  EXPECT_THAT(signatures_after(panic, "panics"), ElementsAre("survived-panic: " + kNil));
+
+  Output race = printed("reports/go-race");
+  race.insert(race.begin() + 2, 1'000, "sent a ping");
+  EXPECT_THAT(signatures_after(race, kReports), ElementsAre("data-race: main.count and main.report"));
+
+  EXPECT_THAT(
+      signatures_after({std::string(5'000, '.') + " ring.c:3:5: runtime error: division by zero"}, kReports),
+      ElementsAre("undefined-behaviour: division by zero in ring.c"));
+
+  ProcessExit ending = ProcessExit::of_wait(kStatus);
+  ending.output = std::make_shared<LastOutput>(
+      LastOutput{{{"ring.rb:2:in 'Ring#merge': " + std::string(5'000, 'x') + " (KeyError)"}}, 0});
+  EXPECT_TRUE(is_panic_after({}, ending));
+}
+
+TEST(Traces, OfTwoThreadsWithOneHeadingAreTwoReports) {
+  Written run(written_server());
+  for (const int thread : {1, 2, 3})
+    for (std::string line : printed("reports/go-race")) {
+      if (thread == 2 && line == "  main.count()") line = "  main.merge()";
+      run.add(
+          history::PrintedLine{.at = kSecond, .node = 0, .text = line, .thread = thread, .is_relayed = true});
+    }
+  EXPECT_EQ(run.end().findings_of(kReports).size(), 2U);
 }
 
 TEST(Traces, OfCAndCppNameAnAbort) {

@@ -21,6 +21,21 @@ Report report_from(Lines lines, std::size_t first, std::string reason, std::opti
            {lines.begin() + static_cast<std::ptrdiff_t>(first), lines.end()}}};
 }
 
+/// Only the beginning of a message names a crash. But Python, Ruby and Rust end a line with what makes it a
+/// part of a trace.
+std::string_view naming_part_of(std::string_view line) {
+  constexpr std::size_t kOfName = 300;
+  static const Pattern with_place(R"(  File "|:\d+:in [`']|thread '.* panicked at )");
+  const std::string_view beginning = line.substr(0, kOfName);
+  return beginning == line || with_place.is_in(beginning) ? line : beginning;
+}
+
+std::vector<std::string_view> naming_parts_of(const auto& lines) {
+  std::vector<std::string_view> parts(lines.size());
+  std::ranges::transform(lines, parts.begin(), naming_part_of);
+  return parts;
+}
+
 /// The line of an assertion of C names its place. That of glibc and musl also names the function.
 Report of_assertion(Lines lines) {
   static const Pattern failed(
@@ -82,6 +97,7 @@ Report of_trace(const ProcessExit& exit, Lines lines, bool is_of_ending_thread) 
     if (!is_panic && !exit.has_signal(SIGABRT)) continue;
     Report report = report_from(lines, trace.first_line, trace.reason, trace.frame);
     report->is_panic = is_panic;
+    report->chain = trace.chain;
     return report;
   }
   return {};
@@ -119,12 +135,11 @@ std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log) {
     return report ? report : report_without_trace(exit, log);
   }
   for (std::size_t thread = 0; thread < exit.output->threads.size(); ++thread) {
-    const std::vector<std::string>& own = exit.output->threads[thread];
-    if (Report report = of_trace(exit, std::vector<std::string_view>(own.begin(), own.end()),
+    if (Report report = of_trace(exit, naming_parts_of(exit.output->threads[thread]),
                                  exit.output->ending_thread == thread))
       return report;
   }
-  return report_without_trace(exit, exit.output->lines());
+  return report_without_trace(exit, naming_parts_of(exit.output->lines()));
 }
 
 std::string place_of(const ProcessExit& exit) {
@@ -138,7 +153,7 @@ std::string place_of(const ProcessExit& exit) {
   if (location.empty() || exit.by != ProcessExit::Cause::signal) return location;
   const bool is_helper = exit.has_signal(SIGSEGV) ? crasher.is_in(location) : helper.is_in(location);
   if (!is_helper && !(exit.has_signal(SIGABRT) && aborts_by_itself(exit.stack))) return location;
-  const std::string_view line = exit.output ? exit.output->last_line() : "";
+  const std::string_view line = exit.output ? naming_part_of(exit.output->last_line()) : "";
   std::span<const Frame> callers = callers_of_own_frame(exit.stack);
   while (helper.is_in(own_frame_in(callers))) callers = callers_of_own_frame(callers);
   if (const std::string caller = own_frame_in(callers); !caller.empty()) location += ", called by " + caller;

@@ -28,6 +28,8 @@ struct CrashReport {
   std::vector<std::string_view> lines;  ///< They begin with the line that announces the end.
 
   bool is_panic = false;  ///< A panic or an uncaught exception has caused the exit status.
+
+  std::vector<ErrorName> chain = {};  ///< That of its trace.
 };
 
 /// Returns nothing if no line announces this ending. It reads `log`, the last lines of all processes of the

@@ -12,6 +12,13 @@ namespace hearsay::checks {
 
 using Lines = std::span<const std::string_view>;
 
+/// One error of a trace, which may wrap another.
+struct ErrorName {
+  std::string reason;
+  std::string frame;
+};
+
+/// A trace is named by its innermost cause.
 struct Trace {
   std::size_t first_line;
   std::string reason;  ///< It is masked: "panic: close of closed channel".
@@ -25,6 +32,9 @@ struct Trace {
 
   /// The trace ends only its thread, unless that thread then ends the program.
   bool is_of_a_thread = false;
+
+  /// The errors that lead to the cause, the outermost first. Earlier releases named the trace by one of them.
+  std::vector<ErrorName> chain = {};
 };
 
 /// The traces that may have ended the program. The lines may have a prefix, and other lines may be between.
