@@ -268,7 +268,7 @@ class Cluster {
     std::optional<DataFiles> first_files = {};                       // from time 0 to its first end
     std::map<std::filesystem::path, Fingerprint> first_shared = {};  // those that it had changed at time 0
     std::set<std::filesystem::path> spared = {};  // shared files that a fault would else have taken
-    bool keeps_unsynced = false;                  // It has lost power in real time, after it changed files.
+    bool keeps_unsynced = false;                  // It has lost power in real time.
     std::unique_ptr<host::Disk> disk = {};
     std::uint32_t mounts = 0;  // how often its disk was mounted
     std::optional<Container> container = {};

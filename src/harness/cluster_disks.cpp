@@ -98,7 +98,7 @@ std::string Cluster::power_off(NodeId node, bool syncs_first) {
   if (machine.stack) machine.stack->forget_connections();
   machine.has_power = false;
   if (machine.disk && !syncs_first) note_spared_files(machine);
-  machine.keeps_unsynced |= !is_virtual() && options_.may_lose_power && !syncs_first && has_own_files(node);
+  machine.keeps_unsynced |= !is_virtual() && options_.may_lose_power && !syncs_first;
   return machine.disk ? machine.disk->lose_power(now(), syncs_first) : "";
 }
 

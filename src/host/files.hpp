@@ -42,6 +42,8 @@ struct File {
   bool is_cancelled = false;  ///< of a timer
   std::optional<FileTimes::Times*> times = {};  ///< null: it is no regular file; nothing: not yet known
 
+  std::shared_ptr<const Descriptor> moved = {};  ///< leads to its place, once a Mover has moved it
+
   // ---- A virtual socket, and the options that the program set, by level and name.
   using Options = std::map<std::pair<int, int>, std::string>;
   std::shared_ptr<net::Socket> socket = {};

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <system_error>
@@ -79,7 +80,7 @@ void Mover::copy_into_layer(const Path& seen) const {
 
 int Mover::check(const Path& from, const Path& to, Mode mode) const {
   struct stat is = {};
-  if (lstat(view_of(from).c_str(), &is) != 0 || access((view_of(to.parent_path()) / "").c_str(), W_OK) != 0 ||
+  if (access((view_of(to.parent_path()) / "").c_str(), W_OK) != 0 || lstat(view_of(from).c_str(), &is) != 0 ||
       (mode != Mode::link && access(view_of(from.parent_path()).c_str(), W_OK) != 0))
     return errno;
   const bool exists = is_taken(view_of(to));
@@ -88,6 +89,11 @@ int Mover::check(const Path& from, const Path& to, Mode mode) const {
   if (mode == Mode::link) return S_ISDIR(is.st_mode) ? EPERM : 0;
   if (is_within(to, from) || (mode == Mode::exchange && is_within(from, to))) return EINVAL;
   if (is_within(from, to)) return ENOTEMPTY;
+  if (S_ISSOCK(is.st_mode) && (is_in_layer(from) || is_in_layer(to)))
+    throw CannotRun(
+        printable(fmt::format("{} tried to rename the socket {}, which Hearsay cannot imitate there. Let the "
+                              "server keep it in {{dir}}",
+                              disk_.owner(), short_name_of(from))));
   for (const Path& point : mount_points_of(disk_.folder()))
     if (is_within(point, from) || (mode == Mode::exchange && is_within(point, to)))
       throw CannotRun(printable(fmt::format(
@@ -98,20 +104,23 @@ int Mover::check(const Path& from, const Path& to, Mode mode) const {
 }
 
 int Mover::move(const Path& from, const Path& to, Mode mode) const {
-  if (const int error = check(from, to, mode)) return error;
+  if (mode == Mode::link)
+    return is_in_layer(from) || is_in_layer(to)
+               ? EXDEV
+               : error_of(link(place_of(from).c_str(), place_of(to).c_str()));
+  if (struct stat one = {}, other = {}; lstat(place_of(from).c_str(), &one) == 0 &&
+                                        lstat(place_of(to).c_str(), &other) == 0 &&
+                                        one.st_dev == other.st_dev && one.st_ino == other.st_ino)
+    return 0;
   const Path staged = disk_.folder().path().native() + ".moved";
-  if (mode == Mode::link) {
-    copy_into_layer(from);
-    if (link(place_of(from).c_str(), staged.c_str()) != 0) return errno;
-    const int error = put_in(staged, to);
-    remove_tree(staged);
-    return error;
-  }
   const Path swapped = disk_.folder().path().native() + ".swapped";
   if (const int error = take_out(from, staged)) return error;
   int error = mode == Mode::exchange ? take_out(to, swapped) : 0;
   if (error == 0) error = put_in(staged, to);
   if (error != 0 || mode == Mode::exchange) put_in(error != 0 ? staged : swapped, from);
+  if (PageCache* const cache = disk_.cache();
+      cache != nullptr && disk_.folder().area_of(from) == Area::shared)
+    cache->sync_all_in(place_of(to));  // No fault takes what a shared file has.
   return error;
 }
 
@@ -127,6 +136,7 @@ int Mover::take_out(const Path& seen, const Path& staged) const {
   if (link(place_of(seen).c_str(), staged.c_str()) != 0) return errno;
   const int error = error_of(unlink(view_of(seen).c_str()));
   if (error != 0) remove_tree(staged);
+  lremovexattr(staged.c_str(), "user.overlay.origin");  // It names the real file that this one has hidden.
   return error;
 }
 
@@ -151,19 +161,16 @@ int Mover::take_folder_out_of_layer(const Path& seen, const Path& staged) const 
                                         std::generic_category().message(error ? error.value() : errno))));
 }
 
-/// An overlay forgets a name that is removed through it, and then finds what lies at its place. That removal
-/// fails for the same reasons as a rename.
+/// An overlay does not see what changes below a name that it has looked up. So the file gets a name that is
+/// new, and the overlay renames it.
 int Mover::put_in(const Path& staged, const Path& seen) const {
-  const Path place = place_of(seen);
-  if (!is_in_layer(seen)) return move_place(staged, place);
-  const Path view = view_of(seen);
-  const bool is_folder = is_real_folder(staged);
-  if (!is_taken(view) && (is_folder ? mkdir(view.c_str(), 0) : mknod(view.c_str(), S_IFREG, 0)) != 0)
-    return errno;
-  if ((is_folder ? rmdir(view.c_str()) : unlink(view.c_str())) != 0) return errno;
-  remove_tree(place);  // the mark of that removal
-  const int error = move_place(staged, place);
-  if (const WriteAccess of_folder(place); is_folder) setxattr(place.c_str(), kHidesRealFolder, "y", 1, 0);
+  if (!is_in_layer(seen)) return move_place(staged, place_of(seen));
+  static std::atomic<std::uint64_t> moves = 0;
+  const Path fresh = seen.parent_path() / fmt::format(".hearsay-moved-{}", ++moves);
+  copy_into_layer(seen.parent_path());
+  if (const int error = move_place(staged, place_of(fresh))) return error;
+  const int error = error_of(std::rename(view_of(fresh).c_str(), view_of(seen).c_str()));
+  if (error != 0) take_out(fresh, staged);
   return error;
 }
 

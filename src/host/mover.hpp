@@ -24,7 +24,9 @@ class Mover {
   /// Whether the kernel would refuse what Linux does on one file system. All paths are canonical.
   bool is_needed(const Path& from, const Path& to, Mode mode) const;
 
-  /// Returns 0, or the error of Linux. Throws CannotRun for a folder that cannot move.
+  /// Both return 0, or the error of Linux, and throw CannotRun for what cannot move. Call `check` first.
+  /// A link into or out of the layer fails with EXDEV, since its two names would not show one inode.
+  int check(const Path& from, const Path& to, Mode mode) const;
   int move(const Path& from, const Path& to, Mode mode) const;
 
   /// The first change of a real file copies it into the layer. No loss of power may leave half of that copy,
@@ -36,7 +38,6 @@ class Mover {
   Path place_of(const Path& seen) const { return disk_.folder().place_on_disk(seen).value_or(seen); }
   bool is_in_layer(const Path& seen) const { return disk_.folder().area_of(seen) == Area::layer; }
 
-  int check(const Path& from, const Path& to, Mode mode) const;
   int take_out(const Path& seen, const Path& staged) const;
   int take_folder_out_of_layer(const Path& seen, const Path& staged) const;
   int put_in(const Path& staged, const Path& seen) const;

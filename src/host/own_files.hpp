@@ -42,9 +42,6 @@ bool can_be_copied(const struct stat& is);
 /// Whether a file in a layer says that the real one is removed.
 inline bool is_removal(const struct stat& is) { return S_ISCHR(is.st_mode) && is.st_rdev == 0; }
 
-/// In a layer, a folder with this attribute has taken the place of the real one.
-inline constexpr const char* kHidesRealFolder = "user.overlay.opaque";
-
 /// While this exists, we can change a folder or a file, whatever its mode. Links and files with several
 /// names stay as they are.
 class WriteAccess {

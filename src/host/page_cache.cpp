@@ -48,6 +48,11 @@ void PageCache::sync_all() {
   safe_.sync_all();
 }
 
+void PageCache::sync_all_in(const std::filesystem::path& top) {
+  if (ageing_) ageing_->sync_all_in(top);
+  safe_.sync_all_in(top);
+}
+
 void PageCache::hand_over(const std::filesystem::path& old, const std::filesystem::path& copy) {
   if (ageing_) ageing_->hand_over(old, copy);
   safe_.hand_over(old, copy);

@@ -37,6 +37,7 @@ class PageCache {
   /// Syncs a file or a folder; or only some bytes of a file.
   void sync(const std::filesystem::path& path, ByteRange bytes = {});
   void sync_all();
+  void sync_all_in(const std::filesystem::path& top);
 
   /// A new folder takes the part of an old one, as if that were renamed.
   void hand_over(const std::filesystem::path& old, const std::filesystem::path& copy);

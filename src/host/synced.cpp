@@ -81,10 +81,8 @@ void restore_content(const fs::path& path, const OldBytes& old, off_t length) {
   chmod(path.c_str(), mode);
 }
 
-void copy_mark_of_layer(const Descriptor& folder, const fs::path& copy) {
-  if (char value = 0; getxattr(folder.path().c_str(), kHidesRealFolder, &value, 1) == 1)
-    setxattr(copy.c_str(), kHidesRealFolder, &value, 1, 0);
-}
+/// In a layer, a folder with this attribute has taken the place of the real one.
+constexpr const char* kHidesRealFolder = "user.overlay.opaque";
 
 Descriptor watch_names(const fs::path& folder) {
   Descriptor changes(inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
@@ -134,12 +132,15 @@ void SyncedData::before_write(ino_t file, ByteRange bytes) {
 }
 
 void SyncedData::sync_all() {
-  for (const auto& [folder, number] : roots_) {
-    sync(folder);
-    walk(folder, [this](const fs::path& path) {
-      if (!S_ISLNK(status_at(path).st_mode)) sync(path);
-    });
-  }
+  for (const auto& [folder, number] : roots_) sync_all_in(folder);
+}
+
+void SyncedData::sync_all_in(const fs::path& top) {
+  const auto sync_one = [this](const fs::path& path) {
+    if (!S_ISLNK(status_at(path).st_mode)) sync(path);
+  };
+  sync_one(top);
+  walk(top, sync_one);
 }
 
 void SyncedData::sync(const fs::path& path, ByteRange bytes, off_t min_length) {
@@ -201,6 +202,9 @@ ino_t SyncedData::keep_name(ino_t folder, const fs::path& path) {
   const auto [found, is_new] = kept_.try_emplace(is.st_ino);
   Kept& file = found->second;
   file.mode = is.st_mode;
+  char mark = 0;
+  file.hides_real =
+      S_ISDIR(is.st_mode) && lgetxattr(path.c_str(), kHidesRealFolder, &mark, 1) == 1 && mark == 'y';
   if (is_new) file.handle = handle_of(path);
   if (is_new && !file.handle) error_ = std::generic_category().message(errno);
   if (const auto synced = nameless_.extract(is.st_ino)) file.length = synced.mapped();
@@ -318,7 +322,7 @@ void SyncedData::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebu
     if (file.mode != 0) chmod(target.c_str(), file.mode);  // 0: the node has removed its folder
   };
   fs::create_directory(path);
-  copy_mark_of_layer(folder.handle, path);
+  if (folder.hides_real) setxattr(path.c_str(), kHidesRealFolder, "y", 1, 0);
   for (const auto& [name, number] : folder.names) {
     const Kept& file = kept_.at(number);
     const fs::path target = path / name;

@@ -39,6 +39,7 @@ class SyncedData {
   /// of the folders is ignored.
   void sync(const std::filesystem::path& path, ByteRange bytes = {}, off_t min_length = 0);
   void sync_all();
+  void sync_all_in(const std::filesystem::path& top);
 
   /// A new folder takes the part of an old one, as if that were renamed.
   void hand_over(const std::filesystem::path& old, const std::filesystem::path& copy);
@@ -66,6 +67,7 @@ class SyncedData {
     OldBytes overwritten = {};
     Descriptor handle = {};
     mode_t mode = 0;
+    bool hides_real = false;  // A folder in a layer does not show the real one.
     std::map<std::string, ino_t> names = {};
     Descriptor changes =
         {};  // of a large folder: inotify tells which names have changed since they were kept

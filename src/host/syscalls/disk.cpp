@@ -32,10 +32,6 @@ PageCache* cache_of(const Syscall& call) {
   return call.machine.disk == nullptr ? nullptr : call.machine.disk->cache();
 }
 
-std::filesystem::path place_at(const Syscall& call, int descriptor) {
-  return place_of(call.machine, call.process.id(), descriptor);
-}
-
 long flags_of(const Syscall& call, int descriptor) {
   return file_info(call.process.id(), descriptor, "flags:", 8);
 }

@@ -10,7 +10,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdio>
 #include <tuple>
 #include <utility>
 
@@ -32,8 +31,6 @@ fs::path target_of(const std::string& link) {
   return fs::read_symlink(link, error);
 }
 
-std::string root_of(pid_t process) { return fmt::format("/proc/{}/root", process); }
-
 /// Where we read a link in /proc/self for the process. Its standard streams may lead to Hearsay's own files.
 fs::path link_in_proc(const Syscall& call, const fs::path& at) {
   const fs::path inside = at.lexically_relative("/proc/self");
@@ -41,25 +38,6 @@ fs::path link_in_proc(const Syscall& call, const fs::path& at) {
       inside == "cwd" || inside == "root" ||
       (inside.parent_path() == "fd" && parse_number<int>(inside.filename().native()) > STDERR_FILENO);
   return leads_to_a_file ? fmt::format("/proc/{}", call.process.id()) / inside : fs::path();
-}
-
-/// The canonical path, as the machine sees it: a process may have another root.
-std::optional<fs::path> seen_path(const Syscall& call, const NamedPath& named) {
-  fs::path path = absolute_path(call, named);
-  if (!path.is_absolute() || (named.text.empty() && path.native().ends_with(" (deleted)"))) return {};
-  if (named.text.empty()) return path;
-  const std::string root = root_of(call.process.id());
-  const fs::path top = target_of(root);
-  if (top != "/" && !named.text.starts_with('/')) path = "/" / path.lexically_relative(top);
-  if (!path.has_filename()) path = path.parent_path();
-  const bool keeps_last = !named.follows_link && path.filename() != "." && path.filename() != "..";
-  std::optional<fs::path> seen =
-      resolved_path(keeps_last ? path.parent_path() : path, [&](const fs::path& at) {
-        return is_within(at, "/proc") ? link_in_proc(call, at) : fs::path(root + at.native());
-      });
-  if (seen && seen->native().ends_with(" (deleted)")) return {};
-  if (seen && keeps_last) *seen /= path.filename();
-  return seen && top != "/" ? top / seen->relative_path() : seen;
 }
 
 /// An argument is -1 if the call lacks it.
@@ -91,38 +69,6 @@ SyscallResult on_attributes_at(Syscall& call) {
 template <SyscallResult (*Handle)(Syscall&)>
 SyscallResult on_chown(Syscall& call) {
   return call.machine.container ? SyscallResult::give(0) : Handle(call);
-}
-
-/// Makes the new name if the kernel cannot.
-SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const NamedPath& to,
-                            Mover::Mode mode) {
-  if (call.machine.disk == nullptr) return SyscallResult::go_on();
-  const Mover mover(*call.machine.disk, root_of(call.process.id()));
-  const std::optional<fs::path> old = seen_path(call, from);
-  const std::optional<fs::path> next = seen_path(call, to);
-  return old && next && mover.is_needed(*old, *next, mode)
-             ? SyscallResult::give(-mover.move(*old, *next, mode))
-             : SyscallResult::go_on();
-}
-
-/// rename and link, and their forms with folders. The old name is copied into the layer as if it changed.
-SyscallResult on_new_name(Syscall& call) {
-  const int number = call.number();
-  const bool has_folders = number != SYS_rename && number != SYS_link;
-  const bool renames = number != SYS_link && number != SYS_linkat;
-  const bool follows = number == SYS_linkat && (call.integer(4) & AT_SYMLINK_FOLLOW) != 0;
-  const NamedPath from = named_path(call, has_folders ? 0 : -1, has_folders ? 1 : 0, follows);
-  const NamedPath to = named_path(call, has_folders ? 2 : -1, has_folders ? 3 : 1, false);
-  const int flags = number == SYS_renameat2 ? call.integer(4) : 0;
-  const Mover::Mode mode = !renames                          ? Mover::Mode::link
-                           : (flags & RENAME_EXCHANGE) != 0  ? Mover::Mode::exchange
-                           : (flags & RENAME_NOREPLACE) != 0 ? Mover::Mode::keep_existing
-                                                             : Mover::Mode::replace;
-  const std::optional<SyscallResult> refusal =
-      before_change(call, to, renames ? Change::replaces : Change::creates)
-          .or_else([&] { return renames ? before_change(call, from, Change::removes) : std::nullopt; })
-          .or_else([&] { return before_change(call, from, Change::attributes); });
-  return refusal ? *refusal : give_new_name(call, from, to, mode);
 }
 
 SyscallResult on_truncate(Syscall& call) {
@@ -177,12 +123,38 @@ NamedPath named_path(const Syscall& call, int folder_argument, int path_argument
           path_argument < 0 ? "" : call.process.text_at(call.argument(path_argument)), follows_link};
 }
 
+std::string root_of(pid_t process) { return fmt::format("/proc/{}/root", process); }
+
+fs::path path_of_descriptor(const Machine& machine, const Process& process, int descriptor) {
+  const std::shared_ptr<File> file = process.files.known(descriptor);
+  return file && file->moved ? machine.disk->folder().seen_at(target_of(file->moved->path()))
+                             : target_of(path_of_file(process.id(), descriptor));
+}
+
 fs::path absolute_path(const Syscall& call, const NamedPath& path) {
   if (path.text.starts_with('/')) return path.text;
   if (path.text.empty() && path.folder == AT_FDCWD) return {};
-  const fs::path from = target_of(path.folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", call.process.id())
-                                                          : path_of_file(call.process.id(), path.folder));
+  const fs::path from = path.folder == AT_FDCWD ? target_of(fmt::format("/proc/{}/cwd", call.process.id()))
+                                                : path_of_descriptor(call.machine, call.process, path.folder);
   return !from.is_absolute() ? fs::path() : path.text.empty() ? from : from / path.text;
+}
+
+std::optional<fs::path> seen_path(const Syscall& call, const NamedPath& named) {
+  fs::path path = absolute_path(call, named);
+  if (!path.is_absolute() || (named.text.empty() && path.native().ends_with(" (deleted)"))) return {};
+  if (named.text.empty()) return path;
+  const std::string root = root_of(call.process.id());
+  const fs::path top = target_of(root);
+  if (top != "/" && !named.text.starts_with('/')) path = "/" / path.lexically_relative(top);
+  if (!path.has_filename()) path = path.parent_path();
+  const bool keeps_last = !named.follows_link && path.filename() != "." && path.filename() != "..";
+  std::optional<fs::path> seen =
+      resolved_path(keeps_last ? path.parent_path() : path, [&](const fs::path& at) {
+        return is_within(at, "/proc") ? link_in_proc(call, at) : fs::path(root + at.native());
+      });
+  if (seen && seen->native().ends_with(" (deleted)")) return {};
+  if (seen && keeps_last) *seen /= path.filename();
+  return seen && top != "/" ? top / seen->relative_path() : seen;
 }
 
 bool may_be_own(const Machine& machine, const fs::path& path) {
@@ -198,11 +170,11 @@ fs::path place_of(const Machine& machine, pid_t process, const fs::path& seen) {
       folder.area_of(seen) == Area::memory ? fs::path(root_of(process) + seen.native()) : seen);
 }
 
-fs::path place_of(const Machine& machine, pid_t process, int descriptor) {
-  fs::path link = path_of_file(process, descriptor);
-  const fs::path seen = target_of(link);
-  if (!seen.is_absolute() || seen.native().ends_with(" (deleted)")) return link;
-  return place_of(machine, process, seen);
+fs::path place_at(const Syscall& call, int descriptor) {
+  const fs::path seen = path_of_descriptor(call.machine, call.process, descriptor);
+  return !seen.is_absolute() || seen.native().ends_with(" (deleted)")
+             ? fs::path(path_of_file(call.process.id(), descriptor))
+             : place_of(call.machine, call.process.id(), seen);
 }
 
 std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path, Change change,
@@ -252,11 +224,6 @@ SyscallFamily path_calls() {
   using enum Change;
   using enum OnFiles;
   return {about_files(HEARSAY_CALL(truncate), changes, on_truncate),
-          about_files(HEARSAY_CALL(rename), names, on_new_name),
-          about_files(HEARSAY_CALL(renameat), names, on_new_name),
-          about_files(HEARSAY_CALL(renameat2), names, on_new_name),
-          about_files(HEARSAY_CALL(link), names, on_new_name),
-          about_files(HEARSAY_CALL(linkat), names, on_new_name),
           about_files(HEARSAY_CALL(unlink), changes, on_path<-1, 0, removes>),
           about_files(HEARSAY_CALL(unlinkat), changes, on_path<0, 1, removes>),
           about_files(HEARSAY_CALL(rmdir), changes, on_path<-1, 0, removes>),

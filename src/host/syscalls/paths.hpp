@@ -27,6 +27,15 @@ struct NamedPath {
 /// Reads the arguments with these numbers. -1: the call has no such argument.
 NamedPath named_path(const Syscall& call, int folder_argument, int path_argument, bool follows_link);
 
+/// Hearsay sees below this path what the process sees.
+std::string root_of(pid_t process);
+
+/// The path that the file of a descriptor has now, as /proc shows it on Linux.
+std::filesystem::path path_of_descriptor(const Machine& machine, const Process& process, int descriptor);
+
+/// The canonical path, as the machine sees it: a process may have another root.
+std::optional<std::filesystem::path> seen_path(const Syscall& call, const NamedPath& named);
+
 /// The path from the root, with its links. It is empty if the descriptor has no path.
 std::filesystem::path absolute_path(const Syscall& call, const NamedPath& path);
 
@@ -37,7 +46,7 @@ bool may_be_own(const Machine& machine, const std::filesystem::path& path);
 /// Where Hearsay finds the file that has this canonical path, or this descriptor of a process. That is its
 /// place on the node's disk if it has one.
 std::filesystem::path place_of(const Machine& machine, pid_t process, const std::filesystem::path& seen);
-std::filesystem::path place_of(const Machine& machine, pid_t process, int descriptor);
+std::filesystem::path place_at(const Syscall& call, int descriptor);
 
 /// Call this before the kernel gets a call that changes a path. Returns the answer if it must not get it, and
 /// throws CannotRun for a real file. The change then is the last of Machine::changed_paths, if it has a

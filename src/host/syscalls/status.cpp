@@ -50,6 +50,9 @@ std::optional<struct statx> own_status(const Syscall& call, const NamedPath& nam
   if (call.machine.network != nullptr && named.text == "/etc/hosts")
     return status_of_hosts(*call.machine.network);
   if (call.machine.disk == nullptr) return {};
+  if (const auto known = named.text.empty() ? call.process.files.known(named.folder) : nullptr;
+      known && known->moved)
+    return own_status(call, {AT_FDCWD, absolute_path(call, named)}, mask);
   const Descriptor file = named.text.empty() ? Descriptor() : open_as_process(call, named);
   if (!named.text.empty() && !file) return {};
   const std::string link = file ? file.path() : path_of_file(call.process.id(), named.folder);

@@ -214,19 +214,18 @@ TEST_F(OwnLayer, AMaelstromProgramReachesASocketOfTheRealMachine) {
 TEST_F(OwnLayer, AFileMovesBetweenAllAreasAndKeepsItsDescriptors) {
   std::filesystem::create_directory(folder_.path("peers"));
   const Ended ended = run(R"(
-log, at = open('mine/work', 'a', 1), 'mine/work'
+log, at = open('mine/work', 'a'), 'mine/work'
 for to in D + '/a', 'new', '/var/tmp/hearsay-moved', 'peers/' + sys.argv[1], 'mine/work':
     assert not os.path.exists(to)
     os.rename(at, to)
     assert not os.path.exists(at) and os.path.basename(to) in os.listdir(os.path.dirname(to) or '.')
     at = to
-    if 'peers' not in to and 'mine' not in to: log.write('+\n')
-say(text(at).replace('\n', ''))
-os.link(at, D + '/b'); save(D + '/b', 'linked'); say(text(at))
+    if 'peers' not in to and 'mine' not in to: log.write('+'); log.flush()
+say(text(at))
 save(D + '/c', 'swapped'); ctypes.CDLL(None).renameat2(-100, at.encode(), -100, (D + '/c').encode(), 2)
 say(text(at), text(D + '/c')))",
                           "shared = 'peers'\n");
-  EXPECT_THAT(said_by(1), ElementsAre("a year+++", "linked", "swapped linked")) << ended.err;
+  EXPECT_THAT(said_by(1), ElementsAre("a year+++", "swapped a year+++")) << ended.err;
 }
 
 TEST_F(OwnLayer, ARenameFailsAsOnLinuxAndThenChangesNothing) {
@@ -255,6 +254,38 @@ if not os.path.exists('new'):
     EXPECT_THAT(lives(script + fmt::format("    os.fsync(os.open('{}', 0))", synced), down("power-off")),
                 ElementsAre("a year None None", "None a year x"))
         << synced;
+}
+
+TEST_F(OwnLayer, ALossOfPowerFollowsADescriptorWhoseFileHasMoved) {
+  EXPECT_THAT(lives(R"(
+say(text('new/work'), text(D + '/a'), text(D + '/b'))
+if not os.path.exists('new'):
+    save('a', 'old', True)
+    one, other = os.open('mine/work', os.O_WRONLY), os.open('a', os.O_WRONLY)
+    os.rename('mine', 'new'); os.rename('a', D + '/a'); os.sync()
+    os.write(one, b'A'); os.fsync(one); os.write(other, b'new')
+    late = os.open('b', os.O_CREAT | os.O_WRONLY); os.rename('b', D + '/b'); os.write(late, b'b'); os.fsync(late)
+    assert os.path.samestat(os.fstat(late), os.stat(D + '/b')))",
+                    down("power-off")),
+              ElementsAre("None None None", "A year old b"));
+}
+
+TEST_F(OwnLayer, AnUnsyncedRenameBringsNoRemovedFileBack) {
+  EXPECT_THAT(lives(R"(
+say(os.listdir('mine'))
+if os.listdir('mine'):
+    os.remove('mine/work'); os.rmdir('mine'); os.mkdir('mine'); os.sync(); os.rename('mine', D + '/a'))",
+                    down("power-off")),
+              ElementsAre("['work']", "[]"));
+}
+
+TEST_F(OwnLayer, ARenameThatWouldLeaveAUseBehindIsRefused) {
+  for (const std::string use : {"os.chdir('mine')", "os.open('mine', 0)",
+                                "fcntl.flock(os.open('mine/work', os.O_RDWR), fcntl.LOCK_EX)"}) {
+    const Ended ended = run("top = os.getcwd(); " + use + "; os.rename(top + '/mine', top + '/new')");
+    EXPECT_EQ(ended.exit_code, 69) << use;
+    EXPECT_THAT(ended.err, HasSubstr("tried to rename ./mine while it")) << use;
+  }
 }
 
 TEST_F(OwnLayer, NodesThatMeetThroughAFileAreToldOfTheKey) {
@@ -350,11 +381,10 @@ command = 'rm mine/work; touch "$NODE_DIR/own" && exec )" HEARSAY_EXAMPLE_NODE "
   }
 }
 
-TEST_F(OwnMachine, InRealTimeALossOfPowerGivesNoPassToANodeWithFiles) {
-  folder_.write("start", "tee -a \"$NODE_DIR/journal\" | " HEARSAY_EXAMPLE_NODE);
+TEST_F(OwnMachine, InRealTimeALossOfPowerGivesNoPass) {
   const Ended ended = hearsay({"run", folder_.write("real.toml", R"(cluster.nodes = 2
 publish = { versions = 1, interval = "500ms" }
-nodes = { time = "real", command = "sh start" }
+nodes = { time = "real", command = ')" HEARSAY_EXAMPLE_NODE R"(' }
 fault = [{ kind = "power-off", nodes = 1, at = "10ms", restart_after = "10ms" }])"),
                                "--repeat=1"},
                               {.folder = folder_.path("")});

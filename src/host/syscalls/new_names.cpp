@@ -1,0 +1,125 @@
+// rename and link, and their forms with folders.
+
+#include <fmt/format.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <fstream>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/file_status.hpp"
+#include "base/unicode.hpp"
+#include "host/mover.hpp"
+#include "host/net/stack.hpp"
+#include "host/proc.hpp"
+#include "host/syscalls/paths.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// An open regular file, and its path below the one that moves.
+using OpenFiles = std::vector<std::pair<std::shared_ptr<File>, std::string>>;
+
+/// Throws CannotRun if the process uses the path in a way that would stay behind.
+void add_open_files(const Machine& machine, Process& process, const fs::path& moved, OpenFiles& all) {
+  const auto refuse_if = [&](bool is_so, std::string_view use) {
+    if (is_so)
+      throw CannotRun(printable(fmt::format(
+          "{} tried to rename {} while it {}, which Hearsay cannot imitate there. Let the server keep both "
+          "paths in {{dir}}, or in one folder that \"private\" in [nodes] names",
+          machine.disk->owner(), short_name_of(moved), use)));
+  };
+  const fs::path self = fmt::format("/proc/{}", process.id());
+  std::error_code error;
+  refuse_if(is_within(fs::read_symlink(self / "cwd", error), moved), "works in that folder");
+  std::ifstream maps(self / "maps");
+  for (std::string line; std::getline(maps, line);)
+    refuse_if(line.contains(" rw-s ") && line.contains('/') && is_within(line.substr(line.find('/')), moved),
+              "has mapped it");
+  for (const fs::path& link : fs::directory_iterator(self / "fd", error)) {
+    const int number = std::stoi(link.filename());
+    const fs::path seen = path_of_descriptor(machine, process, number);
+    if (!is_within(seen, moved) || seen.native().ends_with(" (deleted)")) continue;
+    refuse_if(!fs::is_regular_file(link, error), "has a folder or a pipe open there");
+    refuse_if(read_small_file(self / "fdinfo" / link.filename()).contains("lock:"), "has a lock there");
+    all.emplace_back(process.files.find(process.id(), number), seen.native().substr(moved.native().size()));
+  }
+}
+
+/// /proc no longer shows the paths of these files, so each gets a handle.
+void follow(const Syscall& call, const OpenFiles& files, const fs::path& moved_to) {
+  for (const auto& [file, below] : files)
+    if (Descriptor handle(open(place_of(call.machine, call.process.id(), moved_to.native() + below).c_str(),
+                               O_PATH | O_CLOEXEC));
+        handle)
+      file->moved = std::make_shared<const Descriptor>(std::move(handle));
+}
+
+/// Makes the new name if the kernel cannot.
+SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const NamedPath& to,
+                            Mover::Mode mode) {
+  if (call.machine.disk == nullptr) return SyscallResult::go_on();
+  const Mover mover(*call.machine.disk, root_of(call.process.id()));
+  const std::optional<fs::path> old = seen_path(call, from);
+  const std::optional<fs::path> next = seen_path(call, to);
+  if (!old || !next || !mover.is_needed(*old, *next, mode)) return SyscallResult::go_on();
+  for (const fs::path text : {from.text, to.text}) {
+    if (text.filename() == "." || text.filename() == "..") return SyscallResult::give(-EBUSY);
+    if (!text.has_filename() &&
+        fs::is_regular_file(status_of_name(root_of(call.process.id()) + old->native())))
+      return SyscallResult::give(-ENOTDIR);
+  }
+  if (const int error = mover.check(*old, *next, mode)) return SyscallResult::give(-error);
+  OpenFiles of_old;
+  OpenFiles of_next;
+  for (const auto& process : call.machine.processes) {
+    if (mode != Mover::Mode::link) add_open_files(call.machine, *process, *old, of_old);
+    if (mode == Mover::Mode::exchange) add_open_files(call.machine, *process, *next, of_next);
+  }
+  const int error = mover.move(*old, *next, mode);
+  follow(call, of_old, error == 0 ? *next : *old);
+  follow(call, of_next, error == 0 ? *old : *next);
+  if (error == EXDEV && call.machine.network != nullptr)
+    call.machine.network->lacks(fmt::format(
+        "a hard link from {} to another file system. Keep both names in {{dir}}", short_name_of(*old)));
+  return SyscallResult::give(-error);
+}
+
+/// The old name is copied into the layer as if it changed.
+SyscallResult on_new_name(Syscall& call) {
+  const int number = call.number();
+  const bool has_folders = number != SYS_rename && number != SYS_link;
+  const bool renames = number != SYS_link && number != SYS_linkat;
+  const bool follows = number == SYS_linkat && (call.integer(4) & AT_SYMLINK_FOLLOW) != 0;
+  const NamedPath from = named_path(call, has_folders ? 0 : -1, has_folders ? 1 : 0, follows);
+  const NamedPath to = named_path(call, has_folders ? 2 : -1, has_folders ? 3 : 1, false);
+  const int flags = number == SYS_renameat2 ? call.integer(4) : 0;
+  const Mover::Mode mode = !renames                          ? Mover::Mode::link
+                           : (flags & RENAME_EXCHANGE) != 0  ? Mover::Mode::exchange
+                           : (flags & RENAME_NOREPLACE) != 0 ? Mover::Mode::keep_existing
+                                                             : Mover::Mode::replace;
+  const std::optional<SyscallResult> refusal =
+      before_change(call, to, renames ? Change::replaces : Change::creates)
+          .or_else([&] { return renames ? before_change(call, from, Change::removes) : std::nullopt; })
+          .or_else([&] { return before_change(call, from, Change::attributes); });
+  return refusal ? *refusal : give_new_name(call, from, to, mode);
+}
+
+}  // namespace
+
+SyscallFamily new_name_calls() {
+  using enum OnFiles;
+  return {about_files(HEARSAY_CALL(rename), names, on_new_name),
+          about_files(HEARSAY_CALL(renameat), names, on_new_name),
+          about_files(HEARSAY_CALL(renameat2), names, on_new_name),
+          about_files(HEARSAY_CALL(link), names, on_new_name),
+          about_files(HEARSAY_CALL(linkat), names, on_new_name)};
+}
+
+}  // namespace hearsay::host
