@@ -13,7 +13,9 @@ Tick writes_until(const Fault& fault, const Scenario& scenario) {
   const Tick end = latest_end(fault, scenario.cluster.nodes, 0);
   if (fault.window.every != 0)
     return fault.limit && !fault.is_on_messages
-               ? end + (static_cast<Tick>(std::min<std::uint64_t>(*fault.limit, 1'000)) - 1) *
+               ? end + (static_cast<Tick>(std::min(
+                            *fault.limit, static_cast<std::uint64_t>(kLongest / fault.window.every))) -
+                        1) *
                            fault.window.every
                : std::max(end + fault.window.every, scenario.run.length);
   if (length_of_turn(fault) != kNever) return end;
@@ -24,7 +26,6 @@ Tick writes_until(const Fault& fault, const Scenario& scenario) {
 
 PublishConfig writes_for_faults(const Scenario& scenario, bool has_interval) {
   constexpr Duration kMaxUsual = 200;
-  constexpr Duration kMaxWithInterval = 5'000;
   PublishConfig publish = scenario.publish;
   if (publish.interval == 0) return publish;
   Tick end = 0;
@@ -36,8 +37,7 @@ PublishConfig writes_for_faults(const Scenario& scenario, bool has_interval) {
   const auto short_faults = std::ranges::count_if(
       scenario.faults, [&](const Fault& fault) { return length_of_turn(fault) <= publish.interval; });
   const Duration needed = (end + publish.interval - 1) / publish.interval + short_faults;
-  publish.versions =
-      std::max(publish.versions, static_cast<std::uint64_t>(std::min(needed, kMaxWithInterval)));
+  publish.versions = std::max(publish.versions, static_cast<std::uint64_t>(needed));
   return publish;
 }
 

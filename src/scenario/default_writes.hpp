@@ -6,8 +6,8 @@
 
 namespace hearsay::scenario {
 
-/// Returns `scenario.publish` with enough writes for its faults. Their number is bounded, so they come less
-/// often in a long scenario, unless it `has_interval`.
+/// Returns `scenario.publish` with enough writes for its faults. They come less often in a long scenario,
+/// unless it `has_interval`. Their number may then exceed kMaxVersions.
 PublishConfig writes_for_faults(const Scenario& scenario, bool has_interval);
 
 }  // namespace hearsay::scenario

@@ -197,12 +197,12 @@ ValueType<std::string> domain_name() {
           }};
 }
 
-ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type) {
+ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type, std::size_t min) {
   const std::string allowed = type.allowed + "; or a list of at most 100";
-  return {allowed, [type, allowed](const Node& node) -> ParsedValue<std::vector<std::string>> {
+  return {allowed, [type, allowed, min](const Node& node) -> ParsedValue<std::vector<std::string>> {
             constexpr std::size_t kMax = 100;
             const Array all = node.is<Array>() ? node.array() : Array{node};
-            if (all.empty() || all.size() > kMax) return bad_value(mismatch(allowed, node));
+            if (all.size() < min || all.size() > kMax) return bad_value(mismatch(allowed, node));
             return read_each(type, all);
           }};
 }

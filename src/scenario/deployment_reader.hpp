@@ -26,7 +26,7 @@ ValueType<std::string> restart_policy();
 std::optional<Subnet> subnet_in(std::string_view text);
 
 /// One value of a type, or a list of 1 to 100 of them.
-ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type);
+ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type, std::size_t min = 1);
 
 /// Reads the keys that may differ between groups.
 void read_deployment(Fields& fields, Server& server);

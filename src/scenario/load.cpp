@@ -12,7 +12,9 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/compose/compose.hpp"
+#include "scenario/declared/tables.hpp"
 #include "scenario/decode.hpp"
+#include "scenario/fault_defaults.hpp"
 #include "scenario/gossip_reader.hpp"
 #include "scenario/included.hpp"
 #include "scenario/inherited_expectations.hpp"
@@ -71,6 +73,15 @@ std::optional<Extension> take_extension(Table& tree) {
   return extension;
 }
 
+/// Each file of a chain has its own.
+void check_format(const Table& tree) {
+  const Member* const member = tree.find("format");
+  if (member == nullptr) return;
+  if (const auto reading = declared<TopKeys>().format.type({}).read(member->node); !reading)
+    fail(member->node.where,
+         "\"format\" " + reading.error().why + ". A later release may have written this file");
+}
+
 fs::path identity(const fs::path& path) {
   std::error_code error;
   fs::path canonical = fs::weakly_canonical(path, error);
@@ -108,8 +119,12 @@ class ChainLoader {
     if (is_yaml(path)) return load_compose(path, from);
     const std::string text = read_text_file(path, from, kMaxMebibytesOfScenario);
     Table tree = parse_toml(text, path.string());
+    check_format(tree);
     const bool is_old = has_first_format(path, text, tree);
+    if (!is_old) notify(path, notice_on_age(tree, false));
     if (is_old) upgrade_own_keys(tree);
+    const bool keeps_its_defaults = has_old_heir_ && tree.find("format") != nullptr;
+    has_old_heir_ |= is_old;
     const bool inherits_expect = take_inherit_expect(tree);
     take_services(tree);
     include_files(tree, [&](const std::string& file, const Location& where) {
@@ -127,8 +142,9 @@ class ChainLoader {
       merge(base, std::move(tree));
       tree = std::move(base);
     }
+    if (is_old) notify(path, notice_on_age(tree, true));
     if (is_old) upgrade_defaults(tree);
-    return tree;
+    return keeps_its_defaults ? as_saved(std::move(tree)) : tree;
   }
 
   /// All files that were read. The included ones come last.
@@ -145,6 +161,11 @@ class ChainLoader {
   }
 
  private:
+  void notify(const fs::path& path, const std::string& notice) const {
+    if (!notice.empty() && known_.notify != nullptr)
+      known_.notify(printable(fmt::format("notice: {} {}.", path.string(), notice)));
+  }
+
   /// Each file wins over those that it extends.
   void take_services(Table& tree) {
     const Member* const member = tree.find("services");
@@ -200,6 +221,8 @@ class ChainLoader {
   std::vector<fs::path> chain_;  // Each of these files extends the next one.
   std::vector<fs::path> included_;
   Table services_;
+  bool has_old_heir_ =
+      false;  // One of them has the first format, whose defaults reach no file with a later one.
   bool has_command_ = false;  // One of them replaces the command of a known server.
 };
 

@@ -4,8 +4,10 @@
 #include <array>
 
 #include "base/own_folder_mark.hpp"
+#include "base/read_file.hpp"
 #include "scenario/fault_defaults.hpp"
 #include "scenario/load.hpp"
+#include "scenario/pattern.hpp"
 #include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
 #include "scenario/toml.hpp"
@@ -22,20 +24,50 @@ bool may_be_renamed(std::string_view signature) {
   return std::ranges::contains(kKinds, signature.substr(0, signature.find_first_of(":,")));
 }
 
+/// Earlier releases began the files of `keep` and `shrink` with one of these. Other comments may come first.
+bool has_old_heading(std::string_view text) {
+  static const Pattern heading(
+      R"(^(?:[ \t\r]*(?:#.*)?\n)*# (?:A regression test for this bug: |A regression test\. Its failure no longer|)"
+      R"(The scenario that found the bug of |The smallest failure like ))");
+  return heading.is_in(text);
+}
+
+/// A person may put a scenario of their own into such a folder.
+bool is_saved_with_a_failure(const std::filesystem::path& path) {
+  std::error_code error;
+  const std::filesystem::path file = std::filesystem::canonical(path, error);
+  return is_own_folder(file.parent_path()) && (file.filename().string().starts_with("scenario.toml") ||
+                                               read_file(file.parent_path() / kListOfFiles, error)
+                                                   .contains(' ' + file.filename().string() + '\n'));
+}
+
 }  // namespace
 
 bool has_first_format(const std::filesystem::path& path, std::string_view text, const Table& tree) {
-  std::error_code error;
+  if (const auto format = tree["format"].as<std::int64_t>()) return *format == 1;
+  return tree.find("format") == nullptr && (has_old_heading(text) || is_saved_with_a_failure(path));
+}
+
+std::string notice_on_age(const Table& tree, bool is_old) {
   const auto names_a_bug = [](const Node& each) { return each.table().find("absent") != nullptr; };
-  return tree.find("format") == nullptr &&
-         (text.starts_with("# A regression test for this bug: ") ||
-          text.starts_with("# A regression test. Its failure no longer") ||
-          std::ranges::any_of(tree["expect"].array(), names_a_bug) ||
-          is_own_folder(std::filesystem::canonical(path, error).parent_path()));
+  if (is_old)
+    return tree.find("nodes") == nullptr || tree["nodes"].table().find("pass_env") != nullptr
+               ? ""
+               : "is of an earlier release, whose nodes got all of your shell's environment, and shared your "
+                 "files. If they need that, name it in \"pass_env\" or \"shared\" in [nodes]. pass_env = [] "
+                 "says "
+                 "that they do not";
+  return tree.find("format") == nullptr && tree["run"].table().find("exact_seed") != nullptr &&
+                 std::ranges::any_of(tree["expect"].array(), names_a_bug)
+             ? "has no \"format\", so it gets the defaults of today. If release 0.12 or an earlier one has "
+               "kept "
+               "it, add format = 1, and else format = 2"
+             : "";
 }
 
 /// Release 0.1 had two more keys in [[expect]].
 void upgrade_own_keys(Table& tree) {
+  tree.erase("format");
   tree.set_missing("inherit_expect", false);
   for (Table* expectation : tree.entries_of("expect")) {
     if (may_be_renamed((*expectation)["absent"].text())) expectation->erase("others");

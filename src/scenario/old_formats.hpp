@@ -12,9 +12,13 @@
 
 namespace hearsay::scenario {
 
-/// Whether Hearsay has saved this file without a `format`: it is a kept test, or lies in the folder of a
-/// failure.
+/// Whether the file says so by its `format`. Without one, it must have the mark of an earlier release: its
+/// heading, or its place in the folder of a failure.
 bool has_first_format(const std::filesystem::path& path, std::string_view text, const Table& tree);
+
+/// Returns what may give a file another meaning than it had, as the end of a sentence about it. It may be
+/// empty.
+std::string notice_on_age(const Table& tree, bool is_old);
 
 /// Gives such a file its old meaning. Call the first before the file is laid over the one that it extends,
 /// and the second afterwards.

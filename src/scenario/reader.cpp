@@ -109,9 +109,17 @@ class ScenarioReader {
     std::vector<InputProblem> later;
     read_steps({.opens = scenario_.run.warmup}, later);
     const Member* const publish = top_.find("publish");
-    if (later.empty())
-      scenario_.publish = writes_for_faults(
-          scenario_, publish != nullptr && publish->node.table().find("interval") != nullptr);
+    if (!later.empty()) return;
+    const Member* const interval = publish != nullptr ? publish->node.table().find("interval") : nullptr;
+    const PublishConfig planned = writes_for_faults(scenario_, interval != nullptr);
+    if (planned.versions <= kMaxVersions || interval == nullptr)
+      scenario_.publish = planned;
+    else
+      problems_.push_back(
+          {interval->node.where,
+           fmt::format(
+               R"(with this "interval", clients would make {} writes until the last fault has ended, but the limit is {}; raise it, or set "versions")",
+               planned.versions, kMaxVersions)});
   }
 
   /// Only faults may select nodes by their roles. An action hands its role to the faults that run it.

@@ -55,7 +55,7 @@ struct NodesKeys : KeysWithRoles {
            .may_differ = true});
   TypedKey<std::vector<std::string>> pass_env =
       add("pass_env", KeyRole::start,
-          one_or_more(text_that("the name of a variable, such as \"API_TOKEN\"", is_name_of_variable)),
+          one_or_more(text_that("the name of a variable, such as \"API_TOKEN\"", is_name_of_variable), 0),
           {fmt::format(
                "the variables of your shell that nodes, requests and checkers get. Outside of containers, "
                "they also get each that their command or a file in \"files\" has as $NAME, and these: {}",

@@ -38,11 +38,11 @@ struct TopKeys : KeysWithRoles {
           {"false leaves out the expectations of the file in \"extends\". Otherwise they add up, and one on "
            "the same metric, field and phase replaces the inherited one",
            "true"});
-  TypedKey<std::int64_t> format = add(
-      "format", KeyRole::neutral, whole_number(kFormatOfScenarios, kFormatOfScenarios, kFormatOfScenarios),
-      {"the format of a scenario that Hearsay has written. A later release reads it with the defaults of "
-       "today",
-       "none"});
+  TypedKey<std::int64_t> format =
+      add("format", KeyRole::neutral, whole_number(1, kFormatOfScenarios, kFormatOfScenarios),
+          {"the format of a scenario that Hearsay has written. A later release reads it with the defaults of "
+           "today. 1 gives it those of release 0.12",
+           "none"});
   DeclaredKey services =
       add("services", KeyRole::start, "a table such as { grafana = false, web = { member = false } }",
           {"changes the services of the compose file that this one extends: false leaves "
