@@ -63,7 +63,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
     runner::validate(scenarios.back());
     if (!scenarios.back().missing_secrets.empty()) throw InputError(scenarios.back().missing_secrets);
     note_secrets(scenarios.back());
-    warn_of_other_environment(file);
+    warn_of_other_environment(file, scenarios.back());
     if (scenario::has_containers(scenarios.back().programs)) return;
     for (std::string* command : scenario::commands_in(scenarios.back()))
       *command = checked_command(*command, scenarios.back().programs.folder);

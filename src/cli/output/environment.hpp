@@ -5,14 +5,18 @@
 #include <filesystem>
 #include <string>
 
+#include "scenario/scenario.hpp"
+
 namespace hearsay::cli {
 
 inline constexpr const char* kEnvironmentFile = "environment.digest";
 
-/// The text of that file. It shows no name and no value.
-std::string digest_of_environment();
+/// The text of that file for a scenario: one hash of the variables that all nodes get, and then the name of
+/// each further one that these nodes get, with a hash of its value unless that looks like a secret.
+std::string digest_of_environment(const std::string& toml);
 
-/// Says so if the scenario lies in a folder that was kept under other variables.
-void warn_of_other_environment(const std::filesystem::path& scenario);
+/// Says so if the scenario lies in a folder that was kept under other variables, or if a regression test
+/// lacks one of its `pass_env`.
+void warn_of_other_environment(const std::filesystem::path& file, const scenario::Scenario& scenario);
 
 }  // namespace hearsay::cli

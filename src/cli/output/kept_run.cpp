@@ -48,7 +48,7 @@ std::filesystem::path signature_file_of(std::filesystem::path scenario) {
 /// Returns the files of a folder that need no run.
 std::map<std::string, std::string> files_of_scenario(const std::string& toml, const std::string& signature) {
   std::map<std::string, std::string> files = {{kScenarioFile, toml},
-                                              {kEnvironmentFile, digest_of_environment()}};
+                                              {kEnvironmentFile, digest_of_environment(toml)}};
   if (!signature.empty())
     files[signature_file_of(kScenarioFile)] = scenario::without_secrets(signature, noted_secrets()) + '\n';
   return files;
