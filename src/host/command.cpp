@@ -26,12 +26,12 @@ void add_options(std::vector<std::string>& environment, const std::string& name,
   set_variable(environment, (name + '=').append(before).append(options).append(after));
 }
 
-/// Hearsay would not see a report that a detector writes to a file.
+/// Hearsay would not see a report that a detector writes to a file. A variable also wins over the options
+/// that a program has built in.
 void keep_reports_in_log(std::vector<std::string>& environment) {
   for (const std::string name :
        {"ASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS", "GORACE"})
-    if (variable_in(environment, name).contains("log_path"))
-      add_options(environment, name, "", " log_path=stderr");
+    if (!variable_in(environment, name).empty()) add_options(environment, name, "", " log_path=stderr");
 }
 
 /// Only a backtrace names the function of a panic. The second variable keeps ordinary errors cheap.

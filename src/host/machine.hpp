@@ -91,6 +91,7 @@ struct Machine {
   Boot boot = {};
   bool traps_files = false;
   bool keeps_counters = false;
+  bool needs_each_line = false;
 
   std::shared_ptr<const Container> container = {};
   std::function<pid_t(pid_t)> process_of_server = {};  ///< see NodeSetup
@@ -127,9 +128,10 @@ struct Machine {
   bool has_stopped = false;
 
   bool has_opened_own_file = false;  ///< or may have. Until then, each descriptor has its real times
-  bool creates_files = false;        ///< since the node was last asked
-  bool has_written = false;          ///< a call that still waits has written a part, so a reader may go on
-  int moved_assertions = 0;          ///< how many files of assertions were renamed
+  bool has_opened_assertions = false;
+  bool creates_files = false;  ///< since the node was last asked
+  bool has_written = false;    ///< a call that still waits has written a part, so a reader may go on
+  int moved_assertions = 0;    ///< how many files of assertions were renamed
 
   /// What the last call did in the kernel. Only the next one can see what came of it.
   std::vector<PendingSync> syncs = {};

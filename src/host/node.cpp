@@ -182,6 +182,7 @@ void Node::launch(Tick now) {
   supervisor_->machine().boot = setup_.boot;
   supervisor_->machine().traps_files = setup_.traps_files;
   supervisor_->machine().keeps_counters = setup_.keeps_counters;
+  supervisor_->machine().needs_each_line = setup_.needs_each_line;
   supervisor_->machine().container = setup_.command.container;
   supervisor_->machine().process_of_server = setup_.process_of_server;
   if (setup_.command.container) supervisor_->machine().processes.front()->ids = setup_.command.container->ids;

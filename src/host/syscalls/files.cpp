@@ -66,8 +66,9 @@ std::string text_of_uuid(const RandomBlock& bits) {
 /// gets a number, and that process keeps it.
 void keep_assertions(Machine& machine, const std::string& path, int flags) {
   const bool empties = (flags & O_TRUNC) != 0 || (flags & (O_ACCMODE | O_APPEND)) == O_RDWR;
-  if (empties && (flags & O_CREAT) != 0 && path.starts_with(machine.folder) &&
-      path == assertions_of(machine.folder) &&
+  if (!path.starts_with(machine.folder) || path != assertions_of(machine.folder)) return;
+  machine.has_opened_assertions = true;
+  if (empties && (flags & O_CREAT) != 0 &&
       rename(path.c_str(), fmt::format("{}.{}", path, machine.moved_assertions + 1).c_str()) == 0)
     ++machine.moved_assertions;
 }
@@ -86,6 +87,30 @@ Descriptor open_in_proc(const std::string& path, int flags) {
     return Descriptor(syscall(SYS_openat2, root.number(), seen.c_str(), &how, sizeof how));
   }
   return Descriptor(open(path.c_str(), flags | O_CLOEXEC, 0));
+}
+
+/// A sanitizer or a race detector writes its reports to `log_path`, with the id of the process after it.
+bool is_file_of_reports(const Syscall& call, const std::string& path, int flags) {
+  if ((flags & O_CREAT) == 0 || !path.contains(fmt::format(".{}", call.process.shown_id))) return false;
+  std::ifstream variables(fmt::format("/proc/{}/environ", call.process.id()));
+  for (std::string variable; std::getline(variables, variable, '\0');)
+    for (std::string_view rest = variable; rest.contains("log_path=");) {
+      rest.remove_prefix(rest.find("log_path=") + sizeof "log_path");
+      if (rest.starts_with('"') || rest.starts_with('\'')) rest.remove_prefix(1);
+      if (path.starts_with(std::string(rest.substr(0, rest.find_first_of(" :,\"'"))) + '.')) return true;
+    }
+  return false;
+}
+
+/// Gives the process its standard error once more. If that is the file of the log, it must keep its lines.
+SyscallResult open_standard_error(Syscall& call, int flags) {
+  const std::shared_ptr<File> known = call.process.files.known(STDERR_FILENO);
+  return known && known->kind != File::Kind::plain && !known->is_reopened
+             ? SyscallResult::give(call.add_file(known, flags))
+             : give_file(call, File::Kind::plain,
+                         open_in_proc(path_of_file(call.process.id(), STDERR_FILENO),
+                                      (flags & ~O_TRUNC) | O_APPEND),
+                         flags);
 }
 
 /// gcov adds its counters to a file beside the program's objects. With coverage, it gets the real one.
@@ -143,12 +168,12 @@ SyscallResult on_open(Syscall& call) {
     if (const std::optional<SyscallResult> refusal = mind_opening(call, path, opening)) return *refusal;
     if (const std::optional<std::string> text = text_of_machine(call, path, flags))
       return open_text(call, *text, flags);
-  } else if (path == "/dev/stderr") {
-    // Programs expect a pipe there. But it is the file of the log, which must keep its lines.
-    const std::string log = fmt::format("/proc/{}/fd/2", call.process.id());
-    if (std::error_code error; std::filesystem::is_regular_file(log, error))
-      return give_file(call, File::Kind::plain, open_in_proc(log, (flags & ~O_TRUNC) | O_APPEND), flags);
+  } else if (std::error_code error;
+             path == "/dev/stderr" &&
+             std::filesystem::is_regular_file(path_of_file(call.process.id(), STDERR_FILENO), error)) {
+    return open_standard_error(call, flags);
   }
+  if (is_file_of_reports(call, path, flags)) return open_standard_error(call, flags);
   if (path.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
   const std::string real = real_path(call.machine, path);
   if (real != path) return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);

@@ -17,6 +17,7 @@
 #include "host/syscalls/network/network.hpp"
 #include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
+#include "host/syscalls/terminal.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -95,12 +96,13 @@ template <int Folder, int Path, int Flags, int Result>
 SyscallResult on_status(Syscall& call) {
   const int flags = Flags >= 0 ? call.integer(Flags) : call.number() == SYS_lstat ? AT_SYMLINK_NOFOLLOW : 0;
   const bool is_of_descriptor = Path < 0 || ((flags & AT_EMPTY_PATH) != 0 && call.integer(0) != AT_FDCWD);
-  if (is_of_descriptor && !call.machine.has_opened_own_file) return SyscallResult::go_on();
+  if (is_of_descriptor && !call.machine.has_opened_own_file && !call.machine.needs_each_line)
+    return SyscallResult::go_on();
   const NamedPath named = named_path(call, Folder, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
   if (Path >= 0 && named.text.empty() && (flags & AT_EMPTY_PATH) == 0) return SyscallResult::go_on();
   const bool is_new_form = call.number() == SYS_statx;
-  std::optional<struct statx> is =
-      own_status(call, named, is_new_form ? static_cast<unsigned>(call.argument(3)) : 0);
+  std::optional<struct statx> is = named.text.empty() ? status_of_terminal(call, named.folder) : std::nullopt;
+  if (!is) is = own_status(call, named, is_new_form ? static_cast<unsigned>(call.argument(3)) : 0);
   if (!is) return SyscallResult::go_on();
   if (call.machine.container && is->stx_uid == geteuid()) is->stx_uid = is->stx_gid = 0;  // as it maps us
   is_new_form ? call.put(Result, *is) : call.put(Result, in_old_form(*is));

@@ -9,6 +9,7 @@
 
 #include "base/check.hpp"
 #include "base/row.hpp"
+#include "host/syscalls/terminal.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -37,11 +38,11 @@ std::vector<TrappedCall> with_families(std::vector<TrappedCall> table,
 
 const std::vector<TrappedCall>& trapped_calls(bool has_network) {
   using Kind = SyscallFamily;
-  static const std::vector<TrappedCall> plain =
-      with_families({}, {ROW(time_calls), ROW(timer_calls), ROW(futex_calls), ROW(file_calls),
-                         ROW(disk_calls), ROW(path_calls), ROW(new_name_calls), ROW(status_calls),
-                         ROW(lock_calls), ROW(stream_calls), ROW(poll_calls), ROW(socket_calls),
-                         ROW(thread_calls), ROW(signal_calls), ROW(identity_calls), ROW(random_calls)});
+  static const std::vector<TrappedCall> plain = with_families(
+      {}, {ROW(time_calls), ROW(timer_calls), ROW(futex_calls), ROW(file_calls), ROW(disk_calls),
+           ROW(path_calls), ROW(new_name_calls), ROW(status_calls), ROW(lock_calls), ROW(stream_calls),
+           ROW(poll_calls), ROW(socket_calls), ROW(thread_calls), ROW(signal_calls), ROW(identity_calls),
+           ROW(random_calls), ROW(terminal_calls)});
   static const std::vector<TrappedCall> with_network =
       with_families(plain, {ROW(network_socket_calls), ROW(network_option_calls), ROW(network_byte_calls),
                             ROW(network_watch_calls), ROW(network_machine_calls), ROW(network_owner_calls),
@@ -59,6 +60,7 @@ bool is_quiet(const Machine& machine, const TrappedCall& row, const seccomp_data
   const bool has_network = machine.network != nullptr;
   const auto argument = [&](int which) { return static_cast<int>(call.args[which]); };
   if (call.nr == SYS_fcntl) return argument(1) == F_SETLKW || argument(1) == F_OFD_SETLKW;
+  if (call.nr == SYS_ioctl) return asks_about_terminal(argument(1));
   if (row.is_write && !has_network)
     return !machine.traps_files && argument(0) != STDOUT_FILENO && argument(0) != STDERR_FILENO;
   if (row.files == OnFiles::none || (row.files == OnFiles::names && has_network)) return false;

@@ -16,6 +16,7 @@
 
 #include "host/syscalls/network/interfaces.hpp"
 #include "host/syscalls/network/network.hpp"
+#include "host/syscalls/terminal.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -280,6 +281,7 @@ SyscallResult count_bytes(Syscall& call, File& file) {
 }
 
 SyscallResult on_ioctl(Syscall& call) {
+  if (asks_about_terminal(call.integer(1))) return on_terminal(call);
   return call.integer(1) == FIONREAD || call.integer(1) == SIOCOUTQ ? for_socket<count_bytes>(call)
                                                                     : ask_about_interfaces(call);
 }
@@ -321,9 +323,11 @@ Nanos timeout_of(const File& file, int option) {
 }
 
 SyscallFamily network_option_calls() {
+  std::vector<std::uint32_t> requests = {FIONREAD, SIOCOUTQ};
+  requests.append_range(kQuestionsAboutTerminals);
   return {{HEARSAY_CALL(setsockopt), for_socket<set_option>},
           {HEARSAY_CALL(getsockopt), for_socket<get_option>},
-          {HEARSAY_CALL(ioctl), on_ioctl, {1, {FIONREAD, SIOCOUTQ}, false, SIOCADDRT & ~0xFFU}}};
+          {HEARSAY_CALL(ioctl), on_ioctl, {1, requests, false, SIOCADDRT & ~0xFFU}}};
 }
 
 }  // namespace hearsay::host

@@ -19,7 +19,10 @@ namespace {
 
 SyscallResult give_socket(Syscall& call, std::shared_ptr<net::Socket> made, int flags,
                           File::Options options = {}) {
-  if (!made) return SyscallResult::give(-ENFILE);
+  if (!made) {
+    call.machine.network->lacks(fmt::format("room for more than {} sockets", net::Stack::kMaxSockets));
+    return SyscallResult::give(-ENFILE);
+  }
   made->report_to(call.machine.has_news);
   Descriptor ours(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | (flags & SOCK_NONBLOCK), 0));
   const auto file = std::make_shared<File>(File{.kind = File::Kind::network,

@@ -1,0 +1,100 @@
+#include "host/syscalls/terminal.hpp"
+
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <string>
+
+#include "host/disk.hpp"
+#include "host/dotnet_runtime.hpp"
+#include "host/elf_file.hpp"
+#include "host/syscalls/paths.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// What decides whether a program keeps its standard output in a buffer.
+enum class Buffering : std::uint8_t {
+  by_c_library,
+  by_attributes,  ///< Ruby and Perl ask for those of a terminal.
+  none,           ///< The runtime writes each line, and would only log in another form to a terminal.
+};
+
+Buffering buffering_in(const ElfFile& program) {
+  const std::string symbols = program.contents(".dynstr");
+  const auto has_any = [&](std::initializer_list<std::string_view> words) {
+    return std::ranges::any_of(words, [&](std::string_view word) { return symbols.contains(word); });
+  };
+  if (has_any({"ruby_run_node", "perl_run"})) return Buffering::by_attributes;
+  return has_any({"Py_BytesMain", "Py_Main", "libnode.so", "_ZN2v88internal", "JLI_Launch", "enif_make_atom"})
+             ? Buffering::none
+             : Buffering::by_c_library;
+}
+
+Buffering buffering_of(const Process& process) {
+  return process.is_go || runs_dotnet(process.id()) ? Buffering::none
+                                                    : read_once<Buffering, buffering_in>(process.id());
+}
+
+bool is_of_assertions(const Syscall& call, int descriptor) {
+  const Machine& machine = call.machine;
+  return machine.has_opened_assertions && machine.disk != nullptr &&
+         path_of_descriptor(machine, call.process, descriptor)
+             .native()
+             .starts_with(assertions_of(machine.folder));
+}
+
+/// A wrapper may read a pipe.
+bool is_needed_output(const Syscall& call, int descriptor, bool may_be_pipe) {
+  const std::shared_ptr<File> file = call.process.files.known(descriptor);
+  return call.machine.needs_each_line && descriptor == STDOUT_FILENO && file &&
+         (file->kind == File::Kind::output || (may_be_pipe && file->kind == File::Kind::pollable));
+}
+
+}  // namespace
+
+std::optional<struct statx> status_of_terminal(Syscall& call, int descriptor) {
+  constexpr std::uint32_t kMajorOfPseudoTerminals = 136;
+  const bool asserts = is_of_assertions(call, descriptor);
+  if ((!asserts && !is_needed_output(call, descriptor, true)) ||
+      buffering_of(call.process) != Buffering::by_c_library)
+    return {};
+  if (asserts) call.machine.disk->uses.flushes_assertions = true;
+  struct statx is = {};
+  if (statx(AT_FDCWD, path_of_file(call.process.id(), descriptor).c_str(), 0, STATX_BASIC_STATS, &is) != 0)
+    return {};
+  is.stx_mode = S_IFCHR | S_IRUSR | S_IWUSR;
+  is.stx_rdev_major = kMajorOfPseudoTerminals;
+  return is;
+}
+
+bool asks_about_terminal(int request) {
+  return std::ranges::contains(kQuestionsAboutTerminals, static_cast<std::uint32_t>(request));
+}
+
+/// musl asks for the size. A program in C asks for the attributes of its output to choose colours and
+/// formats, so it gets the true answer.
+SyscallResult on_terminal(Syscall& call) {
+  constexpr std::size_t kBytesOfAttributes = 36;
+  const int descriptor = call.integer(0);
+  const bool asks_for_size = call.integer(1) == TIOCGWINSZ;
+  if (is_of_assertions(call, descriptor))
+    call.machine.disk->uses.flushes_assertions = true;
+  else if (!is_needed_output(call, descriptor, false) ||
+           buffering_of(call.process) != (asks_for_size ? Buffering::by_c_library : Buffering::by_attributes))
+    return SyscallResult::go_on();
+  asks_for_size ? call.put(2, winsize{24, 80, 0, 0}) : call.put(2, std::array<char, kBytesOfAttributes>{});
+  return SyscallResult::give(0);
+}
+
+SyscallFamily terminal_calls() {
+  return {{HEARSAY_CALL(ioctl),
+           on_terminal,
+           {1, {kQuestionsAboutTerminals.begin(), kQuestionsAboutTerminals.end()}}}};
+}
+
+}  // namespace hearsay::host
