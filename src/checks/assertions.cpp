@@ -17,6 +17,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
+#include "checks/unseen.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
@@ -79,7 +80,6 @@ class Assertions final : public Check {
 
   /// A line without a hit only declares its assertion.
   void take(const Json& assertion, const std::string& details, const history::Assertion& line) {
-    constexpr std::size_t kMax = 10'000;
     constexpr std::size_t kKeptOfMessage = 400;
     const std::string whole = assertion.at("message").get<std::string>();
     const std::string message = whole.substr(0, kKeptOfMessage);
@@ -91,11 +91,8 @@ class Assertions final : public Check {
       return doubt(line, "of the unknown type " + quoted_output(type));
     const bool holds = is_hit && (is_place || assertion.at("condition").get<bool>());
     if (type == "sometimes" || (is_place && assertion.value("must_hit", false))) {
-      if (sometimes_.size() == kMax && !sometimes_.contains(message))
-        return doubt(line, "beyond the limit of 10,000 different ones");
       sometimes_[message] |= holds;
-    } else if (is_hit && holds == is_place && messages_.size() < kMax &&
-               messages_.insert(unmasked(whole)).second) {
+    } else if (is_hit && holds == is_place && messages_.insert(unmasked(whole)).second) {
       metrics::Finding finding = finding_of(assertion, details, message, is_place, line);
       finding.mark = unmasked(whole);
       found_.add(kViolations, std::move(finding));
@@ -125,16 +122,12 @@ class Assertions final : public Check {
   }
 
   void doubt(const history::Assertion& line, const std::string& why) {
-    if (std::exchange(has_doubt_, true)) return;
-    const std::string text = fmt::format("node {} wrote an assertion {}", line.node, why);
-    found_.cannot_judge(kViolations, text);
-    found_.add(kWarning, {.text = "not checked: " + text, .kind = kUnreadAssertion, .node = line.node});
+    note_unseen(found_, scenario_, kViolations, fmt::format("node {} wrote an assertion {}", line.node, why));
   }
 
   std::set<std::string> messages_;  // of those that are broken
   std::map<std::string, bool> sometimes_;
   bool has_any_ = false;
-  bool has_doubt_ = false;
 };
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "checks/judging/flood.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
+#include "checks/unseen.hpp"
 
 namespace hearsay::checks {
 
@@ -72,7 +73,7 @@ bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& found) const {
   const std::string error = history_.filter_errors().open_error(kind.request);
   if (error.empty()) return false;
   for (const MetricSpec& metric : kind.metrics) found.cannot_judge(metric.name, error);
-  found.description_error = error;
+  note_unseen(found, error);
   return true;
 }
 

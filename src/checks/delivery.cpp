@@ -15,6 +15,7 @@
 #include "checks/judging/excusing.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
+#include "checks/unseen.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::checks {
@@ -103,26 +104,31 @@ class Delivery final : public Check {
                                       .scope = history_.required_writes().scope_of(index, lack.unshown)};
     const MetricSpec& metric = *metric_named(finding.scope.is_repairable ? kMissing : kGone);
     std::vector<history::Excuse> excuses;
-    std::ranges::remove_copy_if(history_.excuses().all(), std::back_inserter(excuses),
-                                &history::Excuse::has_rejoined);
+    std::ranges::remove_copy_if(
+        history_.excuses().all(), std::back_inserter(excuses), [this](const history::Excuse& each) {
+          return each.has_rejoined ||
+                 (each.cause == history::Excuse::Cause::lost_data && !may_lose_unsynced_writes(scenario_));
+        });
     return status_of_count(1, metric, context_.scenario) == FindingStatus::fails &&
            excuses_for(finding, excuses).empty();
   }
 
   void note_unshown(NodeId node, std::size_t versions, metrics::ProgramResult& found) const {
     const Tick started = context_.history.lifecycles().of(node).started;
-    found.description_error = fmt::format(
-        R"(node {} {} at {}, and has not shown {} since. This "read" cannot tell whether the node has {}. Poll it with "every" in "read", or let the node log what it loads{})",
-        node, started > 0 ? "restarted" : "lost its subscription",
-        format_time(started > 0 ? started : observed_.holder(node).blind_until),
-        format_count(versions, "older write"), versions == 1 ? "it" : "them",
-        started > 0 ? ". If it keeps its data in memory, set durable = false in [nodes]" : "");
+    note_unseen(
+        found,
+        fmt::format(
+            R"(node {} {} at {}, and has not shown {} since. This "read" cannot tell whether the node has {}. Poll it with "every" in "read", or let the node log what it loads{})",
+            node, started > 0 ? "restarted" : "lost its subscription",
+            format_time(started > 0 ? started : observed_.holder(node).blind_until),
+            format_count(versions, "older write"), versions == 1 ? "it" : "them",
+            started > 0 ? ". If it keeps its data in memory, set durable = false in [nodes]" : ""));
     for (const std::string_view metric : {kGone, kMissing})
       found.cannot_judge(metric, "a node has not shown its older writes");
   }
 
   void note_ambiguity(metrics::ProgramResult& found) const {
-    found.description_error = context_.history.ambiguity();
+    note_unseen(found, context_.history.ambiguity());
     for (const std::string_view metric : {kGone, kMissing})
       found.cannot_judge(metric, "the description may hide a lost write");
   }

@@ -189,8 +189,6 @@ inline const metrics::FindingKind kStrayNumber = {"stray-number", "a pattern sho
 inline const metrics::FindingKind kNotFormed = {"not-formed",
                                                 "clients should begin only when the cluster has formed"};
 inline const metrics::FindingKind kBusyLoop = {"busy-loop", "a node should wait while it has nothing to do"};
-inline const metrics::FindingKind kUnreadAssertion = {
-    "unread-assertion", "each line of the assertion file should be a short JSON object"};
 inline const metrics::FindingKind kUnseenDeath = {"unseen-death",
                                                   "a pattern should match the lines that report a dead node"};
 inline const metrics::FindingKind kOwnUnseen = {"own-unseen",

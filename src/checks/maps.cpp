@@ -15,6 +15,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
 #include "checks/key_history.hpp"
+#include "checks/returning_values.hpp"
 #include "history/newcomers.hpp"
 
 namespace hearsay::checks {
@@ -30,6 +31,9 @@ class Maps final : public Check {
         std::holds_alternative<history::Operation>(record) ||
         std::holds_alternative<history::EarlierWritesAwaited>(record))
       is_right_.reset();
+    if (const auto* sample = std::get_if<history::Sample>(&record);
+        sample != nullptr && history_.phase().phase < history::Phase::end)
+      returning_.take(*sample);
   }
 
   Tick settles() const override {
@@ -51,6 +55,14 @@ class Maps final : public Check {
         has_judged |= bound.size() > (required_.predates_end(*last) ? 1U : 0U);
         if (!bound.empty()) broken = judge(name, *last, bound, found);
       }
+      if (const auto back = returning_.findings().find(name);
+          back != returning_.findings().end() && broken.empty()) {
+        found.add(kUndone, back->second);
+        continue;
+      }
+      if (broken.empty() && returning_.doubtful_keys().contains(name))
+        undoing.add(
+            [name = name] { return fmt::format("an old value of key {} was back for a while", name); });
       const ByValues served = by_values(key, nodes);
       const auto differs = [name = name] { return fmt::format("nodes differ in key {}", name); };
       if (served.size() > 1 && broken != kDiverged) differing.add(differs);
@@ -290,51 +302,51 @@ class Maps final : public Check {
 
   const history::Entries& entries_;
   history::RequiredWrites required_ = history_.required_writes();
+  ReturningValues returning_{history_};
   mutable std::optional<bool> is_right_;  // nothing: something has changed
 };
 
 }  // namespace
 
 Kind maps() {
-  return {
-      .name = "maps",
-      .metrics =
-          {{.name = kDiverged,
-            .meaning = "keys of a map for which live nodes serve different values at the end of the run",
-            .plain = "all nodes serve the same values",
-            .gravity = 1,
-            .may_mend = true,
-            .timeline = MetricSpec::TimelineKind::version,
-            .title = "Nodes serve different values",
-            .breach = "nodes differ in",
-            .item = "key",
-            .word = "converged",
-            .is_symptom = true,
-            .state = MetricSpec::State::seen},
-           {.name = kUndone,
-            .meaning =
-                "resurrected values: keys that end with an overwritten or deleted value, or lose their value",
-            .plain = "no write or delete is undone",
-            .gravity = 2,
-            .may_mend = true,
-            .timeline = MetricSpec::TimelineKind::version,
-            .title = "A write or a delete is undone",
-            .breach = "a write is undone in",
-            .item = "key"},
-           {.name = kMisordered,
-            .meaning = "the same as \"undone\", after a fault has skewed a clock",
-            .plain = "clock skew undoes no write",
-            .zero = MetricSpec::Zero::wished,
-            .timeline = MetricSpec::TimelineKind::version,
-            .title = "A wrong clock undoes a write"}},
-      .applies =
-          [](const scenario::Scenario& scenario) {
-            return scenario::is_map(scenario) && scenario.publish.versions > 0;
-          },
-      .needs = "no key is overwritten; this needs a server whose \"write\" in [nodes] has {key}",
-      .make = make<Maps>,
-      .subject = "keys that differ or come back",
-      .request = "read"};
+  return {.name = "maps",
+          .metrics = {{.name = kDiverged,
+                       .meaning =
+                           "keys of a map for which live nodes serve different values at the end of the run",
+                       .plain = "all nodes serve the same values",
+                       .gravity = 1,
+                       .may_mend = true,
+                       .timeline = MetricSpec::TimelineKind::version,
+                       .title = "Nodes serve different values",
+                       .breach = "nodes differ in",
+                       .item = "key",
+                       .word = "converged",
+                       .is_symptom = true,
+                       .state = MetricSpec::State::seen},
+                      {.name = kUndone,
+                       .meaning = "resurrected values: keys that end with an overwritten or deleted value, "
+                                  "lose their value, or go back to an overwritten one on some node",
+                       .plain = "no write or delete is undone",
+                       .gravity = 2,
+                       .may_mend = true,
+                       .timeline = MetricSpec::TimelineKind::version,
+                       .title = "A write or a delete is undone",
+                       .breach = "a write is undone in",
+                       .item = "key"},
+                      {.name = kMisordered,
+                       .meaning = "the same as \"undone\", after a fault has skewed a clock",
+                       .plain = "clock skew undoes no write",
+                       .zero = MetricSpec::Zero::wished,
+                       .timeline = MetricSpec::TimelineKind::version,
+                       .title = "A wrong clock undoes a write"}},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario::is_map(scenario) && scenario.publish.versions > 0;
+              },
+          .needs = "no key is overwritten; this needs a server whose \"write\" in [nodes] has {key}",
+          .make = make<Maps>,
+          .subject = "keys that differ or come back",
+          .request = "read"};
 }
 
 }  // namespace hearsay::checks

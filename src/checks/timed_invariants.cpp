@@ -9,6 +9,7 @@
 #include "base/formatting.hpp"
 #include "checks/bounds.hpp"
 #include "checks/invariants.hpp"
+#include "checks/unseen.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -46,7 +47,7 @@ class TimedInvariants final : public Check {
 
   void finish(metrics::ProgramResult& found) const override {
     bounds_.report(kMetric, found);
-    if (!kWarns && !unknown_.empty()) found.description_error = unknown_.begin()->second;
+    if (!kWarns && !unknown_.empty()) note_unseen(found, unknown_.begin()->second);
     if (!why_unsure_.empty()) found.cannot_judge(kMetric, why_unsure_);
     for (const auto& [asked, finding] : silences_) found.cannot_judge(kMetric, why_silent(asked));
   }

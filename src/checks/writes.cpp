@@ -15,6 +15,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
+#include "checks/unseen.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -50,10 +51,8 @@ class Writes final : public Check {
     const std::uint64_t all =
         context_.scenario.publish.versions - failed_deletes_.size();  // the key may have been absent
     if (failed_deletes_.size() > 3 && !has_deleted_ && taken > 0)
-      found.add(kWarning,
-                {.text = fmt::format("\"delete\" in [nodes] failed {} times, and never succeeded: {}",
-                                     failed_deletes_.size(), failed_deletes_.back().error),
-                 .kind = kCommandFails});
+      note_unseen(found, fmt::format("\"delete\" in [nodes] failed {} times, and never succeeded: {}",
+                                     failed_deletes_.size(), failed_deletes_.back().error));
     found.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
                                taken < all ? 1 : 0};
     if (taken == all) return;

@@ -26,8 +26,6 @@ std::string AssertionFile::follow(const std::string& path, Part& part, bool is_o
   struct stat file = {};
   if (bytes_ > kMaxBytes || stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode)) return "";
   const auto size = static_cast<std::size_t>(file.st_size);
-  if (is_over && size == 0 && path == path_)
-    return "their file is empty: the program may keep them in a buffer, and should flush each line";
   if (size < part.offset) part.offset = 0;
   std::string bytes(std::min(size - part.offset, kMaxBytes + 1 - bytes_), '\0');
   if (!bytes.empty())
@@ -51,6 +49,11 @@ std::string AssertionFile::follow(const std::string& path, Part& part, bool is_o
     rest.remove_prefix(end + 1);
   }
   return bytes_ > kMaxBytes ? "they have more than 64 MiB" : limit;
+}
+
+bool AssertionFile::is_empty() const {
+  struct stat file = {};
+  return stat(path_.c_str(), &file) == 0 && S_ISREG(file.st_mode) && file.st_size == 0;
 }
 
 void AssertionFile::remove() {

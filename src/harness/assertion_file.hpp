@@ -37,6 +37,9 @@ class AssertionFile {
 
   bool was_seen() const { return was_seen_; }
 
+  /// Whether the present life of the node has made the file, and has written nothing to it.
+  bool is_empty() const;
+
   /// The next life of the node begins without a file.
   void remove();
 

@@ -75,9 +75,9 @@ class Cluster {
     /// One of its threads has written a line that may belong to a trace. Only servers tell this.
     virtual void printed(NodeId /*node*/, const host::TraceLine& /*line*/) {}
 
-    /// A line of its file of assertions; or the limit because of which some are not read.
+    /// A line of its file of assertions; or why some are not read.
     virtual void asserted(NodeId /*node*/, std::string_view /*line*/) {}
-    virtual void asserted_too_much(NodeId /*node*/, const std::string& /*limit*/) {}
+    virtual void asserted_unseen(NodeId /*node*/, const std::string& /*limit*/) {}
 
     /// It has worked without having got a line. In real time that is known only if it wrote something.
     virtual void woke(NodeId /*node*/) {}
@@ -229,6 +229,9 @@ class Cluster {
 
   /// Lets the programs work that have something to do. Returns the steps of work.
   std::uint64_t run(Listener& listener);
+
+  /// Whether the output of a server ends in the middle of a line, and that is no prompt.
+  bool ends_within_a_line(NodeId node) const;
 
   /// Tells the lines that programs have logged or asserted, and that `run` has not told yet.
   void flush_logs(Listener& listener);

@@ -134,7 +134,11 @@ void Cluster::tell_log(NodeId node, std::string_view line, bool is_about_reads, 
 void Cluster::tell_assertions(NodeId node, bool is_over, Listener& listener) {
   const std::string limit =
       all_[node].assertions.follow(is_over, [&](std::string_view line) { listener.asserted(node, line); });
-  if (!limit.empty()) listener.asserted_too_much(node, limit);
+  if (!limit.empty()) listener.asserted_unseen(node, limit);
+  if (is_over && all_[node].assertions.is_empty() && !all_[node].disk->uses.flushes_assertions)
+    listener.asserted_unseen(node,
+                             "their file is empty, so they may wait in a buffer. Let the program flush each "
+                             "line, and write the line {} at its start");
 }
 
 std::uint64_t Cluster::run(NodeId node, Listener& listener) {
@@ -232,6 +236,11 @@ Stacks Cluster::dump_stacks(NodeId node) try {
   return stacks;
 } catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
   return {};
+}
+
+bool Cluster::ends_within_a_line(NodeId node) const {
+  const std::string_view rest = options_.has_network && runs(node) ? program(node).standard().untaken() : "";
+  return !rest.empty() && !std::string_view(" >:$#?").contains(rest.back());
 }
 
 void Cluster::flush_logs(Listener& listener) {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "checks/finding_kinds.hpp"
 #include "gossip/engine/finish.hpp"
 #include "workload/kinds.hpp"
 
@@ -150,8 +151,8 @@ Duration add_doubt(const VersionHistory& spread, const metrics::CommitCounter& c
       earliest[index] = std::max({earliest[index], overwritten->second, version.published});
     const bool is_by_kill =
         complete != kNever && complete > version.last_learned && overwritten == by_instant.end();
-    if (complete == kNever || is_by_kill || earliest[index] >= complete ||
-        earliest[index] > version.published + deadline)
+    if (complete == kNever || is_by_kill || (spread.is_unseen[index] && version.committed == kNever) ||
+        earliest[index] >= complete || earliest[index] > version.published + deadline)
       continue;
     version.earliest = earliest[index];
     precision = std::max(precision, complete - earliest[index]);
@@ -168,8 +169,7 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
   metrics::Outcome outcome = engine::finish(scenario, books.network, books.commit_counter, end, interrupted);
   std::erase_if(outcome.versions, [&](const metrics::VersionRecord& version) {
     const auto index = static_cast<VersionIndex>(version.version - 1);
-    return found.cut_short || spread.is_ambiguous || !spread.acknowledged[index] ||
-           (spread.is_unseen[index] && version.committed == kNever);
+    return found.cut_short || spread.is_ambiguous || !spread.acknowledged[index];
   });
   found.precision = add_doubt(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = found.precision;
@@ -182,6 +182,24 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
   outcome.programs = std::move(found);
   books.events.tell();
   return outcome;
+}
+
+void apply_findings(std::span<const metrics::Finding> findings, const std::vector<bool>& is_unseen,
+                    std::vector<metrics::VersionRecord>& versions) {
+  std::map<Version, const metrics::Finding*> losses;
+  for (const metrics::Finding& each : findings)
+    if ((each.metric == checks::kMissing || each.metric == checks::kGone) && each.mark != checks::kMarkOfSums)
+      losses.emplace(each.version, &each);
+  std::erase_if(versions, [&](const metrics::VersionRecord& each) {
+    return is_unseen[each.version - 1] && each.committed == kNever && !losses.contains(each.version);
+  });
+  for (metrics::VersionRecord& each : versions)
+    if (const auto loss = losses.find(each.version); loss != losses.end() && each.committed != kNever) {
+      each.end = metrics::VersionEnd::lost;
+      each.committed = each.earliest = kNever;
+      each.holding -=
+          static_cast<std::uint32_t>(std::min<std::uint64_t>(each.holding, loss->second->lacking));
+    }
 }
 
 }  // namespace hearsay::harness

@@ -27,4 +27,9 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
                             const RunAccounts& books, Tick end, bool interrupted,
                             metrics::ProgramResult found);
 
+/// Makes the records of `outcome_of` final. A write that nodes lack in the end is lost, also if it had
+/// reached all of them before. Any other that `is_unseen` counts only if it has committed.
+void apply_findings(std::span<const metrics::Finding> findings, const std::vector<bool>& is_unseen,
+                    std::vector<metrics::VersionRecord>& versions);
+
 }  // namespace hearsay::harness

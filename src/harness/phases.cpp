@@ -182,7 +182,7 @@ class Phases : private AfterTheRead {
     const bool is_explained = found.count_of(checks::kCrashes) > 0 ||
                               (scenario::has_containers(scenario_.programs) &&
                                world_.client().do_writes_fail() && found.count_of(checks::kBroken) > 0);
-    world_.finish(why_broken_off(), std::bind_front(&SecondRuns::without, &second_runs_));
+    world_.finish(outcome, why_broken_off(), std::bind_front(&SecondRuns::without, &second_runs_));
 
     outcome.interrupted |= interrupted_ || observer_.interrupted();
     return {std::move(outcome), is_explained ? "" : std::move(why_blind), world_.client().do_writes_fail(),

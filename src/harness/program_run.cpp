@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <optional>
 
+#include <fmt/format.h>
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
 #include "checks/judging/judge.hpp"
+#include "checks/unseen.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "faults/played.hpp"
@@ -304,16 +306,14 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
         return each.effect != scenario::Effect::settles &&
                (has_fallen() ? each.window.at > fell_at_ : control_.is_settling());
       }));
-  metrics::Outcome outcome =
-      outcome_of(scenario_, timeline_.spread(found_.findings),
-                 {network_, commit_counter_, observer_, events_}, end, interrupted, found_);
+  VersionHistory spread = timeline_.spread(found_.findings);
+  metrics::Outcome outcome = outcome_of(scenario_, spread, {network_, commit_counter_, observer_, events_},
+                                        end, interrupted, found_);
+  is_unseen_ = std::move(spread.is_unseen);
+  is_whole_ = is_whole;
   outcome.world =
       std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
   found_.precision = outcome.programs.value().precision;
-  checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
-  if (is_whole)
-    uncounted.add([] { return ""; }, history_.observed_versions().acknowledged() - outcome.versions.size());
-  uncounted.report(found_);
   transport_->complete(outcome);
   return outcome;
 }
@@ -341,10 +341,32 @@ void ProgramRun::take_stacks(NodeId node) {
   cluster_.kill(node, false);
 }
 
-void ProgramRun::finish(const std::string& why_broken_off, const checks::RunWithout& run_without) {
+void ProgramRun::count_writes(metrics::Outcome& outcome) {
+  apply_findings(found_.findings, is_unseen_, outcome.versions);
+  checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
+  if (is_whole_)
+    uncounted.add([] { return ""; }, history_.observed_versions().acknowledged() - outcome.versions.size());
+  uncounted.report(found_);
+}
+
+void ProgramRun::note_cut_logs() {
+  for (NodeId node = 0; scenario_.programs.checks.has("forbid") && node < cluster_.nodes(); ++node)
+    if (cluster_.ends_within_a_line(node))
+      checks::note_unseen(
+          found_, scenario_, checks::kForbidden,
+          fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
+                      "wait in a buffer. Let the server flush each line",
+                      node));
+}
+
+void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken_off,
+                        const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
+  if (why_broken_off.empty()) note_cut_logs();
   checks_.finish(why_broken_off);
   checks::apply_excuses(scenario_, observer_, history_.excuses().all(), run_without, found_);
+  checks::note_blackout(scenario_, found_);
+  count_writes(outcome);
   if (!checks::mistakes_in(found_).empty()) {
     const StuckReads stuck = scenario_.programs.server ? stuck_reads_in(cluster_) : StuckReads();
     if (why_broken_off.empty() || has_waited_) note_silent_nodes();
@@ -355,9 +377,8 @@ void ProgramRun::finish(const std::string& why_broken_off, const checks::RunWith
   }
   checks_.count();
   transport_->conclude(found_);
-  if (found_.description_error.empty() && checks::mistakes_in(found_).empty() &&
-      history_.observed_versions().versions() > 0)
-    found_.description_error = cluster_.why_faults_took_too_little();
+  if (checks::mistakes_in(found_).empty() && history_.observed_versions().versions() > 0)
+    checks::note_unseen(found_, cluster_.why_faults_took_too_little());
   for (NodeId node = 0; inspector_.is_on() && node < cluster_.nodes(); node = cluster_.end_of_machine(node))
     if (const host::Disk* const disk = cluster_.disk(node)) inspector_.add_files(node, disk->list());
   found_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);

@@ -49,13 +49,13 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
 
   // ---- Rounds.
 
-  /// Whether a step has ended the round. Then call `end_round`, which heals the faults and holds the clients.
   /// Kills all nodes at once, and starts them again on their disks.
   void restart_all() {
     for (NodeId node = 0; node < cluster_.nodes(); ++node) control_.kill(node, false);
     for (NodeId node = 0; node < cluster_.nodes(); ++node) control_.restart(node);
   }
 
+  /// Whether a step has ended the round. Then call `end_round`, which heals the faults and holds the clients.
   bool is_settling() const { return control_.is_settling(); }
   void end_round();
 
@@ -116,8 +116,10 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   /// Steps after `conclude` make the last writes, once the phase says so.
   const workload::LastWrites& last_writes() const { return last_writes_; }
 
-  /// Ends the run, and completes what it found. `why_broken_off` is empty if it has done all that it should.
-  void finish(const std::string& why_broken_off, const checks::RunWithout& run_without);
+  /// Ends the run, and completes what it found, and the writes of the outcome of `conclude`. `why_broken_off`
+  /// is empty if it has done all that it should.
+  void finish(metrics::Outcome& outcome, const std::string& why_broken_off,
+              const checks::RunWithout& run_without);
 
  private:
   void note(const history::NodeChange& change);
@@ -134,6 +136,8 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   void note_build(NodeId node);
   void note_silent_nodes();
   void take_stacks(NodeId node);
+  void note_cut_logs();
+  void count_writes(metrics::Outcome& outcome);
 
   void look();
 
@@ -149,7 +153,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   void asserted(NodeId node, std::string_view line) override {
     history_.add(history::Assertion{now(), node, line});
   }
-  void asserted_too_much(NodeId node, const std::string& limit) override;
+  void asserted_unseen(NodeId node, const std::string& limit) override;
   void woke(NodeId node) override { transport_->woke(node); }
   void looped(NodeId node, const host::BusyLoop& loop) override;
   void ended(NodeId node, const ProcessExit& exit) override;
@@ -193,11 +197,13 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   Tick deadline_ = scenario::last_deadline(scenario_);
   Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
   bool is_in_stretch_ = false;
-  bool has_unread_assertions_ = false;
   bool has_busy_loop_ = false;
-  std::map<NodeId, int> crashes_inside_;  // how many each node has had
-  std::set<std::string> programs_;        // the paths of those that got ready
-  bool has_lost_a_node_ = false;          // by a crash
+  bool is_whole_ = false;
+  std::vector<bool> is_unseen_;             // See VersionHistory.
+  std::map<NodeId, int> crashes_inside_;    // how many each node has had
+  std::set<std::string> inner_signatures_;  // of those crashes
+  std::set<std::string> programs_;          // the paths of those that got ready
+  bool has_lost_a_node_ = false;            // by a crash
   Tick fell_at_ = kNever;
   std::size_t stacks_in_report_ = 0;
   bool has_waited_ = false;                        // The quiet time was over when the run ended.

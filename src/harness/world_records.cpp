@@ -9,8 +9,10 @@
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
 #include "checks/traces/crash_report.hpp"
 #include "checks/traces/frames.hpp"
+#include "checks/unseen.hpp"
 #include "harness/program_run.hpp"
 #include "host/build.hpp"
 
@@ -29,14 +31,9 @@ void ProgramRun::logged(NodeId node, std::string_view line, bool is_about_reads)
   history_.add(history::LogLine{now(), node, line, is_about_reads});
 }
 
-void ProgramRun::asserted_too_much(NodeId node, const std::string& limit) {
-  if (std::exchange(has_unread_assertions_, true)) return;
-  found_.cannot_judge(checks::kViolations,
+void ProgramRun::asserted_unseen(NodeId node, const std::string& limit) {
+  checks::note_unseen(found_, scenario_, checks::kViolations,
                       fmt::format("some assertions of node {} were not read, since {}", node, limit));
-  history_.add(
-      metrics::Finding{.text = fmt::format("not checked: some assertions of node {}, since {}", node, limit),
-                       .kind = checks::kUnreadAssertion,
-                       .node = node});
 }
 
 void ProgramRun::looped(NodeId node, const host::BusyLoop& loop) {
@@ -66,19 +63,25 @@ void ProgramRun::ended(NodeId node, const ProcessExit& exit) {
   fell_at_ = checks::judge(scenario_, found_.findings, history_.excuses().all()).fell_at;
 }
 
-/// A wrapper may start the program again and again. So all these crashes of a node count as one, and only the
-/// first few are kept.
+/// A wrapper may start the program again and again. So all these crashes of a node count as one, and after
+/// the first few, only those with a new signature are kept. An entry of [[known]] may accept all that are
+/// kept.
 void ProgramRun::crashed_inside(NodeId node, const ProcessExit& exit) {
   constexpr int kMaxKept = 10;
   Log& log = cluster_.log(node);
-  if (++crashes_inside_[node] <= kMaxKept) {
-    metrics::Finding finding = checks::finding_of_end(
-        history_, "a process of ",
-        {now(), node, NodeChange::Type::crashed, kNoFault, history_.is_up(node), exit, "", log.end()});
-    finding.text += log.last_words();
-    finding.counts_as = fmt::format("inside node {}", node);
+  metrics::Finding finding = checks::finding_of_end(
+      history_, "a process of ",
+      {now(), node, NodeChange::Type::crashed, kNoFault, history_.is_up(node), exit, "", log.end()});
+  finding.text += log.last_words();
+  finding.counts_as = fmt::format("inside node {}", node);
+  const bool is_new = inner_signatures_.insert(checks::signature_of(finding)).second;
+  if (++crashes_inside_[node] <= kMaxKept || is_new)
     history_.add(finding);
-  }
+  else if (finding.lacks_frame() && !scenario_.search.known.empty())
+    checks::note_unseen(found_,
+                        fmt::format("processes of node {} crashed more than {} times, and Hearsay has taken "
+                                    "no stack of the later crashes, so [[known]] cannot accept them",
+                                    node, kMaxKept));
   log.remark(cluster_.now(), fmt::format("(a process of the server {})", exit.words));
 }
 

@@ -31,6 +31,10 @@ void Recorder::leave_uncounted(const std::string& test) {
   own.text = "not chosen; it ran only to measure the program";
 }
 
+void Recorder::leave_undecided(const std::string& test, const std::string& why) {
+  record::join(record_.tests[test], {record::TestRecord::End::undecided, why});
+}
+
 void Recorder::want(const record::CoverageItem& item, const record::SearchGoal& wanted) {
   record::join(record_.wanted.try_emplace(item, wanted).first->second, wanted);
 }

@@ -34,6 +34,10 @@ class Recorder {
 
   /// Notes that a test has run, although the plan leaves it out.
   void leave_uncounted(const std::string& test);
+
+  /// Notes that a test has no verdict, unless it finds a bug.
+  void leave_undecided(const std::string& test, const std::string& why);
+
   void want(const record::CoverageItem& item, const record::SearchGoal& wanted);
   void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
   void set_pairs(std::uint64_t pairs) { record_.pairs = pairs; }

@@ -168,6 +168,9 @@ void Search::note(const Confirmation& run) {
     note_survival(run.result, tester_.recorder.facts());
     tester_.warn(run);
   } else if (!has_failed) {
+    if (const std::string& why = result.found().description_error; !why.empty())
+      tester_.recorder.leave_undecided(std::string(record::kGenerated),
+                                       fmt::format("a run ({}) has no verdict: {}", in_short(test), why));
     counts.unjudged =
         result.fails() || !test.may_not_apply || result.lacks_verdict() || result.found().has_fallen ? 1 : 0;
   }

@@ -11,6 +11,7 @@
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/unseen.hpp"
 #include "harness/servers/names.hpp"
 #include "history/dead_seeds.hpp"
 #include "scenario/secrets.hpp"
@@ -85,6 +86,7 @@ void ServerClient::hear_wire(NodeId node, std::string_view bytes) {
 }
 
 void ServerClient::take(const history::NodeChange& change) {
+  if (change.by != kNoFault) operator_.note_step(change.node, change.by);
   if (change.what == history::NodeChange::Type::starts) startup_.started(change.node);
   if (change.what == history::NodeChange::Type::starts && members_) members_->started(change.node);
   if (change.what == history::NodeChange::Type::ready)
@@ -346,6 +348,13 @@ void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& wa
 
 void ServerClient::conclude(metrics::ProgramResult& found) const {
   operator_.conclude(found);
+  // A damaged datagram may have made that number.
+  if (const auto stray = std::ranges::find(found.findings, checks::kStrayNumber.name,
+                                           [](const metrics::Finding& each) { return each.kind.name; });
+      stray != found.findings.end() && !history_.excuses().has(history::Excuse::Cause::damage)) {
+    checks::note_unseen(found, stray->text);
+    found.findings.erase(stray);
+  }
   for (const Watcher* watcher : watchers_)
     if (const std::string doubt = watcher->doubt_of_filter(); !doubt.empty())
       found.add(checks::kWarning,
@@ -391,9 +400,7 @@ void ServerClient::stop_servers(const metrics::ProgramResult& found) {
   std::map<NodeId, VersionIndex> held;
   for (const NodeId node : history_.witnesses()) {
     held[node] = observed.holder(node).held;
-    const std::string_view rest = cluster_.program(node).standard().untaken();
-    const bool is_prompt = rest.empty() || std::string_view(" >:$#?").contains(rest.back());
-    if (!is_prompt && observed.lacks_any(node, observed.holder(node).blind_until))
+    if (cluster_.ends_within_a_line(node) && observed.lacks_any(node, observed.holder(node).blind_until))
       refuse(node, "it ends in the middle of a line");
   }
   struct LastLines final : Cluster::Listener {

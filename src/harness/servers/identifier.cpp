@@ -69,16 +69,14 @@ Tick IdentityReader::next() const {
 }
 
 std::string IdentityReader::find_in(NodeId node, std::string_view line) {
-  constexpr std::size_t kMaxBytes = 4'096;  // "members" finds no more.
   const std::string& match = cluster_.server(node).identity.value().match;
   const scenario::Pattern& pattern = patterns_.try_emplace(match, match).first->second;
-  return std::string(pattern.first_in(nodes_[node].window.add(pattern, line)).substr(0, kMaxBytes));
+  return std::string(pattern.first_in(nodes_[node].window.add(pattern, line)));
 }
 
 /// The pattern may also match later lines that are about something else. So a later name counts only once
 /// some node lists it as a member, and only for the node that has logged it first.
 void IdentityReader::take_logged(NodeId node, std::string_view line) {
-  constexpr std::size_t kMaxLogged = 1'000;
   const std::string name = find_in(node, line);
   if (name.empty()) return;
   if (cluster_.identities().is_awaited(node)) return assign(node, name);
@@ -86,7 +84,7 @@ void IdentityReader::take_logged(NodeId node, std::string_view line) {
   if (cluster_.identities().owner_of(name) || std::ranges::any_of(nodes_, has_logged)) return;
   if (looked_up_.contains(name))
     assign(node, name);
-  else if (nodes_[node].logged.size() < kMaxLogged)
+  else
     nodes_[node].logged.insert(name);
 }
 

@@ -31,7 +31,6 @@ bool Members::has_formed() const {
 }
 
 void Members::see(const Matches& matches) {
-  constexpr std::size_t kMaxUnknown = 1'000;
   if (has_identities_) note_listed(matches);
   std::vector<bool> is_named(cluster_.nodes());
   for (const std::string& text : matches.found)
@@ -40,8 +39,7 @@ void Members::see(const Matches& matches) {
         !is_about_an_earlier_incarnation(matches, *about)) {
       is_named[*about] = has_found_ = true;
       names_[{matches.node, *about}] = text;
-    } else if (!about && has_identities_ && unknown_names_.size() < kMaxUnknown &&
-               unknown_names_.insert(text).second && history_.has_begun()) {
+    } else if (!about && has_identities_ && unknown_names_.insert(text).second && history_.has_begun()) {
       new_unknown_names_.push_back(text);
     }
   for (NodeId about = 0; about < cluster_.nodes(); ++about)
@@ -84,13 +82,12 @@ void Members::believe(NodeId node, NodeId about, bool is_alive) {
 }
 
 void Members::note_listed(const Matches& matches) {
-  constexpr std::size_t kMaxListed = 10'000;
   std::set<std::string>& listed = listed_[matches.node];
   if (matches.is_whole) listed.clear();
   for (const std::string& text : matches.found)
     if (matches.is_gone)
       listed.erase(text);
-    else if (listed.size() < kMaxListed)
+    else
       listed.insert(text);
   look_for_ghosts(matches.node);
 }

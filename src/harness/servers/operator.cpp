@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "base/formatting.hpp"
+#include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/unseen.hpp"
 
 namespace hearsay::harness {
 
@@ -37,6 +39,13 @@ void Operator::tell(std::string_view key, const scenario::RequestSpec& request, 
                     .kind = checks::kCommandFails,
                     .node = node,
                     .at = cluster_.run_time()});
+          if (const FaultId step = last_steps_[node];
+              step != kNoFault && !scenario_.faults.at(step - 1U).is_optional)
+            needed_.try_emplace(
+                key, fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}. So fault "
+                                 "{} has not tested it. Mend that request, or give the fault optional = true",
+                                 quoted_output(key), node, format_time(cluster_.run_time()), failure,
+                                 quote(scenario_.faults.at(step - 1U).name)));
         }
         done(failure);
       });
@@ -134,8 +143,10 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
 }
 
 void Operator::conclude(metrics::ProgramResult& found) const {
-  const auto failed =
-      std::ranges::find_if(failures_, [](const auto& each) { return each.second.has_value(); });
+  for (const auto& [key, why] : needed_)
+    if (!failures_.contains(key) || failures_.at(key)) checks::note_unseen(found, why);
+  const auto failed = std::ranges::find_if(
+      failures_, [this](const auto& each) { return each.second && !needed_.contains(each.first); });
   if (failed != failures_.end()) found.add(checks::kWarning, failed->second.value());
 }
 

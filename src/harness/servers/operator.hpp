@@ -39,7 +39,11 @@ class Operator {
 
   void act(NodeId node, const std::string& action, std::optional<NodeId> target);
 
-  /// Warns of a command that has never succeeded.
+  /// The later commands to this node belong to this fault.
+  void note_step(NodeId node, FaultId fault) { last_steps_[node] = fault; }
+
+  /// A command that has never succeeded has tested nothing. If only optional faults needed it, that only
+  /// warns.
   void conclude(metrics::ProgramResult& found) const;
 
  private:
@@ -59,6 +63,9 @@ class Operator {
   std::set<NodeId> touched_;  // by a join or an action, which may have left them alone
   std::set<NodeId> removed_;
   Tick next_look_ = kNever;
+  std::map<NodeId, FaultId> last_steps_;
+  std::map<std::string_view, std::string>
+      needed_;  // the first failure of each key for a fault that is not optional
   std::map<std::string_view, std::optional<metrics::Finding>>
       failures_;  // the first of each key; nothing: it has succeeded
 };

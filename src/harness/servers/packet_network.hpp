@@ -47,8 +47,7 @@ class PacketNetwork {
     /// A fault took a packet, a request or a response. `fault` is an index into the evidence.
     std::function<void(NodeId from, NodeId to, std::size_t fault)> lost = {};
 
-    /// A datagram, or the body of a whole HTTP request, has reached the machine of a node that is up. Of a
-    /// body, this gets at most Streams::kMaxBody bytes.
+    /// A datagram, or the body of a whole HTTP request, has reached the machine of a node that is up.
     std::function<void(NodeId to, std::string_view bytes)> payload = {};
 
     /// Gets all packets, if it keeps a run log.

@@ -62,7 +62,7 @@ class RequestParser {
     };
     settings.on_body = [](http_parser* parser, const char* bytes, std::size_t size) {
       std::string& body = of(parser).body_;
-      if (of(parser).keeps_body_) body.append(bytes, std::min(size, Streams::kMaxBody - body.size()));
+      if (of(parser).keeps_body_) body.append(bytes, size);
       return 0;
     };
     settings.on_message_complete = [](http_parser* parser) {

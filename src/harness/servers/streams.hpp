@@ -22,8 +22,6 @@ namespace hearsay::harness {
 /// something else. Before that, it counts as what the last connection to its port spoke.
 class Streams {
  public:
-  static constexpr std::size_t kMaxBody = 65'536;
-
   /// What becomes of a request. HTTP/1 answers in order. So all that follows a vanished request or response
   /// in its direction vanishes, too. Only the end of the stream still passes.
   enum class Verdict : std::uint8_t { goes_on, vanishes, is_unanswered, is_cut };

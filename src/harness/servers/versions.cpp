@@ -258,8 +258,8 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
       .scope = {.since = answered_[node] < 0 ? kNever : answered_[node] - cluster_.began()}};
   if (read.takes_any_number)
     finding = {.text = fmt::format("\"read\" counts each number in an answer as a write. Node {} showed {}, "
-                                   "which nobody had written. Hearsay ignores it, but a smaller number could "
-                                   "hide a lost write. Give \"read\" a \"match\" that finds only writes",
+                                   "which nobody had written, so the node may have made up a write. Give "
+                                   "\"read\" a \"match\" that finds only writes, such as '^\\d+$'",
                                    node, number),
                .kind = checks::kStrayNumber,
                .node = node};

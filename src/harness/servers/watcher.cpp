@@ -13,8 +13,6 @@
 namespace hearsay::harness {
 namespace {
 
-constexpr std::size_t kMaxFound = 4'096;  // bytes
-
 bool needs_requests(const scenario::RequestSpec& request) {
   return request.form != scenario::RequestSpec::Form::log &&
          request.form != scenario::RequestSpec::Form::wire;
@@ -25,7 +23,7 @@ std::vector<std::string_view> found_beside(std::size_t group, const scenario::Pa
                                            std::string_view text, std::string& of_group) {
   std::vector<std::string_view> found;
   for (std::vector<std::string_view>& groups : pattern.groups_in(text)) {
-    of_group = std::exchange(groups[group], "").substr(0, kMaxFound);
+    of_group = std::exchange(groups[group], "");
     if (const auto first = std::ranges::find(groups, false, &std::string_view::empty); first != groups.end())
       found.push_back(*first);
   }
@@ -201,8 +199,8 @@ void Watcher::take_line(NodeId node, std::string_view line) {
     return take_shared_line(match, text);
   if (own.has_keys) {
     for (const std::vector<std::string_view>& groups : match.groups_in(text)) {
-      nodes_[node].answer.keys.emplace_back(groups.front().substr(0, kMaxFound));
-      last_found_ = nodes_[node].answer.found.emplace_back(groups.back().substr(0, kMaxFound));
+      nodes_[node].answer.keys.emplace_back(groups.front());
+      last_found_ = nodes_[node].answer.found.emplace_back(groups.back());
     }
     return;
   }
@@ -214,9 +212,9 @@ void Watcher::take_line(NodeId node, std::string_view line) {
   saw_gone_ |= change.is_gone;
   if (found.empty()) found = gone ? names_in(match, *gone, text, change.incarnation) : match.all_in(text);
   if (found.empty()) return;
-  last_found_ = found.back().substr(0, kMaxFound);
+  last_found_ = found.back();
   for (const std::string_view each : found)
-    (follows(node) ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMaxFound));
+    (follows(node) ? change : nodes_[node].answer).found.emplace_back(each);
   if (follows(node)) hooks_.saw(change);
 }
 
@@ -228,8 +226,7 @@ void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_vie
   const long node = std::strtol(port.c_str(), nullptr, 10) - cluster_.server(0).port;
   if (found.empty() || node < 0 || node >= cluster_.nodes()) return;
   Matches change = {.node = static_cast<NodeId>(node), .asked = cluster_.now()};
-  for (const std::string_view each : found)
-    last_found_ = change.found.emplace_back(each.substr(0, kMaxFound));
+  for (const std::string_view each : found) last_found_ = change.found.emplace_back(each);
   hooks_.saw(change);
 }
 
@@ -237,7 +234,7 @@ void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_vie
 void Watcher::take_list(NodeId node, std::string_view list) {
   Matches all = {.node = node, .is_whole = key_ == "members", .asked = cluster_.now()};
   for (const std::string_view each : ways_[node]->match.all_in(list))
-    last_found_ = all.found.emplace_back(each.substr(0, kMaxFound));
+    last_found_ = all.found.emplace_back(each);
   hooks_.saw(all);
 }
 

@@ -1,0 +1,68 @@
+#include "checks/returning_values.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "base/formatting.hpp"
+
+namespace hearsay::checks {
+
+/// Whether `write` surely came after `value`, and no node was allowed to forget it. The acknowledged writes
+/// of one owner have a sure order.
+bool ReturningValues::overwrites(VersionIndex write, VersionIndex value) const {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  const history::RequiredWrites required = history_.required_writes();
+  if (write <= value || !observed.is_acknowledged(write) || !required.is_counted(write)) return false;
+  return history_.lifecycles().are_owners()
+             ? observed.write(value).acknowledged <= observed.write(write).asked
+             : history_.entries().shown_before(value, write) != kNever;
+}
+
+void ReturningValues::take(const history::Sample& sample) {
+  const std::vector<history::Entries::Read>& reads = history_.entries().reads(sample.node);
+  for (const auto& [name, key] : history_.entries().keys()) {
+    const std::vector<history::Entries::Span>& spans = key.spans[sample.node];
+    const auto span_before = [&](std::size_t back) -> const history::Entries::Span* {
+      if (back >= spans.size()) return nullptr;
+      const history::Entries::Span& span = spans[spans.size() - 1 - back];
+      return reads[span.first].incarnation == reads.back().incarnation ? &span : nullptr;
+    };
+    const history::Entries::Span* const before = span_before(1);
+    if (before == nullptr || spans.back().first + 1 != reads.size()) continue;
+    for (const VersionIndex value : spans.back().values) {
+      if (std::ranges::contains(before->values, value)) continue;
+      for (const VersionIndex write : before->values)
+        if (!std::ranges::contains(spans.back().values, write) && overwrites(write, value))
+          findings_.try_emplace(name, finding_of(sample, value, write));
+      const history::Entries::Span* const earlier = before->values.empty() ? span_before(2) : nullptr;
+      if (earlier != nullptr && std::ranges::any_of(key.writes, [&](VersionIndex write) {
+            const history::ObservedVersions::Write& later = history_.observed_versions().write(write);
+            return (later.deletes ? later.asked <= reads[before->first].at
+                                  : std::ranges::contains(earlier->values, write)) &&
+                   overwrites(write, value);
+          }))
+        doubtful_.insert(name);
+    }
+  }
+}
+
+metrics::Finding ReturningValues::finding_of(const history::Sample& sample, VersionIndex value,
+                                             VersionIndex write) const {
+  const history::ObservedVersions::Write& later = history_.observed_versions().write(write);
+  const Tick shown = history_.observed_versions().trail(write, sample.node).kept;
+  return {
+      .text = fmt::format("an old value comes back for a while: for key {}, node {} served the value {} at "
+                          "{}, and then the value {} at {}. Node {} had overwritten that at {}",
+                          later.key, sample.node, write + 1, format_time(shown), value + 1,
+                          format_time(sample.at), later.node, format_time(later.asked)),
+      .kind = {"value-comes-back", "a node should ignore a value that is older than the one that it has"},
+      .version = Version{write} + 1,
+      .node = sample.node,
+      .at = sample.at,
+      .scope = {{metrics::Symptom::order}, {{later.node}, {sample.node}}, shown, sample.at},
+      .mark = "for a while"};
+}
+
+}  // namespace hearsay::checks
