@@ -10,6 +10,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/pattern.hpp"
+#include "scenario/secret_mask.hpp"
 #include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
@@ -150,18 +151,16 @@ std::string_view phrase_of(std::string_view line) {
 }
 
 void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<metrics::Finding>& findings) {
-  constexpr int kMinLetters = 9;  // A shorter secret may be an ordinary word of a message.
   if (std::ranges::all_of(findings, [](const metrics::Finding& each) { return each.mark.empty(); })) return;
   std::vector<std::string> spellings;
   for (const std::string& secret : scenario::secrets_of(scenario))
     for (const std::string& each : {secret, masked(secret)})
-      if (std::ranges::count_if(each, [](unsigned char letter) { return std::isalnum(letter) != 0; }) >=
-          kMinLetters)
-        spellings.push_back(each);
+      if (scenario::is_unmistakable(each)) spellings.push_back(each);
+  const scenario::SecretMask mask(std::move(spellings));
   for (metrics::Finding& finding : findings) {
     if (scenario.search.known.contains(signature_of(finding))) continue;
-    finding.mark = scenario::without_secrets(finding.mark, spellings);
-    if (finding.frame) finding.frame = scenario::without_secrets(*finding.frame, spellings);
+    finding.mark = mask.name(finding.mark);
+    if (finding.frame) finding.frame = mask.name(*finding.frame);
   }
 }
 
