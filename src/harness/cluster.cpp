@@ -73,22 +73,23 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
   const bool keeps_logs = !programs_.logs.empty();
   std::error_code error;
   if (keeps_logs) std::filesystem::create_directories(programs_.logs, error);
-  std::string logs = keeps_logs ? std::filesystem::canonical(programs_.logs, error).string() : folder_.path();
+  std::string logs = keeps_logs ? std::filesystem::canonical(programs_.logs, error).string() : "";
   if (error) logs = programs_.logs;  // opening a log then says what is wrong
   for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
     const auto node = static_cast<NodeId>(machine);
     const std::string name = scenario::name_of_node(node);
     const std::string log = fmt::format("{}/{}.log", logs, name);
     if (keeps_logs) remove_old_log(log);
-    all_.push_back(
-        {.stack = options_.has_network
-                      ? std::make_unique<host::net::Stack>(machine, directory_, options_.shares_machine)
-                      : nullptr,
-         .log = std::make_unique<Log>(options_.has_network ? Log::Files{.timed = keeps_logs ? log : ""}
-                                                           : Log::Files{.source = log}),
-         .folder = fmt::format("{}/{}", folder_.path(), name),
-         .command = programs_.command,
-         .clock_step = date() - kUsualDate});
+    all_.push_back({.stack = options_.has_network ? std::make_unique<host::net::Stack>(
+                                                        machine, directory_, options_.shares_machine)
+                                                  : nullptr,
+                    .log = std::make_unique<Log>(
+                        Log::Files{options_.has_network ? "" : fmt::format("{}/{}.log", folder_.path(), name),
+                                   keeps_logs ? log : ""},
+                        options_.mask),
+                    .folder = fmt::format("{}/{}", folder_.path(), name),
+                    .command = programs_.command,
+                    .clock_step = date() - kUsualDate});
     if (options_.has_network) all_.back().stack->name_server = &name_server_;
     all_.back().boot = boot_of(node, host::kUpAtZero);
     if (programs_.server && server(node).container)

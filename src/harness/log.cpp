@@ -17,15 +17,16 @@
 
 namespace hearsay::harness {
 
-Log::Log(Files files) : source_(std::move(files.source)) {
-  if (files.timed.empty()) return;
-  file_.open(files.timed, std::ios::binary | std::ios::trunc);
+Log::Log(Files files, scenario::SecretMask mask) : source_(std::move(files.source)), mask_(std::move(mask)) {
+  if (files.kept.empty()) return;
+  file_.open(files.kept, std::ios::binary | std::ios::trunc);
   if (!file_)
-    throw CannotRun(fmt::format("{}: cannot be written; change \"logs\" in [nodes]", printable(files.timed)));
+    throw CannotRun(fmt::format("{}: cannot be written; change \"logs\" in [nodes]", printable(files.kept)));
 }
 
 Log::~Log() {
   if (began_ == kNever) begin(0);
+  if (file_.is_open()) follow(true, [](std::string_view) {});
 }
 
 void Log::begin(Tick now) {
@@ -40,11 +41,18 @@ void Log::add(Tick now, std::string_view line) {
   remark(now, line);
 }
 
-void Log::remark(Tick now, std::string_view text) {
+/// Returns whether the file has room for the line. A notice takes the place of the first one that is too
+/// much.
+bool Log::takes(std::string_view& line) {
   constexpr std::size_t kOfTime = 16;
-  if (!file_.is_open() || bytes_ > kMaxFile) return;
-  bytes_ += kOfTime + text.size();
-  if (bytes_ > kMaxFile) text = "(Hearsay keeps only 64 MiB of a log)";
+  if (!file_.is_open() || bytes_ > kMaxFile) return false;
+  bytes_ += kOfTime + line.size();
+  if (bytes_ > kMaxFile) line = "(Hearsay keeps only 64 MiB of a log)";
+  return true;
+}
+
+void Log::remark(Tick now, std::string_view text) {
+  if (!source_.empty() || !takes(text)) return;
   if (began_ == kNever)
     early_.emplace_back(now, text);
   else
@@ -55,22 +63,28 @@ void Log::follow(bool is_over, const std::function<void(std::string_view line)>&
   constexpr std::size_t kMaxLine = std::size_t{1} << 20;  // a longer one is split
   if (source_.empty()) return;
   if (!reader_) reader_ = host::Descriptor(open(source_.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  const auto end_line = [&] {
+    const std::string line = std::exchange(partial_, {});
+    if (std::string_view kept = line; takes(kept)) file_ << mask_.text(kept) << '\n';
+    each(line);
+  };
   std::array<char, 16'384> buffer;
   for (ssize_t got = std::ssize(buffer); got == std::ssize(buffer);) {
     got = read(reader_.number(), buffer.data(), buffer.size());
     std::string_view bytes(buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
     for (std::size_t end = bytes.find('\n'); end != std::string_view::npos; end = bytes.find('\n')) {
-      each(partial_.append(bytes.substr(0, end)));
-      partial_.clear();
+      partial_.append(bytes.substr(0, end));
+      end_line();
       bytes.remove_prefix(end + 1);
     }
-    if (partial_.append(bytes).size() > kMaxLine) each(std::exchange(partial_, {}));
+    if (partial_.append(bytes).size() > kMaxLine) end_line();
   }
-  if (is_over && !partial_.empty()) each(std::exchange(partial_, {}));
+  if (is_over && !partial_.empty()) end_line();
+  flush();
 }
 
 void Log::write(Tick at, std::string_view line) {
-  file_ << fmt::format("{:12.6f}  {}\n", static_cast<double>(at - began_) / kSecond, line);
+  file_ << fmt::format("{:12.6f}  {}\n", static_cast<double>(at - began_) / kSecond, mask_.text(line));
 }
 
 bool Log::flush() { return !file_.is_open() || file_.flush().good(); }

@@ -12,6 +12,7 @@
 
 #include "base/time.hpp"
 #include "host/descriptor.hpp"
+#include "scenario/secret_mask.hpp"
 
 namespace hearsay::harness {
 
@@ -21,11 +22,12 @@ class Log {
 
   struct Files {
     std::string source = {};  ///< to which the program itself writes its log; empty: its lines come by `add`
-    std::string timed = {};   ///< gets the lines with their times; empty: no file does
+    /// It gets the lines of the source as they are, or else all lines with their times. Empty: no file does.
+    std::string kept = {};
   };
 
-  /// Throws CannotRun if `timed` cannot be written.
-  explicit Log(Files files);
+  /// Throws CannotRun if `kept` cannot be written. Only that file is masked.
+  explicit Log(Files files, scenario::SecretMask mask = {});
   ~Log();
   Log(const Log&) = delete;
   Log& operator=(const Log&) = delete;
@@ -52,10 +54,11 @@ class Log {
   /// The last lines for an error, and the one with the reason whole: each on a new line, and indented.
   std::string tail() const;
 
-  /// Returns whether the timed file has all its lines.
+  /// Returns whether the kept file has all its lines.
   bool flush();
 
  private:
+  bool takes(std::string_view& line);
   void write(Tick at, std::string_view line);
   std::string kept() const;
 
@@ -63,6 +66,7 @@ class Log {
   host::Descriptor reader_;
   std::string partial_;  // the last line of the source, without its end
   std::ofstream file_;
+  scenario::SecretMask mask_;
   std::size_t bytes_ = 0;
   Tick began_ = kNever;
   std::vector<std::pair<Tick, std::string>> early_;

@@ -17,6 +17,7 @@
 #include "scenario/decode.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/secret_mask.hpp"
 #include "scenario/secret_references.hpp"
 
 namespace hearsay::scenario {
@@ -138,23 +139,6 @@ class SecretFinder {
   std::set<std::string> all_;
 };
 
-/// Returns where the secret ends that begins at this place, or the place itself. A long one may be wrapped or
-/// cut short. A short one must be a whole word.
-std::size_t end_of_secret(std::string_view text, std::size_t begin, std::string_view secret) {
-  constexpr std::size_t kLong = 12;
-  std::size_t end = begin;
-  std::size_t matched = 0;
-  for (std::size_t at = begin; at < text.size() && matched < secret.size(); end = ++at, ++matched) {
-    if (text[at] == '\n' && secret[matched] != '\n') at = text.find_first_not_of("\n >|", at);
-    if (at == std::string_view::npos || text[at] != secret[matched]) break;
-  }
-  const auto is_of_word = [&](std::size_t at) {
-    return at < text.size() && (std::isalpha(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
-  };
-  const bool is_word = secret.size() > 6 || (!is_of_word(begin - 1) && !is_of_word(end));
-  return matched >= kLong || (matched == secret.size() && is_word) ? end : begin;
-}
-
 }  // namespace
 
 std::vector<std::string> secrets_of(const Scenario& scenario) {
@@ -221,35 +205,8 @@ std::vector<PrintedWord> printed_words(std::string_view command) {
   return all;
 }
 
-std::string command_without_secrets(const std::string& command, const std::vector<std::string>& secrets) {
-  static const Pattern of_scenario(R"(^[^=:\s]+\.(?:toml|ya?ml|json#\w+)$)");
-  if (without_secrets(command, secrets) == command) return command;
-  std::string text;
-  std::size_t done = 0;
-  for (const PrintedWord& word : printed_words(command)) {
-    std::error_code error;
-    if (!of_scenario.is_in(word.text) && !std::filesystem::exists(word.text, error)) continue;
-    if (std::ranges::contains(secrets_in(command.substr(0, word.end)), word.text)) continue;
-    text.append(without_secrets(command.substr(done, word.begin - done), secrets))
-        .append(command, word.begin, word.end - word.begin);
-    done = word.end;
-  }
-  return text + without_secrets(command.substr(done), secrets);
-}
-
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets) {
-  for (const std::string& secret : secrets) {
-    std::string masked;
-    std::size_t done = 0;
-    for (std::size_t at = text.find(secret.front()); at != std::string::npos;
-         at = text.find(secret.front(), std::max(at + 1, done)))
-      if (const std::size_t end = end_of_secret(text, at, secret); end > at) {
-        masked.append(text, done, at - done).append("***");
-        done = end;
-      }
-    if (done > 0) text = masked.append(text, done);
-  }
-  return text;
+  return secrets.empty() ? std::move(text) : SecretMask(secrets).text(text);
 }
 
 }  // namespace hearsay::scenario

@@ -1,6 +1,6 @@
 #pragma once
 
-// The texts of a description that look like secrets. Reports and pages are for strangers, so they mask them.
+// The texts of a description that look like secrets. Saved files are for strangers, so they mask them.
 
 #include <string>
 #include <string_view>
@@ -39,10 +39,7 @@ struct PrintedWord {
 };
 std::vector<PrintedWord> printed_words(std::string_view command);
 
-/// As `without_secrets`, but the paths of scenarios and of existing files stay whole.
-std::string command_without_secrets(const std::string& command, const std::vector<std::string>& secrets);
-
-/// Returns the text with "***" in the place of each secret.
+/// Returns the text with "***" in the place of each secret. For many texts, keep a SecretMask.
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets);
 
 }  // namespace hearsay::scenario

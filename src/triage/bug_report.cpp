@@ -13,6 +13,8 @@
 #include "report/markdown.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
+#include "scenario/secrets.hpp"
+#include "scenario/written.hpp"
 #include "triage/report_excerpts.hpp"
 
 namespace hearsay::triage {
@@ -36,7 +38,7 @@ class BugReport {
         run_log_(*result.outcome.programs.value().run_log),
         end_(finding_.exit ? finding_.at : result.outcome.duration),
         steps_(faults::instructions_for(run_log_, scenario_, end_)),
-        evidence_{quoter_,
+        evidence_{mask_,
                   scenario_,
                   run_log_,
                   finding_,
@@ -45,45 +47,49 @@ class BugReport {
                   checks::shows_at(finding_, end_)} {}
 
   std::string text(const std::string& hearsay) const {
-    std::string text =
-        fmt::format("# {}\n\n- Program: {}\n- Signature: {}\n- Found by: {}, with seed {}\n",
-                    quoter_.text(title_of(quoter_.masked(failure_.text()))), quoter_.text(result_.program),
-                    quoter_.text(failure_.signature()), quoter_.text(hearsay), scenario_.seed);
-    text += fmt::format(
-        "\n## Expected\n\n{}.\n\n## Seen\n\n{}.\n",
-        quoter_.text(capitalized(!finding_.kind.should.empty()       ? finding_.kind.should
-                                 : failure_.expectation.that.empty() ? "no warning"
-                                                                     : "that " + failure_.expectation.that)),
-        quoter_.text(capitalized(quoter_.masked(failure_.text()))));
+    std::string text = fmt::format(
+        "# {}\n\n- Program: {}\n- Signature: {}\n- Found by: {}, with seed {}\n",
+        report::markdown_text(title_of(mask_.text(failure_.text()))), report::markdown_text(result_.program),
+        report::markdown_text(failure_.signature()), report::markdown_text(hearsay), scenario_.seed);
+    text += fmt::format("\n## Expected\n\n{}.\n\n## Seen\n\n{}.\n",
+                        report::markdown_text(capitalized(!finding_.kind.should.empty() ? finding_.kind.should
+                                                          : failure_.expectation.that.empty()
+                                                              ? "no warning"
+                                                              : "that " + failure_.expectation.that)),
+                        report::markdown_text(capitalized(mask_.text(failure_.text()))));
     for (const verdict::Failure& other : verdict::bugs_of(scenario_, result_.outcome))
       if (other.signature() != failure_.signature())
-        text += fmt::format("\nThe same run also shows {}: {}.\n", quoter_.text(other.signature()),
-                            quoter_.text(other.text()));
+        text += fmt::format("\nThe same run also shows {}: {}.\n", report::markdown_text(other.signature()),
+                            report::markdown_text(other.text()));
     if (const std::vector<Frame> stack = finding_.exit ? finding_.exit->stack : std::vector<Frame>();
         !stack.empty()) {
       std::string frames;
       for (std::size_t i = 0; i < stack.size(); ++i) frames += fmt::format("#{} {}\n", i, stack[i].text());
-      text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, quoter_.block(frames));
+      text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, quoted_block(frames));
     }
     if (finding_.metric == checks::kReports)
       text +=
-          "\nThe report of the detector:\n" + quoter_.block(fmt::format("{}", fmt::join(finding_.log, "\n")));
+          "\nThe report of the detector:\n" + quoted_block(fmt::format("{}", fmt::join(finding_.log, "\n")));
     text += other_races() + stacks() + steps() + evidence_.operations() + thresholds() + evidence_.answers() +
             evidence_.lines() + cluster() + repeat();
-    if (!quoter_.has_masked()) return text;
-    return text +
-           "\nThis report and the page show `***` for what looks like a secret. The logs, the packets and "
-           "the history may still have it. So may the scenario, if the description spells it out.\n";
+    if (scenario_.written && spells_out_a_secret(*scenario_.written))
+      text += "\n`scenario.toml` has what looks like a secret, since the description spells it out.\n";
+    return text;
   }
 
  private:
+  bool spells_out_a_secret(const scenario::Table& written) const {
+    const std::string toml = mask_.is_empty() ? "" : scenario::to_toml(written);
+    return mask_.text(toml) != toml;
+  }
+
   std::string other_races() const {
     std::set<std::string> places = examined_.races;
     for (const metrics::Finding& each : result_.outcome.programs.value().findings)
       if (each.counts_as == finding_.counts_as) places.insert_range(each.places);
     if (places.size() < 2) return "";
     std::string text = "\nThe races with this signature name several lines, so they may be several bugs:\n\n";
-    for (const std::string& each : places) text += fmt::format("- {}\n", quoter_.text(each));
+    for (const std::string& each : places) text += fmt::format("- {}\n", report::markdown_text(each));
     return text;
   }
 
@@ -104,7 +110,7 @@ class BugReport {
           threads.size() > kMaxThreads ? fmt::format("{} of its {}", kMaxThreads, threads.size()) : "its";
       threads.resize(std::min(threads.size(), kMaxThreads));
       text += fmt::format("\nNode {} runs, but no longer answers at the end. The stacks of {} threads:\n{}",
-                          node, which, quoter_.block(fmt::format("{}", fmt::join(threads, "\n"))));
+                          node, which, quoted_block(fmt::format("{}", fmt::join(threads, "\n"))));
     }
     return text;
   }
@@ -120,26 +126,26 @@ class BugReport {
                     latency.high == latency.low ? ""
                     : latency.high == kNever    ? " or more"
                                                 : " to " + format_duration(latency.high),
-                    quoter_.block(commands));
+                    quoted_block(commands));
     if (!scenario_.programs.server || run_log_.starts.empty()) return text;
     std::set<std::pair<const scenario::Server*, std::string>> shown;  // each file of each group
     for (const RunLog::Start& start : run_log_.starts)
       for (const auto& [name, content] : start.files)
         if ((name.starts_with('/') || start.command.contains(name)) &&
             shown.emplace(&scenario::server_of(scenario_.programs, start.node), name).second)
-          text += fmt::format("\nThe file {} of node {}:\n{}", quoter_.text(name), start.node,
-                              quoter_.block(content));
+          text += fmt::format("\nThe file {} of node {}:\n{}", report::markdown_text(name), start.node,
+                              quoted_block(content));
     return text;
   }
 
   std::string thresholds() const {
     std::string text = examined_.thresholds.empty() ? "" : "\n## Failure threshold\n\n";
     for (const std::string& line : examined_.thresholds)
-      text += fmt::format("- {}.\n", quoter_.text(capitalized(line)));
+      text += fmt::format("- {}.\n", report::markdown_text(capitalized(line)));
     return examined_.timeline.empty()
                ? text
                : text + "\n## Timeline\n" +
-                     quoter_.block(fmt::format("{}", fmt::join(examined_.timeline, "\n")));
+                     quoted_block(fmt::format("{}", fmt::join(examined_.timeline, "\n")));
   }
 
   std::string steps() const {
@@ -160,13 +166,13 @@ class BugReport {
     rows.insert({evidence_.shows, {"The failure shows.", ""}});
 
     for (const auto& [at, row] : rows)
-      text += report::markdown_line({format_time(at), quoter_.masked(row.first), row.second});
+      text += report::markdown_line({format_time(at), row.first, row.second});
     return text;
   }
 
   std::string repeat() const {
     return fmt::format(
-        "\n## To reproduce\n{}\n{} `page.html` shows every message.\n", quoter_.block(result_.command),
+        "\n## To reproduce\n{}\n{} `page.html` shows every message.\n", quoted_block(result_.command),
         result_.outcome.lag
             ? "This program runs in real time, so another run may differ."
             : "Hearsay runs the unmodified program in virtual time, so the same seed gives the same run.");
@@ -180,7 +186,7 @@ class BugReport {
   const RunLog& run_log_;
   Tick end_;
   std::vector<faults::Instruction> steps_;
-  MarkdownQuoter quoter_{scenario_};
+  scenario::SecretMask mask_{scenario::secrets_of(scenario_)};
   ReportExcerpts evidence_;
 };
 

@@ -25,12 +25,11 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
 
 /// Returns the last section of a report. It has an entry for the signature, unless that is empty, and one for
 /// each other new bug of its run.
-std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run,
-                          const ReportContext& context) {
+std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run) {
   std::vector<std::string> entries;
   const auto add = [&](const std::string& each) {
     std::string entry = fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
-                                    scenario::toml_string(context.mask_signature(each)));
+                                    scenario::toml_string(each));
     if (!std::ranges::contains(entries, entry)) entries.push_back(std::move(entry));
   };
   if (!signature.empty()) add(signature);
@@ -57,8 +56,8 @@ std::string report_of_run(runner::Runner& runner, const report::Result& judged, 
   const scenario::Scenario& scenario = judged.scenario;
   if (is_not_reproduced(scenario, run, reproducer, shrinking))
     return fmt::format("# A failure that did not reproduce\n{}\n{}\n{}",
-                       report::markdown_block(context.mask_text(reproducer.text)), kNotReproduced,
-                       how_to_accept(reproducer.signature, {}, context));
+                       report::markdown_block(reproducer.text), kNotReproduced,
+                       how_to_accept(reproducer.signature, {}));
   const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, reproducer.signature);
   if (!bug) return "";
   const FailureDetails examined = {
@@ -72,7 +71,7 @@ std::string report_of_run(runner::Runner& runner, const report::Result& judged, 
                                  .command = judged.command,
                                  .program = context.describe_programs(bug->finding.node)};
   return report_on(result, *bug, examined, context.release) +
-         how_to_accept(bug->warns() ? "" : bug->signature(), verdict::bugs_of(scenario, run), context);
+         how_to_accept(bug->warns() ? "" : bug->signature(), verdict::bugs_of(scenario, run));
 }
 
 }  // namespace hearsay::triage

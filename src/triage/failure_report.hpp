@@ -26,10 +26,8 @@ struct ShrinkReport {
 
 /// What a report needs from the command that writes it.
 struct ReportContext {
-  std::string release;                                            ///< that of Hearsay
-  std::function<std::string(NodeId)> describe_programs;           ///< The program of this node comes first.
-  std::function<std::string(const std::string&)> mask_text;       ///< for people
-  std::function<std::string(const std::string&)> mask_signature;  ///< for an entry of [[known]]
+  std::string release;                                   ///< that of Hearsay
+  std::function<std::string(NodeId)> describe_programs;  ///< The program of this node comes first.
 };
 
 inline constexpr const char* kNotReproduced =

@@ -16,7 +16,6 @@
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
-#include "scenario/secrets.hpp"
 #include "triage/contrast.hpp"
 
 namespace hearsay::triage {
@@ -24,11 +23,10 @@ namespace {
 
 using metrics::RunLog;
 
-/// Masks first, since a part of a secret may not be recognized.
-std::string timed_line(const MarkdownQuoter& quoter, Tick at, std::string_view text) {
+std::string timed_line(const scenario::SecretMask& mask, Tick at, std::string_view text) {
   constexpr std::size_t kMaxBytes = 300;
   return fmt::format("{:9.3f}  {}\n", static_cast<double>(at) / kSecond,
-                     quoter.masked(std::string(text)).substr(0, kMaxBytes));
+                     mask.text(text).substr(0, kMaxBytes));
 }
 
 /// The nodes that the finding is about. Those that are wrong come first.
@@ -59,7 +57,7 @@ std::vector<std::pair<std::string, const scenario::RequestSpec*>> questions_abou
 
 /// A node's last answer from `since` until `until`, below a heading that begins with `when`. For a log, these
 /// are the last lines that fit.
-std::string answer_of(const MarkdownQuoter& quoter, const RunLog& run_log, NodeId node,
+std::string answer_of(const scenario::SecretMask& mask, const RunLog& run_log, NodeId node,
                       const std::string& key, const scenario::RequestSpec& request, Tick since, Tick until,
                       std::string_view when) {
   constexpr std::size_t kMaxLines = 12;
@@ -76,7 +74,7 @@ std::string answer_of(const MarkdownQuoter& quoter, const RunLog& run_log, NodeI
     std::vector<std::string> lines;
     for (const RunLog::Line& line : run_log.lines)
       if (line.node == node && line.at >= since && line.at <= until && is_seen(line.text))
-        lines.push_back(timed_line(quoter, line.at, history::readable_line(line.text)));
+        lines.push_back(timed_line(mask, line.at, history::readable_line(line.text)));
     if (lines.size() > kMaxLines) lines.erase(lines.begin(), lines.end() - kMaxLines);
     return fmt::format(
         "# node {}, {}\n{}", node, when,
@@ -96,7 +94,7 @@ std::string answer_of(const MarkdownQuoter& quoter, const RunLog& run_log, NodeI
 }
 
 /// What the clients of a Maelstrom program last read from a node.
-std::string last_read_of(const MarkdownQuoter& quoter, const RunLog& run_log, NodeId node, Tick until,
+std::string last_read_of(const scenario::SecretMask& mask, const RunLog& run_log, NodeId node, Tick until,
                          std::string_view when) {
   const auto last =
       std::find_if(run_log.messages.rbegin(), run_log.messages.rend(), [&](const RunLog::Message& each) {
@@ -105,16 +103,16 @@ std::string last_read_of(const MarkdownQuoter& quoter, const RunLog& run_log, No
       });
   return last == run_log.messages.rend()
              ? ""
-             : fmt::format("# node {}, {}\n{}", node, when, timed_line(quoter, last->sent, last->body));
+             : fmt::format("# node {}, {}\n{}", node, when, timed_line(mask, last->sent, last->body));
 }
 
 /// Keeps the first and the last lines of a long list.
-std::string excerpt_of(const MarkdownQuoter& quoter, const std::vector<LogEvent>& all, bool has_signs) {
+std::string excerpt_of(const scenario::SecretMask& mask, const std::vector<LogEvent>& all, bool has_signs) {
   constexpr std::size_t kMaxAtEachEnd = 20;
   std::string text;
   for (std::size_t i = 0; i < all.size(); ++i)
     if (i < kMaxAtEachEnd || i + kMaxAtEachEnd >= all.size())
-      text += (has_signs ? std::string(1, all[i].sign) : "") + timed_line(quoter, all[i].at, all[i].text);
+      text += (has_signs ? std::string(1, all[i].sign) : "") + timed_line(mask, all[i].at, all[i].text);
     else if (i == kMaxAtEachEnd)
       text += fmt::format("({} more)\n", all.size() - 2 * kMaxAtEachEnd);
   return text;
@@ -122,21 +120,8 @@ std::string excerpt_of(const MarkdownQuoter& quoter, const std::vector<LogEvent>
 
 }  // namespace
 
-MarkdownQuoter::MarkdownQuoter(const scenario::Scenario& scenario)
-    : masking_(scenario::secrets_of(scenario), report::Audience::people) {}
-
-std::string MarkdownQuoter::masked(const std::string& text) const {
-  std::string result = masking_.masked(text);
-  has_masked_ |= result != text;
-  return result;
-}
-
-std::string MarkdownQuoter::text(const std::string& text) const {
-  return report::markdown_text(masked(text));
-}
-
-std::string MarkdownQuoter::block(const std::string& text) const {
-  return report::markdown_block(printable(masked(text), "\t\n") + (text.ends_with('\n') ? "" : "\n"));
+std::string quoted_block(const std::string& text) {
+  return report::markdown_block(printable(text, "\t\n") + (text.ends_with('\n') ? "" : "\n"));
 }
 
 std::string ReportExcerpts::answers() const {
@@ -145,11 +130,11 @@ std::string ReportExcerpts::answers() const {
   std::string text;
   if (!scenario.programs.server) {
     for (const NodeId node : finding.exit ? std::vector<NodeId>() : nodes)
-      text += (has_steps ? last_read_of(quoter, run_log, node, first_step, "before the first step") : "") +
-              last_read_of(quoter, run_log, node, shows, "at the end");
+      text += (has_steps ? last_read_of(mask, run_log, node, first_step, "before the first step") : "") +
+              last_read_of(mask, run_log, node, shows, "at the end");
     return text.empty()
                ? ""
-               : "\n## Answers\n\nClients send `read`. These are the answers.\n" + quoter.block(text);
+               : "\n## Answers\n\nClients send `read`. These are the answers.\n" + quoted_block(text);
   }
   for (const auto& [key, ask] :
        questions_about(finding, nodes.empty() ? *scenario.programs.server
@@ -157,12 +142,11 @@ std::string ReportExcerpts::answers() const {
     std::string answers;
     for (const NodeId node : nodes) {
       if (has_steps)
-        answers +=
-            answer_of(quoter, run_log, node, key, *ask, kEver, first_step - 1, "before the first step");
+        answers += answer_of(mask, run_log, node, key, *ask, kEver, first_step - 1, "before the first step");
       answers +=
-          answer_of(quoter, run_log, node, key, *ask, has_steps ? first_step : kEver, shows, "at the end");
+          answer_of(mask, run_log, node, key, *ask, has_steps ? first_step : kEver, shows, "at the end");
       if (passing && ask->every > 0 && text.empty())
-        answers += answer_of(quoter, *passing->run_log, node, key, *ask, kEver, kNever,
+        answers += answer_of(mask, *passing->run_log, node, key, *ask, kEver, kNever,
                              "at the end of the run that passes");
     }
     std::string request = scenario::filled(ask->text + ' ' + ask->body, {scenario.programs.values});
@@ -170,9 +154,9 @@ std::string ReportExcerpts::answers() const {
     const std::string how = ask->text.empty() ? "watches for lines that match" : "makes this request";
     text += fmt::format(
         "\nFor `{}`, Hearsay {}:\n{}{}", key, how,
-        quoter.block(std::string(trimmed(ask->text.empty() ? ask->match + '\n' + ask->gone : request)) +
+        quoted_block(std::string(trimmed(ask->text.empty() ? ask->match + '\n' + ask->gone : request)) +
                      (ask->jq.empty() ? "" : "\n# with this filter of jq: " + ask->jq)),
-        answers.empty() ? "" : quoter.block(answers));
+        answers.empty() ? "" : quoted_block(answers));
   }
   return text.empty() ? "" : "\n## Answers\n" + text;
 }
@@ -185,7 +169,7 @@ std::string ReportExcerpts::operations() const {
     if (each.operation.empty() || each.at > shows) continue;
     std::string text = fmt::format("node {}, {}\n{}\n", each.node, each.key, trimmed(each.operation));
     if (!trimmed(each.answer).empty())
-      text += fmt::format("→ {}\n", quoter.masked(std::string(trimmed(each.answer))).substr(0, kMaxBytes));
+      text += fmt::format("→ {}\n", mask.text(trimmed(each.answer)).substr(0, kMaxBytes));
     if (!each.failure.empty()) text += fmt::format("→ it failed: {}\n", each.failure);
     std::erase(text, '\r');
     times[text].push_back(each.at);
@@ -204,7 +188,7 @@ std::string ReportExcerpts::operations() const {
   return text.empty() ? ""
                       : "\nHearsay made these requests as an operator. `scenario.toml` has the files in the "
                         "folders `n0`, `n1` and so on.\n" +
-                            quoter.block(text);
+                            quoted_block(text);
 }
 
 /// What a node wrote as it crashed is kept whole, up to a limit.
@@ -227,7 +211,7 @@ std::string ReportExcerpts::lines() const {
     for (auto node = nodes.begin(); node != nodes.end() && left > 0; ++node) {
       const std::vector<LogEvent> all = lines_of_node(*node, blocks.empty());
       if (all.empty()) continue;
-      blocks += fmt::format("\nNode {}:\n{}", *node, quoter.block(excerpt_of(quoter, all, has_signs)));
+      blocks += fmt::format("\nNode {}:\n{}", *node, quoted_block(excerpt_of(mask, all, has_signs)));
       --left;
     }
     return blocks;
@@ -240,7 +224,7 @@ std::string ReportExcerpts::lines() const {
                                                                   : std::vector<LogEvent>();
   });
   if (passing)
-    text.insert(0, fmt::format("\nThe same run {} passes. {}\n", quoter.text(passing->change),
+    text.insert(0, fmt::format("\nThe same run {} passes. {}\n", report::markdown_text(passing->change),
                                text.empty() ? "It has the same kinds of line."
                                             : "Only the run that fails has the lines with `+`, and only the "
                                               "one that passes has those with `-`."));
@@ -252,9 +236,9 @@ std::string ReportExcerpts::lines() const {
   std::string last;
   for (std::size_t count = 0; const RunLog::Line& line : run_log.lines)
     if (finding.exit && line.node == finding.node && line.at == shows && ++count <= kMaxLast)
-      last += timed_line(quoter, line.at, history::readable_line(line.text));
+      last += timed_line(mask, line.at, history::readable_line(line.text));
   if (!last.empty())
-    text.insert(0, fmt::format("\nNode {} wrote this as it ended:\n{}", finding.node, quoter.block(last)));
+    text.insert(0, fmt::format("\nNode {} wrote this as it ended:\n{}", finding.node, quoted_block(last)));
   return text.empty() ? "" : "\n## Relevant log lines\n" + text + "\n`n0.log` and so on have all lines.\n";
 }
 

@@ -6,33 +6,18 @@
 #include <string>
 
 #include "metrics/finding.hpp"
-#include "report/masking.hpp"
 #include "scenario/scenario.hpp"
+#include "scenario/secret_mask.hpp"
 #include "triage/passing_run.hpp"
 
 namespace hearsay::triage {
 
-/// Turns sentences and output into Markdown, without the secrets of a scenario.
-class MarkdownQuoter {
- public:
-  explicit MarkdownQuoter(const scenario::Scenario& scenario);
-
-  std::string masked(const std::string& text) const;
-  std::string text(const std::string& text) const;
-
-  /// Returns a block of code, for any bytes.
-  std::string block(const std::string& text) const;
-
-  bool has_masked() const { return has_masked_; }
-
- private:
-  report::SecretMasker masking_;
-  mutable bool has_masked_ = false;
-};
+/// Returns a block of code, for any bytes.
+std::string quoted_block(const std::string& text);
 
 /// All references must outlive it.
 struct ReportExcerpts {
-  const MarkdownQuoter& quoter;
+  const scenario::SecretMask& mask;  ///< for what is cut, since a part of a secret may not be recognized
   const scenario::Scenario& scenario;
   const metrics::RunLog& run_log;
   const metrics::Finding& finding;

@@ -6,7 +6,10 @@
 #include <map>
 #include <string>
 
+#include "report/check/check.hpp"
+#include "report/compare/limit.hpp"
 #include "report/masking.hpp"
+#include "report/search/result.hpp"
 #include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 
@@ -68,14 +71,16 @@ class PlantedNote : public ::testing::TestWithParam<Level> {
     if constexpr (requires { test_suites(subject); }) table.push_back(kAnnotations<Subject>);
     if constexpr (requires { to_text(subject, WriteContext()); })
       table.push_back({"terminal", "", Audience::people, to_text});
+    const scenario::SecretMask mask({kSecret, "root"});
     for (const FormatOf<Subject>& format : table) {
-      const std::string text = write_masked(format, subject, {conclusion}, {kSecret, "root"});
+      const std::string text = masked_file(format.name == "index" ? "html" : format.name,
+                                           format.write(subject, {conclusion}), mask);
       EXPECT_THAT(text, ::testing::AllOf(Not(HasSubstr("4711")), Not(HasSubstr(":***")))) << format.name;
       const bool is_chart =
           format.name == "svg" || (format.name == "html" && !std::is_same_v<Subject, SearchResult>);
       // The chart of a comparison only marks a row that fails.
       const bool marks_only = GetParam() == Level::failure && std::is_same_v<Subject, ComparisonResult>;
-      if (format.reader == Audience::programs ||
+      if (format.name == "json" || format.name == "csv" ||
           (is_chart && (marks_only || GetParam() > Level::inconclusive)))
         continue;
       EXPECT_THAT(text, HasSubstr("planted")) << format.name;

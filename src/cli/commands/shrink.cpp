@@ -54,8 +54,7 @@ int shrink(const ShrinkOptions& options) {
   }
   std::string text = fmt::format("# The smallest failure like {}, found in {} runs:\n#\n",
                                  printable(options.path), found->runs);
-  for (const std::string& line : found->timeline)
-    text += "# " + masked_for(report::Audience::people, line) + '\n';
+  for (const std::string& line : found->timeline) text += "# " + noted_secrets().text(line) + '\n';
   print(text + '\n');
   print(VerbatimText{found->toml});
   return runner::interrupted() ? kInterrupted : kPass;

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.hpp"
 #include "base/errors.hpp"
 #include "checks/judging/judge.hpp"
 #include "cli/commands/commands.hpp"
@@ -29,6 +30,7 @@
 #include "cli/shards/sweep_parts.hpp"
 #include "compare/compared_runs.hpp"
 #include "host/used_files.hpp"
+#include "report/masking.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/progress.hpp"
@@ -37,6 +39,8 @@
 #include "scenario/given_secrets.hpp"
 #include "scenario/reader.hpp"
 #include "sim/theory/commit_chance.hpp"
+#include "store/checksum.hpp"
+#include "store/details.hpp"
 #include "store/part.hpp"
 #include "store/store.hpp"
 
@@ -115,12 +119,23 @@ class SweepWatch final : public runner::RowWatch {
   runner::Progress progress_;
 };
 
-/// An entry of [[known]] may spell out a secret, so each finding notes its entry before it is masked.
-void remove_secrets(const scenario::Scenario& scenario, metrics::ProgramResult& programs) {
-  for (metrics::Finding& finding : programs.findings)
+/// The checksum of a row covers its texts, so they are masked before the store gets them. All but three are
+/// among its details. An entry of [[known]] may spell out a secret, so each finding notes its entry first.
+store::StoredRow masked_row(const scenario::Scenario& scenario, store::StoredRow row) {
+  if (!row.outcome.programs) return row;
+  const scenario::SecretMask mask = noted_secrets();
+  metrics::ProgramResult& programs = *row.outcome.programs;
+  for (metrics::Finding& finding : programs.findings) {
     if (std::string entry = checks::entry_for(finding, scenario.search); !entry.empty())
       finding.accepted_by = {std::move(entry)};
-  programs = masked_for(report::Audience::programs, std::move(programs));
+    finding.text = mask.text(finding.text);
+    finding.kind.should = mask.text(finding.kind.should);
+  }
+  programs.repeats = mask.text(programs.repeats);
+  if (mask.is_empty()) return row;
+  const bool is_read = store::read_details(report::masked_file("json", store::write_details(row), mask), row);
+  HEARSAY_CHECK(is_read, "a mask leaves the details of a row readable");
+  return row;
 }
 
 using KeepRow = std::function<void(std::size_t row, const store::StoredRow& measured)>;
@@ -143,9 +158,10 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& va
   runner::Listener& listener = progress_line(options.quiet);
   SweepWatch watch(listener, own, missing.size(), runs);
   const auto keep_outcome = [&](std::size_t i, metrics::Outcome outcome) {
-    if (outcome.programs) remove_secrets(*scenarios[i], *outcome.programs);
-    keep(missing[i],
-         {std::move(outcome), theory::commit_chance(*scenarios[i]), {own_release()}, scenarios[i]->caveats});
+    keep(missing[i], masked_row(*scenarios[i], {std::move(outcome),
+                                                theory::commit_chance(*scenarios[i]),
+                                                {own_release()},
+                                                scenarios[i]->caveats}));
   };
   runner::LocalRunner(options.jobs, listener, host::refuse_changed_build)
       .run_grid(scenarios, runs, keep_outcome, watch);

@@ -20,7 +20,7 @@ VerbatimText annotations_of_failure() {
   } catch (const InputError& error) {
     return {report::annotations(error)};
   } catch (...) {
-    return {report::annotation(masked_for(report::Audience::people, failure().why))};
+    return {report::annotation(noted_secrets().prose(failure().why))};
   }
 }
 

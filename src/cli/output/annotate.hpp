@@ -14,7 +14,7 @@ bool in_github_actions();
 template <typename Subject>
 VerbatimText annotations_of(const Subject& program, const report::Conclusion& conclusion) {
   return {in_github_actions()
-              ? report::write_masked(report::kAnnotations<Subject>, program, {conclusion}, noted_secrets())
+              ? noted_secrets().prose(report::kAnnotations<Subject>.write(program, {conclusion}))
               : ""};
 }
 

@@ -33,7 +33,6 @@
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
-#include "scenario/secrets.hpp"
 #include "verdict/failure.hpp"
 #include "verdict/verdict.hpp"
 
@@ -49,15 +48,13 @@ std::filesystem::path signature_file_of(std::filesystem::path scenario) {
 std::map<std::string, std::string> files_of_scenario(const std::string& toml, const std::string& signature) {
   std::map<std::string, std::string> files = {{kScenarioFile, toml},
                                               {kEnvironmentFile, digest_of_environment(toml)}};
-  if (!signature.empty())
-    files[signature_file_of(kScenarioFile)] = scenario::without_secrets(signature, noted_secrets()) + '\n';
+  if (!signature.empty()) files[signature_file_of(kScenarioFile)] = signature + '\n';
   return files;
 }
 
 std::string scenario_with_timeline(const record::Reproducer& failure) {
   std::string timeline;
-  std::istringstream lines(
-      masked_for(report::Audience::people, fmt::format("{}", fmt::join(failure.timeline, "\n"))));
+  std::istringstream lines(noted_secrets().text(fmt::format("{}", fmt::join(failure.timeline, "\n"))));
   for (std::string line; std::getline(lines, line);) timeline += "# " + printable(line) + '\n';
   return timeline + (timeline.empty() ? "" : "\n") + failure.scenario;
 }
@@ -146,8 +143,7 @@ std::map<std::string, std::string> logs_of_error(const runner::Run& run, scenari
     run(scenario, quiet);
   } catch (const CannotRun&) {
     for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(folder.path()))
-      logs[file.path().filename()] =
-          masked_for(report::Audience::people, read_file(file.path(), metrics::RunLog::kMaxBytes));
+      logs[file.path().filename()] = read_file(file.path(), metrics::RunLog::kMaxBytes);
   }
   return logs;
 }
@@ -161,12 +157,9 @@ metrics::SearchEffort keep_run(const std::string& folder, const std::string& tom
   // The report comes first, since its runs need much memory, and so do the other files.
   runner::LocalRunner local;
   runner::CountingRunner counting(local, effort);
-  const triage::ReportContext context = {
-      .release = own_release(),
-      .describe_programs = [&](NodeId node) { return programs_in_words(result.scenario, node); },
-      .mask_text = [](const std::string& text) { return masked_for(report::Audience::people, text); },
-      .mask_signature =
-          [](const std::string& text) { return scenario::without_secrets(text, noted_secrets()); }};
+  const triage::ReportContext context = {.release = own_release(), .describe_programs = [&](NodeId node) {
+                                           return programs_in_words(result.scenario, node);
+                                         }};
   if (std::string report =
           triage::report_of_run(counting, result, *recorded.outcome, reproducer, shrinking, context);
       !report.empty())
@@ -181,7 +174,7 @@ metrics::SearchEffort keep_run(const std::string& folder, const std::string& tom
   files["messages.jsonl"] = report::message_lines(run_log, result.scenario);
   files["history.jsonl"] = run_log.history;
   if (!run_log.pcap.empty()) files["traffic.pcap"] = run_log.pcap;
-  files["result.json"] = report::to_json({masked_for(report::Audience::programs, result)});
+  files["result.json"] = report::to_json({result});
   files["page.html"] = page_of(result, recorded);
   fill_own_folder(folder, std::move(files));
   print_given_secrets();
@@ -248,7 +241,7 @@ metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, tri
 void TrialOutputs::keep_error(const scenario::Scenario& scenario, const std::string& why) const {
   if (folder_ == kUsualFolder) return;
   std::map<std::string, std::string> files = logs_of_error(runner::world_named(scenario.world).run, scenario);
-  files["error.txt"] = masked_for(report::Audience::people, why) + '\n';
+  files["error.txt"] = why + '\n';
   fill_own_folder(folder_, std::move(files));
 }
 
@@ -260,7 +253,7 @@ void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproduc
   std::map<std::string, record::Reproducer*> saved;
   for (auto& [item, example] : examples) {
     if (item.of != record::CoverageItem::Category::warning || example.scenario.empty()) continue;
-    const std::string signature = scenario::without_secrets(item.name, noted_secrets());
+    const std::string signature = noted_secrets().text(item.name);
     std::string name = file_stem_of(signature) + ".toml";
     for (int number = 2; !saved.emplace(name, &example).second; ++number)
       name = fmt::format("{}-{}.toml", file_stem_of(signature), number);

@@ -18,7 +18,9 @@
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
+#include "cli/output/secrets.hpp"
 #include "host/used_files.hpp"
+#include "report/masking.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 
@@ -206,7 +208,7 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
   int exit_code = kPass;
   for (std::size_t i = 0; i < files_.size(); ++i) {
     if (files_[i].empty()) continue;
-    const std::string written = text(i);
+    const std::string written = report::masked_file(formats_[i], text(i), noted_secrets());
     if (written.empty()) continue;  // nothing was measured, so an earlier file is worth more
     has_written_ = true;
     std::vector names = {files_[i]};
@@ -230,9 +232,9 @@ int Outputs::reporting_errors(const std::vector<std::string>& inputs,
   const Failure failed = failure();
   if (has_written_ || failed.exit_code == kBadUsage || failed.exit_code == kInterrupted) throw;
   check(inputs);
-  report::MissingResult missing = {.why = masked_for(report::Audience::people, failed.why)};
-  missing.scenario.file = missing.scenario.name = inputs.empty() ? "" : inputs.front();
-  const report::Results results = {{}, {masked_for(report::Audience::people, missing)}};
+  report::MissingResult missing = {.why = failed.why};
+  missing.scenario.file = missing.scenario.name = inputs.empty() ? "" : noted_secrets().prose(inputs.front());
+  const report::Results results = {{}, {missing}};
   const report::Conclusion conclusion = report::conclude(results);
   write([&](std::size_t format) {
     const std::string& name = formats_[format];

@@ -11,7 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "report/report.hpp"
 
@@ -68,19 +67,16 @@ class Outputs {
   /// Opens the file of the trace, and empties it. Throws CannotRun.
   File open_trace() const;
 
-  /// Returns the text of the format with this index, without secrets. It is empty if `table` lacks that
-  /// format.
+  /// Returns the text of the format with this index. It is empty if `table` lacks that format.
   template <typename Subject>
   std::string text_of(std::size_t format, const std::vector<report::FormatOf<Subject>>& table,
                       const Subject& subject, const report::Conclusion& conclusion) const {
     const auto found = std::ranges::find(table, formats_[format], &report::FormatOf<Subject>::name);
-    return found == table.end() ? ""
-                                : report::write_masked(*found, subject, {conclusion, style(), files_[format]},
-                                                       noted_secrets());
+    return found == table.end() ? "" : found->write(subject, {conclusion, style(), files_[format]});
   }
 
-  /// Writes all formats that were asked for. `text` returns the text of a format, given its index. If a file
-  /// cannot be written, says so, writes the others, and returns kCannotRun.
+  /// Writes all formats that were asked for, without secrets. `text` returns the text of a format, given its
+  /// index. If a file cannot be written, says so, writes the others, and returns kCannotRun.
   int write(const std::function<std::string(std::size_t)>& text) const;
 
   template <typename Subject>

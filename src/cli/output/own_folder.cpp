@@ -18,9 +18,11 @@
 #include "base/own_folder_mark.hpp"
 #include "base/read_file.hpp"
 #include "base/replace_file.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "host/descriptor.hpp"
 #include "host/guard.hpp"
+#include "report/masking.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -189,6 +191,8 @@ std::string folder_for_run_of(const std::string& file, const std::string& path) 
 
 void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
                      Subfolders subfolders) {
+  for (auto& [name, text] : files)
+    text = report::masked_file(name.substr(name.rfind('.') + 1), std::move(text), noted_secrets());
   std::error_code error;
   std::filesystem::create_directories(path, error);
   if (error) throw CannotRun(fmt::format("cannot make the folder {}: {}", path, error.message()));

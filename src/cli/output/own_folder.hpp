@@ -30,8 +30,9 @@ std::string subfolder_of_run(const std::string& path, const std::string& name);
 std::string folder_for_run_of(const std::string& file, const std::string& path);
 
 /// Makes the folder, waits until no other Hearsay writes there, and replaces what Hearsay wrote before by
-/// these files. If Hearsay is killed meanwhile, or the disk is full, the folder stays as it was. A file of
-/// the user that has one of these names is renamed: NAME.1, NAME.2 and so on. Throws CannotRun.
+/// these files, without their secrets. If Hearsay is killed meanwhile, or the disk is full, the folder stays
+/// as it was. A file of the user that has one of these names is renamed: NAME.1, NAME.2 and so on. Throws
+/// CannotRun.
 void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
                      Subfolders subfolders = Subfolders::keep);
 

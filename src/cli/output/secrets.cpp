@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <mutex>
 #include <set>
 
@@ -13,17 +12,25 @@
 namespace hearsay::cli {
 namespace {
 
-std::vector<std::string> secrets_of_command;
+struct NotedSecrets {
+  std::mutex mutex;
+  std::set<std::string> all;
+  scenario::SecretMask mask;
+};
+
+NotedSecrets& secrets_of_command() {
+  static NotedSecrets secrets;
+  return secrets;
+}
 
 }  // namespace
 
 void note_secrets(const scenario::Scenario& scenario) {
-  static std::mutex mutex;
-  const std::scoped_lock lock(mutex);
-  std::vector<std::string>& all = secrets_of_command;
-  for (std::string& secret : scenario::secrets_of(scenario))
-    if (!std::ranges::contains(all, secret)) all.push_back(std::move(secret));
-  std::ranges::stable_sort(all, std::greater(), &std::string::size);
+  NotedSecrets& noted = secrets_of_command();
+  const std::scoped_lock lock(noted.mutex);
+  const std::size_t before = noted.all.size();
+  noted.all.insert_range(scenario::secrets_of(scenario));
+  if (noted.all.size() > before) noted.mask = scenario::SecretMask({noted.all.begin(), noted.all.end()});
 }
 
 void print_given_secrets() {
@@ -36,6 +43,9 @@ void print_given_secrets() {
           name));
 }
 
-const std::vector<std::string>& noted_secrets() { return secrets_of_command; }
+scenario::SecretMask noted_secrets() {
+  const std::scoped_lock lock(secrets_of_command().mutex);
+  return secrets_of_command().mask;
+}
 
 }  // namespace hearsay::cli

@@ -1,27 +1,17 @@
-// The secrets of all scenarios that this command has read. Its summaries mask them, also those of an error.
+// The secrets of all scenarios that this command has read. Each file that it writes masks them.
 #pragma once
 
-#include <string>
-#include <vector>
-
-#include "report/masking.hpp"
 #include "scenario/scenario.hpp"
+#include "scenario/secret_mask.hpp"
 
 namespace hearsay::cli {
 
-/// Several threads may call this, but none may read the secrets meanwhile.
+/// Several threads may call this.
 void note_secrets(const scenario::Scenario& scenario);
 
 /// Says how to supply the secrets that a written file leaves out.
 void print_given_secrets();
 
-/// Longer ones come first.
-const std::vector<std::string>& noted_secrets();
-
-/// Returns a sentence or a result without the noted secrets.
-template <typename Value>
-Value masked_for(report::Audience reader, Value value) {
-  return report::SecretMasker(noted_secrets(), reader).masked(std::move(value));
-}
+scenario::SecretMask noted_secrets();
 
 }  // namespace hearsay::cli

@@ -13,6 +13,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/annotate.hpp"
+#include "cli/output/secrets.hpp"
 #include "host/used_files.hpp"
 #include "report/notes_text.hpp"
 #include "runner/interrupt.hpp"

@@ -8,7 +8,6 @@
 
 #include "cli/output/kept_run.hpp"
 #include "cli/output/own_folder.hpp"
-#include "cli/output/secrets.hpp"
 #include "report/layout.hpp"
 #include "scenario/fault_defaults.hpp"
 #include "scenario/pattern.hpp"
@@ -122,7 +121,7 @@ void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::str
       is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep;
   std::map<std::string, std::string> files = std::exchange(logs_of_error_, {});
   if (!files.empty()) next_steps_ += report::next_step("Logs", folder, {});
-  files["error.txt"] = masked_for(report::Audience::people, why) + '\n';
+  files["error.txt"] = why + '\n';
   fill_own_folder(folder, std::move(files));
 } catch (const CannotRun& error) {
   complain(fmt::format("{}\n", error.what()));
@@ -130,8 +129,7 @@ void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::str
 
 std::string SuiteEvidence::finish(const report::Results& results, const report::Conclusion& conclusion) {
   const auto index_at = [&](const std::string& path, const auto& files) {
-    return report::index_page(
-        results, files, masked_for(report::Audience::people, report::WriteContext{conclusion, {}, path}));
+    return report::index_page(results, files, {conclusion, {}, path});
   };
   if (is_suite_ && has_programs_ && !options_.keep.empty())
     fill_own_folder(options_.keep, {{"index.html", index_at(options_.keep + "/index.html", kept_files_)}});

@@ -19,6 +19,7 @@
 #include "cli/output/precious.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
+#include "report/masking.hpp"
 #include "report/search/result.hpp"
 #include "runner/slurm.hpp"
 #include "scenario/given_secrets.hpp"
@@ -76,7 +77,7 @@ void write_json(const std::string& path, const std::string& json) {
   const std::string why =
       json.size() > kMaxBytesOfSearch
           ? fmt::format("it would have more than {} MiB; name another file", kMaxBytesOfSearch >> 20)
-          : replace_file(path, json);
+          : replace_file(path, report::masked_file("json", json, noted_secrets()));
   if (!why.empty()) throw CannotRun(fmt::format("{}: cannot be written: {}", path, why));
 }
 
@@ -151,7 +152,7 @@ void open_search(record::SearchRecord& search, const std::string& path) {
 record::SearchRecord save_search(record::SearchRecord search, const std::string& path) {
   const FolderLock lock(path);
   if (!holds_nothing(path)) take_parts(search, path);
-  write_json(path, record::to_json(masked_for(report::Audience::programs, search)));
+  write_json(path, record::to_json(search));
   return search;
 }
 

@@ -8,6 +8,7 @@
 #include "report/page/objects.hpp"
 #include "report/page/traffic.hpp"
 #include "report/result_object.hpp"
+#include "scenario/secret_mask.hpp"
 #include "scenario/secrets.hpp"
 
 namespace hearsay::page {
@@ -106,15 +107,15 @@ void add_steps(Json& recording, const report::Result& judged, const Outcome& run
       {"program", judged.program}, {"commands", commands}, {"steps", steps}, {"repeat", judged.command}};
 }
 
-void mask_secrets(Json& value, const std::vector<std::string>& secrets) {
-  if (auto* const text = value.get_ptr<std::string*>())
-    *text = scenario::without_secrets(std::move(*text), secrets);
+/// The page has its recording packed, so the mask of its file cannot reach it.
+void mask_secrets(Json& value, const scenario::SecretMask& mask) {
+  if (auto* const text = value.get_ptr<std::string*>()) *text = mask.text(*text);
   if (value.is_structured())
     for (const auto& [key, inner] : value.items()) {
       if (key == "repeat" && inner.is_string())
-        inner = scenario::command_without_secrets(inner.get<std::string>(), secrets);
+        inner = mask.prose(inner.get<std::string>());
       else if (key != "kind")
-        mask_secrets(inner, secrets);
+        mask_secrets(inner, mask);
     }
 }
 
@@ -157,7 +158,7 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
     if (std::string in_bodies = as_characters(secret); in_bodies != secret)
       secrets.push_back(std::move(in_bodies));
   }
-  if (!secrets.empty()) mask_secrets(recording, secrets);
+  if (!secrets.empty()) mask_secrets(recording, scenario::SecretMask(std::move(secrets)));
   return text_of(recording);
 }
 

@@ -13,7 +13,6 @@
 #include "base/units.hpp"
 #include "faults/aim.hpp"
 #include "faults/wording.hpp"
-#include "report/masking.hpp"
 #include "report/metric_cells.hpp"
 #include "report/run/result_tables.hpp"
 #include "scenario/secrets.hpp"
@@ -162,7 +161,7 @@ std::string description_of(const FaultHits& fault, const Result& result) {
   const std::string text = result.outcome.runs == 1 ? description_of_run(*rule, fault, result)
                                                     : description_of_runs(*rule, result);
   return rule->traits().command != nullptr || rule->when
-             ? SecretMasker(scenario::secrets_of(result.scenario), Audience::people).masked(text)
+             ? scenario::without_secrets(text, scenario::secrets_of(result.scenario))
              : text;
 }
 

@@ -12,6 +12,8 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "report/masking.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -68,6 +70,7 @@ TraceWriter::TraceWriter(std::FILE* file, std::string name, const scenario::Scen
     : file_(file),
       name_(std::move(name)),
       opening_(run ? fmt::format("{{\"run\":{},", *run) : "{"),
+      mask_(scenario::secrets_of(scenario)),
       enough_(kEnough) {
   for (const scenario::Fault& fault : scenario.faults) faults_.push_back(nlohmann::json(fault.name).dump());
 }
@@ -182,7 +185,8 @@ void TraceWriter::append_marks(MessageMarks marks) {
 }
 
 void TraceWriter::put_out() {
-  if (!failed() && std::fwrite(text_.data(), 1, text_.size(), file_) != text_.size()) error_ = errno;
+  const std::string lines = masked_file("jsonl", fmt::to_string(text_), mask_);
+  if (!failed() && std::fwrite(lines.data(), 1, lines.size(), file_) != lines.size()) error_ = errno;
   text_.clear();
 }
 

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "scenario/pattern.hpp"
 #include "tests/cli/lone_server.hpp"
 
@@ -39,9 +41,11 @@ TEST_F(GivenSecret, IsSuppliedToAWrittenTest) {
         "--set=nodes.command=sh lone.sh --password {word} db://me:Kq83@host"});
   EXPECT_THAT(file("calm.toml"), has_only_references());
   EXPECT_THAT(here({"run", "calm.toml"}).err, HasSubstr("COMMAND_SECRET is missing"));
+  folder_.write("lone.sh", "echo \"$* $API_TOKEN\" | tr a-z A-Z\n" + file("lone.sh"));  // No mask knows that.
   here({"run", "calm.toml", "--repeat=1", "--set=nodes.logs=logs", kSet},
        {"WORD=first", "COMMAND_SECRET=second"});
-  EXPECT_THAT(file("logs/n0.log"), HasSubstr("has --password first db://me:second@host made-up-Kq81"));
+  EXPECT_THAT(file("logs/n0.log"), AllOf(HasSubstr("--PASSWORD FIRST DB://ME:SECOND@HOST MADE-UP-KQ81"),
+                                         HasSubstr("has --password *** db://me:***@host ***")));
 }
 
 TEST_F(GivenSecret, IsFoundInAnotherSetting_AndIsNoRelativePath) {
@@ -110,6 +114,30 @@ TEST_F(GivenSecret, IsMaskedInACommand_ButThePathOfTheScenarioIsNot) {
   folder_.write("gossip-service.toml", file("lone.toml"));
   here({"run", "gossip-service.toml", "--repeat=1", kSet, "--junit=r.xml"}, {"PROJECT_KEY=gossip-service"});
   EXPECT_THAT(file("r.xml"), AllOf(HasSubstr("run gossip-service.toml"), Not(HasSubstr("Kq8"))));
+}
+
+TEST_F(GivenSecret, IsInNoSavedFile_ButTheCheckerGetsIt) {
+  folder_.write("lone.sh", R"(touch "$1/$API_TOKEN"
+bash -c 'printf "\0\377$API_TOKEN" >/dev/udp/n0/7001; printf "$API_TOKEN" >/dev/udp/n0/7001'
+)" + file("lone.sh"));
+  const Ended ended =
+      here({"run", "lone.toml", "--repeat=1", "--keep=out", "--set=nodes.logs=logs", kSet,
+            "--set=nodes.command=sh lone.sh {dir}", "--set=nodes.check=grep Kq8 | grep -q 81"});
+  ASSERT_EQ(ended.exit_code, 0) << ended.out << ended.err;
+  for (const char* const folder : {"out", "logs"})
+    for (const auto& each : std::filesystem::directory_iterator(folder_.path(folder)))
+      EXPECT_FALSE(text_of(each.path()).contains("up-Kq8")) << each.path();
+  for (const char* const name : {"out/n1.log", "logs/n1.log", "out/n1.files", "out/history.jsonl"})
+    EXPECT_THAT(file(name), HasSubstr("***")) << name;
+  EXPECT_THAT(file("out/messages.jsonl"),
+              AllOf(HasSubstr(R"("text":"***")"), HasSubstr(R"("hex":"00ff2a2a)")));
+  EXPECT_TRUE(file("out/traffic.pcap").contains("\377************"));
+}
+
+TEST_F(GivenSecret, IsNotInTheLogOfAMaelstromProgram) {
+  folder_.write("it.toml", "cluster.nodes = 2\nnodes.command = 'printf \"has $API_TOKEN\" >&2'\n");
+  here({"run", "it.toml", "--repeat=1", "--set=nodes.logs=logs", kSet});
+  EXPECT_EQ(file("logs/n1.log"), "has ***\n");  // It starts first, and its end ends the run.
 }
 
 }  // namespace
