@@ -69,15 +69,11 @@ struct WriteContext {
   std::string path = {};  ///< The file to write. Links are relative to it.
 };
 
-/// A format for people shows the notes of the conclusion. One for programs has fixed keys or columns.
-enum class Audience : std::uint8_t { people, programs };
-
 /// A format in which `--NAME FILE` writes a `Subject`.
 template <typename Subject>
 struct FormatOf {
   std::string_view name;     ///< "json"
   std::string_view summary;  ///< one line for `hearsay list formats` and the help
-  Audience reader;
   std::string (*write)(const Subject& subject, const WriteContext& context);
 };
 

@@ -65,7 +65,7 @@ std::string annotations(const std::vector<TestSuite>& suites, const Conclusion& 
 /// Annotations as a format. They go to the terminal, so no table of formats has them.
 template <typename Subject>
 inline constexpr FormatOf<Subject> kAnnotations = {
-    "annotations", "", Audience::people, [](const Subject& subject, const WriteContext& context) {
+    "annotations", "", [](const Subject& subject, const WriteContext& context) {
       return annotations(test_suites(subject), context.conclusion);
     }};
 

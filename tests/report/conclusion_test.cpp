@@ -69,8 +69,7 @@ class PlantedNote : public ::testing::TestWithParam<Level> {
                             const Conclusion& conclusion) {
     EXPECT_THAT(conclusion.notes, ::testing::Contains(::testing::Field(&Note::level, GetParam())));
     if constexpr (requires { test_suites(subject); }) table.push_back(kAnnotations<Subject>);
-    if constexpr (requires { to_text(subject, WriteContext()); })
-      table.push_back({"terminal", "", Audience::people, to_text});
+    if constexpr (requires { to_text(subject, WriteContext()); }) table.push_back({"terminal", "", to_text});
     const scenario::SecretMask mask({kSecret, "root"});
     for (const FormatOf<Subject>& format : table) {
       const std::string text = masked_file(format.name == "index" ? "html" : format.name,
@@ -93,7 +92,7 @@ class PlantedNote : public ::testing::TestWithParam<Level> {
 TEST_P(PlantedNote, OfARun) {
   const Results results = {{result()}};
   std::vector<Format> table = formats();
-  table.push_back({"index", "", Audience::people, [](const Results& all, const WriteContext& context) {
+  table.push_back({"index", "", [](const Results& all, const WriteContext& context) {
                      return index_page(all, {}, context);
                    }});
   expect_in_all(table, results, conclude(results));
