@@ -39,7 +39,6 @@
 #include "scenario/given_secrets.hpp"
 #include "scenario/reader.hpp"
 #include "sim/theory/commit_chance.hpp"
-#include "store/checksum.hpp"
 #include "store/details.hpp"
 #include "store/part.hpp"
 #include "store/store.hpp"
