@@ -117,6 +117,7 @@ void Node::start(Tick now) {
 void Node::find_shortcut(Tick now) {
   const Machine& machine = supervisor_->machine();
   if (machine.processes.size() != 1 || machine.ended_count == 0) return;
+  if (std::ranges::any_of(machine.ends, &ProcessExit::is_crash)) return;  // a shortcut would hide that
   const std::optional<Launch> first = begun_;
   if (!first || has_touched_disk() || !launch_of(process_, setup_.folder)) return;
   kill();
