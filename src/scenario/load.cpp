@@ -123,6 +123,7 @@ class ChainLoader {
     const bool is_old = has_first_format(path, text, tree);
     if (!is_old) notify(path, notice_on_age(tree, false));
     if (is_old) upgrade_own_keys(tree);
+    // The defaults of an old heir reach no file that has a format of its own.
     const bool keeps_its_defaults = has_old_heir_ && tree.find("format") != nullptr;
     has_old_heir_ |= is_old;
     const bool inherits_expect = take_inherit_expect(tree);
@@ -221,9 +222,8 @@ class ChainLoader {
   std::vector<fs::path> chain_;  // Each of these files extends the next one.
   std::vector<fs::path> included_;
   Table services_;
-  bool has_old_heir_ =
-      false;  // One of them has the first format, whose defaults reach no file with a later one.
-  bool has_command_ = false;  // One of them replaces the command of a known server.
+  bool has_old_heir_ = false;  // One of them has the first format.
+  bool has_command_ = false;   // One of them replaces the command of a known server.
 };
 
 }  // namespace

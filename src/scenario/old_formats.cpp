@@ -27,7 +27,8 @@ bool may_be_renamed(std::string_view signature) {
 /// Earlier releases began the files of `keep` and `shrink` with one of these. Other comments may come first.
 bool has_old_heading(std::string_view text) {
   static const Pattern heading(
-      R"(^(?:[ \t\r]*(?:#.*)?\n)*# (?:A regression test for this bug: |A regression test\. Its failure no longer|)"
+      "^(?:\xEF\xBB\xBF)?"
+      R"((?:[ \t\r]*(?:#.*)?\n)*# (?:A regression test for this bug: |A regression test\. Its failure no longer|)"
       R"(The scenario that found the bug of |The smallest failure like ))");
   return heading.is_in(text);
 }
@@ -53,15 +54,14 @@ std::string notice_on_age(const Table& tree, bool is_old) {
   if (is_old)
     return tree.find("nodes") == nullptr || tree["nodes"].table().find("pass_env") != nullptr
                ? ""
-               : "is of an earlier release, whose nodes got all of your shell's environment, and shared your "
-                 "files. If they need that, name it in \"pass_env\" or \"shared\" in [nodes]. pass_env = [] "
-                 "says "
-                 "that they do not";
+               : "is of an earlier release, so its kills wipe by default. Its nodes got all of your shell's "
+                 "environment, and shared your files. If they need that, name it in \"pass_env\" or "
+                 "\"shared\" "
+                 "in [nodes]. pass_env = [] says that they do not";
   return tree.find("format") == nullptr && tree["run"].table().find("exact_seed") != nullptr &&
                  std::ranges::any_of(tree["expect"].array(), names_a_bug)
              ? "has no \"format\", so it gets the defaults of today. If release 0.12 or an earlier one has "
-               "kept "
-               "it, add format = 1, and else format = 2"
+               "kept it, add format = 1, and else format = 2"
              : "";
 }
 
