@@ -231,7 +231,7 @@ class Cluster {
   /// Lets the programs work that have something to do. Returns the steps of work.
   std::uint64_t run(Listener& listener);
 
-  /// Whether the output of a server ends in the middle of a line, and that is no prompt.
+  /// Whether a buffer has cut the output of a server in the middle of a line.
   bool ends_within_a_line(NodeId node) const;
 
   /// Tells the lines that programs have logged or asserted, and that `run` has not told yet.

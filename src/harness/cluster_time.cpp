@@ -135,7 +135,7 @@ void Cluster::tell_assertions(NodeId node, bool is_over, Listener& listener) {
   const std::string limit =
       all_[node].assertions.follow(is_over, [&](std::string_view line) { listener.asserted(node, line); });
   if (!limit.empty()) listener.asserted_unseen(node, limit);
-  if (is_over && all_[node].assertions.is_empty() && !all_[node].disk->uses.flushes_assertions)
+  if (is_over && all_[node].assertions.is_empty())
     listener.asserted_unseen(node,
                              "their file is empty, so they may wait in a buffer. Let the program flush each "
                              "line, and write the line {} at its start");
@@ -239,8 +239,7 @@ Stacks Cluster::dump_stacks(NodeId node) try {
 }
 
 bool Cluster::ends_within_a_line(NodeId node) const {
-  const std::string_view rest = options_.has_network && runs(node) ? program(node).standard().untaken() : "";
-  return !rest.empty() && !std::string_view(" >:$#?").contains(rest.back());
+  return options_.has_network && runs(node) && program(node).standard().is_cut_by_buffer();
 }
 
 void Cluster::flush_logs(Listener& listener) {

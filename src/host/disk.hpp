@@ -58,8 +58,7 @@ class Disk {
   struct Uses {
     std::set<std::string> synced_names;
     std::set<std::string> read_names;
-    bool flushes_assertions = false;  ///< Their file has seemed to be a terminal.
-    std::set<Path> changed_shared;    ///< paths in the area `shared`
+    std::set<Path> changed_shared;  ///< paths in the area `shared`
   };
   Uses uses;
 

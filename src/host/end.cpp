@@ -54,6 +54,7 @@ void StreamEnd::flush() {
 
 void StreamEnd::receive(std::string_view bytes) {
   written_ += bytes.size();
+  last_size_ = bytes.size();
   if (!is_full()) received_ += bytes;
 }
 

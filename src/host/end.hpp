@@ -33,6 +33,12 @@ class StreamEnd {
   /// What the node wrote, and nobody has taken.
   std::string_view untaken() const { return std::string_view(received_).substr(taken_); }
 
+  /// Whether the last write ended within a line, and was as large as a buffer. A prompt is smaller.
+  bool is_cut_by_buffer() const {
+    constexpr std::size_t kSmallestBuffer = 512;
+    return last_size_ >= kSmallestBuffer && !untaken().empty() && received_.back() != '\n';
+  }
+
   /// Drops the lines of `untaken` between its first and its last megabyte.
   void drop_middle();
 
@@ -85,6 +91,7 @@ class StreamEnd {
   std::size_t taken_ = 0;     // of `received_`
   std::size_t searched_ = 0;  // `received_` has no line end between `taken_` and here
   std::uint64_t written_ = 0;
+  std::size_t last_size_ = 0;
   bool may_be_in_pipe_ = false;
   bool is_closed_ = false;
   bool refuses_ = false;

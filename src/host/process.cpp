@@ -49,6 +49,7 @@ Process::Process(pid_t id, const RandomKey& randomness)
 Process::Process(pid_t id, const RandomKey& randomness, const Process& parent) : Process(id, randomness) {
   files = parent.files;
   ids = parent.ids;
+  has_asked_about_output = parent.has_asked_about_output;
   parent_ = parent.id_;
   vdso_ = parent.vdso_;
   clock_address_ = parent.clock_address_;
@@ -107,7 +108,7 @@ bool Process::begin(Nanos date_of_boot) {
   clock_address_ = address;
   set_date(date_of_boot);
   clock_ = 0;
-  may_be_later_ = needs_sysmon = false;
+  may_be_later_ = needs_sysmon = has_asked_about_output = false;
   drawn_ = 0;
   put(told[AT_RANDOM], draw());
   files.after_exec(id_);

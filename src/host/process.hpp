@@ -91,8 +91,9 @@ class Process {
   pid_t shown_id;  ///< what getpid returns. See syscalls/identity.cpp
   UserIds ids;     ///< Only a process in a container is told these.
   bool keeps_place_for_epoll = false;
-  bool is_go = false;         ///< it runs a program in Go. See go_runtime.hpp
-  bool needs_sysmon = false;  ///< Go's monitor thread must not oversleep
+  bool has_asked_about_output = false;  ///< Its program has. See syscalls/terminal.cpp
+  bool is_go = false;                   ///< it runs a program in Go. See go_runtime.hpp
+  bool needs_sysmon = false;            ///< Go's monitor thread must not oversleep
 
   // The evidence for its end.
   RecentOutput output;

@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 #include "host/disk.hpp"
 #include "host/dotnet_runtime.hpp"
@@ -20,7 +21,7 @@ namespace {
 /// What decides whether a program keeps its standard output in a buffer.
 enum class Buffering : std::uint8_t {
   by_c_library,
-  by_attributes,  ///< Ruby and Perl ask for those of a terminal.
+  by_attributes,  ///< Ruby and Perl ask once for those of a terminal, when they start.
   none,           ///< The runtime writes each line, and would only log in another form to a terminal.
 };
 
@@ -49,7 +50,7 @@ bool is_of_assertions(const Syscall& call, int descriptor) {
 }
 
 /// A wrapper may read a pipe.
-bool is_needed_output(const Syscall& call, int descriptor, bool may_be_pipe) {
+bool is_needed_output(const Syscall& call, int descriptor, bool may_be_pipe = true) {
   const std::shared_ptr<File> file = call.process.files.known(descriptor);
   return call.machine.needs_each_line && descriptor == STDOUT_FILENO && file &&
          (file->kind == File::Kind::output || (may_be_pipe && file->kind == File::Kind::pollable));
@@ -59,11 +60,9 @@ bool is_needed_output(const Syscall& call, int descriptor, bool may_be_pipe) {
 
 std::optional<struct statx> status_of_terminal(Syscall& call, int descriptor) {
   constexpr std::uint32_t kMajorOfPseudoTerminals = 136;
-  const bool asserts = is_of_assertions(call, descriptor);
-  if ((!asserts && !is_needed_output(call, descriptor, true)) ||
+  if ((!is_of_assertions(call, descriptor) && !is_needed_output(call, descriptor)) ||
       buffering_of(call.process) != Buffering::by_c_library)
     return {};
-  if (asserts) call.machine.disk->uses.flushes_assertions = true;
   struct statx is = {};
   if (statx(AT_FDCWD, path_of_file(call.process.id(), descriptor).c_str(), 0, STATX_BASIC_STATS, &is) != 0)
     return {};
@@ -76,17 +75,20 @@ bool asks_about_terminal(int request) {
   return std::ranges::contains(kQuestionsAboutTerminals, static_cast<std::uint32_t>(request));
 }
 
-/// musl asks for the size. A program in C asks for the attributes of its output to choose colours and
-/// formats, so it gets the true answer.
+/// musl asks for the size. A program asks for the attributes of its output to choose colours and formats, so
+/// it gets the true answer. Only the question of its interpreter does not.
 SyscallResult on_terminal(Syscall& call) {
   constexpr std::size_t kBytesOfAttributes = 36;
   const int descriptor = call.integer(0);
   const bool asks_for_size = call.integer(1) == TIOCGWINSZ;
-  if (is_of_assertions(call, descriptor))
-    call.machine.disk->uses.flushes_assertions = true;
-  else if (!is_needed_output(call, descriptor, false) ||
-           buffering_of(call.process) != (asks_for_size ? Buffering::by_c_library : Buffering::by_attributes))
-    return SyscallResult::go_on();
+  const auto decides_buffering = [&] {
+    return asks_for_size ? is_needed_output(call, descriptor, false) &&
+                               buffering_of(call.process) == Buffering::by_c_library
+                         : is_needed_output(call, descriptor) &&
+                               !std::exchange(call.process.has_asked_about_output, true) &&
+                               buffering_of(call.process) == Buffering::by_attributes;
+  };
+  if (!is_of_assertions(call, descriptor) && !decides_buffering()) return SyscallResult::go_on();
   asks_for_size ? call.put(2, winsize{24, 80, 0, 0}) : call.put(2, std::array<char, kBytesOfAttributes>{});
   return SyscallResult::give(0);
 }
