@@ -21,6 +21,7 @@ inline constexpr std::string_view kDamaged = "damaged";
 inline constexpr std::string_view kFewerWriters = "fewer_writers";
 inline constexpr std::string_view kViolations = "violations";
 inline constexpr std::string_view kDiverged = "diverged";
+inline constexpr std::string_view kOverdue = "overdue";
 inline constexpr std::string_view kUndone = "undone";
 inline constexpr std::string_view kMisordered = "misordered";
 inline constexpr std::string_view kDisagreements = "disagreements";
@@ -61,6 +62,9 @@ inline constexpr std::string_view kLostVersion = "lost-version";
 
 /// The mark of each finding on the sum of a counter.
 inline constexpr std::string_view kMarkOfSums = "a wrong sum";
+
+/// The mark of each finding on a write that a node has lacked only for some time.
+inline constexpr std::string_view kMarkOfLapses = "for a while";
 
 inline constexpr const char* kLateOverlap = "late-overlap";
 

@@ -11,6 +11,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
+#include "checks/unseen.hpp"
 #include "history/json_log.hpp"
 #include "scenario/pattern.hpp"
 
@@ -32,7 +33,14 @@ class Forbid final : public Check {
     constexpr std::size_t kMaxMessages = 100;  // of one node
     std::set<std::string>& marks = have_logged_[line->node];
     const std::string mark = masked(line->text);
-    if (marks.size() == kMaxMessages || !marks.insert(mark).second) return;
+    if (marks.contains(mark)) return;
+    if (marks.size() == kMaxMessages)
+      return note_unseen(
+          found_, scenario_, kForbidden,
+          fmt::format("node {} logged more than {} different forbidden lines, and Hearsay has kept "
+                      "no later ones. Narrow \"forbid\"",
+                      line->node, kMaxMessages));
+    marks.insert(mark);
     const std::string when = history_.has_begun() ? "at " + format_time(line->at) : "while it started";
     found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when,
                                                 quoted_output(history::readable_line(line->text))),

@@ -14,6 +14,7 @@
 #include "checks/invariants.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/time_to_hold.hpp"
+#include "checks/unseen.hpp"
 
 namespace hearsay::checks {
 
@@ -214,6 +215,11 @@ class Always final : public Check {
       context_.found.cannot_judge(kMetric, why_unanswered(*reply));
       if (kWarns) note_doubt(context_.found, name, why_unanswered(*reply));
     }
+    if (!kWarns && !reply->holds && history_.has_begun() && history_.is_up(reply->node) &&
+        !history_.disturbances().has_any())
+      note_unseen(
+          found_, scenario_, kMetric,
+          fmt::format("at {}, without any fault, {}", format_time(reply->at), why_unanswered(*reply)));
     if (reply->holds)
       unjudged_.erase(name);
     else if (unjudged_.contains(name))

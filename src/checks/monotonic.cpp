@@ -1,13 +1,15 @@
-// Warns if a read lacks a version that an earlier read of the same node showed.
+// Judges each read of a set, and not only the last: a node that stays up must keep what it has served.
 
 #include <fmt/format.h>
 
 #include <optional>
+#include <set>
 #include <variant>
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -18,24 +20,56 @@ class Monotonic final : public Check {
 
   void observe(const history::HistoryEvent& record) override {
     const auto* sample = std::get_if<history::Sample>(&record);
-    const std::optional<VersionIndex> lost = observed_.change().lost;
-    if (sample == nullptr || !sample->follows || !lost || first_) return;
-    first_ = {
-        .text = fmt::format("reads go backwards: node {} served the value {} at {}, but not at {}",
-                            sample->node, observed_.write(*lost).value,
-                            format_time(observed_.trail(*lost, sample->node).kept), format_time(sample->at)),
-        .kind = kReadsGoBack,
-        .version = Version{*lost} + 1,
-        .node = sample->node,
-        .at = sample->at};
+    if (sample == nullptr) return;
+    if (const std::optional<VersionIndex> lost = observed_.change().lost; sample->follows && lost && !first_)
+      first_ = finding_of(
+          *lost, *sample,
+          fmt::format("served the value {} at {}, but not at {}", observed_.write(*lost).value,
+                      format_time(observed_.trail(*lost, sample->node).kept), format_time(sample->at)));
+    if (sample->sum || scenario::is_map(scenario_) || history_.phase().phase >= history::Phase::end) return;
+    for (const auto& [index, lacked] : observed_.change().regained) take_lapse(index, lacked, *sample);
   }
 
   void conclude(metrics::ProgramResult& found) const override {
+    if (lapse_) return found.add(kMissing, *lapse_);
     if (first_) found.add(kWarning, *first_);
+    tolerated_.report(found);
   }
 
  private:
+  /// A fault may make a correct node load its data anew, and one read alone may meet a file that is being
+  /// written. A write that never comes back belongs to the check "delivery".
+  void take_lapse(VersionIndex index, Tick lacked, const history::Sample& sample) {
+    const bool has_fault = history_.disturbances().has_any();
+    if (lacked < history_.lifecycles().of(sample.node).started || !observed_.is_acknowledged(index) ||
+        !history_.required_writes().is_counted(index) || (has_fault && history_.lifecycles().are_owners()))
+      return;
+    const auto words = [&] {
+      return fmt::format("had served write {}, but lacked it from {} to {}", index + 1, format_time(lacked),
+                         format_time(sample.at));
+    };
+    if (has_fault || sample.unchanged_until <= lacked) {
+      if (lapsed_.insert(index).second)
+        tolerated_.add([&] { return fmt::format("node {} {}", sample.node, words()); });
+    } else if (!lapse_) {
+      lapse_ = finding_of(index, sample, words() + ", without any fault");
+      lapse_->mark = kMarkOfLapses;
+    }
+  }
+
+  static metrics::Finding finding_of(VersionIndex index, const history::Sample& sample,
+                                     const std::string& words) {
+    return {.text = fmt::format("reads go backwards: node {} {}", sample.node, words),
+            .kind = kReadsGoBack,
+            .version = Version{index} + 1,
+            .node = sample.node,
+            .at = sample.at};
+  }
+
   std::optional<metrics::Finding> first_;
+  std::optional<metrics::Finding> lapse_;
+  std::set<VersionIndex> lapsed_;
+  GapCount tolerated_{kMissing, GapCount::Kind::tolerated};
 };
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/formatting.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 
@@ -36,15 +37,42 @@ void ReturningValues::take(const history::Sample& sample) {
       for (const VersionIndex write : before->values)
         if (!std::ranges::contains(spans.back().values, write) && overwrites(write, value))
           findings_.try_emplace(name, finding_of(sample, value, write));
-      const history::Entries::Span* const earlier = before->values.empty() ? span_before(2) : nullptr;
-      if (earlier != nullptr && std::ranges::any_of(key.writes, [&](VersionIndex write) {
-            const history::ObservedVersions::Write& later = history_.observed_versions().write(write);
-            return (later.deletes ? later.asked <= reads[before->first].at
-                                  : std::ranges::contains(earlier->values, write)) &&
-                   overwrites(write, value);
-          }))
-        doubtful_.insert(name);
+      if (const history::Entries::Span* const earlier = before->values.empty() ? span_before(2) : nullptr)
+        take_after_gap(sample, value, *earlier, reads[before->first].at);
     }
+  }
+}
+
+/// The node has served no value since `emptied`, and those of `earlier` before. One read alone may meet a
+/// file that is being written.
+void ReturningValues::take_after_gap(const history::Sample& sample, VersionIndex value,
+                                     const history::Entries::Span& earlier, Tick emptied) {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  const std::uint32_t name = observed.write(value).key;
+  const std::vector<VersionIndex>& writes = history_.entries().keys().at(name).writes;
+  const auto later = std::ranges::find_if(writes, [&](VersionIndex write) {
+    return (observed.write(write).deletes ? observed.write(write).asked <= emptied
+                                          : std::ranges::contains(earlier.values, write)) &&
+           overwrites(write, value);
+  });
+  const bool has_fault = history_.disturbances().has_any();
+  if (later != writes.end() && has_fault) {
+    doubtful_.insert(name);
+  } else if (later != writes.end()) {
+    findings_.try_emplace(name, finding_of(sample, value, *later));
+  } else if (!has_fault && sample.unchanged_until > emptied && std::ranges::contains(earlier.values, value) &&
+             history_.required_writes().is_counted(value)) {
+    findings_.try_emplace(
+        name,
+        metrics::Finding{
+            .text = fmt::format("reads go backwards: node {} had served the value {} for key {}, "
+                                "but served none from {} to {}, without any fault",
+                                sample.node, value + 1, name, format_time(emptied), format_time(sample.at)),
+            .kind = kReadsGoBack,
+            .version = Version{value} + 1,
+            .node = sample.node,
+            .at = sample.at,
+            .mark = std::string(kMarkOfLapses)});
   }
 }
 
@@ -52,17 +80,22 @@ metrics::Finding ReturningValues::finding_of(const history::Sample& sample, Vers
                                              VersionIndex write) const {
   const history::ObservedVersions::Write& later = history_.observed_versions().write(write);
   const Tick shown = history_.observed_versions().trail(write, sample.node).kept;
-  return {
-      .text = fmt::format("an old value comes back for a while: for key {}, node {} served the value {} at "
-                          "{}, and then the value {} at {}. Node {} had overwritten that at {}",
-                          later.key, sample.node, write + 1, format_time(shown), value + 1,
-                          format_time(sample.at), later.node, format_time(later.asked)),
-      .kind = {"value-comes-back", "a node should ignore a value that is older than the one that it has"},
-      .version = Version{write} + 1,
-      .node = sample.node,
-      .at = sample.at,
-      .scope = {{metrics::Symptom::order}, {{later.node}, {sample.node}}, shown, sample.at},
-      .mark = "for a while"};
+  return {.text = fmt::format(
+              "an old value comes back for a while: for key {}, node {} served {}, and then the "
+              "value {} at {}. Node {} had {} that at {}",
+              later.key, sample.node,
+              later.deletes ? "no value" : fmt::format("the value {} at {}", write + 1, format_time(shown)),
+              value + 1, format_time(sample.at), later.node, later.deletes ? "deleted" : "overwritten",
+              format_time(later.asked)),
+          .kind = {"value-comes-back", "a node should ignore a value that is older than the one that it has"},
+          .version = Version{write} + 1,
+          .node = sample.node,
+          .at = sample.at,
+          .scope = {{metrics::Symptom::order},
+                    {{later.node}, {sample.node}},
+                    later.deletes ? later.asked : shown,
+                    sample.at},
+          .mark = std::string(kMarkOfLapses)};
 }
 
 }  // namespace hearsay::checks

@@ -17,15 +17,17 @@ class ReturningValues {
 
   void take(const history::Sample& sample);
 
-  /// By key: the first time that a node served an old value right after the one that had overwritten it.
+  /// By key: the first time that a node went back to an old value, or to none.
   const std::map<std::uint32_t, metrics::Finding>& findings() const { return findings_; }
 
-  /// A node has served an overwritten or deleted value of these keys again, after it had served none. It may
-  /// have dropped the key for another reason, such as the seeming death of its owner.
+  /// A node has served an overwritten or deleted value of these keys again, after it had served none. A fault
+  /// may have made it drop the key, as by the seeming death of its owner.
   const std::set<std::uint32_t>& doubtful_keys() const { return doubtful_; }
 
  private:
   bool overwrites(VersionIndex write, VersionIndex value) const;
+  void take_after_gap(const history::Sample& sample, VersionIndex value,
+                      const history::Entries::Span& earlier, Tick emptied);
   metrics::Finding finding_of(const history::Sample& sample, VersionIndex value, VersionIndex write) const;
 
   const history::History& history_;

@@ -38,10 +38,12 @@ class Writes final : public Check {
     }
     if (write->result == Result::ok) taken_[write->node] = write->invoked;
     if (write->deletes && write->result == Result::ok) has_deleted_ = true;
-    if (write->result == Result::failed && write->deletes)
+    if (write->result == Result::failed && write->deletes) {
       failed_deletes_.push_back(*write);
-    else if (write->result == Result::failed && !first_refusal_)
+      had_to_delete_ |= !history_.disturbances().has_any() && serves_key_of(*write);
+    } else if (write->result == Result::failed && !first_refusal_) {
       first_refusal_ = *write;
+    }
   }
 
   void conclude(metrics::ProgramResult& found) const override {
@@ -50,9 +52,10 @@ class Writes final : public Check {
     found.unanswered = context_.scenario.publish.versions - taken;
     const std::uint64_t all =
         context_.scenario.publish.versions - failed_deletes_.size();  // the key may have been absent
-    if (failed_deletes_.size() > 3 && !has_deleted_ && taken > 0)
-      note_unseen(found, fmt::format("\"delete\" in [nodes] failed {} times, and never succeeded: {}",
-                                     failed_deletes_.size(), failed_deletes_.back().error));
+    if ((had_to_delete_ || failed_deletes_.size() > 3) && !has_deleted_ && taken > 0)
+      note_unseen(found,
+                  fmt::format("\"delete\" in [nodes] failed {}, and never succeeded: {}",
+                              format_count(failed_deletes_.size(), "time"), failed_deletes_.back().error));
     found.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
                                taken < all ? 1 : 0};
     if (taken == all) return;
@@ -106,11 +109,18 @@ class Writes final : public Check {
   }
 
  private:
+  bool serves_key_of(const history::Operation& write) const {
+    const auto key = history_.entries().keys().find(write.key);
+    return key != history_.entries().keys().end() &&
+           !history::Entries::served(key->second, write.node).empty();
+  }
+
   static std::string why(const std::string& error) { return error.empty() ? "no answer comes" : error; }
 
   std::optional<history::Operation> first_refusal_;
   std::vector<history::Operation> failed_deletes_;
   bool has_deleted_ = false;
+  bool had_to_delete_ = false;    // A delete has failed without any fault, at a node that served its key.
   std::map<NodeId, Tick> taken_;  // when each node last took a write
 
   // Of the last writes.

@@ -187,9 +187,13 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
 void apply_findings(std::span<const metrics::Finding> findings, const std::vector<bool>& is_unseen,
                     std::vector<metrics::VersionRecord>& versions) {
   std::map<Version, const metrics::Finding*> losses;
-  for (const metrics::Finding& each : findings)
-    if ((each.metric == checks::kMissing || each.metric == checks::kGone) && each.mark != checks::kMarkOfSums)
+  for (const metrics::Finding& each : findings) {
+    const std::string_view metric =
+        each.metric == checks::kUnsynced && each.excused ? each.excused->metric : each.metric;
+    if ((metric == checks::kMissing || metric == checks::kGone || metric == checks::kUndone) &&
+        each.mark != checks::kMarkOfSums && each.mark != checks::kMarkOfLapses)
       losses.emplace(each.version, &each);
+  }
   std::erase_if(versions, [&](const metrics::VersionRecord& each) {
     return is_unseen[each.version - 1] && each.committed == kNever && !losses.contains(each.version);
   });

@@ -1,9 +1,10 @@
 #include "harness/program_run.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 
-#include <fmt/format.h>
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
 #include "checks/judging/judge.hpp"
@@ -351,20 +352,18 @@ void ProgramRun::count_writes(metrics::Outcome& outcome) {
   uncounted.report(found_);
 }
 
-void ProgramRun::note_cut_logs() {
-  for (NodeId node = 0; scenario_.programs.checks.has("forbid") && node < cluster_.nodes(); ++node)
-    if (cluster_.ends_within_a_line(node))
-      checks::note_unseen(
-          found_, scenario_, checks::kForbidden,
-          fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
-                      "wait in a buffer. Let the server flush each line",
-                      node));
+void ProgramRun::note_cut_log(NodeId node) {
+  if (scenario_.programs.checks.has("forbid") && cluster_.ends_within_a_line(node))
+    checks::note_unseen(found_, scenario_, checks::kForbidden,
+                        fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
+                                    "wait in a buffer. Let the server flush each line",
+                                    node));
 }
 
 void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken_off,
                         const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
-  if (why_broken_off.empty()) note_cut_logs();
+  for (NodeId node = 0; why_broken_off.empty() && node < cluster_.nodes(); ++node) note_cut_log(node);
   checks_.finish(why_broken_off);
   checks::apply_excuses(scenario_, observer_, history_.excuses().all(), run_without, found_);
   checks::note_blackout(scenario_, found_);

@@ -136,7 +136,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   void note_build(NodeId node);
   void note_silent_nodes();
   void take_stacks(NodeId node);
-  void note_cut_logs();
+  void note_cut_log(NodeId node);
   void count_writes(metrics::Outcome& outcome);
 
   void look();

@@ -95,6 +95,7 @@ bool ProgramRun::is_panic(NodeId node, const ProcessExit& exit, bool is_inside) 
 }
 
 void ProgramRun::note(const NodeChange& change) {
+  if (change.is_killed()) note_cut_log(change.node);
   using Kind = metrics::Event::Kind;
   const bool is_first =
       change.what == NodeChange::Type::ready && history_.outages().absence(change.node, -1) == nullptr;

@@ -351,14 +351,14 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
   // A damaged datagram may have made that number.
   if (const auto stray = std::ranges::find(found.findings, checks::kStrayNumber.name,
                                            [](const metrics::Finding& each) { return each.kind.name; });
-      stray != found.findings.end() && !history_.excuses().has(history::Excuse::Cause::damage)) {
+      stray != found.findings.end() &&
+      std::ranges::none_of(history_.excuses().all(), [&](const history::Excuse& each) {
+        return each.cause == history::Excuse::Cause::damage && each.from <= stray->at;
+      })) {
     checks::note_unseen(found, stray->text);
     found.findings.erase(stray);
   }
-  for (const Watcher* watcher : watchers_)
-    if (const std::string doubt = watcher->doubt_of_filter(); !doubt.empty())
-      found.add(checks::kWarning,
-                {.text = doubt, .kind = checks::kFilterFails, .request = std::string(watcher->key())});
+  for (const Watcher* watcher : watchers_) checks::note_unseen(found, watcher->doubt_of_filter());
   const auto is_never_seen = [](const metrics::Finding& each) {
     return each.kind.name == checks::kNeverSeenDead.name;
   };

@@ -18,7 +18,7 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
                    history::History& history, ActionBounds& bounds)
     : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history), bounds_(bounds) {}
 
-/// A failure during a fault says nothing about the command, so it is only logged.
+/// A failure during a fault says nothing against the command, so it gives no warning.
 void Operator::tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                     const Cluster::Details& details, Duration timeout, Requests::Done done) {
   requests_.operate(
@@ -39,16 +39,23 @@ void Operator::tell(std::string_view key, const scenario::RequestSpec& request, 
                     .kind = checks::kCommandFails,
                     .node = node,
                     .at = cluster_.run_time()});
-          if (const FaultId step = last_steps_[node];
-              step != kNoFault && !scenario_.faults.at(step - 1U).is_optional)
-            needed_.try_emplace(
-                key, fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}. So fault "
-                                 "{} has not tested it. Mend that request, or give the fault optional = true",
-                                 quoted_output(key), node, format_time(cluster_.run_time()), failure,
-                                 quote(scenario_.faults.at(step - 1U).name)));
+          if (const std::string why = why_untested(key, node, "failed", failure); !why.empty())
+            needed_.try_emplace(key, why);
         }
         done(failure);
       });
+}
+
+/// Returns "" if the latest fault of the node is optional.
+std::string Operator::why_untested(std::string_view key, NodeId node, std::string_view how,
+                                   std::string_view failure) {
+  const FaultId step = last_steps_[node];
+  if (step == kNoFault || scenario_.faults.at(step - 1U).is_optional) return "";
+  return fmt::format(
+      "{} in [nodes] {} on node {} at {}, and never succeeded: {}. So fault {} has not tested it. Mend that "
+      "request, or give the fault optional = true",
+      quoted_output(key), how, node, format_time(cluster_.run_time()), failure,
+      quote(scenario_.faults.at(step - 1U).name));
 }
 
 const scenario::RequestSpec* Operator::join_of(NodeId node) const {
@@ -125,6 +132,7 @@ void Operator::join_again() {
 bool Operator::ask_to_leave(NodeId node) {
   const std::optional<scenario::RequestSpec>& leave = cluster_.server(node).leave;
   if (!leave) return false;
+  leaves_[node] = why_untested("leave", node, "began", "it still ran when the node was killed");
   tell("leave", *leave, node, {}, kNever, [this, node](const std::string& failure) {
     if (!failure.empty()) cluster_.program(node).terminate();
   });
@@ -143,8 +151,16 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
 }
 
 void Operator::conclude(metrics::ProgramResult& found) const {
+  const auto has_succeeded = [this](std::string_view key) {
+    return failures_.contains(key) && !failures_.at(key);
+  };
   for (const auto& [key, why] : needed_)
-    if (!failures_.contains(key) || failures_.at(key)) checks::note_unseen(found, why);
+    if (!has_succeeded(key)) checks::note_unseen(found, why);
+  for (const auto& [node, why] : leaves_)
+    if (!has_succeeded("leave") && std::ranges::any_of(found.findings, [node](const metrics::Finding& each) {
+          return each.metric == checks::kOverdue && each.node == node;
+        }))
+      checks::note_unseen(found, why);
   const auto failed = std::ranges::find_if(
       failures_, [this](const auto& each) { return each.second && !needed_.contains(each.first); });
   if (failed != failures_.end()) found.add(checks::kWarning, failed->second.value());

@@ -51,6 +51,7 @@ class Operator {
   const scenario::RequestSpec* join_of(NodeId node) const;
   void join(NodeId node, std::string words);
   bool is_outside(NodeId node) const;
+  std::string why_untested(std::string_view key, NodeId node, std::string_view how, std::string_view failure);
   void tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
             const Cluster::Details& details, Duration timeout, Requests::Done done);
 
@@ -64,8 +65,8 @@ class Operator {
   std::set<NodeId> removed_;
   Tick next_look_ = kNever;
   std::map<NodeId, FaultId> last_steps_;
-  std::map<std::string_view, std::string>
-      needed_;  // the first failure of each key for a fault that is not optional
+  std::map<std::string_view, std::string> needed_;  // why a key is untested, unless it succeeds
+  std::map<NodeId, std::string> leaves_;            // the same, if the node is still there after its grace
   std::map<std::string_view, std::optional<metrics::Finding>>
       failures_;  // the first of each key; nothing: it has succeeded
 };

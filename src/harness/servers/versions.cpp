@@ -262,7 +262,8 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
                                    "\"read\" a \"match\" that finds only writes, such as '^\\d+$'",
                                    node, number),
                .kind = checks::kStrayNumber,
-               .node = node};
+               .node = node,
+               .at = cluster_.run_time()};
   history_.add(std::move(finding));
 }
 

@@ -105,7 +105,9 @@ std::string Watcher::doubt_of_filter() const {
     if (error.empty()) error = printable(requests_.error_of_a_line(way.request));
   return error.empty()
              ? ""
-             : fmt::format("the jq filter of {} in [nodes] fails for a line: {}", quote(key_), error);
+             : fmt::format(
+                   "the jq filter of {} in [nodes] fails for a line: {}. Let it skip such lines with select",
+                   quote(key_), error);
 }
 
 void Watcher::stir(NodeId node, Duration gap) {
