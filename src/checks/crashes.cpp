@@ -75,11 +75,13 @@ class Crashes final : public Check {
         for (const std::string_view line : report->lines) reported.insert(masked(line));
       reported.erase("");
     }
-    // `resume_unwind` prints nothing.
-    if (LastPanicOfRust::passes_on(crash.mark) || (exit.has_status(kStatusOfRust) && !crash.frame))
+    // `resume_unwind` prints nothing, and neither does an exit with that status. So the name keeps the exit.
+    const bool is_passed_on = LastPanicOfRust::passes_on(crash.mark);
+    if (is_passed_on || (exit.has_status(kStatusOfRust) && !crash.frame))
       if (const std::optional<Trace> cause = panics_[crash.node].cause()) {
         chain.push_back({crash.mark, crash.frame.value_or("")});
-        crash.mark = cause->reason;
+        crash.mark =
+            is_passed_on ? cause->reason : fmt::format("{}{}{}", exit.words, kBeforeCause, cause->reason);
         crash.frame = cause->frame;
       }
     keep_guarded_name(crash, chain, context_.scenario);

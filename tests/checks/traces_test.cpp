@@ -92,12 +92,14 @@ TEST(Traces, NameACrashByItsKindAndTheFirstFrameOfTheProgram) {
            {"rust-unwrap", 101, kUnwrap + "swim/mod.rs:1"},
            {"rust-thread", 101, kUnwrap + "swim/mod.rs:1"},
            {"java-index", 1, kIndex},
-           {"java-cause", 1, kIndex},
+           {"java-cause", 1, "java.lang.IllegalStateException: cannot merge in Ring.main, after " + kIndex},
            {"python-key", 1, "KeyError: # in ring.py:merge"},
-           {"python-group", 1, "KeyError: # in ring.py:merge"},
+           {"python-group", 1,
+            "ExceptionGroup: unhandled errors in a TaskGroup (# sub-exception) in ring.py:serve, after "
+            "KeyError: # in ring.py:merge"},
            {"python-chained", 1,
             "json.decoder.JSONDecodeError: Expecting property name enclosed in double quotes: line # column "
-            "# (char #) in ring.py:parse, while handling KeyError: # in ring.py:merge"},
+            "# (char #) in ring.py:parse, after KeyError: # in ring.py:merge"},
            {"node-type", 1, "TypeError: Cannot read properties of undefined (reading #) in merge"},
            {"node-promise", 1, "SyntaxError: Expected property name or # in JSON at position # in gossip"},
            {"ruby-key", 1, "KeyError: key not found: :leader in ring.rb:fetch"}})
@@ -113,44 +115,83 @@ const std::string kNilMap = "panic: assignment to entry in nil map in main.(*Rin
 const std::string kKey = "KeyError: # in ring.py:merge";
 const std::string kLeader = "KeyError: key not found: :leader in ring.rb:Ring#merge";
 const std::string kUndefinedInMerge = "TypeError: Cannot read properties of undefined (reading #) in merge";
+const std::string kRoundOfJava =
+    "java.lang.IllegalStateException: round failed in Ring.round, after " + kIndex;
+const std::string kRoundOfPython = "RuntimeError: round failed in ring.py:cause, after " + kKey;
+const std::string kRoundOfNode = "Error: round failed in wrap, after " + kUndefinedInMerge;
+const std::string kRoundOfRuby = "RuntimeError: round failed in ring.rb:Ring#round, after " + kLeader;
+const std::string kTaskGroup =
+    "ExceptionGroup: unhandled errors in a TaskGroup (# sub-exceptions) in ring.py:serve, after ";
 
 // These are of Go 1.26, Rust 1.96, Java 25, .NET 10, Python 3.15, Node.js 26 and Ruby 4.0.
-TEST(Traces, NameACrashByItsInnermostCause) {
+TEST(Traces, NameACrashByEachErrorOfItsChain) {
   for (const auto& [names, status, mark] : std::vector<std::tuple<Output, int, std::string>>{
-           {{"go-again", "go-wrapped", "go-logged", "go-deferred", "go-twice", "go-group", "go-labels",
-             "go-system"},
+           {{"go-labels"}, 2 * kStatus, kNilMap},
+           {{"go-again", "go-group", "go-system"},
             2 * kStatus,
-            kNilMap},
+            "panic: assignment to entry in nil map in main.again, after " + kNilMap},
+           {{"go-logged"},
+            2 * kStatus,
+            "panic: assignment to entry in nil map in main.logged, after " + kNilMap},
+           {{"go-wrapped", "go-twice"},
+            2 * kStatus,
+            "panic: round failed: assignment to entry in nil map in main.wrap, after " + kNilMap},
+           {{"go-deferred"}, 2 * kStatus, "panic: cannot close in main.cleanup, after " + kNilMap},
            {{"rust-resumed", "rust-joined", "rust-scope", "rust-full"},
             101 * kStatus,
             kUnwrap + "ring::owner_of"},
            {{"rust-drop"}, SIGABRT, kUnwrap + "ring::owner_of"},
-           {{"java-suppressed", "java-only-suppressed", "java-future"}, kStatus, kIndex},
+           {{"java-only-suppressed"}, kStatus, kIndex},
+           {{"java-suppressed", "java-future"}, kStatus, kRoundOfJava},
            {{"dotnet-nested"},
             SIGABRT,
+            "System.AggregateException: One or more errors occurred. (round failed in Gossip.Ring.Main, "
+            "after System.InvalidOperationException: round failed in Gossip.Ring.Round, after "
             "System.Collections.Generic.KeyNotFoundException: The given key # was not present in the "
-            "dictionary. "
-            "in Gossip.Ring.Merge"},
-           {{"python-cause", "python-nested", "python-group-cause", "python-group-wrapped",
-             "python-interrupted"},
+            "dictionary. in Gossip.Ring.Merge"},
+           {{"python-interrupted"}, kStatus, kKey},
+           {{"python-cause"}, kStatus, kRoundOfPython},
+           {{"python-nested"},
             kStatus,
-            kKey},
-           {{"python-unthrown"}, kStatus, "TimeoutError: no quorum in ring.py:unthrown"},
-           {{"python-group-unthrown"}, kStatus, "TimeoutError: no quorum in ring.py:group_unthrown"},
+            "SystemError: tick failed in ring.py:nested, after " + kRoundOfPython},
+           {{"python-group-cause"}, kStatus, kTaskGroup + kRoundOfPython},
+           {{"python-group-wrapped"},
+            kStatus,
+            "RuntimeError: round failed in ring.py:group_wrapped, after " + kTaskGroup + kKey},
+           {{"python-unthrown"},
+            kStatus,
+            "RuntimeError: round failed in ring.py:unthrown, after TimeoutError: no quorum in "
+            "ring.py:unthrown"},
+           {{"python-group-unthrown"},
+            kStatus,
+            "ExceptionGroup: all failed (# sub-exceptions) in ring.py:group_unthrown, after TimeoutError: no "
+            "quorum in ring.py:group_unthrown"},
            {{"python-timeout"}, kStatus, "TimeoutError in ring.py:wait"},
-           {{"node-cause", "node-nested", "node-group", "node-any", "node-suppressed", "node-event"},
+           {{"node-any"}, kStatus, kUndefinedInMerge},
+           {{"node-cause", "node-event"}, kStatus, kRoundOfNode},
+           {{"node-nested"}, kStatus, "Error: tick failed in wrap, after " + kRoundOfNode},
+           {{"node-group"}, kStatus, "AggregateError: all failed in group, after " + kRoundOfNode},
+           {{"node-suppressed"},
             kStatus,
-            kUndefinedInMerge},
-           {{"node-custom"}, kStatus, "Conflict: two owners in ring.js"},
-           {{"node-text"}, kStatus, "Error: round failed: no quorum in text"},
+            "SuppressedError: An error was suppressed during disposal in suppressed, after " +
+                kUndefinedInMerge},
+           {{"node-custom"}, kStatus, "Error: round failed in wrap, after Conflict: two owners in ring.js"},
+           {{"node-text"}, kStatus, "Error: round failed in text, after no quorum in text"},
            {{"node-object"}, kStatus, "Error: round failed in object"},
-           {{"node-deeper"}, kStatus, "Error: f in wrap"},
-           {{"ruby-quotes", "ruby-cause", "ruby-nested"}, kStatus, kLeader},
-           {{"ruby-unthrown"}, kStatus, "IOError: no quorum in ring.rb:<main>"},
+           {{"node-deeper"},
+            kStatus,
+            "Error: a in wrap, after Error: b in wrap, after Error: c in wrap, after Error: d in wrap, after "
+            "Error: e in wrap, after Error: f in wrap"},
+           {{"ruby-quotes"}, kStatus, kLeader},
+           {{"ruby-cause"}, kStatus, kRoundOfRuby},
+           {{"ruby-nested"}, kStatus, "IOError: tick failed in ring.rb:Ring#lines, after " + kRoundOfRuby},
+           {{"ruby-unthrown"},
+            kStatus,
+            "RuntimeError: round failed in ring.rb:<main>, after IOError: no quorum in ring.rb:<main>"},
            {{"ruby-handler"},
             kStatus,
-            "KeyError: key not found: :leader in poll.rb:Object#tick, while handling IO::EAGAINWaitReadable: "
-            "Resource temporarily unavailable - read would block in poll.rb:Object#poll"}})
+            "KeyError: key not found: :leader in poll.rb:Object#tick, after IO::EAGAINWaitReadable: Resource "
+            "temporarily unavailable - read would block in poll.rb:Object#poll"}})
     for (const std::string& name : names)
       for (const Output& lines : forms_of(printed("crashes/" + name)))
         EXPECT_EQ(signature_of(crash_after(lines, status)), "crash: " + mark)
@@ -162,14 +203,15 @@ TEST(Traces, OfNodeHaveNoCauseInAnotherProperty) {
             "crash: Conflict: two owners in property");
 }
 
-TEST(Traces, NameASurvivedPanicByItsInnermostCause) {
+TEST(Traces, NameASurvivedPanicByEachErrorOfItsChain) {
   for (const auto& [name, mark] : std::vector<std::pair<std::string, std::string>>{
            {"go-handler-labels", kNilMap},
            {"go-handler-wrapped",
-            "panic: round failed: assignment to entry in nil map in main.(*Ring).merge"},
-           {"java-virtual", kIndex},
-           {"python-thread-cause", kKey},
-           {"ruby-thread-cause", kLeader}})
+            "panic: round failed: assignment to entry in nil map in main.wrap, after panic in "
+            "main.(*Ring).merge"},
+           {"java-virtual", kRoundOfJava},
+           {"python-thread-cause", kRoundOfPython},
+           {"ruby-thread-cause", kRoundOfRuby}})
     for (const Output& lines : forms_of(printed("crashes/" + name)))
       EXPECT_THAT(signatures_after(lines, "panics"), ElementsAre("survived-panic: " + mark)) << lines.front();
   Output lines = printed("crashes/go-handler-labels");
@@ -182,7 +224,8 @@ TEST(Traces, NameASurvivedPanicByItsInnermostCause) {
 }
 
 TEST(Traces, OfRustNameACrashThatPassesOnAnOldPanic) {
-  for (const std::string name : {"rust-joined", "rust-resumed"}) {
+  for (const auto& [name, beginning] : std::vector<std::pair<std::string, std::string>>{
+           {"rust-joined", "crash: "}, {"rust-resumed", "crash: exited with status 101, after "}}) {
     Written run;
     Tick at = kSecond;
     for (const std::string& line : printed("crashes/" + name)) {
@@ -193,7 +236,7 @@ TEST(Traces, OfRustNameACrashThatPassesOnAnOldPanic) {
                                 .node = 1,
                                 .what = history::NodeChange::Type::crashed,
                                 .exit = ProcessExit::of_wait(101 * kStatus)});
-    EXPECT_EQ(signature_of(run.end().findings_of(kCrashes).at(0)), "crash: " + kUnwrap + "ring::owner_of");
+    EXPECT_EQ(signature_of(run.end().findings_of(kCrashes).at(0)), beginning + kUnwrap + "ring::owner_of");
   }
 }
 
@@ -207,6 +250,8 @@ TEST(Traces, KeepTheNameOfAWrapperInATestThatWasKeptForIt) {
   };
   for (const auto& [name, status, kept] : std::vector<std::tuple<std::string, int, std::string>>{
            {"go-again", 2, "crash: panic: assignment to entry in nil map in main.again"},
+           {"go-wrapped", 2, "crash: panic: assignment to entry in nil map in main.wrap"},
+           {"java-cause", 1, "crash: " + kIndex},
            {"node-cause", 1, "crash: Error: round failed in wrap"},
            {"python-cause", 1, "crash: RuntimeError: round failed in ring.py:cause"},
            {"python-group-cause", 1, "crash: RuntimeError: round failed in ring.py:cause"},
@@ -270,19 +315,25 @@ TEST(Traces, OfCAndCppNameAnAbort) {
         "crash: std::out_of_range: vector::_M_range_check: __n (which is #) >= this->size() (which is #)");
 }
 
-TEST(Traces, OfDotnetNameAnAbortByTheInnermostExceptionAndTheWrittenMethod) {
+TEST(Traces, OfDotnetNameAnAbortByItsExceptionsAndTheWrittenMethod) {
   const std::string key =
       "System.Collections.Generic.KeyNotFoundException: The given key # was not present in the dictionary. "
       "in ";
   for (const auto& [name, mark] : std::vector<std::pair<std::string, std::string>>{
            {"key", key + "Gossip.Ring.Merge"},
-           {"inner", key + "Gossip.Ring.Merge"},
-           {"group", key + "Gossip.Ring.Merge"},
+           {"inner", "System.InvalidOperationException: cannot merge in Gossip.Ring.Main, after " + key +
+                         "Gossip.Ring.Merge"},
+           {"group",
+            "System.AggregateException: One or more errors occurred. (The given key # was not present in the "
+            "dictionary.) (outer) in Gossip.Ring.Main, after " +
+                key + "Gossip.Ring.Merge"},
            {"async", key + "Gossip.Ring.Push"},
            {"lambda", key + "Gossip.Ring.Main"},
            {"thread", key + "Gossip.Ring.Main"},
            {"local", "System.InvalidOperationException: no ring in Gossip.Table`1.Evict.Drop"},
-           {"unthrown", "System.TimeoutException: The operation has timed out. in Gossip.Ring.Main"}})
+           {"unthrown",
+            "System.InvalidOperationException: cannot merge in Gossip.Ring.Main, after "
+            "System.TimeoutException: The operation has timed out. in Gossip.Ring.Main"}})
     for (const Output& lines : forms_of(printed("crashes/dotnet-" + name)))
       for (const int status : {SIGABRT, (128 + SIGABRT) * kStatus})
         EXPECT_EQ(signature_of(crash_after(lines, status)), "crash: " + mark)

@@ -11,15 +11,19 @@
 
 namespace hearsay::checks {
 
-Trace named_by_cause(Trace trace, std::optional<std::size_t> of_handler) {
-  trace.reason = trace.chain.back().reason;
+Trace named_by_chain(Trace trace, const std::vector<ErrorName>& earlier_names) {
   for (const ErrorName& error : trace.chain)
     if (!error.frame.empty()) trace.frame = error.frame;
-  if (of_handler && *of_handler + 1 < trace.chain.size()) {
-    const auto& [reason, frame] = trace.chain[*of_handler];
-    trace.reason = fmt::format("{}{}{}, while handling {}", reason, frame.empty() ? "" : kBeforeFrame, frame,
-                               trace.reason);
-  }
+  const ErrorName cause = {trace.chain.back().reason, trace.frame};
+  std::vector<ErrorName> named = {cause};
+  for (const ErrorName& error : trace.chain)
+    if (!error.frame.empty() && !std::ranges::contains(named, error)) {
+      named.push_back(error);
+      trace.reason += fmt::format("{}{}{}{}", error.reason, kBeforeFrame, error.frame, kBeforeCause);
+    }
+  trace.reason += cause.reason;
+  trace.chain.push_back(cause);
+  trace.chain.append_range(earlier_names);
   return trace;
 }
 

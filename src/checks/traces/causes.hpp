@@ -1,8 +1,7 @@
 #pragma once
 
-// One error may wrap another. Many bugs share a wrapper, so the innermost cause names a trace.
+// One error may wrap another, or arise in its handler. Any of them may be the bug, so all name the trace.
 
-#include <cstddef>
 #include <optional>
 #include <span>
 #include <string>
@@ -15,15 +14,16 @@
 
 namespace hearsay::checks {
 
-/// Names a trace by the last error of its chain, which must not be empty. If that error has no frame of the
-/// program, the nearest wrapper gives it one.
+inline constexpr std::string_view kBeforeCause = ", after ";
+
+/// Names a trace by each different error of its chain, which must not be empty. A wrapper without a frame of
+/// the program is left out. If the last error has none, the nearest wrapper gives it one.
 ///
-/// `of_handler` is the place of an error that wraps nothing, but arose while the next one was handled. Either
-/// may be the bug, so the name has both.
-Trace named_by_cause(Trace trace, std::optional<std::size_t> of_handler = {});
+/// `earlier_names` are those that earlier releases gave the trace, unless they are in the chain.
+Trace named_by_chain(Trace trace, const std::vector<ErrorName>& earlier_names = {});
 
 /// If `absent` names an error of the chain, the finding takes that name. So a test that was kept for a
-/// wrapper fails on each bug behind it.
+/// wrapper or a cause fails on each bug that has it.
 void keep_guarded_name(metrics::Finding& finding, std::span<const ErrorName> chain,
                        const scenario::Scenario& scenario);
 

@@ -36,8 +36,6 @@ struct RaisedInPython {
   ErrorName name = {};
   std::size_t line = 0;         // that of its message
   std::string_view first = {};  // its outermost frame
-  std::string caught_in = {};
-  std::string raised_in = {};  // empty if no `raise` is to be seen
 };
 
 /// Reads the exception that begins in the first line. Lines of other threads may be anywhere in a traceback,
@@ -47,23 +45,20 @@ std::optional<RaisedInPython> raised_in_python(Lines lines) {
   static const Pattern runtime(R"re(File "(?:<frozen |.*/lib/python[\d.]+t?/))re");
   static const Pattern installed(R"(/(?:site|dist)-packages/)");
   static const Pattern unindented(R"(^[^ ])");
-  static const Pattern statement(R"(^    (?:.*[:;])? *raise\b)");
   static const Pattern on_purpose(R"(^(?:KeyboardInterrupt|SystemExit|(?:asyncio\.\S*)?CancelledError)\b)");
   RaisedInPython raised;
-  std::string function;
   std::size_t last = heading_of_traceback().is_in(lines.front()) ? 1 : 0;
   for (std::size_t i = last; i < lines.size(); ++i)
     for (const std::vector<std::string_view>& groups : frame.groups_in(lines[i])) {
       last = i;
-      function = fmt::format("{}:{}", groups[0], groups[1]);
-      if (raised.first.empty()) raised.first = lines[i], raised.caught_in = function;
-      if (!runtime.is_in(lines[i]) || installed.is_in(lines[i])) raised.name.frame = function;
+      if (raised.first.empty()) raised.first = lines[i];
+      if (!runtime.is_in(lines[i]) || installed.is_in(lines[i]))
+        raised.name.frame = fmt::format("{}:{}", groups[0], groups[1]);
     }
   const Lines rest = lines.subspan(last);
   std::size_t message = exception_of_python().first_line_in(rest);
   if (message == rest.size()) message = unindented.first_line_in(rest);
   if (message == rest.size() || on_purpose.is_in(rest[message])) return {};
-  if (statement.first_line_in(rest) < message) raised.raised_in = function;
   raised.line = last + message;
   raised.name.reason = without_data(rest[message]);
   return raised;
@@ -106,8 +101,6 @@ std::size_t link_of_python(Lines lines) {
 
 /// The frames of a traceback begin where the exception was caught. So an uncaught one begins at the top of
 /// the program, or of a process of `multiprocessing`. For `python -m`, the top is in runpy.
-///
-/// Without `from`, an exception wraps the one that is being handled only if the handler itself raises it.
 MaybeTrace trace_of_python(Lines lines) {
   static const Pattern top(R"(, in (?:<module>|_run_module_as_main|_bootstrap)$)");
   std::size_t first = heading_of_traceback().last_line_in(lines);
@@ -119,30 +112,24 @@ MaybeTrace trace_of_python(Lines lines) {
   if (!raised) return {};
   const bool is_of_thread = raised->first.ends_with(", in _bootstrap_inner");
   Trace trace = {first, "", "", 1, !is_of_thread && !top.is_in(raised->first), is_of_thread};
-  std::optional<std::size_t> of_handler;
   bool is_in_group = false;
   while (raised) {
     trace.chain.push_back(raised->name);
     if (!is_in_group) trace.first_line = first;
-    bool is_implicit = false;
     if (std::vector<std::string_view> member = first_member_of_group(lines.subspan(first)); !member.empty()) {
       bare = std::move(member);
       lines = bare;
       is_in_group = true;
     } else if (const std::size_t link = link_of_python(lines.first(first)); link < first) {
-      is_implicit = lines[link].starts_with("During");
       lines = lines.first(link);
     } else {
       break;
     }
     first = last_exception_of_python(lines);
     if (first == lines.size()) break;
-    const std::string raised_in = raised->raised_in;
     raised = raised_in_python(lines.subspan(first));
-    if (raised && is_implicit && raised_in != raised->caught_in && !of_handler)
-      of_handler = trace.chain.size() - 1;
   }
-  return named_by_cause(std::move(trace), of_handler);
+  return named_by_chain(std::move(trace));
 }
 
 }  // namespace hearsay::checks

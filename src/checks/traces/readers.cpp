@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <ranges>
 #include <utility>
 
 #include "base/text.hpp"
@@ -25,14 +26,18 @@ std::string first_own_function(Lines lines, std::string_view (*own_function)(std
 }
 
 /// A deferred function runs on top of the stack that has panicked. So the frames after each call of `panic`
-/// are those of an earlier panic. The lines begin inside of the stack.
-std::vector<ErrorName> panics_of_go(const std::string& reason, Lines lines) {
+/// are those of an earlier panic. The lines begin inside of the stack. The reasons begin with the earliest,
+/// and Go prints one that is raised again only once.
+std::vector<ErrorName> panics_of_go(const std::vector<std::string>& reasons, Lines lines) {
   static const Pattern goroutine(R"(^goroutine \d+ )");
-  std::vector<ErrorName> chain = {{reason, first_own_function(lines, own_function_of_go)}};
+  std::vector<ErrorName> chain = {{reasons.back(), first_own_function(lines, own_function_of_go)}};
   lines = lines.first(goroutine.first_line_in(lines));
   for (std::size_t i = 1; i < lines.size(); ++i)
     if (lines[i].starts_with("panic("))
-      chain.push_back({reason, first_own_function(lines.subspan(i), own_function_of_go)});
+      chain.push_back({reasons.front(), first_own_function(lines.subspan(i), own_function_of_go)});
+  if (chain.size() == 1 && reasons.size() > 1) chain.push_back({reasons.front(), ""});
+  for (std::size_t i = 1; i + 1 < std::min(chain.size(), reasons.size()); ++i)
+    chain[i].reason = reasons[reasons.size() - 1 - i];
   return chain;
 }
 
@@ -72,6 +77,12 @@ std::string without_generated_names(std::string_view method) {
   return generated.replaced(nested.replaced(method, "."), "");
 }
 
+std::string own_frame_of_dotnet(Lines lines) {
+  const std::string with_line = first_own_function(lines, function_with_line_of_dotnet);
+  return without_generated_names(with_line.empty() ? first_own_function(lines, own_function_of_dotnet)
+                                                   : with_line);
+}
+
 std::string_view own_function_of_node(std::string_view line) {
   static const Pattern frame(R"(^\s+at (?:async |new )?(?:(?:\S+\.)?([^\s.<]+) .*\(|.*/([^/]+):\d+:\d+\)?))");
   static const Pattern runtime(R"([ (]node:|\(<anonymous>\))");
@@ -94,7 +105,7 @@ Lines error_of_node(Lines lines, std::size_t indent) {
 }
 
 /// An error has its cause among its properties, which are indented by two more blanks. Of a group, the first
-/// member counts. A cause that is only a text adds to the message, and other values are data.
+/// member counts. A cause may be only a text, but other values are data.
 std::vector<ErrorName> errors_of_node(Lines lines) {
   static const Pattern link(
       R"(^( +)(?:(?:\[?cause\]?|\[suppressed\]): (?:<ref \*\d+> )?(.*)|\[errors\]: \[$))");
@@ -115,10 +126,11 @@ std::vector<ErrorName> errors_of_node(Lines lines) {
       heading = trimmed(lines[i]);
       indent += 2;
     }
+    const std::string of_wrapper = first_own_function(lines.first(i), own_function_of_node);
     lines = error_of_node(lines.subspan(i), indent);
     i = 0;
     if (const std::string_view words = text.first_in(heading); !words.empty()) {
-      chain.push_back({fmt::format("{}: {}", chain.back().reason, without_data(words)), ""});
+      chain.push_back({without_data(words), ""});
       break;
     }
     if (const std::string_view bare = without_stack.first_in(heading); !bare.empty())
@@ -126,6 +138,7 @@ std::vector<ErrorName> errors_of_node(Lines lines) {
     else if (heading.starts_with('{') || heading.starts_with('[') ||
              frame.first_line_in(lines) == lines.size())
       break;
+    chain.back().frame = of_wrapper;
     chain.push_back({without_data(heading), first_own_function(lines, own_function_of_node)});
   }
   return chain;
@@ -150,6 +163,7 @@ std::string own_frame_of_ruby(Lines lines) {
 MaybeTrace trace_of_go(Lines lines) {
   static const Pattern panic(R"(^(?:panic: |fatal error: |SIG[A-Z]+: \w))");
   static const Pattern goroutine(R"(^goroutine \d+ )");
+  static const Pattern again(R"(^\s+(panic: .*))");
   static const Pattern remark(R"( \[recovered.*\]$)");
   const std::size_t first = panic.last_line_in(lines);
   if (first == lines.size()) return {};
@@ -157,14 +171,19 @@ MaybeTrace trace_of_go(Lines lines) {
   Lines stack = lines.subspan(first + goroutine.first_line_in(lines.subspan(first)));
   if (stack.empty() && !is_panic) return {};
   if (!stack.empty()) stack = stack.subspan(1);
-  std::vector<ErrorName> chain = panics_of_go(without_data(remark.replaced(lines[first], "")), stack);
+  std::vector<std::string> reasons = {without_data(remark.replaced(lines[first], ""))};
+  for (const std::string_view line : lines.subspan(first, goroutine.first_line_in(lines.subspan(first))))
+    if (const std::string_view later = again.first_in(line); is_panic && !later.empty())
+      reasons.push_back(without_data(remark.replaced(later, "")));
+  std::vector<ErrorName> chain = panics_of_go(reasons, stack);
   if (!is_panic) chain.resize(1);
+  const ErrorName earlier = {reasons.front(), chain.front().frame};
   const bool is_caught = !stack.empty() && stack.front().starts_with("runtime/debug.Stack(");
-  return named_by_cause({first, "", "", 2, is_caught, false, std::move(chain)});
+  return named_by_chain({first, "", "", 2, is_caught, false, std::move(chain)}, {earlier});
 }
 
 /// The stack has the frames of the handler first, and then the panic. Its heading may have addresses and
-/// labels.
+/// labels, and has only the message of the last panic.
 MaybeTrace recovered_trace_of_go(Lines lines) {
   static const Pattern message(R"((?i)panic(?: serving \S+|ked| recovered)?:? *(.*))");
   static const Pattern goroutine(R"(goroutine \d+ (?:\w+=\S+ )*\[running\b)");
@@ -174,7 +193,10 @@ MaybeTrace recovered_trace_of_go(Lines lines) {
   if (thrown == lines.size() || thrown <= stack + 1) return {};
   const std::string_view words = trimmed(message.first_in(lines.front()));
   const std::string reason = words.empty() ? "panic" : "panic: " + without_data(words);
-  return named_by_cause({0, "", "", 2, true, false, panics_of_go(reason, lines.subspan(thrown))});
+  std::vector<ErrorName> chain = panics_of_go({reason}, lines.subspan(thrown));
+  for (std::size_t i = 1; i < chain.size(); ++i)
+    chain[i].reason = chain[i].frame == chain.front().frame ? reason : "panic";
+  return named_by_chain({0, "", "", 2, true, false, std::move(chain)});
 }
 
 /// A later panic is often only that of a thread which has waited for the first one.
@@ -191,39 +213,45 @@ MaybeTrace trace_of_rust(Lines lines) {
            .status = kStatusOfRust}};
 }
 
-/// The innermost cause counts.
+/// Each cause follows its wrapper.
 MaybeTrace trace_of_java(Lines lines) {
   static const Pattern uncaught(R"(^Exception in thread ".*?" (.*))");
   static const Pattern cause(R"(^Caused by: (.*))");
   const std::size_t first = uncaught.last_line_in(lines);
   if (first == lines.size()) return {};
-  std::string_view reason = uncaught.first_in(lines[first]);
-  std::string frame = first_own_function(lines.subspan(first), own_function_of_java);
-  if (const std::size_t inner = cause.last_line_in(lines); inner > first && inner < lines.size()) {
-    reason = cause.first_in(lines[inner]);
-    if (std::string own = first_own_function(lines.subspan(inner), own_function_of_java); !own.empty())
-      frame = own;
+  Trace trace = {first, "", "", 1};
+  for (Lines rest = lines.subspan(first); !rest.empty();) {
+    const Lines own = rest.first(1 + cause.first_line_in(rest.subspan(1)));
+    trace.chain.push_back({without_data((trace.chain.empty() ? uncaught : cause).first_in(own.front())),
+                           first_own_function(own, own_function_of_java)});
+    rest = rest.subspan(own.size());
   }
-  return {{first, without_data(reason), frame, 1}};
+  const ErrorName earlier = {trace.chain.back().reason,
+                             first_own_function(lines.subspan(first), own_function_of_java)};
+  return named_by_chain(std::move(trace), {earlier});
 }
 
-/// The innermost exception counts, and of a group the first. Its heading is the last one before any stack.
+/// The headings come first, from the outermost on, and their stacks follow in reverse. Of a group, the first
+/// member counts.
 MaybeTrace trace_of_dotnet(Lines lines) {
   static const Pattern unhandled(R"(^Unhandled exception\. (.+))");
   static const Pattern inner(R"(^ ---> (.+))");
   static const Pattern stack(R"(^\s+(?:at \S+\(|--- End of inner))");
+  static const Pattern end_of_inner(R"(^\s+--- End of inner)");
   const std::size_t first = unhandled.last_line_in(lines);
   if (first == lines.size()) return {};
   lines = lines.subspan(first);
-  const Lines headings = lines.first(stack.first_line_in(lines));
-  const std::size_t cause = inner.last_line_in(headings);
-  const std::string with_line = first_own_function(lines, function_with_line_of_dotnet);
-  return {
-      {first,
-       without_data(cause < headings.size() ? inner.first_in(lines[cause]) : unhandled.first_in(lines[0])),
-       without_generated_names(with_line.empty() ? first_own_function(lines, own_function_of_dotnet)
-                                                 : with_line),
-       128 + SIGABRT}};
+  Trace trace = {first, "", "", 128 + SIGABRT};
+  trace.chain.push_back({without_data(unhandled.first_in(lines.front())), ""});
+  for (const std::string_view line : lines.first(stack.first_line_in(lines)))
+    if (inner.is_in(line)) trace.chain.push_back({without_data(inner.first_in(line)), ""});
+  const ErrorName earlier = {trace.chain.back().reason, own_frame_of_dotnet(lines)};
+  for (ErrorName& error : std::views::reverse(trace.chain)) {
+    const std::size_t end = end_of_inner.first_line_in(lines);
+    error.frame = own_frame_of_dotnet(lines.first(end));
+    lines = lines.subspan(std::min(end + 1, lines.size()));
+  }
+  return named_by_chain(std::move(trace), {earlier});
 }
 
 /// Node.js ends the report of an uncaught exception with its version.
@@ -241,37 +269,38 @@ MaybeTrace trace_of_node(Lines lines) {
   if (first == end || is_earlier) first = arrow + 1;  // What it has thrown is not called an Error.
   while (first < end && trimmed(lines[first]).empty()) ++first;
   if (first >= end) return {};
-  return named_by_cause({first, "", "", 1, false, false, errors_of_node(lines.subspan(first))});
+  lines = lines.subspan(first);
+  const ErrorName earlier = {without_data(lines.front()), first_own_function(lines, own_function_of_node)};
+  return named_by_chain({first, "", "", 1, false, false, errors_of_node(lines)}, {earlier});
 }
 
-/// Each cause follows its wrapper, and one that was never raised has no place. Ruby also calls the exception
-/// of any `rescue` a cause. So a timeout or a signal, which a correct program expects, is no name by itself.
+/// Each cause follows the stack of its wrapper, and one that was never raised has no place. A few lines may
+/// be between them, such as a marked piece of the source.
 MaybeTrace trace_of_ruby(Lines lines) {
   static const Pattern uncaught(R"(^(?:\S*/)?(\S+?):\d+:in [`'](.+?)': (.*) \(([\w:]+)\)$)");
   static const Pattern unraised(R"(^\S+\.rb: (.*) \(([A-Z][\w:]*)\)$)");
-  static const Pattern expected(R"(^[\w:]*(?:Wait(?:Read|Writ)able|Timeout\w*|Interrupt|SignalException):)");
-  const std::size_t first = uncaught.last_line_in(lines);
-  if (first == lines.size()) return {};
-  Trace trace = {first, "", "", 1};
-  const auto add = [&](Lines own) {
+  static const Pattern caller(R"(^\tfrom )");
+  constexpr std::size_t kNear = 6;
+  Trace trace = {uncaught.last_line_in(lines), "", "", 1};
+  if (trace.first_line == lines.size()) return {};
+  std::vector<ErrorName> earlier;
+  for (Lines own = lines.subspan(trace.first_line);;) {
     const std::vector<std::string_view> groups = uncaught.groups_in(own.front()).front();
-    const std::string reason = without_data(fmt::format("{}: {}", groups[3], groups[2]));
-    trace.chain.push_back({reason, fmt::format("{}:{}", groups[0], groups[1])});
-    if (std::string frame = own_frame_of_ruby(own); !frame.empty())
-      trace.chain.push_back({reason, std::move(frame)});
-  };
-  add(lines.subspan(first));
-  for (const std::string_view line : lines.subspan(first))
+    earlier.push_back({without_data(fmt::format("{}: {}", groups[3], groups[2])),
+                       fmt::format("{}:{}", groups[0], groups[1])});
+    const std::string frame = own_frame_of_ruby(own);
+    trace.chain.insert(trace.chain.begin(),
+                       {earlier.back().reason, frame.empty() ? earlier.back().frame : frame});
+    const std::size_t outer = uncaught.last_line_in(lines.first(trace.first_line));
+    if (outer == trace.first_line || lines[outer] == own.front()) break;
+    own = lines.subspan(outer, trace.first_line - outer);
+    if (own.size() > kNear && caller.first_line_in(own.last(kNear)) == kNear) break;
+    trace.first_line = outer;
+  }
+  for (const std::string_view line : lines.subspan(uncaught.last_line_in(lines)))
     for (const std::vector<std::string_view>& groups : unraised.groups_in(line))
       trace.chain.push_back({without_data(fmt::format("{}: {}", groups[1], groups[0])), ""});
-  const std::size_t outer = uncaught.last_line_in(lines.first(first));
-  if (outer == first || lines[outer] == lines[first] || !expected.is_in(trace.chain.front().reason))
-    return named_by_cause(std::move(trace));
-  const std::vector<ErrorName> causes = std::exchange(trace.chain, {});
-  add(lines.subspan(outer, first - outer));
-  const std::size_t of_handler = trace.chain.size() - 1;
-  trace.chain.append_range(causes);
-  return named_by_cause(std::move(trace), of_handler);
+  return named_by_chain(std::move(trace), earlier);
 }
 
 }  // namespace hearsay::checks

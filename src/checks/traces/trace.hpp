@@ -16,9 +16,11 @@ using Lines = std::span<const std::string_view>;
 struct ErrorName {
   std::string reason;
   std::string frame;
+
+  bool operator==(const ErrorName&) const = default;
 };
 
-/// A trace is named by its innermost cause.
+/// Of several errors, `frame` is that of the innermost, and `reason` names all: see causes.hpp.
 struct Trace {
   std::size_t first_line;
   std::string reason;  ///< It is masked: "panic: close of closed channel".
@@ -33,7 +35,7 @@ struct Trace {
   /// The trace ends only its thread, unless that thread then ends the program.
   bool is_of_a_thread = false;
 
-  /// The errors that lead to the cause, the outermost first. Earlier releases named the trace by one of them.
+  /// Its errors, the outermost first, and then any other name that an earlier release gave the trace.
   std::vector<ErrorName> chain = {};
 };
 
