@@ -18,7 +18,11 @@ namespace {
 
 constexpr std::size_t kShortSecret = 6;  // Up to this length, it may be a part of another word.
 constexpr std::size_t kLongSecret = 12;  // So many bytes give a secret away.
-constexpr std::size_t kCutPiece = 6;     // So many do, if the text is cut there.
+
+/// So many bytes give a secret away if the text is cut there. One of two pieces always has that many.
+std::size_t size_of_cut_piece(std::string_view secret) {
+  return std::min(secret.size() + 1, kLongSecret) / 2;
+}
 
 /// Each escape begins with one of these.
 constexpr std::string_view kSignsOfEscapes = "\\%&'\"+";
@@ -120,19 +124,19 @@ std::size_t end_of_secret(std::string_view text, std::size_t begin, std::string_
     const bool is_whole = matched == secret.size() &&
                           (matched > kShortSecret ||
                            (!word_goes_on(text, begin, begin - 1) && !word_goes_on(text, end - 1, end)));
-    const bool is_cut =
-        !is_name && matched >= kCutPiece &&
-        (text.substr(end).starts_with("…") || (end == text.size() && secret.size() >= kLongSecret));
+    const bool is_cut = !is_name && secret.size() > kShortSecret && matched >= size_of_cut_piece(secret) &&
+                        (end == text.size() || text.substr(end).starts_with("…"));
     if (is_whole || is_cut || matched >= kLongSecret) longest = std::max(longest, end);
   }
   return longest;
 }
 
-/// A packet may begin within a long secret. Returns the length of that rest, or 0.
+/// A packet may begin within a secret. Returns the length of that rest, or 0.
 std::size_t rest_of_secret(std::string_view text, std::string_view secret) {
   constexpr std::size_t kMaxSearched = 512;  // A longer one is a file, and each of its lines is a secret.
-  if (text.size() < kCutPiece || secret.size() < kLongSecret || secret.size() > kMaxSearched) return 0;
-  const std::string_view piece = text.substr(0, kCutPiece);
+  const std::size_t least = size_of_cut_piece(secret);
+  if (text.size() < least || secret.size() <= kShortSecret || secret.size() > kMaxSearched) return 0;
+  const std::string_view piece = text.substr(0, least);
   for (std::size_t at = secret.find(piece, 1); at != std::string_view::npos; at = secret.find(piece, at + 1))
     if (text.starts_with(secret.substr(at))) return secret.size() - at;
   return 0;

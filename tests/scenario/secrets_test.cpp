@@ -18,6 +18,15 @@ TEST(Secrets, IncludeThePasswordAfterAUser) {
               ::testing::UnorderedElementsAre("hunter22", "sesame"));
 }
 
+TEST(Secrets, LoseTheLargerPieceWhereverAPacketEnds) {
+  for (const std::string secret : {"Zq8kLm3", "Zq8kLm3vXw", "Zq8kLm3vXw7"})
+    for (std::size_t cut = 1; cut < secret.size(); ++cut) {
+      const bool is_first = 2 * cut >= secret.size();
+      EXPECT_EQ(without_secrets(is_first ? "=" + secret.substr(0, cut) : secret.substr(cut) + "=", {secret}),
+                is_first ? "=***" : "***=");
+    }
+}
+
 TEST(Secrets, AreMaskedAlsoIfWrappedOrCutButNotInsideOfAWord) {
   EXPECT_EQ(without_secrets("a 0123456789\n  abcdefgh, b 0123456789abcd…, kill pthread_kill",
                             {"0123456789abcdefgh", "kill"}),
