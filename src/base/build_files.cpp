@@ -1,6 +1,7 @@
 #include "base/build_files.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 #include <xxhash.h>
 
@@ -11,9 +12,11 @@
 #include <iterator>
 #include <memory>
 #include <ranges>
+#include <set>
 #include <string_view>
 #include <system_error>
 
+#include "base/digest.hpp"
 #include "base/shell.hpp"
 #include "base/unicode.hpp"
 
@@ -39,6 +42,12 @@ std::filesystem::path program_on_path(const std::string& name) {
 std::filesystem::path file_in_build(const std::string& name) {
   if (name.starts_with("~/")) return variable_or_empty("HOME") + name.substr(1);
   return name.contains('/') ? std::filesystem::path(name) : program_on_path(name);
+}
+
+std::string hash_in_build(const std::string& name) {
+  if (name.starts_with('$')) return hash_of_variable(name.substr(1));
+  std::string hash = name.ends_with('/') ? hash_of_folder(name) : content_hash(file_in_build(name));
+  return hash.empty() ? kHashOfAbsent : hash;
 }
 
 std::string percent_encoded(std::string_view name) {
@@ -79,6 +88,21 @@ std::string content_hash(const std::filesystem::path& file) {
   return fmt::format("{:016x}", XXH3_64bits_digest(state.get()));
 }
 
+std::string hash_of_folder(const std::filesystem::path& folder) {
+  std::set<std::string> names;
+  std::error_code error;
+  for (std::filesystem::directory_iterator each(folder, error); !error && each != end(each);
+       each.increment(error))
+    if (std::string name = each->path().filename(); !name.starts_with('.') && name != "__pycache__")
+      names.insert(std::move(name));
+  return error ? "" : hash_of_text(fmt::format("{}", fmt::join(names, "/")));
+}
+
+std::string hash_of_variable(const std::string& name) {
+  const char* const value = std::getenv(name.c_str());
+  return value != nullptr ? hash_of_text(value) : kHashOfAbsent;
+}
+
 /// A file is near if it shares a folder with the working folder that is neither the home folder nor one such
 /// as /tmp. So it probably moves with a checkout.
 std::string name_in_build(const std::filesystem::path& file) {
@@ -108,9 +132,11 @@ std::string differing_file(const BuildFiles& one, const BuildFiles& other) {
 
 std::string change_since(const BuildFiles& build, MissingFile missing) {
   for (const auto& [name, hash] : build)
-    if (const std::string now = content_hash(file_in_build(name));
-        now != hash && (!now.empty() || missing == MissingFile::is_change))
-      return printable(name) + (now.empty() ? " has vanished" : " has changed");
+    if (const std::string now = hash_in_build(name);
+        now != hash && (now != kHashOfAbsent || missing == MissingFile::is_change))
+      return printable(name) + (now == kHashOfAbsent    ? " has vanished"
+                                : hash == kHashOfAbsent ? " has appeared"
+                                                        : " has changed");
   return "";
 }
 

@@ -10,11 +10,20 @@
 
 namespace hearsay {
 
-/// The hash of each file, by its name. Two runs of one build may use different files.
+/// The hash of each file, by its name. Two runs of one build may use different files. "$NAME" is a variable,
+/// and "./plugins/" the names in a folder.
 using BuildFiles = std::map<std::string, std::string>;
 
 /// Returns 16 digits, or an empty text if the file cannot be read.
 std::string content_hash(const std::filesystem::path& file);
+
+/// The hash of a variable that is not set, or of a file that does not exist.
+inline constexpr const char* kHashOfAbsent = "0000000000000000";
+
+/// The hash of the names in a folder, without hidden ones and Python's cache. Empty if it cannot be read.
+std::string hash_of_folder(const std::filesystem::path& folder);
+
+std::string hash_of_variable(const std::string& name);
 
 /// Names an absolute path so that the name also holds in another checkout, or on another machine: "./lib.py"
 /// or "../bin/server" near the working folder, "serf" on PATH, "~/lib.py", or else the path.

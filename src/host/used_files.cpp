@@ -45,6 +45,23 @@ class UsedFiles {
       files_[path.native()] = {name_in_build(path), fs::canonical(path, error), stamp, std::move(hash)};
   }
 
+  void add_variable(const std::string& name) {
+    const std::scoped_lock lock(mutex_);
+    variables_.emplace('$' + name, hash_of_variable(name));
+  }
+
+  /// Notes the names in a folder, or that nothing has this path.
+  void add_names(const fs::path& path, bool is_listed) {
+    const std::scoped_lock lock(mutex_);
+    const std::string name = name_in_build(path) + (is_listed ? "/" : "");
+    std::error_code error;
+    if (!name.starts_with("./") || name.starts_with("./.") || name.contains("__pycache__") ||
+        names_.contains(name) || fs::exists(path, error) != is_listed)
+      return;
+    if (std::string hash = is_listed ? hash_of_folder(path) : kHashOfAbsent; !hash.empty())
+      names_[name] = {fs::weakly_canonical(path, error), std::move(hash)};
+  }
+
   void add_output(fs::path real) {
     const std::scoped_lock lock(mutex_);
     outputs_.insert(std::move(real));
@@ -62,7 +79,9 @@ class UsedFiles {
 
   BuildFiles build() {
     const std::scoped_lock lock(mutex_);
-    BuildFiles all;
+    BuildFiles all = variables_;
+    for (const auto& [name, found] : names_)
+      if (!is_output(found.real) && !has_output(found.real)) all.emplace(name, found.hash);
     for (const auto& [path, file] : files_)
       if (!is_output(file.real)) all.emplace(file.name, file.hash);
     return all;
@@ -87,6 +106,15 @@ class UsedFiles {
     std::string hash;
   };
 
+  struct FoundNames {
+    fs::path real;
+    std::string hash;
+  };
+
+  bool has_output(const fs::path& real) const {
+    return std::ranges::any_of(outputs_, [&](const fs::path& output) { return is_within(output, real); });
+  }
+
   bool is_output(fs::path real) const {
     for (; real.has_filename(); real = real.parent_path())
       if (outputs_.contains(real)) return true;
@@ -95,6 +123,8 @@ class UsedFiles {
 
   std::mutex mutex_;
   std::map<std::string, UsedFile> files_;  // A path keeps its links, since they may change, too.
+  std::map<std::string, FoundNames> names_;
+  BuildFiles variables_;
   std::set<fs::path> outputs_;
   std::set<std::pair<fs::path, fs::path>> mounts_;
   std::string changed_;
@@ -161,6 +191,16 @@ void note_use(const NodeFolder& folder, const fs::path& used, bool counts_in_sys
   }
 }
 
+/// A new file changes what a node finds. Only the user's own folders count, which lie below the working one.
+void note_names(const NodeFolder& folder, const fs::path& seen, bool is_listed) {
+  if (!watches_build() || !seen.is_absolute() || folder.is_in_image()) return;
+  fs::path path = without_dots(seen);
+  if (!path.has_filename()) path = path.parent_path();
+  if (belongs_to_system(path) || folder.place_of(path) || is_within(path, folder.of_run())) return;
+  if (const std::optional<fs::path> place = folder.place_on_disk(path); !place || !is_taken(*place))
+    used_files().add_names(path, is_listed);
+}
+
 /// Notes one call in real time. Its thread sleeps meanwhile.
 void note_real_call(const NodeFolder& folder, const seccomp_notif& call) {
   const auto* const row = std::ranges::find(kFileCalls, call.data.nr, &FileCall::number);
@@ -208,6 +248,8 @@ void leave_out_of_build(const fs::path& path) {
   used_files().add_output(fs::weakly_canonical(fs::absolute(path, error), error));
 }
 
+void note_variable(const std::string& name) { used_files().add_variable(name); }
+
 void note_mount(const fs::path& seen, const fs::path& source) {
   std::error_code error;
   used_files().add_mount(seen, without_dots(fs::absolute(source, error)));
@@ -216,6 +258,8 @@ void note_mount(const fs::path& seen, const fs::path& source) {
 void note_opening(const NodeFolder& folder, const fs::path& seen, int flags) {
   if ((flags & O_ACCMODE) != O_WRONLY && (flags & (O_TRUNC | O_APPEND | O_PATH | O_DIRECTORY)) == 0)
     note_use(folder, seen, false);
+  if ((flags & (O_ACCMODE | O_CREAT | O_PATH)) == O_RDONLY)
+    note_names(folder, seen, (flags & O_DIRECTORY) != 0);
 }
 
 /// Hearsay itself starts commands through the shell and env.

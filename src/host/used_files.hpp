@@ -4,11 +4,13 @@
 // runs used a file. Any thread may call these functions.
 //
 // A file counts if a node executes it, or reads it outside of the system's folders. A node's own files never
-// count, and neither does a real file that a node changes.
+// count, and neither does a real file that a node changes. Below the working folder, the names in a
+// folder that a node lists count, too, and so does the lack of a file that it tries to read.
 
 #include <sys/types.h>
 
 #include <filesystem>
+#include <string>
 
 #include "base/build_files.hpp"
 #include "host/descriptor.hpp"
@@ -28,6 +30,9 @@ void refuse_changed_build();
 
 /// This real file or folder is an output.
 void leave_out_of_build(const std::filesystem::path& path);
+
+/// Nodes get this variable. The build has a hash of its value, so it must be no secret.
+void note_variable(const std::string& name);
 
 /// In an image, only the copies of real files count. Containers find a copy of `source` at `seen`.
 void note_mount(const std::filesystem::path& seen, const std::filesystem::path& source);

@@ -21,6 +21,7 @@
 #include "cli/input/load.hpp"
 #include "cli/input/notices.hpp"
 #include "cli/input/variants.hpp"
+#include "cli/output/environment.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
@@ -252,6 +253,7 @@ int sweep(const SweepOptions& options) {
     throw InputError("a shard has only some of the rows; give --gate and --reference to `hearsay merge`");
   host::watch_build();
   std::vector<Variant> variants = read_rows(options);
+  for (const Variant& variant : variants) add_variables_to_build(variant.scenario);
   print_notices(variants.front().scenario);
   const std::size_t reference = reference_of(variants, options.rows.reference);
   const store::SweepPlan plan = plan_of(options, variants);

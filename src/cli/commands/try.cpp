@@ -15,6 +15,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/output/environment.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
@@ -123,6 +124,7 @@ int try_program(const TryOptions& options) {
   const search::ProgramUnderTest& program = probed->program;
   options.outputs.check(probed->files);
   options.outputs.check(files_needed_by(program.file));
+  add_variables_to_build(program.file);
   print_heading(command, *probed, options);
   const search::TryPlan plan = {program,
                                 options.seed,

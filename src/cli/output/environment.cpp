@@ -14,6 +14,7 @@
 #include "base/read_file.hpp"
 #include "base/unicode.hpp"
 #include "cli/print.hpp"
+#include "host/used_files.hpp"
 #include "scenario/secrets.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
@@ -71,6 +72,17 @@ std::string digest_of_environment(const std::string& toml) {
   std::string text = fmt::format("{}\n{}\n", hash_of_usual_variables(), kHeadingOfNames);
   for (const auto& [name, hash] : named_variables(toml)) text += fmt::format("{} {}\n", name, hash);
   return text;
+}
+
+void add_variables_to_build(const scenario::Scenario& scenario) {
+  constexpr const char* kAnyValue =
+      "Zq8kLm3vXw";  // The name of a variable that is not set may suggest a secret.
+  for (const std::string& name : scenario.programs.passed_variables) {
+    const char* const value = std::getenv(name.c_str());
+    if (!std::ranges::contains(kInheritedVariables, name) &&
+        scenario::secrets_in_variable(name, value != nullptr ? value : kAnyValue).empty())
+      host::note_variable(name);
+  }
 }
 
 void warn_of_other_environment(const std::filesystem::path& file, const scenario::Scenario& scenario) {

@@ -15,6 +15,9 @@ inline constexpr const char* kEnvironmentFile = "environment.digest";
 /// each further one that these nodes get, with a hash of its value unless that looks like a secret.
 std::string digest_of_environment(const std::string& toml);
 
+/// Makes the variables of `pass_env` a part of the build, except for secrets and those that all nodes get.
+void add_variables_to_build(const scenario::Scenario& scenario);
+
 /// Says so if the scenario lies in a folder that was kept under other variables, or if a regression test
 /// lacks one of its `pass_env`.
 void warn_of_other_environment(const std::filesystem::path& file, const scenario::Scenario& scenario);

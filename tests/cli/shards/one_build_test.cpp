@@ -61,6 +61,22 @@ TEST_F(OneBuild, ContinuesASweepInAnotherCheckout_ButNotAfterAChange) {
   EXPECT_EQ(moved.exit_code, 0) << moved.err;
 }
 
+TEST_F(OneBuild, HasTheVariablesAndTheNamesThatNodesFind) {
+  std::filesystem::create_directory(folder_.path("a/plugins"));
+  describe("echo plugins/*; cat local.conf", "pass_env = ['FLAVOR_OF_BUILD']\n");
+  ASSERT_EQ(sweep("1").exit_code, 0);
+  for (const auto& [file, change] : {std::pair("a/plugins/b", "./plugins/ has changed"),
+                                     std::pair("a/local.conf", "./local.conf has appeared")}) {
+    folder_.write(file, "");
+    EXPECT_THAT(sweep("1").err, HasSubstr(change));
+    std::filesystem::remove(folder_.path(file));
+  }
+  EXPECT_THAT(hearsay({"sweep", "it.toml", "--vary=seed=1"},
+                      {.environment = {"COLUMNS=1000", "FLAVOR_OF_BUILD=b"}, .folder = folder_.path("a")})
+                  .err,
+              HasSubstr("$FLAVOR_OF_BUILD has appeared"));
+}
+
 TEST_F(OneBuild, TakesTheSourceOfAModuleForItsCache) {
   std::filesystem::create_directory(folder_.path("a/__pycache__"));
   folder_.write("a/__pycache__/module.cpython-311.pyc", "");
