@@ -19,6 +19,7 @@ std::vector<std::string> why_no_baseline(const report::Result& result) {
   const verdict::ScenarioResult& judgement = result.judgement;
   const metrics::Outcome& outcome = result.outcome;
   std::vector<std::string> why = judgement.reasons;
+  why.append_range(judgement.unjudged);
   why.append_range(judgement.bugs);
   if (const std::string outsiders = verdict::interference(outcome); !outsiders.empty())
     why.push_back(outsiders);

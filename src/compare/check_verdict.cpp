@@ -78,6 +78,7 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
                             .gaps = work.gaps};
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
+  check.reasons.append_range(check.result.judgement.unjudged);
   const regression::Samples& before = work.before->samples;
   const metrics::Outcome& now = check.result.outcome;
   if (const std::string outsiders = verdict::interference(now); !outsiders.empty()) {

@@ -156,6 +156,10 @@ struct ProgramResult {
   /// if it did.
   std::map<std::string, std::string> bounds = {};
 
+  /// The requests of the operator in the first run, by key: whether they ever succeeded. One that failed only
+  /// during faults is missing. Stores do not keep them.
+  std::map<std::string, bool> requests = {};
+
   /// The findings of a metric; with "", the plain warnings.
   std::vector<Finding> findings_of(std::string_view metric) const;
   std::uint64_t count_of(std::string_view metric_name) const;

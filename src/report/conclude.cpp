@@ -79,6 +79,8 @@ Notes notes_of_row(const VariantResult& row, bool has_gate) {
   add_changes(changes, "the reference row", has_gate ? row.show : "", notes);
   std::ranges::copy_if(notes_of_compared(row.result), std::back_inserter(notes),
                        [](const Note& note) { return note.topic != kTopicOfModel; });
+  if (has_gate)
+    for (const std::string& why : unjudged_in(row)) notes.push_back({Level::inconclusive, why});
   if (has_gate && lacks_traffic_after_load(row.result))
     notes.push_back({Level::not_checked,
                      "these runs are too short to compare the traffic after the load. To get it, sweep again "

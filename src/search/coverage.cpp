@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/formatting.hpp"
@@ -85,6 +86,36 @@ void note_checks(const TestResult& result, const ProgramUnderTest& program, Reco
                    why_not.empty() || metric.is_optional ? "" : "a run that can check it; here " + why_not,
                    kPlaceOfChecks - static_cast<std::uint64_t>(metric.gravity)});
   }
+}
+
+void note_promise(const std::string& what, bool is_tested, const std::string& needs, Recorder& recorder) {
+  const record::CoverageItem promise = {Category::feature, std::string(record::kPromise) + what};
+  if (is_tested)
+    recorder.facts().counts[promise] = 1;
+  else
+    recorder.want(promise, {what, needs, kPlaceOfChecks});
+}
+
+/// Some run must judge each expectation that the user wrote, unless it only warns.
+void note_expectations(const TestResult& result, const ProgramUnderTest& program, Recorder& recorder) {
+  for (const auto& [own, judged] :
+       std::views::zip(result.scenario.expectations, result.judgement.expectations))
+    if (std::ranges::any_of(program.file.expectations, [&](const scenario::Expectation& each) {
+          return each.source == scenario::Expectation::Source::written &&
+                 each.severity == scenario::Severity::fail && each.that == own.that;
+        }))
+      note_promise(own.that, !judged.is_unseen || judged.verdict != verdict::Verdict::inconclusive,
+                   R"(a run that can check it, or severity = "warn"; here )" + judged.obstacle, recorder);
+}
+
+/// An action or a leave that has failed must succeed in some run. A join and a setup also run while the
+/// cluster forms, which the result does not list.
+void note_requests(const TestResult& result, Recorder& recorder) {
+  for (const auto& [key, has_succeeded] : result.found().requests)
+    if (key != "join" && key != "setup")
+      note_promise(quote(key), has_succeeded,
+                   fmt::format("a run in which it succeeds. Mend {} in [nodes], or remove it", quote(key)),
+                   recorder);
 }
 
 /// Faults that drop messages stand for each other, unless the planned one has sides.
@@ -175,12 +206,14 @@ void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder) {
   }
 }
 
-void note_coverage(const Test& test, const TestResult& result, const ProgramUnderTest& program,
-                   Recorder& recorder) {
+void note_coverage(const Test& test, const TestResult& result, const TryPlan& plan, Recorder& recorder) {
   record::RunCounts& counts = recorder.facts();
   counts.runs = 1;
   counts.fallen = result.found().has_fallen ? 1 : 0;
-  note_checks(result, program, recorder);
+  note_checks(result, plan.program, recorder);
+  // A few chosen tests may lack the fault that an expectation is about.
+  if (plan.has(kSearch)) note_expectations(result, plan.program, recorder);
+  note_requests(result, recorder);
   for (const auto& [message, has_held] : result.found().sometimes) {
     recorder.want({Category::assertion, message}, {.place = kPlaceOfChecks});
     if (has_held) counts.counts[{Category::assertion, message}] = 1;

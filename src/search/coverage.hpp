@@ -20,8 +20,7 @@ void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder);
 
 /// Counts the present run, and its checks that judged. Its faults count only if it judged a cluster after
 /// them.
-void note_coverage(const Test& test, const TestResult& result, const ProgramUnderTest& program,
-                   Recorder& recorder);
+void note_coverage(const Test& test, const TestResult& result, const TryPlan& plan, Recorder& recorder);
 
 /// Returns the name under which the runs of the check of a failure are counted. It may be empty.
 std::string check_of(const metrics::Finding& finding);

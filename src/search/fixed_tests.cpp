@@ -321,7 +321,7 @@ record::TestRecord FixedTests::judge(Confirmation run) {
   const Test& entry = run.test;
   const TestResult& last = run.result;
   tester_.note_rare_lines(entry, last);
-  note_coverage(entry, last, program_, recorder_);
+  note_coverage(entry, last, tester_.plan, recorder_);
   record::TestRecord test = {TestEnd::flawed};
   if (!last.fails()) {
     test = judge_held(run);

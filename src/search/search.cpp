@@ -1,10 +1,13 @@
 #include "search/search.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "base/errors.hpp"
+#include "base/formatting.hpp"
 #include "search/coverage.hpp"
 #include "search/list.hpp"
 #include "search/suite/profile.hpp"
@@ -16,6 +19,15 @@ namespace {
 
 /// The budgets of single runs grow after each so many runs.
 constexpr std::uint64_t kRunsToGrow = 10;
+
+bool has_not_formed(const TestResult& result) { return result.fails() && result.outcome.duration == 0; }
+
+/// Whether the test has this knob, and has not pinned it.
+bool is_open(const testgen::Knob& knob, const testgen::TestCase& test) {
+  return test.choice_of(knob) == nullptr && std::ranges::any_of(test.knobs(), [&](const testgen::Knob& own) {
+           return own.name == knob.name && own.group == knob.group;
+         });
+}
 
 }  // namespace
 
@@ -137,7 +149,7 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
   try {
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
-    if (test.has_late_nodes()) return {};
+    if (can_start(test) && test.has_late_nodes()) return {};
     const record::CoverageItem warning = {record::CoverageItem::Category::warning,
                                           std::string(record::kCannotRun)};
     const std::string text = fmt::format("a run could not start ({}): {}", in_short(test), error.what());
@@ -151,9 +163,44 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
       test, turn.request, TestResult(test, tester_.program, *std::move(run.outcome)));
   if (!confirmed) return {};
   const TestResult& result = confirmed->result;
-  const bool has_not_formed =
-      result.fails() && test.has_late_nodes() && result.outcome.duration == 0 && !result.is_grave();
-  return has_not_formed ? std::nullopt : confirmed;
+  if (!test.has_late_nodes() || !has_not_formed(result) || result.is_grave()) return confirmed;
+  can_start(test);
+  return {};
+}
+
+/// Repeats the test without faults, with the nodes and the knobs of a run that did not start. If that does
+/// not start either, the search cannot test such a cluster, and has no verdict.
+bool Search::can_start(const Test& refused) {
+  Test calm = fixed_tests(tester_.program, plan_.seed).front();
+  std::vector<std::string> changes;
+  std::vector<std::string> remedies;
+  if (std::exchange(calm.test.nodes, refused.test.nodes) != refused.test.nodes) {
+    changes.push_back(format_count(refused.test.nodes, "node"));
+    remedies.emplace_back(R"(set "nodes" in [cluster], or give --nodes)");
+  }
+  for (const testgen::Knob& knob : refused.test.knobs()) {
+    const scenario::Node* const choice = refused.test.choice_of(knob);
+    if (choice == nullptr || !is_open(knob, calm.test) ||
+        scenario::describe(*choice) == scenario::describe(knob.choices.front()))
+      continue;
+    calm.test.pin(knob, *choice);
+    changes.push_back(fmt::format("{} = {}", knob.name, scenario::describe(*choice)));
+    remedies.push_back(fmt::format("take that value out of the knob {}", quote(knob.name)));
+  }
+  if (changes.empty()) return true;
+
+  const std::string cluster = fmt::format("{}", fmt::join(changes, " and "));
+  if (const auto known = starts_.find(cluster); known != starts_.end()) return known->second;
+  calm.test.budget = tester_.budget_by_time(calm);
+  const std::optional<Confirmation> run =
+      Confirmer(tester_.runner, tester_.program, runner::nobody(), false).test(calm, Purpose::calm_test);
+  if (tester_.runner.interrupted()) return true;
+  const bool starts = run && !has_not_formed(run->result);
+  if (!starts)
+    tester_.recorder.leave_undecided(std::string(record::kGenerated),
+                                     fmt::format("no cluster starts with {}, even without faults; {}",
+                                                 cluster, fmt::join(remedies, ", or ")));
+  return starts_[cluster] = starts;
 }
 
 /// A run that shows only known failures has passed, if they have left a cluster to judge. A run without a
@@ -174,7 +221,7 @@ void Search::note(const Confirmation& run) {
     counts.unjudged =
         result.fails() || !test.may_not_apply || result.lacks_verdict() || result.found().has_fallen ? 1 : 0;
   }
-  if (counts.reach || !counts.bugs.empty()) note_coverage(test, result, tester_.program, tester_.recorder);
+  if (counts.reach || !counts.bugs.empty()) note_coverage(test, result, plan_, tester_.recorder);
 }
 
 }  // namespace hearsay::search

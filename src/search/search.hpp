@@ -6,7 +6,9 @@
 #include <atomic>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "runner/progress.hpp"
@@ -57,6 +59,7 @@ class Search {
   Test row_of(std::uint64_t round) const;
   bool is_affordable(const Test& entry, std::uint64_t round) const;
   std::optional<Confirmation> result_of(const Turn& turn, runner::Runs run);
+  bool can_start(const Test& refused);
   void note(const Confirmation& run);
 
   Tester& tester_;
@@ -65,6 +68,7 @@ class Search {
   std::uint64_t max_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
 
   std::optional<runner::TimeLimit> half_;
+  std::map<std::string, bool> starts_;  // whether a cluster starts without faults, by its nodes and knobs
   std::uint64_t rounds_done_ = tester_.recorder.part().rounds;
   std::atomic<std::uint64_t> work_ = tester_.recorder.part().work;
   std::atomic<bool> is_held_ = false;  // the drawn runs that are left do not count

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/formatting.hpp"
@@ -95,8 +96,10 @@ ExpectationResult judge_one(const Scenario& scenario, std::size_t index, const O
   else if (const Outcome part = part_during(expectation.during, scenario, outcome).outcome;
            !part.versions.empty())
     judge_rate(scenario, condition, part, wrong_fail, judged);
-  else
+  else {
     judged.why = nothing_during(judged.during);
+    judged.is_unseen = true;
+  }
   if (outcome.programs && judged.verdict == Verdict::pass && !judged.is_waived)
     add_gaps(condition, *outcome.programs, judged);
   return judged;
@@ -112,6 +115,17 @@ std::string interruption(const Summary& summary) {
 bool has_checked_uncounted_writes(const Outcome& outcome) {
   return outcome.programs && checks::gaps_of(checks::kCommits, *outcome.programs).has_any() &&
          (outcome.programs->stats_of(checks::kMissing) || outcome.programs->stats_of(checks::kDiverged));
+}
+
+std::vector<std::string> unjudged_in(const Scenario& scenario, const ScenarioResult& judgement) {
+  std::vector<std::string> all;
+  for (const auto& [written, judged] : std::views::zip(scenario.expectations, judgement.expectations))
+    if (written.source == Expectation::Source::written && judged.severity == scenario::Severity::fail &&
+        judged.verdict == Verdict::inconclusive && judged.is_unseen)
+      all.push_back(
+          fmt::format(R"(no run has checked {}: {}. Let a run check it, or give it severity = "warn")",
+                      quote(judged.that), judged.obstacle.empty() ? judged.why : judged.obstacle));
+  return all;
 }
 
 Verdict worst(const ScenarioResult& judgement) {
@@ -168,6 +182,8 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
   else if (worst(judgement) == Verdict::pass && is_ended_by_crashes(scenario, outcome))
     judgement.reasons.emplace_back("another crash has ended the run, so it may hide the bug of this test");
   judgement.bugs = faults_off_their_chance(outcome);
+  // A reason, such as an interruption, already says why nothing was seen.
+  if (judgement.reasons.empty()) judgement.unjudged = unjudged_in(scenario, judgement);
   judgement.verdict = worst(judgement);
   return judgement;
 }

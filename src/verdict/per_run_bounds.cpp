@@ -350,6 +350,7 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
                           : nothing_during(judged.during) +
                                 (runs.size() > 1 ? fmt::format(" in seed {}", outcome.seed + worst.run) : "");
     judged.why = (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + judged.obstacle;
+    judged.is_unseen = std::ranges::all_of(runs, [](const RunValue& each) { return std::isnan(each.seen); });
     if (is_optional(scenario, expectation)) judged.verdict = Verdict::pass;
     judged.is_waived = judged.verdict == Verdict::pass;
     return;

@@ -45,7 +45,8 @@ struct ExpectationResult {
   std::string obstacle = {};         ///< Why no run showed the metric. It is empty if one did.
   std::uint64_t runs_to_decide = 0;  ///< About so many runs in all would decide a rate. 0: no number would.
   bool is_infinite = false;          ///< `observed` is missing because it is infinite.
-  bool has_gaps = false;  ///< It passes, but something was tolerated or not checked. `why` says how much.
+  bool has_gaps = false;   ///< It passes, but something was tolerated or not checked. `why` says how much.
+  bool is_unseen = false;  ///< Not one of the runs showed the metric.
 };
 
 /// The verdict on one result.
@@ -58,6 +59,10 @@ struct ScenarioResult {
                                      ///< best inconclusive, and the exit code says "bug"
   std::map<std::size_t, std::string>
       missed_faults;  ///< For each reason about a fault without a hit, its name.
+
+  /// A sentence for each written expectation that may fail the result, and that no run has judged. A
+  /// comparison passes an undecided expectation, but not these.
+  std::vector<std::string> unjudged = {};
 };
 
 /// The probability that a command fails although all rates are good.

@@ -168,6 +168,17 @@ TEST_F(ServerReleases, AGateFailsARowThatOnlySendsMoreBytes) {
   EXPECT_EQ(report::verdict_on(compared({}, {}).rows[1]), Verdict::pass);
 }
 
+TEST_F(ServerReleases, AnExpectationThatNoRunHasJudgedPassesNoComparison) {
+  const std::string unseen = "expect=[{ that = 'violations == 0' }]";
+  const report::Result result = result_of(described({unseen}), {}, 2);
+  EXPECT_THAT(why_no_baseline(result), ::testing::Contains(::testing::HasSubstr("violations == 0")));
+  EXPECT_EQ(report::verdict_on({.settings = {}, .result = result}), Verdict::inconclusive);
+  EXPECT_EQ(checked({}, {}, {unseen}).verdict, Verdict::inconclusive);
+  for (const char* other : {"expect=[{ that = 'violations == 0', severity = 'warn' }]",
+                            "expect=[{ that = 'commit_rate >= 99.9%' }]"})
+    EXPECT_THAT(result_of(described({other}), {}, 2).judgement.unjudged, ::testing::IsEmpty()) << other;
+}
+
 TEST_F(ServerReleases, AComparisonShowsBytesDetectionAndFalseDeaths) {
   const report::ComparisonResult comparison =
       compared({.bytes = 123}, {.bytes = 789, .detection = 7 * kSecond, .false_deaths = 2});

@@ -170,6 +170,52 @@ TEST_F(TryServers, ALateJoinThatCannotApplyLeavesTheVerdictAlone) {
   EXPECT_THAT(lines_, Contains(StartsWith("- late join: does not apply: \"setup\" forms")));
 }
 
+TEST_F(TryServers, AClusterThatNeverStartsIsNoPass) {
+  plan_.only = {std::string(kSearch)};
+  plan_.rounds = 24;
+  const Searched large = tried([](const Scenario& scenario) {
+    if (scenario.cluster.nodes > kUsualNodes) throw CannotRun("too many nodes");
+    return server_outcome(scenario);
+  });
+  EXPECT_THAT(large.summary.undecided, ::testing::ElementsAre("search"));
+  EXPECT_THAT(lines_, Contains(HasSubstr(R"(even without faults; set "nodes" in [cluster])")));
+
+  plan_.program =
+      server_with(std::string(kVersionsByLog) + "env.SIZE = '{size}'\nknobs.size = ['wide', 'tiny']\n");
+  const Searched tiny = tried([](const Scenario& scenario) {
+    const scenario::Member* const size = (*scenario.written)["nodes"]["values"].table().find("size");
+    if (size != nullptr && scenario::describe(size->node).contains("tiny")) throw CannotRun("too small");
+    return server_outcome(scenario);
+  });
+  EXPECT_THAT(tiny.summary.undecided, ::testing::ElementsAre("search"));
+  EXPECT_THAT(lines_, Contains(HasSubstr(R"(out of the knob "size")")));
+}
+
+TEST_F(TryServers, SomeRunMustJudgeAWrittenExpectation) {
+  plan_.program = server_with(std::string(kVersionsByLog) + "[[expect]]\nthat = 'violations == 0'\n");
+  plan_.rounds = 0;
+  for (const bool is_seen : {false, true}) {
+    const Searched trial = tried([is_seen](const Scenario& scenario) {
+      Outcome outcome = server_outcome(scenario);
+      if (is_seen && scenario.name == "loss") outcome.programs->measure("violations").add(0);
+      return outcome;
+    });
+    EXPECT_EQ(std::ranges::contains(trial.summary.undecided, "promises"), !is_seen);
+  }
+}
+
+TEST_F(TryServers, ARequestThatHasFailedMustSucceedInSomeRun) {
+  plan_.only = {"calm", "loss"};
+  for (const bool succeeds : {false, true}) {
+    const Searched trial = tried([succeeds](const Scenario& scenario) {
+      Outcome outcome = server_outcome(scenario);
+      outcome.programs->requests["leave"] = succeeds && scenario.name == "loss";
+      return outcome;
+    });
+    EXPECT_EQ(std::ranges::contains(trial.summary.undecided, "promises"), !succeeds);
+  }
+}
+
 TEST_F(TryServers, TwoNodesShowWhatAThirdOneHides) {
   plan_.rounds = 0;
   const Searched trial = tried([](const Scenario& scenario) {

@@ -154,6 +154,7 @@ void Operator::conclude(metrics::ProgramResult& found) const {
   const auto has_succeeded = [this](std::string_view key) {
     return failures_.contains(key) && !failures_.at(key);
   };
+  for (const auto& [key, failure] : failures_) found.requests.emplace(key, !failure);
   for (const auto& [key, why] : needed_)
     if (!has_succeeded(key)) checks::note_unseen(found, why);
   for (const auto& [node, why] : leaves_)

@@ -10,7 +10,7 @@
 
 namespace hearsay::report {
 
-/// An undecided expectation stops no comparison, so it is only a gap.
+/// An undecided expectation is only a gap. One that no run has judged also gets a note from the caller.
 Notes notes_of_compared(const Result& result);
 
 /// Tells what is excused or not compared. One more note has all that is worse than `other`, or else all that

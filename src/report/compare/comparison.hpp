@@ -54,6 +54,9 @@ std::string name_of_row(std::string scenario, const std::vector<Setting>& settin
 /// Fail if the row is worse than the reference, or fails an expectation. An old build may fail those.
 verdict::Verdict verdict_on(const VariantResult& row);
 
+/// Says which expectations stop the gate since no run has judged them. Those of the old build never do.
+std::vector<std::string> unjudged_in(const VariantResult& row);
+
 struct ComparisonResult {
   std::vector<VariantResult> rows;
   bool by_scenario = false;                 ///< the rows come from several files

@@ -30,10 +30,11 @@ bool fails_the_gate(const verdict::ExpectationResult& judged) {
   return judged.verdict == verdict::Verdict::fail && judged.severity == scenario::Severity::fail;
 }
 
-/// An inconclusive expectation does not stop the gate, so its case only warns.
+/// The case of an inconclusive expectation only warns. If no run has judged it, a reason stops the gate.
 TestSuite suite_of_row(const VariantResult& row, const ComparisonResult& comparison) {
   Result result = row.result;
   result.judgement.verdict = verdict_on(row);
+  result.judgement.reasons.append_range(unjudged_in(row));
   if (comparison.has_gate && !comparison.advice.empty() && row.relative &&
       row.relative->is == RelativeResult::Status::alike) {
     result.judgement.verdict = std::min(result.judgement.verdict, verdict::Verdict::inconclusive);
@@ -47,12 +48,16 @@ TestSuite suite_of_row(const VariantResult& row, const ComparisonResult& compari
 
 }  // namespace
 
+std::vector<std::string> unjudged_in(const VariantResult& row) {
+  return build_in(row.settings) == kOldBuild ? std::vector<std::string>() : row.result.judgement.unjudged;
+}
+
 verdict::Verdict verdict_on(const VariantResult& row) {
   if (row.relative && row.relative->is == RelativeResult::Status::worse) return verdict::Verdict::fail;
   const verdict::ScenarioResult& judgement = row.result.judgement;
   if (build_in(row.settings) != kOldBuild && std::ranges::any_of(judgement.expectations, fails_the_gate))
     return verdict::Verdict::fail;
-  const bool sound = judgement.reasons.empty() && judgement.bugs.empty();
+  const bool sound = judgement.reasons.empty() && judgement.bugs.empty() && unjudged_in(row).empty();
   return sound ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
 }
 

@@ -34,6 +34,9 @@ inline constexpr std::string_view kShrinking = "shrinking";
 inline constexpr std::string_view kNoCluster = "no-cluster";
 inline constexpr std::string_view kCannotRun = "cannot-run";
 
+/// The name of a feature begins with this if the search cannot pass unless some run has tested it.
+inline constexpr std::string_view kPromise = "promise: ";
+
 /// Something that runs can show or test.
 struct CoverageItem {
   enum class Category : std::uint8_t {

@@ -158,13 +158,14 @@ class Conclusions {
     }
   }
 
-  /// That no run showed an entry or met an assertion is known only after all runs.
+  /// That no run showed an entry, met an assertion or tested a promise is known only after all runs.
   void list_wanted() {
     std::multimap<std::uint64_t, std::pair<CoverageItem, SearchGoal>> by_place;
     for (const auto& each : record_.wanted) by_place.emplace(each.second.place, each);
     const bool has_all_runs =
         (scope_ == SummaryScope::own_part ? is_finished() : record_.missing().empty()) &&
         count_parts(&ShardRecord::has_stopped) == 0;
+    const bool is_whole = has_all_runs && record_.missing().empty();
     std::vector<std::string> unmet;
     std::uint64_t assertions = 0;
     for (const auto& [item, wanted] : values_of(std::move(by_place))) {
@@ -179,12 +180,21 @@ class Conclusions {
       } else if (item.of == Category::assertion) {
         ++assertions;
         if (is_open) unmet.push_back(quoted_output(item.name));
+      } else if (is_open && is_whole && item.name.starts_with(kPromise)) {
+        list_open_promise(wanted);
       } else if (is_open && !wanted.needs.empty()) {
         summary_.gaps.push_back({item, wanted.what, wanted.needs});
       }
     }
     if (has_all_runs && assertions > 0)
       list_assertions(std::move(unmet), format_count(assertions, "assertion"));
+  }
+
+  void list_open_promise(const SearchGoal& wanted) {
+    const std::string test = "promises";
+    if (!std::ranges::contains(summary_.undecided, test)) summary_.undecided.push_back(test);
+    add_line({TestSummary::End::untested, test,
+              fmt::format("not tested: {} needs {}", wanted.what, wanted.needs)});
   }
 
   void list_assertions(std::vector<std::string> unmet, const std::string& all) {

@@ -87,7 +87,7 @@ TEST_F(Findings, ACommandThatFailsOnlyDuringAFaultIsNoWarning) {
 
 TEST_F(Findings, AWarningIsSavedForOneRun_AndGitIgnoresIt) {
   const std::string described = server("", kMembers + std::string("leave = { run = 'false' }\n"));
-  ASSERT_EQ(command("try", described, {"--only", "leave"}).exit_code, 0);
+  ASSERT_EQ(command("try", described, {"--only", "leave"}).exit_code, 2);
   EXPECT_THAT(text_of(folder_.path("hearsay-warnings/.gitignore")), HasSubstr("*\n"));
   EXPECT_THAT(
       hearsay({"run", "hearsay-warnings/command-fails.toml", "--json", "-"}, {.folder = folder_.path("")})
