@@ -213,9 +213,11 @@ void AfterTheRead::await_arrivals(Duration wait, std::uint32_t min_writes, bool 
   if (!goes_on()) return;
   history::History& history = world_.history();
   extra_budget_ += (history.arrivals().wait() ? 8 : 2) * scenario_.clients.budget.value_or(0);
-  // In a map, a retry would overwrite the value that has broken the promise.
-  const bool retries =
-      !scenario::is_map(scenario_) || scenario_.faults.empty() || !checks::promises_delivery(scenario_);
+  // In a map, a retry would overwrite the value that has broken the promise. But nodes that share a key
+  // overwrite each other, until they take turns.
+  const bool share_keys = !scenario_.programs.owned && scenario_.publish.keys < scenario_.cluster.nodes;
+  const bool retries = !scenario::is_map(scenario_) || share_keys || scenario_.faults.empty() ||
+                       !checks::promises_delivery(scenario_);
   history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait,
                                    min_writes, needs_all, retries});
   Tick until = now() + wait;
