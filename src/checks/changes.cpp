@@ -13,6 +13,8 @@
 namespace hearsay::checks {
 namespace {
 
+constexpr std::string_view kOverdue = "overdue";
+
 class Changes final : public Check {
  public:
   using Check::Check;

@@ -21,7 +21,6 @@ inline constexpr std::string_view kDamaged = "damaged";
 inline constexpr std::string_view kFewerWriters = "fewer_writers";
 inline constexpr std::string_view kViolations = "violations";
 inline constexpr std::string_view kDiverged = "diverged";
-inline constexpr std::string_view kOverdue = "overdue";
 inline constexpr std::string_view kUndone = "undone";
 inline constexpr std::string_view kMisordered = "misordered";
 inline constexpr std::string_view kDisagreements = "disagreements";

@@ -1,4 +1,5 @@
 // Judges each read of a set, and not only the last: a node that stays up must keep what it has served.
+// Maelstrom allows stale reads, so its programs only get a warning.
 
 #include <fmt/format.h>
 
@@ -26,19 +27,20 @@ class Monotonic final : public Check {
           *lost, *sample,
           fmt::format("served the value {} at {}, but not at {}", observed_.write(*lost).value,
                       format_time(observed_.trail(*lost, sample->node).kept), format_time(sample->at)));
-    if (sample->sum || scenario::is_map(scenario_) || history_.phase().phase >= history::Phase::end) return;
+    if (!scenario_.programs.server || history_.phase().phase >= history::Phase::end) return;
     for (const auto& [index, lacked] : observed_.change().regained) take_lapse(index, lacked, *sample);
   }
 
   void conclude(metrics::ProgramResult& found) const override {
+    if (!history_.ambiguity().empty()) return;
     if (lapse_) return found.add(kMissing, *lapse_);
     if (first_) found.add(kWarning, *first_);
     tolerated_.report(found);
   }
 
  private:
-  /// A fault may make a correct node load its data anew, and one read alone may meet a file that is being
-  /// written. A write that never comes back belongs to the check "delivery".
+  /// A fault may make a correct node load its data anew. A write that never comes back belongs to the check
+  /// "delivery".
   void take_lapse(VersionIndex index, Tick lacked, const history::Sample& sample) {
     const bool has_fault = history_.disturbances().has_any();
     if (lacked < history_.lifecycles().of(sample.node).started || !observed_.is_acknowledged(index) ||
@@ -48,7 +50,7 @@ class Monotonic final : public Check {
       return fmt::format("had served write {}, but lacked it from {} to {}", index + 1, format_time(lacked),
                          format_time(sample.at));
     };
-    if (has_fault || sample.unchanged_until <= lacked) {
+    if (has_fault) {
       if (lapsed_.insert(index).second)
         tolerated_.add([&] { return fmt::format("node {} {}", sample.node, words()); });
     } else if (!lapse_) {

@@ -11,6 +11,7 @@
 #include "checks/judging/judge.hpp"
 #include "checks/judging/shortfall.hpp"
 #include "checks/kinds.hpp"
+#include "checks/unseen.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -51,9 +52,27 @@ class NewWrites final : public Check {
           fmt::format("node {} is cut off from new writes, but few of them arrive even without faults",
                       node));
     note_gaps(found);
+    if (readers.empty()) doubt_lossy_writes(found);
   }
 
  private:
+  /// A loss that needs no fault is blamed on none, and may only be slow. But it breaks no promise in silence.
+  /// In a map, another write may have overwritten the value.
+  void doubt_lossy_writes(metrics::ProgramResult& found) const {
+    if (!fault_free_ || !fault_free_->loses_any || arrivals_.misses().empty() || arrivals_.has_blind_spot() ||
+        scenario::is_map(scenario_) || !promises_delivery(scenario_))
+      return;
+    const auto [writer, reader] = *arrivals_.misses().begin();
+    const std::string why = fmt::format(
+        "node {} showed {} of {} of node {} after the faults, and some are also lost without faults", reader,
+        arrivals_.shown(writer, reader), format_count(arrivals_.taken(writer), "new write"), writer);
+    found.cannot_judge(kUndelivered, why);
+    note_unseen(
+        found,
+        why +
+            R"(. If the server may lose writes, add { that = "missing == 0", severity = "warn" } to "expect")");
+  }
+
   void note_gaps(metrics::ProgramResult& found) const {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))

@@ -43,8 +43,7 @@ void ReturningValues::take(const history::Sample& sample) {
   }
 }
 
-/// The node has served no value since `emptied`, and those of `earlier` before. One read alone may meet a
-/// file that is being written.
+/// The node has served no value since `emptied`, and those of `earlier` before.
 void ReturningValues::take_after_gap(const history::Sample& sample, VersionIndex value,
                                      const history::Entries::Span& earlier, Tick emptied) {
   const history::ObservedVersions& observed = history_.observed_versions();
@@ -60,7 +59,7 @@ void ReturningValues::take_after_gap(const history::Sample& sample, VersionIndex
     doubtful_.insert(name);
   } else if (later != writes.end()) {
     findings_.try_emplace(name, finding_of(sample, value, *later));
-  } else if (!has_fault && sample.unchanged_until > emptied && std::ranges::contains(earlier.values, value) &&
+  } else if (!has_fault && std::ranges::contains(earlier.values, value) &&
              history_.required_writes().is_counted(value)) {
     findings_.try_emplace(
         name,

@@ -4,6 +4,9 @@
 
 namespace hearsay::workload {
 
-Kind versions() { return {.name = scenario::kWorkloadOfServers, .usual_versions = 20, .first_value = 1}; }
+Kind versions() {
+  return {
+      .name = scenario::kWorkloadOfServers, .usual_versions = 20, .first_value = 1, .checks = {"monotonic"}};
+}
 
 }  // namespace hearsay::workload

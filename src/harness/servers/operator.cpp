@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/unseen.hpp"
+#include "faults/heal.hpp"
 
 namespace hearsay::harness {
 
@@ -18,12 +19,19 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
                    history::History& history, ActionBounds& bounds)
     : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history), bounds_(bounds) {}
 
-/// A failure during a fault says nothing against the command, so it gives no warning.
+/// A failure during a fault says nothing against the command, so it gives no warning. The scenario may test
+/// just that, unless the fault is a steady one.
 void Operator::tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                     const Cluster::Details& details, Duration timeout, Requests::Done done) {
+  const auto is_hindered = [this, node] {
+    return history_.disturbances().is_acting([&](FaultId step) {
+      return step != kNoFault && step != last_steps_[node] &&
+             !faults::is_steady(scenario_.faults.at(step - 1U), scenario_);
+    });
+  };
   requests_.operate(
       key, request, node, details, timeout,
-      [this, key, node, done = std::move(done),
+      [this, key, node, done = std::move(done), is_hindered, was_hindered = is_hindered(),
        had_fault = history_.disturbances().has_open_window()](const std::string& failure) {
         if (failure.empty()) {
           failures_[key].reset();
@@ -39,23 +47,21 @@ void Operator::tell(std::string_view key, const scenario::RequestSpec& request, 
                     .kind = checks::kCommandFails,
                     .node = node,
                     .at = cluster_.run_time()});
-          if (const std::string why = why_untested(key, node, "failed", failure); !why.empty())
-            needed_.try_emplace(key, why);
+          if (!was_hindered && !is_hindered()) need(key, node, failure);
         }
         done(failure);
       });
 }
 
-/// Returns "" if the latest fault of the node is optional.
-std::string Operator::why_untested(std::string_view key, NodeId node, std::string_view how,
-                                   std::string_view failure) {
-  const FaultId step = last_steps_[node];
-  if (step == kNoFault || scenario_.faults.at(step - 1U).is_optional) return "";
-  return fmt::format(
-      "{} in [nodes] {} on node {} at {}, and never succeeded: {}. So fault {} has not tested it. Mend that "
-      "request, or give the fault optional = true",
-      quoted_output(key), how, node, format_time(cluster_.run_time()), failure,
-      quote(scenario_.faults.at(step - 1U).name));
+/// A request has failed. It must succeed at some other time, unless the latest fault of the node is optional.
+void Operator::need(std::string_view key, NodeId node, std::string_view failure) {
+  if (const FaultId step = last_steps_[node]; step != kNoFault && !scenario_.faults.at(step - 1U).is_optional)
+    needed_.try_emplace(
+        key,
+        fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}. So fault {} has not "
+                    "tested it. Mend that request, or give the fault optional = true",
+                    quoted_output(key), node, format_time(cluster_.run_time()), failure,
+                    quote(scenario_.faults.at(step - 1U).name)));
 }
 
 const scenario::RequestSpec* Operator::join_of(NodeId node) const {
@@ -132,11 +138,16 @@ void Operator::join_again() {
 bool Operator::ask_to_leave(NodeId node) {
   const std::optional<scenario::RequestSpec>& leave = cluster_.server(node).leave;
   if (!leave) return false;
-  leaves_[node] = why_untested("leave", node, "began", "it still ran when the node was killed");
+  leaving_.insert(node);
   tell("leave", *leave, node, {}, kNever, [this, node](const std::string& failure) {
+    leaving_.erase(node);
     if (!failure.empty()) cluster_.program(node).terminate();
   });
   return true;
+}
+
+void Operator::note_overdue(NodeId node) {
+  if (leaving_.erase(node) > 0) need("leave", node, "it still ran when the node was killed");
 }
 
 void Operator::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
@@ -151,17 +162,9 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
 }
 
 void Operator::conclude(metrics::ProgramResult& found) const {
-  const auto has_succeeded = [this](std::string_view key) {
-    return failures_.contains(key) && !failures_.at(key);
-  };
   for (const auto& [key, failure] : failures_) found.requests.emplace(key, !failure);
   for (const auto& [key, why] : needed_)
-    if (!has_succeeded(key)) checks::note_unseen(found, why);
-  for (const auto& [node, why] : leaves_)
-    if (!has_succeeded("leave") && std::ranges::any_of(found.findings, [node](const metrics::Finding& each) {
-          return each.metric == checks::kOverdue && each.node == node;
-        }))
-      checks::note_unseen(found, why);
+    if (!failures_.contains(key) || failures_.at(key)) checks::note_unseen(found, why);
   const auto failed = std::ranges::find_if(
       failures_, [this](const auto& each) { return each.second && !needed_.contains(each.first); });
   if (failed != failures_.end()) found.add(checks::kWarning, failed->second.value());

@@ -42,6 +42,9 @@ class Operator {
   /// The later commands to this node belong to this fault.
   void note_step(NodeId node, FaultId fault) { last_steps_[node] = fault; }
 
+  /// The node has not left in its grace period.
+  void note_overdue(NodeId node);
+
   /// A command that has never succeeded has tested nothing. If only optional faults needed it, that only
   /// warns.
   void conclude(metrics::ProgramResult& found) const;
@@ -51,7 +54,7 @@ class Operator {
   const scenario::RequestSpec* join_of(NodeId node) const;
   void join(NodeId node, std::string words);
   bool is_outside(NodeId node) const;
-  std::string why_untested(std::string_view key, NodeId node, std::string_view how, std::string_view failure);
+  void need(std::string_view key, NodeId node, std::string_view failure);
   void tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
             const Cluster::Details& details, Duration timeout, Requests::Done done);
 
@@ -63,10 +66,10 @@ class Operator {
   std::set<NodeId> told_;     // to join, since they last started
   std::set<NodeId> touched_;  // by a join or an action, which may have left them alone
   std::set<NodeId> removed_;
+  std::set<NodeId> leaving_;  // Their request `leave` has not ended.
   Tick next_look_ = kNever;
   std::map<NodeId, FaultId> last_steps_;
   std::map<std::string_view, std::string> needed_;  // why a key is untested, unless it succeeds
-  std::map<NodeId, std::string> leaves_;            // the same, if the node is still there after its grace
   std::map<std::string_view, std::optional<metrics::Finding>>
       failures_;  // the first of each key; nothing: it has succeeded
 };
