@@ -58,12 +58,12 @@ TEST(Assertions, OneThatShouldHoldSomeTimeNeverFails) {
   EXPECT_EQ(found.sometimes, (std::map<std::string, bool>{{"a", true}, {"b", false}, {"c", false}}));
 }
 
-TEST(Assertions, ALineThatIsNoneOnlyWarns) {
+TEST(Assertions, ALineThatIsNoneGivesNoPass) {
   for (const std::string& object :
        {std::string("cut off"), std::string(R"("message": 3)"), R"("x": )" + std::string(100'000, '[')}) {
     const metrics::ProgramResult found = asserting({object});
     EXPECT_TRUE(mistakes_in(found).empty());
-    EXPECT_EQ(found.findings_of(kWarning).at(0).kind.name, "unread-assertion");
+    EXPECT_THAT(found.description_error, ::testing::HasSubstr("an assertion that Hearsay cannot read"));
   }
 }
 

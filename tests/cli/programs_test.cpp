@@ -353,6 +353,12 @@ TEST(Programs, ThatCannotBecomeNodesSayWhy) {
   EXPECT_THAT(unwrapped(crashed.out), HasSubstr("signal 11"));
 }
 
+TEST(Programs, DoNotSkipAWrapperThatHasACrash) {
+  const Ended ended = run_program("sh -c 'kill -SEGV $$'; exec " HEARSAY_EXAMPLE_NODE);
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(unwrapped(ended.out), HasSubstr("signal 11"));
+}
+
 TEST(Programs, SayWhenTheRecoveryPeriodEndsAFault) {
   const Ended ended = run_program(HEARSAY_EXAMPLE_NODE,
                                   "[[fault]]\nkind = \"drop\"\nprobability = \"10%\"\nfor = \"100s\"\n");

@@ -72,7 +72,7 @@ TEST_F(Defaults, WritesComeLessOftenInALongScenario) {
   EXPECT_LE(server_under(late).publish.versions, 200U);
   const scenario::PublishConfig paced = server_under(late, "publish.interval = '1s'").publish;
   EXPECT_EQ(paced.interval, kSecond);
-  EXPECT_EQ(paced.versions, 5'000U);
+  EXPECT_EQ(paced.versions, 10'860U);
 }
 
 TEST_F(Defaults, AWrittenNumberOfWritesStays_AndSoDoesThatOfBuiltInNodes) {
@@ -175,12 +175,13 @@ TEST_F(OldDefaults, HoldBehindALink) {
   expect_first_failure(scenario::read(folder_ / "link.toml", known()));
 }
 
-TEST_F(OldDefaults, HoldInAKeptTest_WhichIsKnownByAbsentOrByItsFirstComment) {
+TEST_F(OldDefaults, HoldInAKeptTest_WhichIsKnownByItsFormatOrItsHeading) {
   const std::string whole = released("kept-1.toml");
   std::string without_absent = whole;
   const std::size_t absent = whole.find("[[expect]]\nabsent");
   without_absent.erase(absent, whole.find("\n\n", absent) - absent);
-  for (const std::string& text : {whole, whole.substr(whole.find("extends")), without_absent}) {
+  for (const std::string& text : {whole, "\xEF\xBB\xBF" + whole,
+                                  "format = 1\n" + whole.substr(whole.find("extends")), without_absent}) {
     const scenario::Scenario kept = loaded(text);
     EXPECT_EQ(state_in(kept), "wipe") << text;
     EXPECT_FALSE(bounds_latency(kept)) << text;

@@ -46,12 +46,12 @@ class TrueTicks : public WithServers {
   }
 
   /// Node 3 counts as a new member for ten seconds, but it misses the same keys without its restart.
-  Ended run_diverging(const std::string& more = "") const {
+  Ended run_diverging(const std::string& more = "", const std::string& heading = "") const {
     return command("run",
-                   truthful("map",
-                            {"{ kind = 'kill', nodes = 3, at = '100ms', restart_after = '200ms' }",
-                             "{ kind = 'drop', probability = 1, to = 3, at = '7.2s', for = '2s' }"},
-                            "durable = false\n" + more),
+                   heading + truthful("map",
+                                      {"{ kind = 'kill', nodes = 3, at = '100ms', restart_after = '200ms' }",
+                                       "{ kind = 'drop', probability = 1, to = 3, at = '7.2s', for = '2s' }"},
+                                      "durable = false\n" + more),
                    {"--set=publish.versions=16", "--set=publish.keys=16", "--repeat=1"});
   }
 
@@ -92,8 +92,9 @@ TEST_F(TrueTicks, AnEntryForNoCatchUpDoesNotAcceptDiverges) {
 
 /// Release 0.11 called this bug "no-catch-up".
 TEST_F(TrueTicks, AKeptTestStillFailsOnItsBugUnderAGraverSignature) {
-  EXPECT_EQ(run_diverging("[[expect]]\nabsent = 'no-catch-up'\nothers = 'warn'\n").exit_code, 1);
-  EXPECT_EQ(run_diverging("[[expect]]\nabsent = 'crash'\nothers = 'warn'\n").exit_code, 0);
+  const std::string heading = "# A regression test for this bug: no-catch-up\n";
+  EXPECT_EQ(run_diverging("[[expect]]\nabsent = 'no-catch-up'\nothers = 'warn'\n", heading).exit_code, 1);
+  EXPECT_EQ(run_diverging("[[expect]]\nabsent = 'crash'\nothers = 'warn'\n", heading).exit_code, 0);
 }
 
 TEST_F(TrueTicks, ACorrectServerThatIsNotDurablePassesIfAllWritesPredateAKill) {

@@ -27,9 +27,10 @@ udp.bind((own, 7000))
 if 'asserts' in mode: checks = open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a', 4096 if 'hoards' in mode else -1)
 if 'asserts' in mode: checks.write('{"antithesis_assert": {"message": "sane", "condition": false}}\n')
 if 'reports' in mode: open('%s.%d' % (path, os.getpid()), 'w', 1).write('a.c:1:2: runtime error: signed integer overflow\n')
-if 'cuts' in mode: os.write(1, b'the half of a li')
+if 'cuts' in mode: os.write(1, b'a line\n' * 500 + b'the half of a li')
+if 'dots' in mode: os.write(1, b'...')
 if 'invents' in mode: items.add('777777')
-due, reads = 0, 0
+due, reads, began = 0, 0, time.time()
 while True:
     if time.time() >= due: due = time.time() + 0.5; udp.sendto(' '.join(items).encode(), (peer, 7000))
     for ready in select.select([udp, tcp], [], [], due - time.time() + 0.001)[0]:
@@ -41,9 +42,11 @@ while True:
             if 'map' in mode:
                 reads += len(shown) > 1
                 shown = shown[-2:-1] if 'back' in mode and reads == 3 else shown[-1:]
+            if 'blinks' in mode and 7 < time.time() - began < 11: shown = []
             client.sendall(('ok' if news else '\n'.join(shown)).encode() + b'\n')
             client.close()
         if 'deaf' in mode and ready is udp: news = [each for each in news if each != '1']
+        if 'halves' in mode and ready is udp: news = [each for each in news if int(each) < 3 or int(each) % 2]
         for each in set(news) - items: items.add(each); print(each, file=journal)
 )");
     folder_.write("base.toml", R"(cluster.nodes = 2
@@ -92,13 +95,14 @@ read = { send = "all\n", match = '\d+', every = "1s" }
 
 TEST_F(Unseen, AForbiddenLineDoesNotWaitInTheBufferOfARuntime) {
   expect(run("", beside("(echo BUG; sleep 999) | grep .")), 1, "logged a forbidden line");
-  expect(run("", beside(R"(perl -e 'print "BUG\n"; sleep 999')")), 1, "logged a forbidden line");
+  expect(run("", beside(R"(perl -e 'print "BUG\n" unless -t STDOUT; sleep 999' | cat)")), 1,
+         "logged a forbidden line");
   expect(run("", beside("(echo fine; sleep 999) | grep .")), 0);
 }
 
 TEST_F(Unseen, ALogThatEndsWithinALineMayHideAForbiddenOne) {
   expect(run("cuts", "nodes.forbid = 'BUG'"), 2, "ends in the middle of a line");
-  expect(run("cuts"), 0);
+  expect(run("dots", "nodes.forbid = 'BUG'"), 0);
 }
 
 TEST_F(Unseen, AnAssertionIsSeenOrGivesNoPass) {
@@ -131,12 +135,50 @@ TEST_F(Unseen, AStepThatNeverWorkedHasTestedNothing) {
   expect(run("", stop + ", optional = true }]"), 0, "never succeeded");
 }
 
+TEST_F(Unseen, ALeaveThatNeverEndsHasTestedNothing) {
+  expect(run("",
+             "nodes.leave = { run = 'sleep 999' }\nfault = [{ kind = 'stop', nodes = 1, at = '1.5s', grace = "
+             "'2s' }]"),
+         2, "it still ran when the node was killed");
+}
+
+TEST_F(Unseen, AnInvariantWithoutAnAnswerHasNotHeld) {
+  expect(run("",
+             "nodes.invariants.sane = { run = 'test $(($(date +%s) % 4)) != 0 || exit 2', always = true, "
+             "every = '1s' }"),
+         2, "gave no answer to the invariant");
+}
+
+TEST_F(Unseen, NewWritesThatAreLostWithoutFaultsAreNoPass) {
+  expect(run("halves", "fault = [{ kind = 'kill', nodes = 1, at = '1.5s', restart_after = '1s' }]"), 2,
+         "also lost without faults");
+}
+
+TEST_F(Unseen, EachReadOfASetIsJudged) {
+  const std::string slow = R"(publish = { versions = 2, interval = "12s" })";
+  expect(run("blinks", slow), 1, "had served write 1, but lacked it from");
+  EXPECT_EQ(result()["versions"]["lost"], 0);
+}
+
+TEST_F(Unseen, NodesThatShareAKeyAreNotBlamedForOverwritingEachOther) {
+  folder_.write("map.toml", R"(cluster.nodes = 3
+publish.keys = 2
+fault = [{ kind = "drop", probability = 0.1 }]
+[nodes]
+command = "python3 )" HEARSAY_SOURCE_DIR R"(/examples/map.py {address} {port} {peer}"
+port = 7000
+write = { send = "set k{key} {version}\n", match = '^ok' }
+read = { send = "all\n", match = 'k(\d+)=(\d+)', every = "1s" })");
+  expect(hearsay({"run", folder_.path("map.toml"), "--repeat=1"}), 0, "new writes arrive after the faults");
+}
+
 TEST_F(Unseen, EachReadOfAMapIsJudged) {
   const std::string map = R"(publish = { versions = 2, interval = "4s", keys = 1 }
 run.length = "16s"
 nodes.write = { send = "put{key} {version}\n", match = '^ok' }
 nodes.read = { send = "all\n", match = '(\d+)', every = "1s" })";
-  expect(run("map back", map), 1, "an old value comes back for a while");
+  expect(run("map back", map), 1, "old value comes back for a while");
+  expect(run("map blinks", map), 1, "but served none from");
   expect(run("map", map), 0);
 }
 
@@ -152,6 +194,7 @@ TEST_F(Unseen, AWriteThatFailsTheRunCountsAsLost) {
 TEST_F(Unseen, TheDescriptionSaysWhetherABlackoutMayTakeWrites) {
   const std::string blackout = kBlackout;
   expect(run("", blackout), 2, "a loss of power has taken 2 acknowledged writes from all nodes");
+  EXPECT_EQ(result()["versions"]["lost"], 2);
   expect(run("", blackout + "expect = [{ that = 'unsynced == 0' }]"), 1);
   expect(run("", blackout + "expect = [{ that = 'unsynced == 0', severity = 'warn' }]"), 0);
 }

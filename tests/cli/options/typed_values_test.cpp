@@ -37,8 +37,8 @@ class TypedValue : public LoneServer {
 TEST_F(TypedValue, KeepsItsSpelling_ButANumberInAFileDoesNot) {
   EXPECT_THAT(log_with({"nodes.values.release=1.10", "nodes.env.API_TOKEN=0xf"}),
               HasSubstr("has 1.10 0xf\n"));
-  EXPECT_THAT(log_with({"nodes.values.release=123e45", "nodes.env.API_TOKEN=10_000"}),
-              HasSubstr("has 123e45 10000\n"));
+  EXPECT_THAT(log_with({"nodes.values.release=123e45", "nodes.env.API_TOKEN=1_0"}),
+              HasSubstr("has 123e45 10\n"));
   EXPECT_THAT(log_with({"nodes.values.release=2027-01-02"}), HasSubstr("has 2027-01-02 \n"));
   EXPECT_THAT(log_with({}), HasSubstr("has 2.5 \n"));
 }

@@ -54,9 +54,9 @@ TEST_F(Answers, RecoveryWaitsForANodeThatStarts) {
   EXPECT_EQ(command("run", slow).exit_code, 1);
 }
 
-TEST_F(Answers, ANumberThatNobodyWroteWarnsFailsOrIsAnError) {
+TEST_F(Answers, ANumberThatNobodyWroteIsNoPass) {
   const Ended any = command("run", "publish.versions = 3\n" + server("stale"));
-  EXPECT_EQ(any.exit_code, 0) << "7 can stand in for none of three writes";
+  EXPECT_EQ(any.exit_code, 2) << "7 can stand in for none of three writes";
   EXPECT_THAT(any.out, HasSubstr("showed 7, which nobody had written"));
   EXPECT_THAT(error_of(server("stale", kFromLog)),
               AllOf(HasSubstr("the value 7 before it was written"), HasSubstr("{dir}")));

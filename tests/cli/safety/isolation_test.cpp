@@ -80,8 +80,11 @@ TEST_P(Harmless, NoLinkBesideTheFolderOfANodeLeadsHearsayAway) {
       R"(ln -sf $M/real/file $ANTITHESIS_SDK_LOCAL_OUTPUT; ln -sf $M/real/file logs/n1.log
 for each in $M/tmp/*; do ln -sfn $M/real $each/real; done
 rm -rf $NODE_DIR; ln -sfn $M/real $NODE_DIR.synced; ln -s $M/real $NODE_DIR)";
+  const std::string any_assertions = "[[expect]]\nthat = 'violations == 0'\nseverity = 'warn'\n";
   for (const char* kind : {"stop", "kill", "power-off"})
-    EXPECT_THAT(log_of(script, "shared = '/'\nfiles.file = 'own'\n" + down(kind)), HasSubstr("up")) << kind;
+    EXPECT_THAT(log_of(script, "shared = '/'\nfiles.file = 'own'\n" + any_assertions + down(kind)),
+                HasSubstr("up"))
+        << kind;
 }
 
 TEST_P(Harmless, AWipeAndALossOfPowerTakeReadOnlyFolders) {

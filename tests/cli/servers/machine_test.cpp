@@ -59,9 +59,10 @@ TEST_F(OneMachine, InheritsVariablesAndGetsItsOwn) {
   hearsay({"run", folder_.write("it.toml", scenario), "--repeat=1", "--set=nodes.pass_env=INHERITED"},
           {.environment = {"INHERITED=yes", "UBSAN_OPTIONS=verbosity=0", "LSAN_OPTIONS=", "RUST_BACKTRACE="},
            .folder = folder_.path("")});
-  for (const char* line : {" INHERITED=yes\n", " its folder\n", " no_proxy=*\n", " NO_PROXY=*\n",
-                           " PYTHONUNBUFFERED=1\n", " LSAN_OPTIONS=:detect_leaks=0\n", " RUST_BACKTRACE=1\n",
-                           " RUST_LIB_BACKTRACE=0\n", " UBSAN_OPTIONS=print_stacktrace=1:verbosity=0\n"})
+  for (const char* line :
+       {" INHERITED=yes\n", " its folder\n", " no_proxy=*\n", " NO_PROXY=*\n", " PYTHONUNBUFFERED=1\n",
+        " LSAN_OPTIONS=:detect_leaks=0 log_path=stderr\n", " RUST_BACKTRACE=1\n", " RUST_LIB_BACKTRACE=0\n",
+        " UBSAN_OPTIONS=print_stacktrace=1:verbosity=0 log_path=stderr\n"})
     EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr(line));
 }
 
@@ -274,7 +275,7 @@ TEST_F(OneMachine, LinuxWritesBackWhatIsAMinuteOld) {
 TEST_F(OneMachine, AnAssertionInABufferIsNotJudged) {
   const Ended ended = run(": >$ANTITHESIS_SDK_LOCAL_OUTPUT", expect("violations == 0"));
   EXPECT_EQ(ended.exit_code, 2);
-  EXPECT_THAT(ended.out, HasSubstr("may keep them in a buffer"));
+  EXPECT_THAT(ended.out, HasSubstr("may wait in a buffer"));
 }
 
 TEST_F(OneMachine, ALaterProcessDoesNotWipeTheAssertionsOfAnEarlierOne) {
