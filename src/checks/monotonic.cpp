@@ -39,18 +39,17 @@ class Monotonic final : public Check {
   }
 
  private:
-  /// A fault may make a correct node load its data anew. A write that never comes back belongs to the check
-  /// "delivery".
+  /// A fault may make a correct node load its data anew, and an owned write goes while its owner seems dead.
+  /// A write that never comes back belongs to the check "delivery".
   void take_lapse(VersionIndex index, Tick lacked, const history::Sample& sample) {
-    const bool has_fault = history_.disturbances().has_any();
     if (lacked < history_.lifecycles().of(sample.node).started || !observed_.is_acknowledged(index) ||
-        !history_.required_writes().is_counted(index) || (has_fault && history_.lifecycles().are_owners()))
+        !history_.required_writes().is_counted(index) || history_.lifecycles().are_owners())
       return;
     const auto words = [&] {
       return fmt::format("had served write {}, but lacked it from {} to {}", index + 1, format_time(lacked),
                          format_time(sample.at));
     };
-    if (has_fault) {
+    if (history_.disturbances().has_any()) {
       if (lapsed_.insert(index).second)
         tolerated_.add([&] { return fmt::format("node {} {}", sample.node, words()); });
     } else if (!lapse_) {

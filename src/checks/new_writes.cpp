@@ -52,7 +52,7 @@ class NewWrites final : public Check {
           fmt::format("node {} is cut off from new writes, but few of them arrive even without faults",
                       node));
     note_gaps(found);
-    if (readers.empty()) doubt_lossy_writes(found);
+    if (readers.empty() && found.count_of(kMissing) == 0) doubt_lossy_writes(found);
   }
 
  private:

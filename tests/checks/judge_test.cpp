@@ -228,7 +228,7 @@ TEST(Judge, TheReportOfACrashIsNoFailureOfItsOwn) {
 TEST(Judge, AFailureOfARoundStaysThoughTheNextRoundMendsIt) {
   Written run(five_servers());
   run.write(kSecond, 0);
-  run.read_all(5 * kSecond, {0});
+  for (const NodeId node : {0U, 1U, 2U, 4U}) run.read(5 * kSecond, node, {0});
   run.read(6 * kSecond, 3, {});
   run.add(history::Round{20 * kSecond, true, 2 * kSecond});
   EXPECT_EQ(run.checks().open().failures.size(), 1U);

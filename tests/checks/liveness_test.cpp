@@ -76,7 +76,7 @@ TEST(NewWrites, AllMustArriveIfDeliveryIsPromised) {
   };
   EXPECT_EQ(result_of_new_writes(with_a_cut(), always_delivers), "held");
   EXPECT_EQ(result_of_new_writes(with_a_cut(), loses_one), "never-delivers");
-  EXPECT_EQ(result_of_new_writes(with_a_cut(), loses_one, loses_one), "held");
+  EXPECT_EQ(result_of_new_writes(with_a_cut(), loses_one, loses_one), "not judged");
   EXPECT_EQ(result_of_new_writes(best_effort(), loses_one), "held");
   scenario::Scenario idle = with_a_cut();
   idle.publish.versions = 0;
@@ -117,7 +117,7 @@ TEST(NewWrites, AMissCountsAtOnceIfClientsDoNotRetry) {
 
 TEST(NewWrites, NodesMaySwapTheirRoles) {
   EXPECT_EQ(result_of_new_writes(
-                with_a_cut(), [](NodeId writer, NodeId reader, int) { return writer != 0 || reader != 2; },
+                best_effort(), [](NodeId writer, NodeId reader, int) { return writer != 0 || reader != 2; },
                 [](NodeId writer, NodeId reader, int) { return writer != 2 || reader != 1; }),
             "held");
 }

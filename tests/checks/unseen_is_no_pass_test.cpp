@@ -65,7 +65,9 @@ TEST_F(UnseenIsNoPass, AnInvariantWithAlwaysIsNotJudgedOnceANodeFallsSilent) {
     for (NodeId node = 0; node < 3; ++node) run.add(history::InvariantReply{kSecond, node, "whole", true});
     run.add(history::InvariantReply{9 * kSecond, 1, "whole", std::nullopt, "", "no answer"});
     if (answers_again) run.add(history::InvariantReply{20 * kSecond, 1, "whole", true});
-    EXPECT_EQ(run.end().stats_of(kBreaches).has_value(), answers_again);
+    const metrics::ProgramResult found = run.end();
+    EXPECT_FALSE(found.stats_of(kBreaches).has_value());
+    EXPECT_TRUE(found.description_error.contains("without any fault, node 1 gave no answer"));
   }
 }
 

@@ -354,7 +354,7 @@ TEST(Programs, ThatCannotBecomeNodesSayWhy) {
 }
 
 TEST(Programs, DoNotSkipAWrapperThatHasACrash) {
-  const Ended ended = run_program("sh -c 'kill -SEGV $$'; exec " HEARSAY_EXAMPLE_NODE);
+  const Ended ended = run_program(R"(sh -c "kill -SEGV \$\$"; exec )" HEARSAY_EXAMPLE_NODE);
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(unwrapped(ended.out), HasSubstr("signal 11"));
 }

@@ -155,8 +155,8 @@ TEST_F(Unseen, NewWritesThatAreLostWithoutFaultsAreNoPass) {
 }
 
 TEST_F(Unseen, EachReadOfASetIsJudged) {
-  const std::string slow = R"(publish = { versions = 2, interval = "12s" })";
-  expect(run("blinks", slow), 1, "had served write 1, but lacked it from");
+  expect(run("blinks", "publish = { versions = 14, deadline = '10s' }"), 1,
+         "had served write 1, but lacked it from");
   EXPECT_EQ(result()["versions"]["lost"], 0);
 }
 

@@ -86,17 +86,16 @@ TEST_F(Findings, ACommandThatFailsOnlyDuringAFaultIsNoWarning) {
 }
 
 TEST_F(Findings, AWarningIsSavedForOneRun_AndGitIgnoresIt) {
-  const std::string described = server("", kMembers + std::string("leave = { run = 'false' }\n"));
-  ASSERT_EQ(command("try", described, {"--only", "leave"}).exit_code, 2);
+  const std::string described = server("", kMembers + std::string("leave = { run = 'true' }\n"));
+  ASSERT_EQ(command("try", described, {"--only", "leave"}).exit_code, 0);
   EXPECT_THAT(text_of(folder_.path("hearsay-warnings/.gitignore")), HasSubstr("*\n"));
   EXPECT_THAT(
-      hearsay({"run", "hearsay-warnings/command-fails.toml", "--json", "-"}, {.folder = folder_.path("")})
-          .out,
-      HasSubstr("never succeeded"));
+      hearsay({"run", "hearsay-warnings/overdue.toml", "--json", "-"}, {.folder = folder_.path("")}).out,
+      HasSubstr("still ran"));
 
-  folder_.write("hearsay-warnings/command-fails.toml", "# mine");
+  folder_.write("hearsay-warnings/overdue.toml", "# mine");
   ASSERT_EQ(command("try", described, {"--only", "calm"}).exit_code, 0);
-  EXPECT_EQ(text_of(folder_.path("hearsay-warnings/command-fails.toml")), "# mine");
+  EXPECT_EQ(text_of(folder_.path("hearsay-warnings/overdue.toml")), "# mine");
   EXPECT_EQ(text_of(folder_.path("hearsay-warnings/.gitignore")), "*\n");
 }
 
