@@ -93,6 +93,9 @@ struct Machine {
   bool keeps_counters = false;
   bool needs_each_line = false;
 
+  bool has_new_signals = false;  ///< since the supervisor last looked at the threads
+  bool has_had_signals = false;
+
   std::shared_ptr<const Container> container = {};
   std::function<pid_t(pid_t)> process_of_server = {};  ///< see NodeSetup
 
@@ -117,8 +120,6 @@ struct Machine {
   Nanos began = 0;                 ///< the time that the caller of the supervisor gave last
   std::optional<Nanos> born = {};  ///< The program made its first trapped call at this time.
   std::uint64_t calls = 0;
-  bool has_new_signals = false;  ///< since the supervisor last looked at the threads
-  bool has_had_signals = false;
   std::uint64_t refused_io_uring = 0;  ///< the number of the last call that asked for it
 
   /// If set, the node stops for good after a write to standard output for which this returns true.
