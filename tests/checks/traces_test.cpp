@@ -157,7 +157,7 @@ TEST(Traces, NameACrashByEachErrorOfItsChain) {
            {{"python-group-cause"}, kStatus, kTaskGroup + kRoundOfPython},
            {{"python-group-wrapped"},
             kStatus,
-            "RuntimeError: round failed in ring.py:group_wrapped, after " + kTaskGroup + kKey},
+            fmt::format("RuntimeError: round failed in ring.py:group_wrapped, after {}{}", kTaskGroup, kKey)},
            {{"python-unthrown"},
             kStatus,
             "RuntimeError: round failed in ring.py:unthrown, after TimeoutError: no quorum in "
