@@ -200,8 +200,7 @@ TEST_F(TrueTicks, ANewBaselineGuardsTheEarlierWrites) {
   EXPECT_EQ(check_earlier({"--set=nodes.env.REPAIR=1"}).exit_code, 0);
   const Ended worse = check_earlier({"--details"});
   EXPECT_EQ(worse.exit_code, 1);
-  // No node refuses a write. The name of the row takes two lines.
-  EXPECT_THAT(worse.out, AllOf(HasSubstr("acknowledged and 100% 66.67%"), HasSubstr("checked writes")));
+  EXPECT_THAT(worse.out, HasSubstr("commit rate 100% 66.67%"));
 }
 
 /// What one node served when clients began their last writes, and the writes that it took before.

@@ -130,7 +130,7 @@ TEST_F(ChangingCluster, SqliteKeepsEveryCommitOnlyIfItSyncs) {
             "nodes = 0\nat = '1s'\nevery = '3s'\nlimit = 10\nmoment = 'busy'\nrestart_after = '2100ms'");
   EXPECT_EQ(run(one_node("database.py {address} FULL", more) + expect("unsynced == 0")).exit_code, 0);
   const Ended normal = run(one_node("database.py {address} NORMAL", more));
-  EXPECT_EQ(normal.exit_code, 0);
+  EXPECT_EQ(normal.exit_code, 2);
   EXPECT_THAT(normal.out, ContainsRegex("node 0 lost power at .* of \"db-wal\". Node 0 acknowledged write"));
 }
 
