@@ -26,6 +26,10 @@ class Disk {
   Disk(NodeFolder folder, std::string owner, FileTimes& times)
       : folder_(std::move(folder)), owner_(std::move(owner)), times_(times) {}
 
+  /// The same files and mounts, for another thread. It knows nothing of what programs have done or synced.
+  Disk(const Disk& other, FileTimes& times)
+      : folder_(other.folder_), owner_(other.owner_), times_(times), isolation_(other.isolation_) {}
+
   const NodeFolder& folder() const { return folder_; }
   const std::string& owner() const { return owner_; }
   FileTimes& times() const { return times_; }
@@ -74,7 +78,7 @@ class Disk {
   NodeFolder folder_;
   std::string owner_;
   FileTimes& times_;
-  std::unique_ptr<const Isolation> isolation_;
+  std::shared_ptr<const Isolation> isolation_;
   bool is_mounted_ = false;
   std::optional<PageCache> cache_;
   std::set<Area> touched_;

@@ -1,6 +1,6 @@
 #pragma once
 
-// The calls that show which files a program uses. In real time, no others are trapped.
+// The calls that show which files a program uses.
 
 #include <array>
 #include <cstdint>

@@ -91,16 +91,30 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
   return code;
 }
 
+/// Each trap slows a program down, and a signal may interrupt the call before we have it. So there are few. A
+/// new process shows by its first call.
+void keep_calls_of_real_time(std::vector<TrappedCall>& calls, bool traps_reading) {
+  constexpr std::array<int, 7> kOthers = {SYS_fstat, SYS_newfstatat, SYS_statx,          SYS_ioctl,
+                                          SYS_wait4, SYS_waitid,     SYS_set_robust_list};
+  std::erase_if(calls, [&](const TrappedCall& call) {
+    return !std::ranges::contains(kFileCalls, call.number, &FileCall::number) &&
+           !std::ranges::contains(kOthers, call.number);
+  });
+  for (TrappedCall& call : calls) {
+    if (call.number == SYS_newfstatat || call.number == SYS_statx)
+      call.when = {.argument = call.number == SYS_statx ? 2U : 3U, .bits = AT_EMPTY_PATH};
+    if (!traps_reading && (call.number == SYS_open || call.number == SYS_openat))
+      call.when = {.argument = call.number == SYS_open ? 1U : 2U, .bits = O_ACCMODE | O_CREAT};
+  }
+}
+
 /// The kernel runs this at a system call, to decide whether the call is trapped.
 Instructions make_filter(SeccompFilter::Traps traps) {
   const sock_filter of_32_bits =
       traps.network ? kKill : kAllow;  // such a program would reach the real network
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) { return call.is_of_containers && !traps.users; });
-  if (traps.only_files)
-    std::erase_if(calls, [](const TrappedCall& call) {
-      return !std::ranges::contains(kFileCalls, call.number, &FileCall::number);
-    });
+  if (traps.real_time) keep_calls_of_real_time(calls, traps.reading);
   for (TrappedCall& call : calls)
     if (call.is_write && !traps.network && !traps.output)
       call.when = {0, {STDOUT_FILENO, STDERR_FILENO}, true};
@@ -155,7 +169,7 @@ struct Parcel {
 
 }  // namespace
 
-SeccompFilter::SeccompFilter(Traps traps) : code_(filter_code(traps)), is_in_real_time_(traps.only_files) {
+SeccompFilter::SeccompFilter(Traps traps) : code_(filter_code(traps)), is_in_real_time_(traps.real_time) {
   std::array<int, 2> pair = {};
   if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair.data()) != 0)
     throw NotVirtual("too many files are open");

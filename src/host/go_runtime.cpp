@@ -47,8 +47,10 @@ bool prepare_go(Process& process, std::uint64_t entry) {
   return true;
 }
 
+bool runs_go(pid_t process) { return read_once<GoProgram, read_go_program>(process).is_go; }
+
 bool is_panic_of_go(pid_t thread, int status) {
-  return WIFEXITED(status) && WEXITSTATUS(status) == 2 && read_once<GoProgram, read_go_program>(thread).is_go;
+  return WIFEXITED(status) && WEXITSTATUS(status) == 2 && runs_go(thread);
 }
 
 void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, SyscallWait& wait) {

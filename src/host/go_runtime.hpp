@@ -29,6 +29,8 @@ inline constexpr int kEventsOfGo = 128;
 /// gets a number from the seed instead.
 bool prepare_go(Process& process, std::uint64_t entry);
 
+bool runs_go(pid_t process);
+
 /// Whether a thread that exits with this status of `wait` ends a Go program by a panic.
 bool is_panic_of_go(pid_t thread, int status);
 

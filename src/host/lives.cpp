@@ -118,11 +118,7 @@ void Supervisor::forget_ended() {
 /// parent may keep thousands of zombies.
 void Supervisor::reap_orphans() {
   constexpr std::ptrdiff_t kLatest = 64;
-  const auto is_gone = [this](pid_t process) {
-    if (process == first_process_) return false;
-    waitpid(process, nullptr, WNOHANG);
-    return kill(process, 0) != 0 && errno == ESRCH;
-  };
+  const auto is_gone = [this](pid_t process) { return process != first_process_ && reap_if_orphan(process); };
   std::vector<pid_t>& ended = machine_.ended;
   ended.erase(std::remove_if(ended.end() - std::min(kLatest, std::ssize(ended)), ended.end(), is_gone),
               ended.end());

@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
@@ -15,6 +14,7 @@
 #include <iterator>
 #include <map>
 #include <mutex>
+#include <tuple>
 #include <utility>
 
 #include "base/check.hpp"
@@ -24,6 +24,7 @@
 #include "host/last_words.hpp"
 #include "host/launch.hpp"
 #include "host/net/stack.hpp"
+#include "host/observer.hpp"
 #include "host/own_files.hpp"
 #include "host/proc.hpp"
 #include "host/supervisor.hpp"
@@ -69,28 +70,20 @@ std::array<Descriptor, 2> open_pipe() {
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
-std::atomic<bool>& cannot_see_openings() {
-  static std::atomic<bool> is_so = false;
-  return is_so;
-}
-
-/// Starts a program in real time. Where the machine allows it, the calls that name its files are trapped.
-pid_t start_in_real_time(const std::vector<Launch>& launches, const std::array<int, 3>& files,
-                         const Disk* disk) {
-  const Isolation* const isolation = disk != nullptr ? disk->isolation() : nullptr;
+/// Starts a program in real time. Where the machine allows it, that program gets an observer.
+std::pair<pid_t, std::unique_ptr<Observer>> start_in_real_time(const std::vector<Launch>& launches,
+                                                               const std::array<int, 3>& files,
+                                                               const Disk* disk, StreamEnd& standard) {
+  if (disk == nullptr) return {start(launches, files, nullptr, nullptr), nullptr};
   pid_t process = 0;
   try {
-    if (disk != nullptr && watches_build()) {
-      SeccompFilter filter({.only_files = true});
-      process = start(launches, files, &filter, isolation);
-      note_calls_of(filter.listener(), disk->folder());
-      return process;
-    }
+    SeccompFilter filter({.real_time = true, .reading = watches_build()});
+    process = start(launches, files, &filter, disk->isolation());
+    return {process, std::make_unique<Observer>(filter.listener(), process, *disk, standard)};
   } catch (const NotVirtual&) {
     if (process > 0 && kill(process, SIGKILL) == 0) waitpid(process, nullptr, 0);
-    cannot_see_openings() = true;
   }
-  return start(launches, files, nullptr, isolation);
+  return {start(launches, files, nullptr, disk->isolation()), nullptr};
 }
 
 }  // namespace
@@ -163,7 +156,7 @@ void Node::launch(Tick now) {
   const std::array standard = {their_input.number(), their_output.number(),
                                (has_network ? their_output : log).number()};
   if (!filter) {
-    process_ = start_in_real_time(launches, standard, setup_.disk);
+    std::tie(process_, observer_) = start_in_real_time(launches, standard, setup_.disk, standard_);
     return;
   }
   process_ =
@@ -197,6 +190,7 @@ void Node::launch(Tick now) {
 
 void Node::run(Tick now) {
   if (!supervisor_) {
+    if (observer_) observer_->check();
     standard_.flush();
     return standard_.drain();
   }
@@ -294,13 +288,14 @@ void Node::resume() const { signal(SIGCONT); }
 
 /// A program that runs as another user is left behind. It may end when nobody writes to it.
 void Node::kill() {
-  if (process_ > 0 && setup_.disk != nullptr && cannot_see_openings())
+  if (process_ > 0 && setup_.disk != nullptr && !setup_.randomness && !observer_)
     note_program(setup_.disk->folder(), process_, false);
   if (tracer_) stack_ = std::exchange(tracer_, nullptr)->finish();
   signal(SIGKILL);
   const bool is_ours = process_ > 0 && ::kill(process_, SIGKILL) == 0;
   supervisor_.reset();
   if (const pid_t process = std::exchange(process_, 0); is_ours) waitpid(process, nullptr, 0);
+  observer_.reset();
   standard_ = {};
 }
 
@@ -324,6 +319,7 @@ std::optional<ProcessExit> Node::ending() {
 }
 
 std::vector<ProcessExit> Node::take_ends() {
+  if (observer_) return observer_->take_crashes();
   return supervisor_ ? std::exchange(supervisor_->machine().ends, {}) : std::vector<ProcessExit>();
 }
 

@@ -26,6 +26,7 @@
 namespace hearsay::host {
 
 class Disk;
+class Observer;
 class Supervisor;
 class Tracer;
 namespace net {
@@ -102,7 +103,8 @@ class Node {
   void start(Tick now = 0);
 
   /// Lets the program run at `now` until it rests. Throws NotVirtual, NeverPauses or Abandoned; then the node
-  /// can only be killed. In real time, only moves the bytes that wait in `standard()`.
+  /// can only be killed. In real time, it moves the bytes that wait in `standard()`, and throws CannotRun
+  /// for a call that was refused.
   void run(Tick now);
 
   /// In virtual time: when the program next has something to do; 0 if input has come, also on a socket.
@@ -120,8 +122,8 @@ class Node {
 
   static constexpr std::size_t kMaxLine = std::size_t{16} << 20;
 
-  /// In virtual time: how its processes have ended since the last call, except for children that exit with 0.
-  /// A wrapper may have started the program again.
+  /// How its processes have ended since the last call, except for children that exit with 0. A wrapper may
+  /// have started the program again. In real time, these are only the crashes of children by a signal.
   std::vector<ProcessExit> take_ends();
 
   /// The lines of traces since the last call. See NodeSetup::begins_trace.
@@ -215,6 +217,7 @@ class Node {
   std::optional<Launch> begun_;  // how that process began its latest program, while a shortcut is sought
   bool is_terminated_ = false;
   std::unique_ptr<Supervisor> supervisor_;
+  std::unique_ptr<Observer> observer_;  // in real time
   bool is_traced_ = false;
   std::unique_ptr<Tracer> tracer_;
   std::vector<Frame> stack_;

@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -172,6 +173,11 @@ Nanos Process::computed() const {
   timespec time = {};
   if (clock_getcpuclockid(id_, &clock) == 0) clock_gettime(clock, &time);
   return nanos(time);
+}
+
+bool reap_if_orphan(pid_t process) {
+  waitpid(process, nullptr, WNOHANG);
+  return kill(process, 0) != 0 && errno == ESRCH;
 }
 
 }  // namespace hearsay::host

@@ -28,6 +28,9 @@ class Process {
   pid_t id() const { return id_; }
   pid_t parent() const { return parent_; }
 
+  /// `begin` does this, too. It lasts until the process calls exec.
+  void open_memory();
+
   /// Both return false if the process has no such memory.
   bool read(std::uint64_t address, void* to, std::size_t size) const;
   bool write(std::uint64_t address, const void* from, std::size_t size) const;
@@ -104,7 +107,6 @@ class Process {
   bool is_end_noted = false;
 
  private:
-  void open_memory();
   bool is_behind(Nanos time);
 
   pid_t id_;
@@ -120,5 +122,8 @@ class Process {
   bool may_be_later_ = false;  // the process has run since then
   bool may_be_new_ = true;
 };
+
+/// Waits for a process that has ended, if it has become our child. Returns whether its id is free again.
+bool reap_if_orphan(pid_t process);
 
 }  // namespace hearsay::host

@@ -2,9 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/seccomp.h>
-#include <poll.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -19,12 +16,12 @@
 #include <set>
 #include <string>
 #include <system_error>
-#include <thread>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
 #include "base/unicode.hpp"
+#include "host/descriptor.hpp"
 #include "host/file_calls.hpp"
 
 namespace hearsay::host {
@@ -130,7 +127,7 @@ class UsedFiles {
   std::string changed_;
 };
 
-/// It is never destroyed, since the threads of note_calls_of may outlast main.
+/// It is never destroyed, since the thread of an Observer may outlast main.
 UsedFiles& used_files() {
   static auto* const all = new UsedFiles;
   return *all;
@@ -201,7 +198,8 @@ void note_names(const NodeFolder& folder, const fs::path& seen, bool is_listed) 
     used_files().add_names(path, is_listed);
 }
 
-/// Notes one call in real time. Its thread sleeps meanwhile.
+}  // namespace
+
 void note_real_call(const NodeFolder& folder, const seccomp_notif& call) {
   const auto* const row = std::ranges::find(kFileCalls, call.data.nr, &FileCall::number);
   if (row == kFileCalls.end()) return;
@@ -227,8 +225,6 @@ void note_real_call(const NodeFolder& folder, const seccomp_notif& call) {
       leave_out_of_build(real);
   note_opening(folder, path, static_cast<int>(flags));
 }
-
-}  // namespace
 
 void watch_build() { used_files().is_watched = true; }
 
@@ -284,21 +280,6 @@ void note_program(const NodeFolder& folder, pid_t process, bool sees_openings) {
     else if (!sees_openings)
       note_use(folder, fs::read_symlink(self + "cwd", error) / word, false);
   }
-}
-
-void note_calls_of(Descriptor listener, const NodeFolder& folder) {
-  std::thread([listener = std::move(listener), folder] {
-    for (pollfd calls = {listener.number(), POLLIN, 0}; (calls.revents & ~POLLIN) == 0;) {
-      seccomp_notif call = {};
-      if (poll(&calls, 1, -1) <= 0 || (calls.revents & POLLIN) == 0 ||
-          ioctl(calls.fd, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0)
-        continue;
-      note_real_call(folder, call);
-      seccomp_notif_resp go_on = {
-          .id = call.id, .val = 0, .error = 0, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-      ioctl(calls.fd, SECCOMP_IOCTL_NOTIF_SEND, &go_on);
-    }
-  }).detach();
 }
 
 }  // namespace hearsay::host

@@ -7,13 +7,13 @@
 // count, and neither does a real file that a node changes. Below the working folder, the names in a
 // folder that a node lists count, too, and so does the lack of a file that it tries to read.
 
+#include <linux/seccomp.h>
 #include <sys/types.h>
 
 #include <filesystem>
 #include <string>
 
 #include "base/build_files.hpp"
-#include "host/descriptor.hpp"
 #include "host/node_folder.hpp"
 
 namespace hearsay::host {
@@ -45,7 +45,7 @@ void note_execution(const NodeFolder& folder, const std::filesystem::path& seen)
 /// as a configuration in /etc. If nobody sees what the process opens, each file among its arguments counts.
 void note_program(const NodeFolder& folder, pid_t process, bool sees_openings = true);
 
-/// In real time: notes the calls of a filter with Traps::only_files, until its last process has ended.
-void note_calls_of(Descriptor listener, const NodeFolder& folder);
+/// Notes one call in real time. Its thread must sleep meanwhile.
+void note_real_call(const NodeFolder& folder, const seccomp_notif& call);
 
 }  // namespace hearsay::host

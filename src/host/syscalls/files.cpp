@@ -102,9 +102,15 @@ bool is_file_of_reports(const Syscall& call, const std::string& path, int flags)
   return false;
 }
 
+bool opens_file_of_log(const Syscall& call, const std::string& path) {
+  std::error_code error;
+  return call.machine.network == nullptr && path == "/dev/stderr" &&
+         std::filesystem::is_regular_file(path_of_file(call.process.id(), STDERR_FILENO), error);
+}
+
 /// Gives the process its standard error once more. If that is the file of the log, it must keep its lines.
 SyscallResult open_standard_error(Syscall& call, int flags) {
-  const std::shared_ptr<File> known = call.process.files.known(STDERR_FILENO);
+  const std::shared_ptr<File> known = call.file(STDERR_FILENO);
   return known && known->kind != File::Kind::plain && !known->is_reopened
              ? SyscallResult::give(call.add_file(known, flags))
              : give_file(call, File::Kind::plain,
@@ -150,6 +156,9 @@ SyscallResult on_open(Syscall& call) {
   if (std::ranges::contains(call.machine.absent, path)) return SyscallResult::give(-ENOENT);
   call.machine.creates_files |= (flags & O_CREAT) != 0;
   keep_assertions(call.machine, path, flags);
+  if (is_file_of_reports(call, path, flags) || opens_file_of_log(call, path))
+    return open_standard_error(call, flags);
+  if (!call.machine.is_virtual) return SyscallResult::go_on();
   if (path == "/proc/uptime") {
     const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
     return open_text(call, fmt::format("{}.{:02} 0.00\n", centiseconds / 100, centiseconds % 100), flags);
@@ -168,12 +177,7 @@ SyscallResult on_open(Syscall& call) {
     if (const std::optional<SyscallResult> refusal = mind_opening(call, path, opening)) return *refusal;
     if (const std::optional<std::string> text = text_of_machine(call, path, flags))
       return open_text(call, *text, flags);
-  } else if (std::error_code error;
-             path == "/dev/stderr" &&
-             std::filesystem::is_regular_file(path_of_file(call.process.id(), STDERR_FILENO), error)) {
-    return open_standard_error(call, flags);
   }
-  if (is_file_of_reports(call, path, flags)) return open_standard_error(call, flags);
   if (path.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
   const std::string real = real_path(call.machine, path);
   if (real != path) return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);

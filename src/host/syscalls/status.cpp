@@ -50,7 +50,7 @@ const FileTimes::Times* times_of(const Syscall& call, const std::string& link, c
 std::optional<struct statx> own_status(const Syscall& call, const NamedPath& named, unsigned mask) {
   if (call.machine.network != nullptr && named.text == "/etc/hosts")
     return status_of_hosts(*call.machine.network);
-  if (call.machine.disk == nullptr) return {};
+  if (call.machine.disk == nullptr || !call.machine.is_virtual) return {};
   if (const auto known = named.text.empty() ? call.process.files.known(named.folder) : nullptr;
       known && known->moved)
     return own_status(call, {AT_FDCWD, absolute_path(call, named)}, mask);
@@ -96,7 +96,8 @@ template <int Folder, int Path, int Flags, int Result>
 SyscallResult on_status(Syscall& call) {
   const int flags = Flags >= 0 ? call.integer(Flags) : call.number() == SYS_lstat ? AT_SYMLINK_NOFOLLOW : 0;
   const bool is_of_descriptor = Path < 0 || ((flags & AT_EMPTY_PATH) != 0 && call.integer(0) != AT_FDCWD);
-  if (is_of_descriptor && !call.machine.has_opened_own_file && !call.machine.needs_each_line)
+  if (is_of_descriptor && !call.machine.has_opened_own_file && !call.machine.has_opened_assertions &&
+      !call.machine.needs_each_line)
     return SyscallResult::go_on();
   const NamedPath named = named_path(call, Folder, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
   if (Path >= 0 && named.text.empty() && (flags & AT_EMPTY_PATH) == 0) return SyscallResult::go_on();

@@ -12,6 +12,7 @@
 #include "host/disk.hpp"
 #include "host/dotnet_runtime.hpp"
 #include "host/elf_file.hpp"
+#include "host/go_runtime.hpp"
 #include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
 
@@ -37,8 +38,9 @@ Buffering buffering_in(const ElfFile& program) {
 }
 
 Buffering buffering_of(const Process& process) {
-  return process.is_go || runs_dotnet(process.id()) ? Buffering::none
-                                                    : read_once<Buffering, buffering_in>(process.id());
+  return runs_go(process.id()) || runs_dotnet(process.id())
+             ? Buffering::none
+             : read_once<Buffering, buffering_in>(process.id());
 }
 
 bool is_of_assertions(const Syscall& call, int descriptor) {

@@ -1,8 +1,11 @@
 // Calls that start and end threads and programs, or wait for a child.
 
+#include "host/syscalls/threads.hpp"
+
 #include <linux/sched.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -57,7 +60,7 @@ SyscallResult on_ptrace(Syscall& call) {
   return SyscallResult::give(-EPERM);
 }
 
-/// The child that the call waits for; not positive: any.
+/// The child that the call waits for; below -1: those of a group; else any.
 pid_t awaited_child(const Syscall& call) {
   constexpr int kByDescriptor = 3;  // P_PIDFD
   if (call.number() == SYS_wait4) return call.integer(0);
@@ -66,25 +69,9 @@ pid_t awaited_child(const Syscall& call) {
   return call.integer(0) == P_PID ? call.integer(1) : 0;
 }
 
-/// Without any such child, the call fails at once.
-std::optional<SyscallResult> go_on_if_child_ended(Syscall& call) {
-  std::vector<pid_t> children = children_of(call.process.id());
-  if (const pid_t meant = awaited_child(call); meant > 0)
-    std::erase_if(children, [meant](pid_t child) { return child != meant; });
-  const auto has_ended = [&](pid_t child) { return std::ranges::contains(call.machine.ended, child); };
-  if (!children.empty() && std::ranges::none_of(children, has_ended)) return {};
-  return SyscallResult::go_on();
-}
-
-SyscallResult on_wait(Syscall& asked) {
-  const bool polls = (asked.argument(asked.number() == SYS_wait4 ? 2 : 3) & WNOHANG) != 0;
-  return asked.wait_for({.attempt = go_on_if_child_ended,
-                         .on_timeout =
-                             [](Syscall& call) {
-                               return call.number() == SYS_wait4 ? SyscallResult::give(0)
-                                                                 : SyscallResult::go_on();
-                             }},
-                        polls ? 0 : kForever);
+SyscallResult on_wait(Syscall& call) {
+  return call.wait_for({.attempt = go_on_if_child_ended, .on_timeout = no_child_has_ended},
+                       (options_of_wait(call) & WNOHANG) != 0 ? 0 : kForever);
 }
 
 /// All machines look alike. With one processor, runtimes do not start more threads than can run.
@@ -97,6 +84,22 @@ SyscallResult on_sched_getaffinity(Syscall& call) {
 }
 
 }  // namespace
+
+int options_of_wait(const Syscall& call) { return call.integer(call.number() == SYS_wait4 ? 2 : 3); }
+
+std::optional<SyscallResult> go_on_if_child_ended(Syscall& call) {
+  std::vector<pid_t> children = children_of(call.process.id());
+  std::erase_if(children, [meant = awaited_child(call)](pid_t child) {
+    return meant > 0 ? child != meant : meant < -1 && -getpgid(child) != meant;
+  });
+  const auto has_ended = [&](pid_t child) { return std::ranges::contains(call.machine.ended, child); };
+  if (!children.empty() && std::ranges::none_of(children, has_ended)) return {};
+  return SyscallResult::go_on();
+}
+
+SyscallResult no_child_has_ended(Syscall& call) {
+  return call.number() == SYS_wait4 ? SyscallResult::give(0) : SyscallResult::go_on();
+}
 
 SyscallFamily thread_calls() {
   const TrapCondition unless_launching = {5, {kLaunchMark}, true};

@@ -1,0 +1,153 @@
+#include "host/observer.hpp"
+
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/ioctl.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <memory>
+#include <utility>
+
+#include "host/errors.hpp"
+#include "host/proc.hpp"
+#include "host/syscalls/table.hpp"
+#include "host/syscalls/threads.hpp"
+#include "host/used_files.hpp"
+
+namespace hearsay::host {
+
+Observer::Observer(Descriptor listener, pid_t first, const Disk& disk, StreamEnd& standard)
+    : first_(first),
+      disk_(disk, times_),
+      machine_{.standard = standard,
+               .listener = std::move(listener),
+               .randomness = RandomKey(0, "unused"),
+               .disk = &disk_,
+               .folder = disk.folder().path(),
+               .is_virtual = false},
+      stop_(eventfd(0, EFD_CLOEXEC)) {
+  if (!stop_) throw NotVirtual("too many files are open");
+  thread_ = std::thread([this] { follow(); });
+}
+
+Observer::~Observer() {
+  constexpr int kMillisecondsToDie = 1'000;
+  eventfd_write(stop_.number(), 1);
+  thread_.join();
+  for (const auto& process : machine_.processes) process->kill();
+  for (const auto& process : machine_.processes) process->wait_for_end(kMillisecondsToDie);
+  note_ends();
+}
+
+std::vector<ProcessExit> Observer::take_crashes() {
+  const std::scoped_lock lock(mutex_);
+  return std::exchange(crashes_, {});
+}
+
+void Observer::check() {
+  const std::scoped_lock lock(mutex_);
+  if (refusal_) std::rethrow_exception(refusal_);
+}
+
+/// No descriptor tells of a signal for a thread whose call waits, so such calls are tried again and again.
+void Observer::follow() try {
+  constexpr int kMillisecondsToRetry = 10;
+  for (int listener = machine_.listener.number();;) {
+    std::vector<pollfd> files = {{stop_.number(), POLLIN, 0}, {listener, POLLIN, 0}};
+    for (const auto& process : machine_.processes) files.push_back({process->handle(), POLLIN, 0});
+    poll(files.data(), files.size(), callers_.empty() ? -1 : kMillisecondsToRetry);
+    if (files[0].revents != 0) return;
+    note_ends();
+    if ((files[1].revents & POLLIN) != 0)
+      receive();
+    else if (files[1].revents != 0)
+      listener = -1;  // no process has the filter any more
+    std::erase_if(callers_, [this](Thread& thread) { return tries_to_answer(thread); });
+  }
+} catch (...) {
+  const std::scoped_lock lock(mutex_);
+  refusal_ = std::current_exception();
+}
+
+void Observer::receive() {
+  seccomp_notif call = {};
+  if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_RECV, &call) == 0)
+    callers_.push_back({.id = static_cast<pid_t>(call.pid), .call = call});
+}
+
+/// Returns whether the call is over.
+bool Observer::tries_to_answer(Thread& thread) {
+  const ProcessStatus status = status_of(thread.id);
+  if (status.has_ended() ||
+      (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0 &&
+       errno != EINTR))
+    return true;
+  thread.process = &process_with(status.process);
+  thread.has_signal = status.state == 'D';
+  Syscall call(machine_, thread);
+  const std::optional<SyscallResult> result = handle(call);
+  if (!result) return false;
+  seccomp_notif_resp answer = {.id = thread.call.id, .val = 0, .error = 0, .flags = 0};
+  if (result->kind == SyscallResult::Kind::go_on)
+    answer.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  else if (result->result < 0)
+    answer.error = static_cast<std::int32_t>(result->result);
+  else
+    answer.val = result->result;
+  while (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &answer) != 0 && errno == EINTR) {
+  }
+  return true;
+}
+
+/// Most calls pass unseen, so what a handler has learnt of descriptors and memory does not last.
+std::optional<SyscallResult> Observer::handle(Syscall& call) {
+  if (call.number() == SYS_wait4 || call.number() == SYS_waitid) return attempt_wait(call);
+  if (watches_build()) note_real_call(disk_.folder(), call.thread.call);
+  if (call.number() == SYS_execve || call.number() == SYS_execveat) return SyscallResult::go_on();
+  call.process.open_memory();
+  const SyscallResult result = handle_without_network(call);
+  for (const auto& process : machine_.processes) process->files = {};
+  machine_.changed_paths.clear();
+  return result;
+}
+
+/// The status of a child is gone once its parent has it. So the kernel gets a wait only when that will not
+/// block, or if its caller also waits for the stops of a child.
+std::optional<SyscallResult> Observer::attempt_wait(Syscall& call) {
+  const int options = options_of_wait(call);
+  bool needs_kernel = call.thread.has_signal;
+  for (const pid_t child : children_of(call.process.id())) {
+    if (std::ranges::contains(machine_.ended, child)) continue;
+    if (process_with(child).has_ended()) return {};  // until its end is noted
+    const ProcessStatus status = status_of(child);
+    needs_kernel |= status.is_traced || (status.state == 'T' && (options & WUNTRACED) != 0);
+  }
+  if (needs_kernel) return SyscallResult::go_on();
+  if (const std::optional<SyscallResult> result = go_on_if_child_ended(call)) return result;
+  return (options & WNOHANG) != 0 ? std::optional(no_child_has_ended(call)) : std::nullopt;
+}
+
+Process& Observer::process_with(pid_t id) {
+  auto& all = machine_.processes;
+  const auto found = std::ranges::find(all, id, &Process::id);
+  return found != all.end() ? **found : *all.emplace_back(std::make_unique<Process>(id, machine_.randomness));
+}
+
+/// It also does the work of init for orphans.
+void Observer::note_ends() {
+  std::erase_if(machine_.processes, [this](const auto& process) {
+    if (!process->has_ended()) return false;
+    if (process->id() == first_) return true;
+    machine_.ended.push_back(process->id());
+    const std::scoped_lock lock(mutex_);
+    if (ProcessExit exit = ProcessExit::of_wait(wait_status_of(process->id())); exit.is_crash())
+      crashes_.push_back(std::move(exit));
+    return true;
+  });
+  std::erase_if(machine_.ended, reap_if_orphan);
+}
+
+}  // namespace hearsay::host
