@@ -24,6 +24,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// This attribute of a copy names the real file that it hides.
+constexpr const char* kOriginInOverlay = "user.overlay.origin";
+
 int error_of(int result) { return result == 0 ? 0 : errno; }
 
 /// The folder of the run comes last, since no other mount hides it.
@@ -104,10 +107,7 @@ int Mover::check(const Path& from, const Path& to, Mode mode) const {
 }
 
 int Mover::move(const Path& from, const Path& to, Mode mode) const {
-  if (mode == Mode::link)
-    return is_in_layer(from) || is_in_layer(to)
-               ? EXDEV
-               : error_of(link(place_of(from).c_str(), place_of(to).c_str()));
+  if (mode == Mode::link) return add_name(from, to);
   if (struct stat one = {}, other = {}; lstat(place_of(from).c_str(), &one) == 0 &&
                                         lstat(place_of(to).c_str(), &other) == 0 &&
                                         one.st_dev == other.st_dev && one.st_ino == other.st_ino)
@@ -124,19 +124,42 @@ int Mover::move(const Path& from, const Path& to, Mode mode) const {
   return error;
 }
 
+/// No copy can stand in for a link, so it needs both places on one file system.
+int Mover::add_name(const Path& from, const Path& to) const {
+  require_own_copy(from);
+  const Path staged = is_in_layer(to) ? Path(disk_.folder().path().native() + ".moved") : place_of(to);
+  if (link(place_of(from).c_str(), staged.c_str()) != 0) {
+    if (errno != EXDEV) return errno;
+    throw CannotRun(printable(
+        fmt::format("{} tried to link {} to {}, but Hearsay keeps its disk on another file system than that "
+                    "shared path. Let the "
+                    "server keep both names in {{dir}}, or set TMPDIR to a folder on that file system",
+                    disk_.owner(), short_name_of(from), short_name_of(to))));
+  }
+  lremovexattr(staged.c_str(), kOriginInOverlay);
+  const int error = is_in_layer(to) ? put_in(staged, to) : 0;
+  if (error != 0) remove_tree(staged);
+  return error;
+}
+
+void Mover::require_own_copy(const Path& seen) const {
+  copy_into_layer(seen);
+  if (is_in_layer(seen) && !is_taken(place_of(seen)))
+    refuse_real_thing(
+        disk_.owner(),
+        fmt::format("tried to give {} a new name, but its layer cannot copy it", short_name_of(seen)),
+        seen.parent_path());
+}
+
 /// An overlay remembers its names, so each removal goes through it.
 int Mover::take_out(const Path& seen, const Path& staged) const {
   if (!is_in_layer(seen)) return move_place(place_of(seen), staged);
-  copy_into_layer(seen);
-  if (!is_taken(place_of(seen)))
-    refuse_real_thing(disk_.owner(),
-                      fmt::format("tried to move {}, which its layer cannot copy", short_name_of(seen)),
-                      seen.parent_path());
+  require_own_copy(seen);
   if (is_real_folder(view_of(seen))) return take_folder_out_of_layer(seen, staged);
   if (link(place_of(seen).c_str(), staged.c_str()) != 0) return errno;
   const int error = error_of(unlink(view_of(seen).c_str()));
   if (error != 0) remove_tree(staged);
-  lremovexattr(staged.c_str(), "user.overlay.origin");  // It names the real file that this one has hidden.
+  lremovexattr(staged.c_str(), kOriginInOverlay);
   return error;
 }
 

@@ -25,7 +25,6 @@ class Mover {
   bool is_needed(const Path& from, const Path& to, Mode mode) const;
 
   /// Both return 0, or the error of Linux, and throw CannotRun for what cannot move. Call `check` first.
-  /// A link into or out of the layer fails with EXDEV, since its two names would not show one inode.
   int check(const Path& from, const Path& to, Mode mode) const;
   int move(const Path& from, const Path& to, Mode mode) const;
 
@@ -38,6 +37,8 @@ class Mover {
   Path place_of(const Path& seen) const { return disk_.folder().place_on_disk(seen).value_or(seen); }
   bool is_in_layer(const Path& seen) const { return disk_.folder().area_of(seen) == Area::layer; }
 
+  void require_own_copy(const Path& seen) const;
+  int add_name(const Path& from, const Path& to) const;
   int take_out(const Path& seen, const Path& staged) const;
   int take_folder_out_of_layer(const Path& seen, const Path& staged) const;
   int put_in(const Path& staged, const Path& seen) const;

@@ -1,6 +1,8 @@
 // rename and link, and their forms with folders.
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstdio>
@@ -12,8 +14,8 @@
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "host/mover.hpp"
-#include "host/net/stack.hpp"
 #include "host/proc.hpp"
 #include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
@@ -61,6 +63,29 @@ void follow(const Syscall& call, const OpenFiles& files, const fs::path& moved_t
       file->moved = std::make_shared<const Descriptor>(std::move(handle));
 }
 
+/// A file from O_TMPFILE has no name to link from, only a descriptor or its link in /proc. It gets a first
+/// name in the folder in which it was made, for as long as it takes to link that.
+SyscallResult give_first_name(const Syscall& call, const Mover& mover, const NamedPath& from,
+                              const fs::path& next) {
+  const std::optional<int> descriptor = from.text.empty() ? from.folder
+                                        : from.follows_link
+                                            ? parse_number<int>(fs::path(from.text).filename().native())
+                                            : std::nullopt;
+  if (!descriptor) return SyscallResult::go_on();
+  const fs::path seen = path_of_descriptor(call.machine, call.process, *descriptor);
+  const fs::path first = seen.parent_path() / fmt::format(".hearsay-linked-{}", call.thread.id);
+  if (!seen.is_absolute() || !mover.is_needed(first, next, Mover::Mode::link)) return SyscallResult::go_on();
+  const std::string view = root_of(call.process.id()) + first.native();
+  if (linkat(AT_FDCWD, path_of_file(call.process.id(), *descriptor).c_str(), AT_FDCWD, view.c_str(),
+             AT_SYMLINK_FOLLOW) != 0)
+    return SyscallResult::give(-errno);
+  int error = mover.check(first, next, Mover::Mode::link);
+  if (error == 0) error = mover.move(first, next, Mover::Mode::link);
+  unlink(view.c_str());
+  if (error == 0) follow(call, {{call.file(*descriptor), ""}}, next);
+  return SyscallResult::give(-error);
+}
+
 /// Makes the new name if the kernel cannot.
 SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const NamedPath& to,
                             Mover::Mode mode) {
@@ -68,6 +93,7 @@ SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const Na
   const Mover mover(*call.machine.disk, root_of(call.process.id()));
   const std::optional<fs::path> old = seen_path(call, from);
   const std::optional<fs::path> next = seen_path(call, to);
+  if (!old && next && mode == Mover::Mode::link) return give_first_name(call, mover, from, *next);
   if (!old || !next || !mover.is_needed(*old, *next, mode)) return SyscallResult::go_on();
   for (const fs::path text : {from.text, to.text}) {
     if (text.filename() == "." || text.filename() == "..") return SyscallResult::give(-EBUSY);
@@ -85,9 +111,6 @@ SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const Na
   const int error = mover.move(*old, *next, mode);
   follow(call, of_old, error == 0 ? *next : *old);
   follow(call, of_next, error == 0 ? *old : *next);
-  if (error == EXDEV && call.machine.network != nullptr)
-    call.machine.network->lacks(fmt::format(
-        "a hard link from {} to another file system. Keep both names in {{dir}}", short_name_of(*old)));
   return SyscallResult::give(-error);
 }
 

@@ -35,15 +35,20 @@ Descriptor open_as_process(const Syscall& call, const NamedPath& named) {
   return Descriptor(syscall(SYS_openat2, root.number(), path.c_str(), &how, sizeof how));
 }
 
-/// A file without a place on the disk is found by what the process sees of it.
-const FileTimes::Times* times_of(const Syscall& call, const std::string& link, const struct statx& is) {
-  Disk& disk = *call.machine.disk;
+/// Returns the place on the disk of the file that a link in /proc leads to, if it has one.
+std::optional<std::filesystem::path> place_behind(const Disk& disk, const std::string& link) {
   std::error_code error;
   const std::filesystem::path seen = std::filesystem::read_symlink(link, error);
-  const std::optional<std::filesystem::path> place =
-      seen.is_absolute() ? disk.folder().place_on_disk(seen) : std::nullopt;
-  const FileTimes::Times* const own = place ? disk.times().of(*place, false) : nullptr;
-  return own != nullptr ? own : disk.times().find(identity_in(is));
+  return seen.is_absolute() ? disk.folder().place_on_disk(seen) : std::nullopt;
+}
+
+/// An overlay shows a device of its own. But all names of a file must show one inode, in whichever area.
+void show_inode_of_place(const std::filesystem::path& place, struct statx& is) {
+  struct stat own = {};
+  if (!S_ISREG(is.stx_mode) || is.stx_nlink < 2 || lstat(place.c_str(), &own) != 0) return;
+  is.stx_dev_major = major(own.st_dev);
+  is.stx_dev_minor = minor(own.st_dev);
+  is.stx_ino = own.st_ino;
 }
 
 /// Returns nothing if the kernel's answer is right.
@@ -61,8 +66,12 @@ std::optional<struct statx> own_status(const Syscall& call, const NamedPath& nam
   if (statx(AT_FDCWD, link.c_str(), 0, mask | STATX_BASIC_STATS | STATX_BTIME, &is) != 0 ||
       !call.machine.disk->times().is_recent(is))
     return {};
-  const FileTimes::Times* const times = times_of(call, link, is);
+  Disk& disk = *call.machine.disk;
+  const std::optional<std::filesystem::path> place = place_behind(disk, link);
+  const FileTimes::Times* times = place ? disk.times().of(*place, false) : nullptr;
+  if (times == nullptr) times = disk.times().find(identity_in(is));  // by what the process sees of it
   if (times == nullptr) return {};
+  if (place) show_inode_of_place(*place, is);
   for (const auto& [shown, date] : {std::pair(&is.stx_atime, times->accessed),
                                     {&is.stx_mtime, times->modified},
                                     {&is.stx_ctime, times->changed},

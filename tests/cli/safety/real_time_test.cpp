@@ -52,5 +52,26 @@ until grep -q sane $ANTITHESIS_SDK_LOCAL_OUTPUT; do sleep 0.01; done)",
          1, "\"sane\"");
 }
 
+TEST_F(StartScript, LinksAndRenamesCrossTheEdgeOfTheLayer) {
+  if (host::privacy_of_machine() < host::Privacy::layers) GTEST_SKIP() << "this machine allows no layer";
+  folder_.write("old", "a");
+  folder_.write("links.py", R"(import os
+own = os.environ['NODE_DIR']
+os.link('old', own + '/out')
+os.link(own + '/out', 'in')
+os.write(os.open('in', os.O_WRONLY | os.O_APPEND), b'b')
+os.rename('in', own + '/moved')
+os.rename(own + '/out', 'back')
+assert [open(each).read() for each in ('old', 'back', own + '/moved')] == ['ab'] * 3
+nameless = os.open(own, os.O_TMPFILE | os.O_WRONLY)
+os.link('/proc/self/fd/%d' % nameless, 'named', src_dir_fd=nameless)
+os.write(nameless, b'c')
+assert open('named').read() == 'c' and os.listdir(own) == ['moved'])");
+  const std::string links = "PATH=/usr/bin:$PATH python3 -S links.py";  // A shim takes long to start.
+  expect(links, 0);
+  expect(links + "; test back -ef $NODE_DIR/moved", 0, "", "virtual");
+  EXPECT_EQ(text_of(folder_.path("old")), "a");
+}
+
 }  // namespace
 }  // namespace hearsay::cli
