@@ -5,14 +5,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
-#include <utility>
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/blame.hpp"
+#include "checks/returning_values.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -30,15 +29,12 @@ class DataRecovery final : public Check {
     if (const auto* fault_free = std::get_if<history::FaultFreeWrites>(&record);
         fault_free != nullptr && !fault_free->loses_any)
       fault_free_delay_ = fault_free->longest_delay;
+    returning_.observe(record);
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
       longest_ = longest_recovery();
     if (const auto* belief = std::get_if<history::Belief>(&record); belief != nullptr && has_full_views())
       last_belief_ = belief->at;
-    if (const auto* change = history::going_down(record))
-      std::erase_if(back_, [&](const auto& each) {
-        return each.first.second == change->node || observed_.write(each.first.first).node == change->node;
-      });
     if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && sample->is_whole)
       take(*sample);
   }
@@ -67,7 +63,7 @@ class DataRecovery final : public Check {
   /// A program that spreads news slowly may also repair slowly.
   void finish(metrics::ProgramResult& found) const override {
     if (!has_whole_reads_) found.cannot_judge(kSlowData, R"(this needs a fault, and a "read" with "every")");
-    if (came_back_) found.add(kSlowData, *came_back_);
+    if (const auto& back = returning_.back_after_a_fault()) found.add(kSlowData, *back);
     if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
     if (!fault_free_ || fault_free_->loses_writes) return;
     // The usual time is the longer one without faults: that of the workload, or that of the same new writes.
@@ -207,32 +203,9 @@ class DataRecovery final : public Check {
   void take(const history::Sample& sample) {
     has_whole_reads_ = true;
     if (scenario::is_map(scenario_) && fault_free_since() != kNever) follow_keys(sample.at);
-    for (const auto& [index, lacked] : observed_.change().regained) {
-      if (lacked < history_.lifecycles().of(sample.node).started) continue;
-      if (const Tick deleted = deleted_at(index); deleted <= lacked)
-        back_[{index, sample.node}] = sample.at;
-      else if (deleted == kNever)
+    for (const auto& [index, lacked] : observed_.change().regained)
+      if (lacked >= history_.lifecycles().of(sample.node).started && returning_.deleted_at(index) == kNever)
         note_gap(index, lacked, sample);
-    }
-    std::erase_if(back_, [&](const auto& each) {
-      const auto [index, node] = each.first;
-      if (observed_.trail(index, node).held) return false;
-      note_return(index, node, each.second);
-      return true;
-    });
-  }
-
-  /// Returns when a client deleted the value, or when its owner went down and lost it. Else it returns
-  /// kNever.
-  Tick deleted_at(VersionIndex value) const {
-    const history::ObservedVersions::Write& write = observed_.write(value);
-    if (history_.required_writes().is_orphan(value)) return history_.lifecycles().last_end(write.node).at;
-    if (write.key == 0) return kNever;
-    for (const VersionIndex later : history_.entries().keys().at(write.key).writes)
-      if (later > value && observed_.write(later).deletes && observed_.is_acknowledged(later) &&
-          history_.entries().shown_before(value, later) != kNever)
-        return observed_.write(later).asked;
-    return kNever;
   }
 
   /// Only the time after the faults counts, and only as far as reads have shown the gap.
@@ -243,9 +216,14 @@ class DataRecovery final : public Check {
     const Duration gap = sample.unchanged_until - std::max(lacked, fault_free_since());
     if (gap < kLong + 2 * of_members || gap <= longest_gap_) return;
     longest_gap_ = gap;
-    gone_ = finding_of(
-        index, sample.node, lacked, sample.at,
-        {"slow-recovery", "a node should get the data of a peer back as soon as it sees that peer again"});
+    gone_ = metrics::Finding{
+        .kind = {"slow-recovery",
+                 "a node should get the data of a peer back as soon as it sees that peer again"},
+        .version = Version{index} + 1,
+        .node = sample.node,
+        .at = sample.at,
+        .scope = {
+            {metrics::Symptom::lack}, {{observed_.write(index).node}, {sample.node}}, lacked, sample.at}};
     gone_->text = fmt::format(
         "data recovers slowly: node {} had served write {}, but lacked it from {} to {}. The "
         "faults ended at {}{}",
@@ -255,39 +233,13 @@ class DataRecovery final : public Check {
             : "");
   }
 
-  /// A value that only one read has shown again may have crossed its delete on the way.
-  void note_return(VersionIndex index, NodeId node, Tick from) {
-    const history::ObservedVersions::Trail& trail = observed_.trail(index, node);
-    if (came_back_ || trail.kept < from + history::Entries::kToTakeIn || deleted_at(index) == kNever) return;
-    came_back_ =
-        finding_of(index, node, from, trail.lacked,
-                   {"back-for-a-while", "a node should remember what it has dropped, and not take it again"});
-    came_back_->text = fmt::format(
-        "the value of write {} came back for a while: {} at {}. Node {} dropped it, but served it again "
-        "from {} to {}",
-        index + 1,
-        history_.required_writes().is_orphan(index) ? "its owner went down" : "a client deleted it",
-        format_time(deleted_at(index)), node, format_time(from), format_time(trail.lacked));
-  }
-
-  metrics::Finding finding_of(VersionIndex index, NodeId node, Tick from, Tick until,
-                              metrics::FindingKind kind) const {
-    return {.kind = std::move(kind),
-            .version = Version{index} + 1,
-            .node = node,
-            .at = until,
-            .scope = {{metrics::Symptom::lack}, {{observed_.write(index).node}, {node}}, from, until}};
-  }
-
   bool has_whole_reads_ = false;
   Tick last_belief_ = 0;
   Duration longest_ = 0;  // An earlier round has needed so long.
   std::set<std::uint32_t> wrong_keys_;
   Tick keys_agreed_ = 0;
   std::uint32_t last_key_ = 0;  // The nodes have agreed on this key last.
-  std::map<std::pair<VersionIndex, NodeId>, Tick>
-      back_;  // A node has served a deleted value again since this time.
-  std::optional<metrics::Finding> came_back_;
+  ReturningValues returning_{history_};
   std::optional<metrics::Finding> gone_;
   Duration longest_gap_ = 0;
   std::optional<history::FaultFreeReference> fault_free_;

@@ -31,9 +31,7 @@ class Maps final : public Check {
         std::holds_alternative<history::Operation>(record) ||
         std::holds_alternative<history::EarlierWritesAwaited>(record))
       is_right_.reset();
-    if (const auto* sample = std::get_if<history::Sample>(&record);
-        sample != nullptr && history_.phase().phase < history::Phase::end)
-      returning_.take(*sample);
+    returning_.observe(record);
   }
 
   Tick settles() const override {

@@ -10,6 +10,64 @@
 
 namespace hearsay::checks {
 
+void ReturningValues::observe(const history::HistoryEvent& record) {
+  if (history_.phase().phase >= history::Phase::end) return;
+  if (const auto* change = history::going_down(record))
+    std::erase_if(back_since_, [&](const auto& each) {
+      const auto [value, node] = each.first;
+      return node == change->node || history_.observed_versions().write(value).node == change->node;
+    });
+  const auto* sample = std::get_if<history::Sample>(&record);
+  if (sample == nullptr) return;
+  follow_keys(*sample);
+  if (sample->is_whole && history_.disturbances().has_any()) follow_deleted(*sample);
+}
+
+Tick ReturningValues::deleted_at(VersionIndex value) const {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  const history::ObservedVersions::Write& write = observed.write(value);
+  if (history_.required_writes().is_orphan(value)) return history_.lifecycles().last_end(write.node).at;
+  if (write.key == 0) return kNever;
+  for (const VersionIndex later : history_.entries().keys().at(write.key).writes)
+    if (later > value && observed.write(later).deletes && observed.is_acknowledged(later) &&
+        history_.entries().shown_before(value, later) != kNever)
+      return observed.write(later).asked;
+  return kNever;
+}
+
+void ReturningValues::follow_deleted(const history::Sample& sample) {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  for (const auto& [value, lacked] : observed.change().regained)
+    if (lacked >= history_.lifecycles().of(sample.node).started && deleted_at(value) <= lacked)
+      back_since_[{value, sample.node}] = sample.at;
+  std::erase_if(back_since_, [&](const auto& each) {
+    const auto [value, node] = each.first;
+    if (observed.trail(value, node).held) return false;
+    note_dropped_again(value, node, each.second);
+    return true;
+  });
+}
+
+/// A value that only one read has shown again may have crossed its delete on the way.
+void ReturningValues::note_dropped_again(VersionIndex value, NodeId node, Tick from) {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  const history::ObservedVersions::Trail& trail = observed.trail(value, node);
+  if (back_after_a_fault_ || trail.kept < from + history::Entries::kToTakeIn || deleted_at(value) == kNever)
+    return;
+  back_after_a_fault_ = metrics::Finding{
+      .text = fmt::format(
+          "the value of write {} came back for a while: {} at {}. Node {} dropped it, but served it again "
+          "from {} to {}",
+          value + 1,
+          history_.required_writes().is_orphan(value) ? "its owner went down" : "a client deleted it",
+          format_time(deleted_at(value)), node, format_time(from), format_time(trail.lacked)),
+      .kind = {"back-for-a-while", "a node should remember what it has dropped, and not take it again"},
+      .version = Version{value} + 1,
+      .node = node,
+      .at = trail.lacked,
+      .scope = {{metrics::Symptom::lack}, {{observed.write(value).node}, {node}}, from, trail.lacked}};
+}
+
 /// Whether `write` surely came after `value`, and no node was allowed to forget it. The acknowledged writes
 /// of one owner have a sure order.
 bool ReturningValues::overwrites(VersionIndex write, VersionIndex value) const {
@@ -21,7 +79,7 @@ bool ReturningValues::overwrites(VersionIndex write, VersionIndex value) const {
              : history_.entries().shown_before(value, write) != kNever;
 }
 
-void ReturningValues::take(const history::Sample& sample) {
+void ReturningValues::follow_keys(const history::Sample& sample) {
   const std::vector<history::Entries::Read>& reads = history_.entries().reads(sample.node);
   for (const auto& [name, key] : history_.entries().keys()) {
     const std::vector<history::Entries::Span>& spans = key.spans[sample.node];

@@ -1,10 +1,13 @@
 #pragma once
 
-// Judges each read of a map, and not only the last: a node must not go back to a value that it has replaced.
+// Follows the values that come back. It judges each read, and not only the last: a node must not go back to a
+// value that was overwritten or deleted, or that has gone with its owner.
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
+#include <utility>
 
 #include "history/history.hpp"
 
@@ -15,7 +18,7 @@ class ReturningValues {
   /// The history must outlive this object.
   explicit ReturningValues(const history::History& history) : history_(history) {}
 
-  void take(const history::Sample& sample);
+  void observe(const history::HistoryEvent& record);
 
   /// By key: the first time that a node went back to an old value, or to none.
   const std::map<std::uint32_t, metrics::Finding>& findings() const { return findings_; }
@@ -24,7 +27,16 @@ class ReturningValues {
   /// may have made it drop the key, as by the seeming death of its owner.
   const std::set<std::uint32_t>& doubtful_keys() const { return doubtful_; }
 
+  /// The first deleted value that a node has served again for a while after a fault, and then dropped again.
+  const std::optional<metrics::Finding>& back_after_a_fault() const { return back_after_a_fault_; }
+
+  /// When a client deleted the value, or when its owner went down and lost it. Else it is kNever.
+  Tick deleted_at(VersionIndex value) const;
+
  private:
+  void follow_keys(const history::Sample& sample);
+  void follow_deleted(const history::Sample& sample);
+  void note_dropped_again(VersionIndex value, NodeId node, Tick from);
   bool overwrites(VersionIndex write, VersionIndex value) const;
   void take_after_gap(const history::Sample& sample, VersionIndex value,
                       const history::Entries::Span& earlier, Tick emptied);
@@ -33,6 +45,8 @@ class ReturningValues {
   const history::History& history_;
   std::map<std::uint32_t, metrics::Finding> findings_;
   std::set<std::uint32_t> doubtful_;
+  std::map<std::pair<VersionIndex, NodeId>, Tick> back_since_;  // the deleted values that nodes serve again
+  std::optional<metrics::Finding> back_after_a_fault_;
 };
 
 }  // namespace hearsay::checks
