@@ -239,7 +239,7 @@ class DataRecovery final : public Check {
   std::set<std::uint32_t> wrong_keys_;
   Tick keys_agreed_ = 0;
   std::uint32_t last_key_ = 0;  // The nodes have agreed on this key last.
-  ReturningValues returning_{history_};
+  ReturningValues returning_{scenario_, history_};
   std::optional<metrics::Finding> gone_;
   Duration longest_gap_ = 0;
   std::optional<history::FaultFreeReference> fault_free_;

@@ -300,7 +300,7 @@ class Maps final : public Check {
 
   const history::Entries& entries_;
   history::RequiredWrites required_ = history_.required_writes();
-  ReturningValues returning_{history_};
+  ReturningValues returning_{scenario_, history_};
   mutable std::optional<bool> is_right_;  // nothing: something has changed
 };
 

@@ -11,6 +11,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
+#include "checks/returning_values.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -53,7 +54,8 @@ class Monotonic final : public Check {
       if (lapsed_.insert(index).second)
         tolerated_.add([&] { return fmt::format("node {} {}", sample.node, words()); });
     } else if (!lapse_) {
-      lapse_ = finding_of(index, sample, words() + ", without any fault");
+      lapse_ = finding_of(index, sample,
+                          fmt::format("{}, without any fault{}", words(), advice_on_lapses(scenario_)));
       lapse_->mark = kMarkOfLapses;
     }
   }

@@ -10,6 +10,17 @@
 
 namespace hearsay::checks {
 
+std::string_view advice_on_lapses(const scenario::Scenario& scenario) {
+  const auto runs_a_command = [](const scenario::Server* each) {
+    return each->read && each->read->form == scenario::RequestSpec::Form::run;
+  };
+  if (!scenario.programs.server ||
+      std::ranges::none_of(scenario::servers_in(scenario.programs), runs_a_command))
+    return "";
+  return ". If \"read\" shows a file, it may have met the server rewriting it. Then let the server write a "
+         "new file and rename it, or let \"read\" ask the server";
+}
+
 void ReturningValues::observe(const history::HistoryEvent& record) {
   if (history_.phase().phase >= history::Phase::end) return;
   if (const auto* change = history::going_down(record))
@@ -120,16 +131,16 @@ void ReturningValues::take_after_gap(const history::Sample& sample, VersionIndex
   } else if (!has_fault && std::ranges::contains(earlier.values, value) &&
              history_.required_writes().is_counted(value)) {
     findings_.try_emplace(
-        name,
-        metrics::Finding{
-            .text = fmt::format("reads go backwards: node {} had served the value {} for key {}, "
-                                "but served none from {} to {}, without any fault",
-                                sample.node, value + 1, name, format_time(emptied), format_time(sample.at)),
-            .kind = kReadsGoBack,
-            .version = Version{value} + 1,
-            .node = sample.node,
-            .at = sample.at,
-            .mark = std::string(kMarkOfLapses)});
+        name, metrics::Finding{
+                  .text = fmt::format("reads go backwards: node {} had served the value {} for key {}, "
+                                      "but served none from {} to {}, without any fault{}",
+                                      sample.node, value + 1, name, format_time(emptied),
+                                      format_time(sample.at), advice_on_lapses(scenario_)),
+                  .kind = kReadsGoBack,
+                  .version = Version{value} + 1,
+                  .node = sample.node,
+                  .at = sample.at,
+                  .mark = std::string(kMarkOfLapses)});
   }
 }
 

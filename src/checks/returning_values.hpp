@@ -7,16 +7,23 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "history/history.hpp"
+#include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
 
+/// What to append to a finding on a value that reads have lacked for a while. A command may read a file, and
+/// Hearsay cannot tell a half-written one from a node that has dropped the value.
+std::string_view advice_on_lapses(const scenario::Scenario& scenario);
+
 class ReturningValues {
  public:
-  /// The history must outlive this object.
-  explicit ReturningValues(const history::History& history) : history_(history) {}
+  /// Both arguments must outlive this object.
+  ReturningValues(const scenario::Scenario& scenario, const history::History& history)
+      : scenario_(scenario), history_(history) {}
 
   void observe(const history::HistoryEvent& record);
 
@@ -42,6 +49,7 @@ class ReturningValues {
                       const history::Entries::Span& earlier, Tick emptied);
   metrics::Finding finding_of(const history::Sample& sample, VersionIndex value, VersionIndex write) const;
 
+  const scenario::Scenario& scenario_;
   const history::History& history_;
   std::map<std::uint32_t, metrics::Finding> findings_;
   std::set<std::uint32_t> doubtful_;

@@ -40,6 +40,19 @@ TEST_F(WrittenMap, AnOverwrittenValueIsNotLost) {
   EXPECT_EQ(found.stats_of("diverged").value().sum, 0);
 }
 
+TEST_F(WrittenMap, ALapseThatACommandHasSeenMayBeAHalfWrittenFile) {
+  using Form = scenario::RequestSpec::Form;
+  for (const Form form : {Form::run, Form::http}) {
+    Written run(written_server("map", [&](scenario::Server& server) { server.read.value().form = form; }));
+    const VersionIndex first = spread(run);
+    run.read(3 * kSecond, 1, {});
+    run.read_all(4 * kSecond, {first});
+    const std::string text = mistakes_in(run.end()).at(0).text;
+    EXPECT_THAT(text, HasSubstr("served none from 3s to 4s"));
+    EXPECT_EQ(text.contains("write a new file and rename it"), form == Form::run);
+  }
+}
+
 TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
   const VersionIndex first = spread(run_);
   run_.write(4 * kSecond, 1, 1, true);
