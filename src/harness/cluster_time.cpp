@@ -136,9 +136,10 @@ void Cluster::tell_assertions(NodeId node, bool is_over, Listener& listener) {
       all_[node].assertions.follow(is_over, [&](std::string_view line) { listener.asserted(node, line); });
   if (!limit.empty()) listener.asserted_unseen(node, limit);
   if (is_over && all_[node].assertions.is_empty())
-    listener.asserted_unseen(node,
-                             "their file is empty, so they may wait in a buffer. Let the program flush each "
-                             "line, and write the line {} at its start");
+    listener.asserted_unseen(
+        node,
+        "their file is empty, so they may wait in a buffer. A program that writes only "
+        "failures looks the same. Let it write the line {} at its start, and flush each line");
 }
 
 std::uint64_t Cluster::run(NodeId node, Listener& listener) {

@@ -107,7 +107,7 @@ TEST_F(Unseen, ALogThatEndsWithinALineMayHideAForbiddenOne) {
 
 TEST_F(Unseen, AnAssertionIsSeenOrGivesNoPass) {
   expect(run("asserts"), 1, "broke the assertion \"sane\"");
-  expect(run("asserts hoards"), 2, "their file is empty");
+  expect(run("asserts hoards"), 2, "A program that writes only failures looks the same");
   expect(run("asserts hoards", "expect = [{ that = 'violations == 0', severity = 'warn' }]"), 0);
 }
 
