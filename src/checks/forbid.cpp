@@ -2,10 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <variant>
+#include <vector>
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
@@ -27,45 +31,96 @@ class Forbid final : public Check {
     const auto* line = std::get_if<history::LogLine>(&record);
     if (std::holds_alternative<history::ClusterRecovered>(record) && !history_.excuses().may_end())
       have_logged_.clear();  // the earlier lines may be excused
-    if (line == nullptr || is_of_backtrace(*line) ||
-        !pattern_.is_in(windows_[line->node].add(pattern_, line->text)))
-      return;
+    if (line == nullptr || is_of_backtrace(*line)) return;
+    Log& log = logs_[line->node];
+    const std::optional<Tick> at = history_.has_begun() ? std::optional(line->at) : std::nullopt;
+    if (pattern_.is_in(log.window.add(pattern_, line->text))) {
+      search_all_lines(line->node, log);
+      report(line->node, line->text, at);
+      log.text.clear();
+      log.times.clear();
+    } else if (pattern_.spans_lines()) {
+      keep(line->node, line->text, at);
+    }
+  }
+
+  void finish(metrics::ProgramResult& /*found*/) const override {
+    for (const auto& [node, log] : logs_) search_all_lines(node, log);
+  }
+
+ private:
+  /// The window finds a short match at once. A longer one is in the lines since the last match.
+  struct Log {
+    scenario::LineWindow window;
+    std::string text;
+    std::vector<std::optional<Tick>> times;  // of each line; none: before the run began
+  };
+
+  void keep(NodeId node, std::string_view line, std::optional<Tick> at) {
+    constexpr std::size_t kMaxMebibytes = 16;  // of one node
+    Log& log = logs_[node];
+    if (log.text.size() > kMaxMebibytes << 20U)
+      return note_unseen(
+          found_, scenario_, kForbidden,
+          fmt::format("node {} logged more than {} MiB, which is too much for a pattern that spans "
+                      "lines. Let \"forbid\" match a single line",
+                      node, kMaxMebibytes));
+    log.text.append(log.times.empty() ? "" : "\n").append(line);
+    log.times.push_back(at);
+  }
+
+  void search_all_lines(NodeId node, const Log& log) const {
+    const std::string_view text = log.text;
+    const std::size_t end = log.times.empty() ? std::string_view::npos : pattern_.end_in(text);
+    if (end == std::string_view::npos) return;
+    const std::string_view before = text.substr(0, end);
+    const std::string_view last = text.substr(before.rfind('\n') + 1);
+    report(node, last.substr(0, last.find('\n')),
+           log.times.at(static_cast<std::size_t>(std::ranges::count(before, '\n'))));
+  }
+
+  /// A match ends in this line.
+  void report(NodeId node, std::string_view line, std::optional<Tick> at) const {
     constexpr std::size_t kMaxMessages = 100;  // of one node
-    std::set<std::string>& marks = have_logged_[line->node];
-    const std::string mark = masked(line->text);
+    std::set<std::string>& marks = have_logged_[node];
+    const std::string mark = masked(line);
     if (marks.contains(mark)) return;
     if (marks.size() == kMaxMessages)
       return note_unseen(
           found_, scenario_, kForbidden,
           fmt::format("node {} logged more than {} different forbidden lines, and Hearsay has kept "
                       "no later ones. Narrow \"forbid\"",
-                      line->node, kMaxMessages));
+                      node, kMaxMessages));
     marks.insert(mark);
-    const std::string when = history_.has_begun() ? "at " + format_time(line->at) : "while it started";
-    found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", line->node, when,
-                                                quoted_output(history::readable_line(line->text))),
+    const std::string when = at ? "at " + format_time(*at) : "while it started";
+    found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", node, when,
+                                                quoted_output(history::readable_line(line))),
                             .kind = {"forbidden-line", "no log line should match \"forbid\""},
-                            .node = line->node,
-                            .at = history_.has_begun() ? line->at : 0,
-                            .counts_as = std::to_string(line->node),
+                            .node = node,
+                            .at = at.value_or(0),
+                            .counts_as = std::to_string(node),
                             .mark = mark});
   }
 
- private:
-  /// Hearsay asks Rust for backtraces, so their lines are not the program's own.
+  /// Hearsay asks Rust for backtraces, so their lines are not the program's own. Their frames count from 0,
+  /// and each may have a place.
   bool is_of_backtrace(const history::LogLine& line) {
-    static const scenario::Pattern goes_on(R"((?:^\s|\s\s)\d+: \S|\s\sat \S+:\d+)");
-    if (line.text.ends_with("stack backtrace:")) return in_backtrace_.insert(line.node), true;
-    if (line.text.contains("note: Some details are omitted")) return in_backtrace_.erase(line.node) > 0;
-    if (in_backtrace_.contains(line.node) && goes_on.is_in(line.text)) return true;
-    in_backtrace_.erase(line.node);
-    return false;
+    static const scenario::Pattern frame(R"((?:^\s|\s\s)(\d+): \S)");
+    static const scenario::Pattern place(R"(\s\sat \S+:\d+)");
+    if (line.text.ends_with("stack backtrace:")) return frames_[line.node] = 0, true;
+    const auto open = frames_.find(line.node);
+    if (open == frames_.end()) return false;
+    if (std::ranges::contains(frame.all_in(line.text), std::to_string(open->second)))
+      return ++open->second, true;
+    if (open->second > 0 && place.is_in(line.text)) return true;
+    frames_.erase(open);
+    return line.text.contains("note: Some details are omitted");
   }
 
-  std::set<NodeId> in_backtrace_;
+  std::map<NodeId, std::size_t> frames_;  // so far, of each backtrace that is being printed
   scenario::Pattern pattern_;
-  std::map<NodeId, std::set<std::string>> have_logged_;  // the marks of the lines
-  std::map<NodeId, scenario::LineWindow> windows_;
+  mutable std::map<NodeId, std::set<std::string>> have_logged_;  // the marks of the lines
+  std::map<NodeId, Log> logs_;
 };
 
 }  // namespace

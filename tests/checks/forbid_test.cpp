@@ -31,5 +31,28 @@ TEST(Forbid, IsZeroIfNoLineFitsAndAbsentWithoutAPattern) {
   EXPECT_FALSE(Written().end().stats_of("forbidden"));
 }
 
+TEST(Forbid, FindsAMatchOfAnyNumberOfLines) {
+  for (const int between : {1, 300}) {
+    Written run(forbidding(R"(BEGIN\n(x\n)*END)"));
+    run.add(history::LogLine{kSecond, 1, "BEGIN"});
+    for (int i = 0; i < between; ++i) run.add(history::LogLine{kSecond, 1, "x"});
+    run.add(history::LogLine{2 * kSecond, 1, "END of it"});
+    run.add(history::LogLine{3 * kSecond, 1, "all is well"});
+    const auto mistakes = mistakes_in(run.end());
+    ASSERT_EQ(mistakes.size(), 1U);
+    EXPECT_EQ(mistakes[0].text, "node 1 logged a forbidden line at 2s: \"END of it\"");
+  }
+}
+
+TEST(Forbid, SkipsOnlyTheFramesOfABacktrace) {
+  Written run(forbidding("BUG"));
+  for (const char* line : {"stack backtrace:", "   0: app::BUG", "      at BUG.rs:1:2", "   1: BUG::main",
+                           "worker  7: BUG here"})
+    run.add(history::LogLine{kSecond, 1, line});
+  const auto mistakes = mistakes_in(run.end());
+  ASSERT_EQ(mistakes.size(), 1U);
+  EXPECT_TRUE(mistakes[0].text.contains("BUG here"));
+}
+
 }  // namespace
 }  // namespace hearsay::checks
