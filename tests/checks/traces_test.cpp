@@ -115,6 +115,8 @@ const std::string kNilMap = "panic: assignment to entry in nil map in main.(*Rin
 const std::string kKey = "KeyError: # in ring.py:merge";
 const std::string kLeader = "KeyError: key not found: :leader in ring.rb:Ring#merge";
 const std::string kUndefinedInMerge = "TypeError: Cannot read properties of undefined (reading #) in merge";
+const std::string kAfterParse =
+    ", after SyntaxError: Expected property name or # in JSON at position # (line # column #) in parse";
 const std::string kRoundOfJava =
     "java.lang.IllegalStateException: round failed in Ring.round, after " + kIndex;
 const std::string kRoundOfPython = "RuntimeError: round failed in ring.py:cause, after " + kKey;
@@ -167,10 +169,12 @@ TEST(Traces, NameACrashByEachErrorOfItsChain) {
             "ExceptionGroup: all failed (# sub-exceptions) in ring.py:group_unthrown, after TimeoutError: no "
             "quorum in ring.py:group_unthrown"},
            {{"python-timeout"}, kStatus, "TimeoutError in ring.py:wait"},
-           {{"node-any"}, kStatus, kUndefinedInMerge},
+           {{"node-any"}, kStatus, kUndefinedInMerge + kAfterParse},
            {{"node-cause", "node-event"}, kStatus, kRoundOfNode},
            {{"node-nested"}, kStatus, "Error: tick failed in wrap, after " + kRoundOfNode},
-           {{"node-group"}, kStatus, "AggregateError: all failed in group, after " + kRoundOfNode},
+           {{"node-group"},
+            kStatus,
+            "AggregateError: all failed in group, after " + kRoundOfNode + kAfterParse},
            {{"node-suppressed"},
             kStatus,
             "SuppressedError: An error was suppressed during disposal in suppressed, after " +

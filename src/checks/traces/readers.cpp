@@ -104,43 +104,62 @@ Lines error_of_node(Lines lines, std::size_t indent) {
   return lines;
 }
 
-/// An error has its cause among its properties, which are indented by two more blanks. Of a group, the first
-/// member counts. A cause may be only a text, but other values are data.
-std::vector<ErrorName> errors_of_node(Lines lines) {
+/// The lines of each member of a group. The lines begin after its bracket, and members are indented so far.
+std::vector<Lines> members_of_node(Lines lines, std::size_t indent) {
+  std::vector<Lines> members;
+  bool may_begin = true;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::size_t own = lines[i].find_first_not_of(' ');
+    if (own == 0 || own == std::string_view::npos) continue;  // Another thread has logged it.
+    if (own < indent) break;
+    if (own == indent && may_begin) {
+      if (!members.empty()) members.back() = members.back().first(members.back().size() - (lines.size() - i));
+      members.push_back(lines.subspan(i));
+    }
+    may_begin = lines[i].ends_with(',');
+  }
+  return members;
+}
+
+/// Adds what the last error of the chain wraps. An error has its cause or its members among its properties,
+/// which are indented by two more blanks. A cause may be only a text, but other values are data.
+void add_causes_of_node(Lines lines, std::size_t indent, std::vector<ErrorName>& chain) {
   static const Pattern link(
       R"(^( +)(?:(?:\[?cause\]?|\[suppressed\]): (?:<ref \*\d+> )?(.*)|\[errors\]: \[$))");
   static const Pattern text(R"(^['"`](.*)['"`],?$)");
   static const Pattern without_stack(R"(^\[(\w+.*: .*)\](?:,| \{.*)?$)");
   static const Pattern frame(R"(^ +at )");
+  const auto linked = std::find_if(lines.begin() + 1, lines.end(), [&](std::string_view line) {
+    return line.find_first_not_of(' ') == indent + 2 && link.is_in(line);
+  });
+  if (linked == lines.end()) return;
+  const Lines rest(linked, lines.end());
+  const std::string_view cause = link.groups_in(*linked)[0][1];
+  const std::size_t inner = indent + (cause.empty() ? 4 : 2);
+  const std::size_t wrapper = chain.size() - 1;
+  const std::string of_wrapper = first_own_function(Lines(lines.begin(), linked), own_function_of_node);
+  for (const Lines each :
+       cause.empty() ? members_of_node(rest.subspan(1), inner) : std::vector<Lines>{rest}) {
+    const Lines own = error_of_node(each, inner);
+    const std::string_view heading = cause.empty() ? trimmed(own.front()) : cause;
+    std::string_view words = text.first_in(heading);
+    const bool is_text = !words.empty();
+    if (!is_text) words = without_stack.first_in(heading);
+    if (words.empty() &&
+        (heading.starts_with('{') || heading.starts_with('[') || frame.first_line_in(own) == own.size()))
+      continue;
+    chain[wrapper].frame = of_wrapper;
+    if (chain.back().frame.empty()) chain.back().frame = of_wrapper;  // An earlier member is no wrapper.
+    chain.push_back({without_data(words.empty() ? heading : words),
+                     is_text ? "" : first_own_function(own, own_function_of_node)});
+    if (!is_text) add_causes_of_node(own, inner, chain);
+  }
+}
+
+std::vector<ErrorName> errors_of_node(Lines lines) {
   std::vector<ErrorName> chain = {
       {without_data(lines.front()), first_own_function(lines, own_function_of_node)}};
-  std::size_t indent = 0;
-  for (std::size_t i = 1; i < lines.size(); ++i) {
-    const std::vector<std::vector<std::string_view>> links = link.groups_in(lines[i]);
-    if (links.empty() || links[0][0].size() != indent + 2) continue;
-    std::string_view heading = links[0][1];
-    indent += 2;
-    if (heading.empty()) {
-      while (i + 1 < lines.size() && !lines[++i].starts_with("    ")) {
-      }
-      heading = trimmed(lines[i]);
-      indent += 2;
-    }
-    const std::string of_wrapper = first_own_function(lines.first(i), own_function_of_node);
-    lines = error_of_node(lines.subspan(i), indent);
-    i = 0;
-    if (const std::string_view words = text.first_in(heading); !words.empty()) {
-      chain.push_back({without_data(words), ""});
-      break;
-    }
-    if (const std::string_view bare = without_stack.first_in(heading); !bare.empty())
-      heading = bare;
-    else if (heading.starts_with('{') || heading.starts_with('[') ||
-             frame.first_line_in(lines) == lines.size())
-      break;
-    chain.back().frame = of_wrapper;
-    chain.push_back({without_data(heading), first_own_function(lines, own_function_of_node)});
-  }
+  add_causes_of_node(lines, 0, chain);
   return chain;
 }
 
