@@ -30,6 +30,14 @@ bool suggests_a_secret(std::string_view name) {
   return ends.is_in(name);
 }
 
+/// This is weaker, so only a long value counts.
+bool hints_at_a_secret(std::string_view name) {
+  static const Pattern hints("(?i)passw(?:or)?d|secret|token|api_?key|webhook");
+  static const Pattern of_setting(
+      "(?i)(?:file|path|dir|name|type|mode|method|header|ttl|timeout|enabled|store|provider)$");
+  return hints.is_in(name) && !of_setting.is_in(name);
+}
+
 class SecretFinder {
  public:
   /// Short texts, paths, switches and names of variables are no secrets. Of a text with placeholders, the
@@ -50,10 +58,7 @@ class SecretFinder {
 
   /// A value such as "Bearer 123" may also show without its first word.
   void add_named(std::string_view name, std::string_view value, std::size_t min = kMinSecret) {
-    static const Pattern hints("(?i)passw(?:or)?d|secret|token|api_?key|webhook");
-    static const Pattern of_setting(
-        "(?i)(?:file|path|dir|name|type|mode|method|header|ttl|timeout|enabled|store|provider)$");
-    if (hints.is_in(name) && !of_setting.is_in(name) && !suggests_a_secret(name)) add(value, 2 * kMinSecret);
+    if (hints_at_a_secret(name) && !suggests_a_secret(name)) add(value, 2 * kMinSecret);
     if (!suggests_a_secret(name)) return add_text(value);
     static const Pattern after_scheme(R"((?i)^(?:bearer|basic|token|apikey) +(\S+)$)");
     const std::string_view own = after_scheme.first_in(value);
@@ -173,6 +178,8 @@ std::vector<std::string> secrets_in_variable(std::string_view name, std::string_
   finder.add_named(name, value);
   return finder.all();
 }
+
+bool may_name_a_secret(std::string_view name) { return suggests_a_secret(name) || hints_at_a_secret(name); }
 
 std::string text_of_secret_file(const std::string& path) {
   constexpr std::uintmax_t kMaxBytesOfSecret = 1 << 20;

@@ -24,6 +24,9 @@ std::vector<std::string> secrets_in(std::string_view command);
 /// Returns those that a variable has, by its name or in its value.
 std::vector<std::string> secrets_in_variable(std::string_view name, std::string_view value);
 
+/// Whether the name alone can make the value of a variable a secret.
+bool may_name_a_secret(std::string_view name);
+
 /// Returns the text of a regular file of at most 1 MiB, or else an empty text.
 std::string text_of_secret_file(const std::string& path);
 

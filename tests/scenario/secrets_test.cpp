@@ -18,6 +18,11 @@ TEST(Secrets, IncludeThePasswordAfterAUser) {
               ::testing::UnorderedElementsAre("hunter22", "sesame"));
 }
 
+TEST(Secrets, MayShowInANameAlone) {
+  for (const char* name : {"API_TOKEN", "SECRET_OF_PEERS"}) EXPECT_TRUE(may_name_a_secret(name)) << name;
+  for (const char* name : {"FANOUT", "TOKEN_FILE"}) EXPECT_FALSE(may_name_a_secret(name)) << name;
+}
+
 TEST(Secrets, LoseTheLargerPieceWhereverAPacketEnds) {
   for (const std::string secret : {"Zq8kLm3", "Zq8kLm3vXw", "Zq8kLm3vXw7"})
     for (std::size_t cut = 1; cut < secret.size(); ++cut) {

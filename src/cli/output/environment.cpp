@@ -75,13 +75,11 @@ std::string digest_of_environment(const std::string& toml) {
 }
 
 void add_variables_to_build(const scenario::Scenario& scenario) {
-  constexpr const char* kAnyValue =
-      "Zq8kLm3vXw";  // The name of a variable that is not set may suggest a secret.
   for (const std::string& name : scenario.programs.passed_variables) {
     const char* const value = std::getenv(name.c_str());
-    if (!std::ranges::contains(kInheritedVariables, name) &&
-        scenario::secrets_in_variable(name, value != nullptr ? value : kAnyValue).empty())
-      host::note_variable(name);
+    const bool may_be_secret = value == nullptr ? scenario::may_name_a_secret(name)
+                                                : !scenario::secrets_in_variable(name, value).empty();
+    if (!may_be_secret && !std::ranges::contains(kInheritedVariables, name)) host::note_variable(name);
   }
 }
 
