@@ -204,8 +204,6 @@ inline const metrics::FindingKind kFewMessages = {"few-messages", "a program sho
 inline const metrics::FindingKind kOutside = {"outside", "a node should need nothing outside of its cluster"};
 inline const metrics::FindingKind kReadsGoBack = {
     "reads-go-back", "a read should show all that an earlier read of that node showed"};
-inline const metrics::FindingKind kSumOvershoots = {
-    "sum-overshoots", "a sum should never count an add twice, even for a moment"};
 inline const metrics::FindingKind kEndlessRetries = {
     "endless-retries", "a node should stop repeating a message that was answered"};
 inline const metrics::FindingKind kMalformed = {

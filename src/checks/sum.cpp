@@ -1,4 +1,5 @@
 // In the end, every node of a counter must have the sum of all acknowledged adds, and perhaps of some others.
+// At no time may it have a sum that the adds cannot give.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -7,6 +8,7 @@
 #include <cmath>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -16,6 +18,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
+#include "checks/judging/shortfall.hpp"
 #include "workload/kinds.hpp"
 #include "workload/sums.hpp"
 
@@ -37,7 +40,7 @@ class Sums final : public Check {
   }
 
   void conclude(metrics::ProgramResult& found) const override {
-    for (const auto& [kind, warning] : warnings_) found.add(kWarning, warning);
+    if (first_fall_) found.add(kWarning, *first_fall_);
     std::vector<NodeId> nodes = history_.witnesses();
     std::erase_if(nodes, [this](NodeId node) { return !sums_.contains(node); });
     const Totals all = workload::totals_of(observed_);
@@ -60,6 +63,10 @@ class Sums final : public Check {
       wrong[node].lacking = static_cast<std::uint64_t>(std::min(distance, kMaxCounted));
       wrong[node].scope = {{metrics::Symptom::lack}, {{kInitiator}}};  // the adds of any node may be lacking
     }
+    // If the node still has such a sum in the end, the finding on that says more.
+    if (impossible_ && !(wrong.contains(impossible_->node) && demands_delivery(scenario_) &&
+                         !is_possible(sums_.at(impossible_->node).value, all)))
+      found.add(kCrashes, *impossible_);
     if (!is_distinct_) {
       for (const auto& [node, finding] : wrong)
         found.add(wrong.size() == nodes.size() ? kGone : kMissing, finding);
@@ -95,11 +102,9 @@ class Sums final : public Check {
                            std::max(history_.lifecycles().last_gap(), history_.lifecycles().expired_before());
   }
 
-  void warn(const std::string& text, const metrics::FindingKind& finding_kind,
-            const history::Sample& sample) {
-    warnings_.try_emplace(
-        finding_kind.name,
-        metrics::Finding{.text = text, .kind = finding_kind, .node = sample.node, .at = sample.at});
+  static bool is_possible(double sum, const Totals& all) {
+    return sum >= static_cast<double>(all.min) && sum <= static_cast<double>(all.max) &&
+           sum == std::floor(sum);
   }
 
   void note(const history::Sample& sample, double value) {
@@ -107,15 +112,21 @@ class Sums final : public Check {
     if (only_grows_ && value < sum.value && sample.follows) {
       sum.before = sum.value;
       sum.fell = sample.at;
-      warn(fmt::format("reads go backwards: node {} had the sum {} at {}, and {} at {}", sample.node,
-                       sum.value, format_time(sum.read), value, format_time(sample.at)),
-           kReadsGoBack, sample);
+      if (!first_fall_)
+        first_fall_ = {
+            .text = fmt::format("reads go backwards: node {} had the sum {} at {}, and {} at {}", sample.node,
+                                sum.value, format_time(sum.read), value, format_time(sample.at)),
+            .kind = kReadsGoBack,
+            .node = sample.node,
+            .at = sample.at};
     }
-    if (const std::int64_t max = workload::totals_of(observed_).max;
-        value > static_cast<double>(max) && sample.purpose != history::Purpose::last)
-      warn(fmt::format("node {} had the sum {} at {}, when clients had added only {}", sample.node, value,
-                       format_time(sample.at), max),
-           kSumOvershoots, sample);
+    if (const Totals all = workload::totals_of(observed_); !impossible_ && !is_possible(value, all))
+      impossible_ = {.text = fmt::format("node {} had the sum {} at {}, when the adds of clients could give "
+                                         "only a whole number from {} to {}",
+                                         sample.node, value, format_time(sample.at), all.min, all.max),
+                     .kind = kWrongValue,
+                     .node = sample.node,
+                     .at = sample.at};
     sum.value = value;
     sum.read = sample.asked;
   }
@@ -178,8 +189,9 @@ class Sums final : public Check {
 
   bool only_grows_;
   bool is_distinct_;
-  std::map<NodeId, Sum> sums_;                        // since each node came up
-  std::map<std::string, metrics::Finding> warnings_;  // the first of each kind
+  std::map<NodeId, Sum> sums_;  // since each node came up
+  std::optional<metrics::Finding> first_fall_;
+  std::optional<metrics::Finding> impossible_;  // the first sum that the adds cannot give
 };
 
 }  // namespace

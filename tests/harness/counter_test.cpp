@@ -72,15 +72,17 @@ TEST(Counters, MayOrMayNotCountAnAddWithoutAnAnswer) {
   EXPECT_TRUE(fails_with(6));
 }
 
-TEST(Counters, OnlyWarnOfSumsThatAreWrongForAWhile) {
-  Played cluster(played_scenario("g-counter", 50));
-  cluster.alters = [](const Played::Asked& request, Json& answer) {
-    if (answer.contains("value") && request.at < 200 * kMillisecond) answer["value"] = 1'000;
-  };
-  const metrics::ProgramResult found = cluster.finish();
-  EXPECT_FALSE(fails(found));
-  EXPECT_THAT(kinds_of(found.findings_of(checks::kWarning)),
-              ::testing::UnorderedElementsAre("sum-overshoots", "reads-go-back"));
+TEST(Counters, FailIfAnyReadHasASumThatTheAddsCannotGive) {
+  for (const char* const workload : {"g-counter", "pn-counter"})
+    for (const int sum : {1'000, -1'000}) {
+      Played cluster(played_scenario(workload, 50));
+      cluster.alters = [sum](const Played::Asked& request, Json& answer) {
+        if (answer.contains("value") && request.at < 200 * kMillisecond) answer["value"] = sum;
+      };
+      const metrics::ProgramResult found = cluster.finish();
+      EXPECT_TRUE(fails(found)) << workload << ' ' << sum;
+      EXPECT_THAT(kinds_of(found.findings_of(checks::kCrashes)), ElementsAre("wrong-value"));
+    }
 }
 
 TEST(Counters, AreToldToUseCasOnlyIfAServiceSawALostUpdate) {
