@@ -12,6 +12,7 @@
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
+#include "checks/judging/judge.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/time_to_hold.hpp"
 #include "checks/unseen.hpp"
@@ -109,24 +110,19 @@ class Settled final : public Check {
   /// What broke once after the faults may break again with a timer.
   Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kToRelapse : 0; }
 
+  /// A late violation has had no recovery period, so it does not fail. But one that lasts is no pass.
   void finish(metrics::ProgramResult& found) const override {
-    for (const auto& [name, relapse] : relapses_) {
-      metrics::Finding finding = relapse.first;
-      if (relapse.lasts_until > finding.at)
-        finding.text += fmt::format(
-            ". It was still broken at {}, when Hearsay stopped watching. If it stays so, a longer \"length\" "
-            "in [run] makes the run fail",
-            format_time(relapse.lasts_until));
-      found.add(kWarning, std::move(finding));
-    }
+    for (const auto& [name, relapse] : relapses_) found.add(kWarning, relapse);
+    for (const auto& [key, finding] : still_broken_)
+      if (!scenario_.programs.shortcuts.is_in_search || entry_for(finding, scenario_.search).empty())
+        note_unseen(
+            found, scenario_, kBroken,
+            fmt::format("the invariant {} broke again on node {}, and was still broken at {}, when Hearsay "
+                        "stopped watching. A longer \"length\" in [run] shows whether it stays so",
+                        quote(key.first), key.second, format_time(finding.at)));
   }
 
  private:
-  struct Relapse {
-    metrics::Finding first;
-    Tick lasts_until = 0;  // kEver: the invariant has held again on that node.
-  };
-
   struct Last {
     std::optional<metrics::Finding> broken = {};
     std::string why_not = {};  // it gave no answer
@@ -144,10 +140,8 @@ class Settled final : public Check {
   void take(const history::InvariantReply& reply) {
     const auto& [name, ask] = *invariants_of(scenario_, reply.node).find(reply.invariant);
     if (!must_hold_in_the_end(ask)) return;
-    if (history_.phase().phase >= history::Phase::end && !ask.is_always)
-      return note_relapse(reply, name, ask);
-    if (history_.phase().phase == history::Phase::wait && reply.holds == false && !ask.is_always)
-      broken_at_ = reply.at;
+    if (history_.phase().phase >= history::Phase::end) return note_relapse(reply, name, ask);
+    if (history_.phase().phase == history::Phase::wait && reply.holds == false) broken_at_ = reply.at;
     Last& last = last_[{name, reply.node}] = {};
     if (!reply.holds)
       last.why_not = why_unanswered(reply);
@@ -158,23 +152,23 @@ class Settled final : public Check {
 
   void note_relapse(const history::InvariantReply& reply, std::string_view name,
                     const scenario::RequestSpec& request) {
-    if (const auto own = relapses_.find(name); own != relapses_.end() &&
-                                               own->second.first.node == reply.node &&
-                                               own->second.lasts_until != kEver && reply.holds)
-      own->second.lasts_until = *reply.holds ? kEver : reply.at;
+    if (reply.holds == true) still_broken_.erase({name, reply.node});
     if (reply.holds != false || history_.phase().phase != history::Phase::end || settles() != 0) return;
+    if (request.is_always && !reply.is_excepted) return;  // That is a breach.
+    still_broken_.insert_or_assign({name, reply.node}, finding_of(reply, request, "at the end"));
     metrics::Finding finding =
         finding_of(reply, request,
                    fmt::format("again at {}, after {}", format_time(reply.at),
                                history_.disturbances().has_any() ? "the cluster had recovered"
                                                                  : "it had held, and without any fault"));
     finding.kind = {"relapses", "an invariant should keep holding while no fault acts"};
-    relapses_.try_emplace(name, Relapse{std::move(finding)});
+    relapses_.try_emplace(name, std::move(finding));
   }
 
   TimeToHold time_;
-  std::optional<Tick> broken_at_;  // The last violation in the recovery period.
-  std::map<std::string_view, Relapse> relapses_;
+  std::optional<Tick> broken_at_;                          // The last violation in the recovery period.
+  std::map<std::string_view, metrics::Finding> relapses_;  // the first of each invariant
+  std::map<std::pair<std::string_view, NodeId>, metrics::Finding> still_broken_;  // after a relapse
   std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present incarnation
 };
 

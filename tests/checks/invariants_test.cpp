@@ -63,5 +63,34 @@ TEST(Invariants, OneWithAlwaysStaysBrokenAndCountsEachNodeOnce) {
   EXPECT_EQ(breaches[0].at, kSecond);
 }
 
+TEST(Invariants, OneThatIsBrokenAtTheLastLookIsNoPass) {
+  for (const bool mends : {false, true}) {
+    Written run(with_invariant(false));
+    for (NodeId node = 0; node < 3; ++node) answer_invariant(run, kSecond, node, true);
+    run.conclude();
+    answer_invariant(run, 61 * kSecond, 1, false);
+    answer_invariant(run, 62 * kSecond, 1, true);
+    answer_invariant(run, 63 * kSecond, 2, false);
+    answer_invariant(run, 64 * kSecond, 2, mends);
+    const metrics::ProgramResult found = run.finish();
+    EXPECT_EQ(found.description_error.contains("on node 2, and was still broken"), !mends);
+    EXPECT_EQ(static_cast<bool>(found.stats_of(kBroken)), mends);
+  }
+}
+
+TEST(Invariants, OneThatAnExceptedStepHasBrokenIsWatchedForARelapse) {
+  for (const bool breaks : {false, true}) {
+    Written run(written_server("versions", [](scenario::Server& server) {
+      server.invariants["slots"].is_always = true;
+      server.invariants["slots"].except = {"kill"};
+    }));
+    run.add(history::PhaseChange{kSecond, history::Phase::wait});
+    run.add(history::InvariantReply{
+        .at = 2 * kSecond, .node = 1, .invariant = "slots", .holds = !breaks, .is_excepted = true});
+    for (NodeId node = 0; node < 3; ++node) answer_invariant(run, 3 * kSecond, node, true);
+    EXPECT_EQ(run.checks().watch_until() >= 72 * kSecond, breaks);
+  }
+}
+
 }  // namespace
 }  // namespace hearsay::checks

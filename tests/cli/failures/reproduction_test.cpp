@@ -162,7 +162,7 @@ TEST_F(FoundFailures, FalsePositivesLongAfterAFaultWarn) {
 TEST_F(FoundFailures, ARelapseThatLastsSaysHowToMakeItFail) {
   const std::string it =
       pair("status = 'b' if back and not 60 < now - back < 110 else 'a b'", std::string(kCut) + kInvariants);
-  EXPECT_THAT(command("run", it, {"--json=-"}).out, HasSubstr("It was still broken at"));
+  EXPECT_THAT(command("run", it, {"--json=-"}).out, HasSubstr("was still broken at"));
   EXPECT_EQ(command("run", it, {"--set=run.length=3m", "--set=clients.quiet=10s"}).exit_code, 1);
 }
 
