@@ -112,6 +112,20 @@ void ReturningValues::follow_keys(const history::Sample& sample) {
   }
 }
 
+/// Whether no fault can explain that a value comes back: it was written after the last one, and all nodes had
+/// served it by `until`. So none was still catching up.
+bool ReturningValues::has_spread_after_faults(VersionIndex value, Tick until) const {
+  const history::ObservedVersions::Write& write = history_.observed_versions().write(value);
+  const history::Entries::Key& key = history_.entries().keys().at(write.key);
+  return history_.disturbances().is_sound_since(write.asked) &&
+         std::ranges::all_of(history_.witnesses(), [&](NodeId node) {
+           return std::ranges::any_of(key.spans[node], [&](const history::Entries::Span& span) {
+             return std::ranges::contains(span.values, value) &&
+                    history_.entries().reads(node)[span.first].at < until;
+           });
+         });
+}
+
 /// The node has served no value since `emptied`, and those of `earlier` before.
 void ReturningValues::take_after_gap(const history::Sample& sample, VersionIndex value,
                                      const history::Entries::Span& earlier, Tick emptied) {
@@ -124,7 +138,7 @@ void ReturningValues::take_after_gap(const history::Sample& sample, VersionIndex
            overwrites(write, value);
   });
   const bool has_fault = history_.disturbances().has_any();
-  if (later != writes.end() && has_fault) {
+  if (later != writes.end() && has_fault && !has_spread_after_faults(value, emptied)) {
     doubtful_.insert(name);
   } else if (later != writes.end()) {
     findings_.try_emplace(name, finding_of(sample, value, *later));

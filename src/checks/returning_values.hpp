@@ -45,6 +45,7 @@ class ReturningValues {
   void follow_deleted(const history::Sample& sample);
   void note_dropped_again(VersionIndex value, NodeId node, Tick from);
   bool overwrites(VersionIndex write, VersionIndex value) const;
+  bool has_spread_after_faults(VersionIndex value, Tick until) const;
   void take_after_gap(const history::Sample& sample, VersionIndex value,
                       const history::Entries::Span& earlier, Tick emptied);
   metrics::Finding finding_of(const history::Sample& sample, VersionIndex value, VersionIndex write) const;

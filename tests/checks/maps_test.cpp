@@ -65,6 +65,22 @@ TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
             "node 1 served it again at 9s");
 }
 
+TEST_F(WrittenMap, AFaultExcusesNoReturnOfAValueThatHasSpreadAfterIt) {
+  for (const bool is_later : {false, true}) {
+    Written run(written_server("map"));
+    run.add(history::OpenFaults{kSecond, {1}});
+    if (is_later) run.add(history::OpenFaults{2 * kSecond, {}});
+    const VersionIndex first = run.write(3 * kSecond, 0, 1);
+    if (!is_later) run.add(history::OpenFaults{4 * kSecond, {}});
+    run.read_all(5 * kSecond, {first});
+    run.write(8 * kSecond, 1, 1, true);
+    run.read_all(9 * kSecond, {});
+    run.read(10 * kSecond, 2, {first});
+    run.read_all(17 * kSecond, {});
+    EXPECT_EQ(kinds_in(run.end()), is_later ? "value-comes-back" : "");
+  }
+}
+
 TEST_F(WrittenMap, AWriteThatIsCloseOrUnansweredMayLose) {
   const VersionIndex first = spread(run_);
   run_.write(4 * kSecond - 1, 1, 1);
