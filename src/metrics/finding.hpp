@@ -105,8 +105,7 @@ struct Finding {
   /// The function that crashed or is blocked. Empty if the mark already names the place.
   std::optional<std::string> frame = {};
 
-  /// The entries of [[known]] that name it although their text differs: a secret in the signature is masked,
-  /// or other threads wait behind the same deadlock.
+  /// The entries of [[known]] that name it although their text differs: a secret in the signature is masked.
   std::set<std::string> accepted_by = {};
 
   std::optional<bool> needs_a_fault = {};  ///< of a symptom

@@ -59,14 +59,16 @@ TEST(Deadlocks, AreNotSeenInAProgramThatWaitsForInput) {
 
 /// The signatures of this standing in a run in which node 1 is blocked, and one node lacks a version.
 std::vector<std::string> with_blocked_node(NodeId lacking, FindingStatus standing,
-                                           const std::string& entry = "") {
+                                           const std::string& entry = "",
+                                           const std::vector<ThreadStack>& threads = {
+                                               waiting_in("pthread_mutex_lock", {"compact"}, 0)}) {
   scenario::Scenario scenario = written_server();
   if (!entry.empty()) scenario.search.known = {{entry, "reported"}};
   Written run(scenario);
   run.read_all(4 * kSecond, {run.write(3 * kSecond, 0)});
   run.read(5 * kSecond, lacking, {});
   metrics::ProgramResult found = run.end();
-  name_deadlocks(scenario, {silent_with({waiting_in("pthread_mutex_lock", {"compact"}, 0)})}, found);
+  name_deadlocks(scenario, {silent_with(threads)}, found);
   std::vector<std::string> signatures;
   for (const JudgedFinding& ruling : judge(scenario, found.findings).all)
     if (ruling.status == standing) signatures.push_back(signature_of(ruling.finding));
@@ -84,6 +86,14 @@ TEST(Deadlocks, AreAcceptedByTheirOwnEntry_AndNotByOneForTheirSymptoms) {
   EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, entry), ElementsAre("deadlock in compact"));
   EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, "deadlock in rebalance"),
               ElementsAre("deadlock in compact"));
+}
+
+TEST(Deadlocks, AreNotAcceptedByAnEntryForSomeOfTheirFunctions) {
+  const std::string lock = "pthread_mutex_lock";
+  EXPECT_THAT(with_blocked_node(1, FindingStatus::fails, "deadlock in serve and tick",
+                                {waiting_in(lock, {"serve"}, 1), waiting_in(lock, {"tick"}, 2),
+                                 waiting_in(lock, {"compact"}, 0)}),
+              ElementsAre("deadlock in compact and serve and tick"));
 }
 
 }  // namespace

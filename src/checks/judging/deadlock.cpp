@@ -12,7 +12,6 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/excusing.hpp"
 #include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
 #include "checks/traces/frames.hpp"
 #include "checks/traces/trace.hpp"
 #include "scenario/pattern.hpp"
@@ -105,24 +104,6 @@ Functions printed_threads_of(const SilentNode& silent) {
   return locking.empty() && silent.ignores_input ? printed_threads_in(all, channel, any) : locking;
 }
 
-/// More or fewer threads may queue up behind the same deadlock. So an entry accepts it if the functions of
-/// one are among those of the other, and are at least two.
-std::set<std::string> entries_like(const metrics::Finding& deadlock, const scenario::SearchConfig& search) {
-  static const Pattern function(R"((?:^deadlock in | and )(\S+))");
-  const auto functions_in = [](const std::string& signature) {
-    const std::vector<std::string_view> all = function.all_in(signature);
-    return signature.starts_with("deadlock in ") ? Functions(all.begin(), all.end()) : Functions();
-  };
-  const Functions own = functions_in(signature_of(deadlock));
-  std::set<std::string> entries;
-  for (const auto& [entry, why] : search.known)
-    if (const Functions other = functions_in(entry);
-        std::min(own.size(), other.size()) >= 2 &&
-        (std::ranges::includes(own, other) || std::ranges::includes(other, own)))
-      entries.insert(entry);
-  return entries;
-}
-
 metrics::Finding finding_of_deadlock(const SilentNode& silent, const std::string& functions) {
   return {.text = fmt::format("node {} is blocked in {}, and {}", silent.node, functions,
                               silent.since > 0
@@ -173,7 +154,6 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
     }
   }
   for (const std::size_t place : with_symptoms) {
-    deadlocks[place].accepted_by = entries_like(deadlocks[place], scenario.search);
     found.add(kCrashes, std::move(deadlocks[place]));
     const auto part = std::ranges::find_if(
         found.findings, [](const metrics::Finding& each) { return each.part_of.has_value(); });
