@@ -129,8 +129,11 @@ bool Cluster::is_synced(const std::string& file) const {
   });
 }
 
-/// Only a file that has changed since time 0 can hold a write.
+/// Only a file that has changed since time 0 can hold a write. Nothing shows which container has changed a
+/// file.
 void Cluster::note_spared_files(Machine& machine) {
+  if (machine.container)
+    machine.disk->uses.changed_shared.insert_range(machine.container->shared_files(machine.folder));
   for (const std::filesystem::path& path : machine.disk->uses.changed_shared)
     if (const auto first = machine.first_shared.find(path);
         std::filesystem::is_regular_file(status_of_name(path)) &&
@@ -151,9 +154,10 @@ std::string Cluster::why_faults_took_too_little() const {
       if (const std::set<std::string>& read = all_[node].disk->uses.read_names;
           read.contains(path.filename()) || read.contains(path.parent_path().filename()))
         return fmt::format(
-            "node {} should have lost data, but read {} again, which no fault takes, since \"shared\" in "
-            "[nodes] names it. Let it keep that file in {{dir}}",
-            node, printable(host::short_name_of(path)));
+            "node {} should have lost data, but read {} again, which no fault takes, since {}", node,
+            printable(all_[node].container ? path.filename().string() : host::short_name_of(path)),
+            all_[node].container ? "several containers mount its folder. Give each a volume of its own"
+                                 : R"("shared" in [nodes] names it. Let it keep that file in {dir})");
   return "";
 }
 

@@ -43,6 +43,9 @@ void Cluster::begin() {
   began_ = now();
   for (Machine& machine : all_) {
     machine.log->begin(began_);
+    if (machine.container)
+      for (const std::filesystem::path& path : machine.container->shared_files(machine.folder))
+        machine.first_shared[path] = fingerprint_of(path);
     if (!machine.runs) continue;
     machine.first_files = data_files_of(machine);
     for (const std::filesystem::path& path : machine.disk->uses.changed_shared)

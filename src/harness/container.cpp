@@ -83,8 +83,8 @@ void copy_for_volume(const fs::path& from, const fs::path& to, std::uintmax_t& b
   fs::last_write_time(to, fs::last_write_time(from));
 }
 
-fs::path shared_place(const host::NodeFolder& folder, const std::string& name) {
-  return folder.of_run() / fmt::format("shared-{:016x}", std::hash<std::string>()(name));
+fs::path shared_place(const fs::path& of_run, const std::string& name) {
+  return of_run / fmt::format("shared-{:016x}", std::hash<std::string>()(name));
 }
 
 }  // namespace
@@ -156,8 +156,8 @@ host::NodeFolder Container::prepare(const fs::path& path) const {
   for (const auto& [seen, mount] : mounts_)
     if (mount.shared.empty() && (is_new || mount.is_temporary))
       fill(mount, folder.inside(seen), folder);
-    else if (!mount.shared.empty() && !host::open_folder(shared_place(folder, mount.shared)))
-      fill(mount, shared_place(folder, mount.shared), folder);
+    else if (!mount.shared.empty() && !host::open_folder(shared_place(folder.of_run(), mount.shared)))
+      fill(mount, shared_place(folder.of_run(), mount.shared), folder);
   return folder;
 }
 
@@ -166,10 +166,24 @@ std::unique_ptr<const host::Isolation> Container::root_for(const host::NodeFolde
   host::ImageLayout layout = {.start = image_.resolved(settings_->folder)};
   layout.volumes["/"] = written_.is_read_only;
   for (const auto& [seen, mount] : mounts_) {
-    if (!mount.shared.empty()) layout.shared[seen] = shared_place(folder, mount.shared);
+    if (!mount.shared.empty()) layout.shared[seen] = shared_place(folder.of_run(), mount.shared);
     layout.volumes[seen] = mount.is_read_only;
   }
   return std::make_unique<host::Isolation>(folder, host::mounts_of_image(folder, layout, incarnation));
+}
+
+std::vector<fs::path> Container::shared_files(const fs::path& path) const {
+  std::vector<fs::path> files;
+  for (const auto& [seen, mount] : mounts_) {
+    if (mount.shared.empty() || mount.is_read_only) continue;
+    std::error_code error;
+    for (fs::recursive_directory_iterator each(shared_place(path.parent_path(), mount.shared),
+                                               fs::directory_options::skip_permission_denied, error);
+         !error && each != fs::recursive_directory_iterator(); each.increment(error))
+      if (std::error_code is_gone; fs::is_regular_file(each->symlink_status(is_gone)))
+        files.push_back(each->path());
+  }
+  return files;
 }
 
 bool Container::has_program(const std::string& name) const {

@@ -34,6 +34,10 @@ class Container {
   std::unique_ptr<const host::Isolation> root_for(const host::NodeFolder& folder,
                                                   std::uint32_t incarnation) const;
 
+  /// Returns the real files in the folders that the node shares with other containers, and may change. `path`
+  /// is its folder.
+  std::vector<std::filesystem::path> shared_files(const std::filesystem::path& path) const;
+
   /// Whether a command would find this program in the image.
   bool has_program(const std::string& name) const;
 

@@ -42,6 +42,20 @@ TEST_F(Images, AJobRunsOnceAndOthersWaitForIt) {
   EXPECT_THAT(log_of(0), HasSubstr("found done"));
 }
 
+TEST_F(Images, DataInASharedFolderPassesNoLossOfPower) {
+  make_image();
+  write_compose("touch /shared/$(hostname); cat /shared/$(hostname)");
+  std::string compose = text_of(folder_.path("compose.yaml"));
+  folder_.write("compose.yaml", compose.insert(compose.find("'./node.sh"), "'shared:/shared', "));
+  const Ended ended = run_only_with(R"toml(publish.versions = 2
+nodes.write.run = 'echo {version} >>/shared/n1; echo {version} >>/shared/n2'
+nodes.read = { run = 'cat /shared/$(hostname)', match = '\d+', every = '1s' }
+fault = [{ kind = 'power-off', nodes = '*', at = '4s', restart_after = '1s' }]
+)toml");
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_THAT(ended.out + ended.err, HasSubstr("several containers mount its folder"));
+}
+
 TEST_F(Images, AHealthcheckThatStaysBadFailsAndReproducesFromTheCache) {
   make_image();
   write_compose("echo life >>/data/lives", "    healthcheck: { test: 'test $$(wc -l </data/lives) = 1' }\n");
