@@ -51,7 +51,8 @@ void set_date_and_addresses(CompletedDescription& done, const scenario::Scenario
   }
 }
 
-void tell_of_missing_healthchecks(Notices& notices, scenario::Table& tree, const scenario::Scenario& read) {
+/// A description may turn off a healthcheck that Docker would run, so that only gets a notice.
+void check_awaited_healthchecks(Notices& notices, scenario::Table& tree, const scenario::Scenario& read) {
   for (const NodeId node : nodes_with_images(read))
     for (const auto& [name, dependency] : container_of(read, node).dependencies)
       for (const NodeId other : nodes_with_images(read)) {
@@ -62,10 +63,14 @@ void tell_of_missing_healthchecks(Notices& notices, scenario::Table& tree, const
         const scenario::Member* const check = service.table_at("invariants").find(scenario::kHealthcheck);
         const bool is_written = scenario::server_of(read.programs, other)
                                     .invariants.contains(std::string(scenario::kHealthcheck));
-        if (!is_written && (check == nullptr || check->node.is<bool>()))
+        if (is_written) continue;
+        if (check == nullptr)
+          throw CannotRun(printable(fmt::format(
+              R"({} has no healthcheck, so Docker would not start a service that waits until it is healthy. Give it a "healthcheck", or wait for service_started)",
+              name)));
+        if (check->node.is<bool>())
           notices.push_back(printable(
-              fmt::format("{}: {} has no healthcheck, so Docker would not start a service that waits "
-                          "until it is healthy. Hearsay waits until it is ready",
+              fmt::format("{}: the healthcheck of {} is turned off, so Hearsay only waits until it is ready",
                           read.file, name)));
       }
 }
@@ -187,9 +192,9 @@ CompletedDescription complete(runner::Runner& runner, CompletedDescription done,
   if (std::ranges::none_of(nodes_with_images(read),
                            [&](NodeId node) { return container_of(read, node).needs_first_run; }))
     return done;
-  tell_of_missing_healthchecks(done.notices, done.tree, read);
   set_date_and_addresses(done, read);
   try {
+    check_awaited_healthchecks(done.notices, done.tree, read);
     add_what_a_run_shows(runner, done, read, has_program);
   } catch (const CannotRun& error) {
     done.refusal = error.what();

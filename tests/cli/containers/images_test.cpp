@@ -222,13 +222,15 @@ TEST_F(Images, ALayerWritesNothingOutsideOfTheCache) {
             std::vector<std::filesystem::path>{folder_.path("real/old")});
 }
 
-TEST_F(Images, WhatDockerWouldDoOtherwiseGetsANotice) {
+TEST_F(Images, WhatDockerWouldDoOtherwiseGetsANoticeOrIsRefused) {
   make_image();
   write_compose("", "",
                 "  web:\n    image: box.tar\n    command: httpd -f\n    volumes: "
                 "['./a:/a', './a/b:/b']\n"
                 "    depends_on: { n1: { condition: service_healthy } }\n");
-  EXPECT_THAT(run_with("").err, AllOf(HasSubstr("a/b/ lies in "), HasSubstr("n1 has no healthcheck")));
+  const Ended ended = run_with("");
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, AllOf(HasSubstr("a/b/ lies in "), HasSubstr("n1 has no healthcheck")));
 }
 
 TEST_F(Images, AMissingProgramIsNamedWithItsService) {
