@@ -60,10 +60,10 @@ TEST(RefusedBaseline, IsQuotedShortly) {
 }
 
 TEST(RefusedBaseline, OfAForeignSchema) {
-  EXPECT_THAT(refusal_of("[]"), HasSubstr("it.json: must be an object, not an array"));
+  EXPECT_THAT(refusal_of("[]"), HasSubstr("it.json: is not a baseline: it has no \"schema\""));
   EXPECT_THAT(refusal_of("{}"), HasSubstr("it has no \"schema\", which must be \"hearsay/baseline/12\""));
   EXPECT_THAT(refusal_of(changed("baseline/12", "baseline/99")),
-              HasSubstr("it.json: schema: \"hearsay/baseline/99\" is of a newer release of Hearsay"));
+              HasSubstr("it.json: /schema: \"hearsay/baseline/99\" is of a newer release of Hearsay"));
   EXPECT_THAT(refusal_of("{\"schema\": \"hearsay/result/1\"}"), HasSubstr("not \"hearsay/result/1\""));
 }
 
@@ -81,29 +81,30 @@ TEST(RefusedBaseline, TakesNoMoreMemoryThanOneFileMay) {
 TEST(RefusedBaseline, SaysWhatIsWrongAndWhatIsAllowed) {
   const std::vector<std::pair<std::string, std::string>> bad = {
       {changed("\"runs\": 3", "\"runs\": \"3\""),
-       "it.json: scenarios.lossy.runs: must be a whole number from 1 to 1000000, not \"3\""},
-      {changed("\"runs\": 3", "\"runs\": 0"), "scenarios.lossy.runs: must be a whole number from 1"},
-      {changed("\"runs\": 3", "\"runs\": -3"), "from 1 to 1000000, not -3"},
-      {changed("\"runs\": 3", "\"runs\": 3.5"), "from 1 to 1000000, not 3.5"},
+       "it.json: /scenarios/lossy/runs: this string is no whole number from 1 to 1000000"},
+      {changed("\"runs\": 3", "\"runs\": 0"), "/scenarios/lossy/runs: 0 is no whole number from 1"},
+      {changed("\"runs\": 3", "\"runs\": -3"), "-3 is no whole number from 1 to 1000000"},
+      {changed("\"runs\": 3", "\"runs\": 3.5"), "3.5 is no whole number from 1 to 1000000"},
       {changed("\"runs\": 3", "\"runs\": 1e400"),
        "it.json: is not a baseline: it has a number that is too large"},
       {changed("\"runs\": 3", "\"runs\": 4"),
-       "scenarios.lossy.committed: must be 4 numbers, one for each run, such as"},
-      {changed("\"nodes\": 4,", ""), "scenarios.lossy.nodes: is missing"},
-      {changed("\"nodes\": 4", "\"nodes\": 0"), "scenarios.lossy.nodes: must be a whole number from 1"},
-      {changed("\"nodes\": 4", "\"node\": 4"), "scenarios.lossy.node: is unknown; did you mean \"nodes\"?"},
+       "/scenarios/lossy/committed: must be 4 numbers, one for each run, such as"},
+      {changed("\"nodes\": 4,", ""), "/scenarios/lossy/nodes: it is missing"},
+      {changed("\"nodes\": 4", "\"nodes\": 0"), "/scenarios/lossy/nodes: 0 is no whole number from 1"},
+      {changed("\"nodes\": 4", "\"node\": 4"),
+       "/scenarios/lossy/node: it is unknown; did you mean \"nodes\"?"},
       {changed("\"commit\": \"all\"", "\"commit\": \"most\""), "must be \"all\" or \"alive\", not \"most\""},
-      {changed("2*30 28", "2*30"), "scenarios.lossy.sent: must be 3 numbers, one for each run"},
+      {changed("2*30 28", "2*30"), "/scenarios/lossy/sent: must be 3 numbers, one for each run"},
       {changed("2*30 28", "2*30 29"),
-       "scenarios.lossy.sum: does not match the numbers, whose sum is 3020162"},
-      {changed("\"5s\"", "\"five\""), "within.five: is not a duration; write a number and a unit"},
-      {changed("\"p50\"", "\"p51\""), "latency.\"p51\": is unknown; did you mean \"p50\"?"},
+       "/scenarios/lossy/sum: does not match the numbers, whose sum is 3020162"},
+      {changed("\"5s\"", "\"five\""), "/within/five: it is no duration; write a number and a unit"},
+      {changed("\"p50\"", "\"p51\""), "/latency/p51: it is unknown; did you mean \"p50\"?"},
       {changed("\"gossip.fanout\": \"3\"", "\"gossip.fanout\": 3"),
-       "scenarios.lossy.keys.\"gossip.fanout\": must be a string, not 3"},
+       "/scenarios/lossy/keys/gossip.fanout: 3 is no text"},
       {changed("\"keys\": {", "\"keys\": {\"gossip.fanout\": \"4\","),
        "the key \"gossip.fanout\" appears twice"},
       {"{\"schema\": \"hearsay/baseline/2\", \"scenarios\": []}",
-       "it.json: scenarios: must be an object, not an array"},
+       "it.json: /scenarios: this array is no object"},
       {std::string(100'000, '['), "nested too deep"},
   };
   for (const auto& [text, why] : bad) EXPECT_THAT(refusal_of(text), HasSubstr(why));

@@ -38,10 +38,10 @@ TEST(ReleasedBaseline, OfSchema1IsRefusedIfALineWasChanged) {
   using ::testing::HasSubstr;
   using ::testing::ThrowsMessage;
   EXPECT_THAT([&] { changed_to("55 2 1 1 38"); },
-              ThrowsMessage<InputError>(HasSubstr("totals.committed: is 295, but the line adds up to 294")));
+              ThrowsMessage<InputError>(HasSubstr("totals/committed: is 295, but the line adds up to 294")));
   for (const char* line : {"56 1 1 1 39", "56 1 1 1 37", "18446744073709551615 2", "x"})
     EXPECT_THAT([&] { changed_to(line); },
-                ThrowsMessage<InputError>(HasSubstr("first.committed: does not fit")))
+                ThrowsMessage<InputError>(HasSubstr("first/committed: does not fit")))
         << line;
 }
 

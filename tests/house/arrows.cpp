@@ -165,7 +165,7 @@ const Arrows& designed_arrows() {
       {"theory", {"base", "scenario"}},
       {"verdict", {"base", "scenario", "metrics", "checks"}},
       {"regression", {"base", "scenario", "metrics", "faults", "checks", "verdict"}},
-      {"baseline", {"base", "scenario", "metrics", "regression"}},
+      {"baseline", {"base", "scenario", "metrics", "regression", "record"}},
       {"store", {"base", "metrics", "record"}},
       {"record", {"base", "verdict"}},
       {"report", {"base", "scenario", "metrics", "faults", "checks", "verdict", "regression", "record"}},

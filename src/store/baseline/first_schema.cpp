@@ -2,48 +2,64 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <numeric>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "store/baseline/rows.hpp"
+#include "store/record/fields.hpp"
 
 namespace hearsay::baseline {
 namespace {
 
-/// Returns `per_run`, which was read from `key` in `lines`, if it matches its total.
-regression::Samples::PerRun totalled(std::optional<regression::Samples::PerRun> per_run, const Object& lines,
-                                     const Object& totals, const std::string& key) {
-  if (!per_run)
-    lines.refuse(key,
-                 "does not fit \"runs\" and \"versions\": measure again with --update into another file");
-  const std::uint64_t sum = std::accumulate(per_run->begin(), per_run->end(), std::uint64_t{0});
-  const std::uint64_t written = totals.number(key, 0, ~std::uint64_t{0});
-  if (written != sum) totals.refuse(key, fmt::format("is {}, but the line adds up to {}", written, sum));
-  return *std::move(per_run);
+regression::Samples::PerRun fitting(std::optional<regression::Samples::PerRun> per_run) {
+  if (per_run) return *std::move(per_run);
+  throw record::DamagedRecord(
+      R"(does not fit "runs" and "versions": measure again with --update into another file)");
+}
+
+void check_total(const record::Json& totals, std::string_view key,
+                 const regression::Samples::PerRun& per_run) {
+  const std::uint64_t sum = std::accumulate(per_run.begin(), per_run.end(), std::uint64_t{0});
+  const auto written = record::field_in<std::uint64_t>(totals, key, record::kAnyNumber);
+  if (written != sum) record::refuse_key(key, fmt::format("is {}, but the line adds up to {}", written, sum));
 }
 
 }  // namespace
 
-void read_first_schema(const Object& sample, std::uint64_t runs, std::uint64_t& numbers_left,
+void read_first_schema(const nlohmann::json& sample, std::uint64_t runs, std::uint64_t& numbers_left,
                        regression::Samples& samples) {
-  sample.allow({"committed", "within", "sent", "learned", "totals"});
-  const Object within = sample.object("within");
-  const std::uint64_t numbers = runs * (3 + within.size());
-  if (numbers > numbers_left) sample.refuse("within", "is too much: the baseline holds too many numbers");
+  record::allow_only(sample, {"committed", "within", "sent", "learned", "totals"});
+  const auto limits = record::field_in<std::map<std::string, std::string>>(sample, "within");
+  const std::uint64_t numbers = runs * (3 + limits.size());
+  if (numbers > numbers_left)
+    record::refuse_key("within", "is too much: the baseline holds too many numbers");
   numbers_left -= numbers;
-  const Object totals = sample.object("totals");
-  const auto commits = [&](const Object& lines, const Object& sums, const std::string& key) {
-    return totalled(decoded_flags(lines.text(key), runs, samples.versions), lines, sums, key);
+  const auto commits = [&](const record::Json& line) {
+    return fitting(decoded_flags(record::value_in<std::string>(line), runs, samples.versions));
   };
-  samples.committed = commits(sample, totals, "committed");
-  samples.sent = totalled(decoded(sample.text("sent"), runs), sample, totals, "sent");
-  samples.learned = totalled(decoded(sample.text("learned"), runs), sample, totals, "learned");
-  for (const std::string& time : within.keys()) {
-    const Duration span = within.duration(time, time);
-    samples.within[span] = commits(within, totals.object("within"), time);
-  }
+  const auto counts = [&](const record::Json& line) {
+    return fitting(decoded(record::value_in<std::string>(line), runs));
+  };
+  samples.committed = record::read_at(sample, "committed", commits);
+  samples.sent = record::read_at(sample, "sent", counts);
+  samples.learned = record::read_at(sample, "learned", counts);
+  record::read_at(sample, "within", [&](const record::Json& lines) {
+    record::for_each_member(lines, [&](const std::string& time, const record::Json& line) {
+      samples.within[record::duration_in(time)] = commits(line);
+    });
+  });
+  record::read_at(sample, "totals", [&](const record::Json& totals) {
+    check_total(totals, "committed", samples.committed);
+    check_total(totals, "sent", samples.sent);
+    check_total(totals, "learned", samples.learned);
+    for (const auto& limit : limits)
+      record::read_at(totals, "within", [&](const record::Json& sums) {
+        check_total(sums, limit.first, samples.within.at(record::duration_in(limit.first)));
+      });
+  });
 }
 
 }  // namespace hearsay::baseline

@@ -10,16 +10,16 @@
 //   totals        the sums of these lines
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
 
 #include "regression/samples.hpp"
-#include "store/baseline/json_object.hpp"
 
 namespace hearsay::baseline {
 
 /// Fills `samples` from `sample`, the object `first`. `samples` knows its versions. The schema has no nodes
 /// reached, no latencies, and no expectations. `numbers_left` counts down the numbers that the file may hold.
-/// Throws InputError if a line is malformed, or does not match its total.
-void read_first_schema(const Object& sample, std::uint64_t runs, std::uint64_t& numbers_left,
+/// Throws DamagedRecord if a line is malformed, or does not match its total.
+void read_first_schema(const nlohmann::json& sample, std::uint64_t runs, std::uint64_t& numbers_left,
                        regression::Samples& samples);
 
 }  // namespace hearsay::baseline

@@ -15,8 +15,12 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
+#include <vector>
 
 #include "base/formatting.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "store/record/record.hpp"
 
 namespace hearsay::record {
@@ -29,10 +33,13 @@ inline constexpr std::uint64_t kMaxCount = 100'000'000'000'000;
 /// A field with this limit takes each value of its type, also a negative one.
 inline constexpr std::uint64_t kAnyNumber = std::numeric_limits<std::uint64_t>::max();
 
-/// It says what is wrong with a value, and which keys lead to it.
+/// Says what is wrong with a value, and which keys lead to it.
 struct DamagedRecord : std::runtime_error {
-  using std::runtime_error::runtime_error;
+  explicit DamagedRecord(const std::string& why, std::string keys = "")
+      : std::runtime_error(why), path(std::move(keys)) {}
   std::string path;
+
+  std::string path_and_cause() const { return path + (path.empty() ? "" : ": ") + what(); }
 };
 
 template <typename Struct, typename Value>
@@ -96,26 +103,62 @@ inline void expect(bool is_so, const Json& json, std::string_view wanted) {
 
 /// Calls `act`, and adds the key to the path of its damage.
 template <typename Key, typename Act>
-void within(const Key& key, Act act) try {
-  act();
+auto within(const Key& key, Act act) try {
+  return act();
 } catch (DamagedRecord& damage) {
   damage.path = fmt::format("/{}{}", key, damage.path);
   throw;
 }
 
+[[noreturn]] inline void refuse_key(std::string_view key, const std::string& why) {
+  throw DamagedRecord(why, fmt::format("/{}", key));
+}
+
+/// Returns what `read` makes of the value with this key.
+template <typename Read>
+auto read_at(const Json& object, std::string_view key, Read read) {
+  expect(object.is_object(), object, "no object");
+  const auto found = object.find(key);
+  if (found == object.end()) refuse_key(key, "it is missing");
+  return within(key, [&] { return read(*found); });
+}
+
 /// Calls `act` for each value of the list with this key.
 template <typename Act>
 void for_each_in(const Json& object, const char* key, Act act) {
-  within(key, [&] {
-    if (!object.contains(key)) throw DamagedRecord("it is missing");
-    const Json& list = object[key];
+  read_at(object, key, [&](const Json& list) {
     expect(list.is_array(), list, "no list");
     for (std::size_t i = 0; i < list.size(); ++i) within(i, [&] { act(list[i]); });
   });
 }
 
+/// Calls `act` with each key of the object, and its value.
+template <typename Act>
+void for_each_member(const Json& object, Act act) {
+  expect(object.is_object(), object, "no object");
+  for (const auto& each : object.get_ref<const Json::object_t&>())
+    within(each.first, [&] { act(each.first, each.second); });
+}
+
+inline void allow_only(const Json& object, const std::vector<std::string_view>& keys) {
+  for_each_member(object, [&](std::string_view key, const Json&) {
+    if (!std::ranges::contains(keys, key)) throw DamagedRecord("it is unknown" + suggestion(key, keys));
+  });
+}
+
+inline std::uint64_t number_in(const Json& json, std::uint64_t min, std::uint64_t max) {
+  if (!json.is_number_unsigned() || json.get<std::uint64_t>() < min || json.get<std::uint64_t>() > max)
+    expect(false, json, fmt::format("no whole number from {} to {}", min, max));
+  return json.get<std::uint64_t>();
+}
+
+inline Duration duration_in(std::string_view text) {
+  if (const auto span = parse_duration(text)) return *span;
+  throw DamagedRecord("it is no duration; write a number and a unit, such as 5s");
+}
+
 template <typename Value>
-Value field_in(const Json& object, const char* key, std::uint64_t max = kMaxCount);
+Value field_in(const Json& object, std::string_view key, std::uint64_t max = kMaxCount);
 
 /// Reads the declared fields of a struct. Its other members stay as they are. Throws DamagedRecord.
 template <typename Struct>
@@ -135,11 +178,8 @@ Value value_in(const Json& json, std::uint64_t max = kMaxCount) {
     expect(json.is_boolean(), json, "neither true nor false");
     value = json.get<bool>();
   } else if constexpr (std::is_integral_v<Value>) {
-    if (!(std::is_signed_v<Value> && max == kAnyNumber ? json.is_number_integer()
-                                                       : json.is_number_unsigned()) ||
-        json.get<std::uint64_t>() > max)
-      expect(false, json, fmt::format("no number from 0 to {}", max));
-    value = json.get<Value>();
+    const bool takes_any = std::is_signed_v<Value> && max == kAnyNumber && json.is_number_integer();
+    value = takes_any ? json.get<Value>() : static_cast<Value>(number_in(json, 0, max));
   } else if constexpr (std::same_as<Value, std::string>) {
     expect(json.is_string(), json, "no text");
     value = json.get<std::string>();
@@ -150,15 +190,13 @@ Value value_in(const Json& json, std::uint64_t max = kMaxCount) {
   } else if constexpr (requires { value.has_value(); }) {
     if (!json.is_null()) value = value_in<typename Value::value_type>(json);
   } else if constexpr (requires { typename Value::mapped_type; }) {
-    expect(json.is_object(), json, "no object");
-    for (const auto& each : json.get_ref<const Json::object_t&>())
-      within(each.first, [&] {
-        auto mapped = value_in<typename Value::mapped_type>(each.second);
-        if constexpr (std::same_as<typename Value::key_type, CoverageItem>)
-          value.emplace(item_named(each.first), std::move(mapped));
-        else
-          value.emplace(each.first, std::move(mapped));
-      });
+    for_each_member(json, [&](const std::string& key, const Json& each) {
+      auto mapped = value_in<typename Value::mapped_type>(each);
+      if constexpr (std::same_as<typename Value::key_type, CoverageItem>)
+        value.emplace(item_named(key), std::move(mapped));
+      else
+        value.emplace(key, std::move(mapped));
+    });
   } else if constexpr (requires { value.begin(); }) {
     expect(json.is_array(), json, "no list");
     for (const Json& each : json) value.insert(value.end(), value_in<typename Value::value_type>(each));
@@ -169,15 +207,8 @@ Value value_in(const Json& json, std::uint64_t max = kMaxCount) {
 }
 
 template <typename Value>
-Value field_in(const Json& object, const char* key, std::uint64_t max) {
-  expect(object.is_object(), object, "no object");
-  Value value = {};
-  within(key, [&] {
-    const auto found = object.find(key);
-    if (found == object.end()) throw DamagedRecord("it is missing");
-    value = value_in<Value>(*found, max);
-  });
-  return value;
+Value field_in(const Json& object, std::string_view key, std::uint64_t max) {
+  return read_at(object, key, [max](const Json& json) { return value_in<Value>(json, max); });
 }
 
 }  // namespace hearsay::record

@@ -190,7 +190,7 @@ auto parsed(const std::string& text, const std::string& refusal, Read read) {
   } catch (const Json::exception& error) {
     throw refused(error.what());
   } catch (const DamagedRecord& damage) {
-    throw refused(damage.path + (damage.path.empty() ? "" : ": ") + damage.what());
+    throw refused(damage.path_and_cause());
   }
 }
 
