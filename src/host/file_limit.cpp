@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "base/errors.hpp"
+#include "base/raise_file_limit.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -14,13 +15,7 @@ std::atomic<bool> has_used_all_files = false;
 }  // namespace
 
 const rlimit& file_limit() {
-  static const rlimit first = [] {
-    rlimit before = {};
-    getrlimit(RLIMIT_NOFILE, &before);
-    const rlimit raised = {before.rlim_max, before.rlim_max};
-    setrlimit(RLIMIT_NOFILE, &raised);
-    return before;
-  }();
+  static const rlimit first = raise_file_limit().original;
   return first;
 }
 

@@ -7,8 +7,8 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "base/raise_file_limit.hpp"
 #include "base/units.hpp"
-#include "http_nodes/descriptor_limit.hpp"
 
 namespace hearsay::http_nodes {
 namespace {
@@ -27,7 +27,14 @@ constexpr int kOverloadFactor = 3;
 
 /// libevent would end the process if it could not open the files of its loop.
 EventLoop make_loop(NodeId nodes) {
-  raise_descriptor_limit(nodes);
+  constexpr rlim_t kPerNode = 3;   // a listener, and both ends of one connection
+  constexpr rlim_t kOthers = 160;  // standard streams, the event loop, output files and external clients
+  const rlim_t needed = kPerNode * nodes + kOthers;
+  if (const rlim_t allowed = raise_file_limit(needed).raised; allowed < needed)
+    throw CannotRun(fmt::format(
+        "{} {} {} open files, but the system allows this process {}; `ulimit -Hn {}` as root, or a "
+        "`nofile` line in /etc/security/limits.conf, raises the limit",
+        nodes, nodes == 1 ? "node needs" : "nodes need", needed, allowed, needed));
   return {};
 }
 

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 #include <stdio.h>
-#include <sys/resource.h>
 
 #include <stdexcept>
 #include <utility>
 
+#include "base/raise_file_limit.hpp"
 #include "tools/bench/contestant.hpp"
 #include "tools/bench/process.hpp"
 
@@ -40,13 +40,6 @@ std::vector<Contestant> chosen(const std::vector<std::string>& only) {
   some.reserve(only.size());
   for (const std::string& name : only) some.push_back(find(name));
   return some;
-}
-
-void raise_descriptor_limit() {
-  rlimit limit{};
-  getrlimit(RLIMIT_NOFILE, &limit);
-  limit.rlim_cur = limit.rlim_max;
-  setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 Run start(const Contestant& contestant, unsigned nodes, std::uint64_t messages) {
@@ -110,7 +103,7 @@ void run_live(const Plan& plan) {
 
 void run_one(const std::string& name, unsigned nodes, std::uint64_t messages) {
   stay_on_one_core();
-  raise_descriptor_limit();
+  raise_file_limit();
   const Sample sample = find(name).run(nodes, messages);
   fmt::print("{} {:.9f} {:.9f} {} {:.9f} {:.3f}\n", sample.messages, sample.wall_s, sample.cpu_s,
              sample.new_connections, sample.ready_cpu_s, peak_bytes() / 1048576);
