@@ -97,9 +97,8 @@ void Checks::conclude() {
   conclude(found_);
   has_concluded_ = true;
   if (!found_.waits.is_short) {
-    for (auto each = found_.findings.begin() + earlier;
-         each != found_.findings.end() && scenario_.programs.shortcuts.is_in_search; ++each)
-      found_.concluded.insert(hint_of(*each, history_.excuses().all()));
+    for (auto each = found_.findings.begin() + earlier; each != found_.findings.end(); ++each)
+      found_.concluded.insert(question_on(*each, history_.excuses().all()));
     return;
   }
   std::set<std::string> failing;
@@ -132,18 +131,20 @@ OpenProblems Checks::open() const {
   return open;
 }
 
-bool Checks::needs_full_ending(metrics::HintSource& memory) const {
-  if (scenario_.programs.checks.has("check") && settles() == kNever) return true;
-  const scenario::RunShortcuts& shortcuts = scenario_.programs.shortcuts;
+bool Checks::needs_full_ending() const {
+  const scenario::RunLimits& limits = scenario_.programs.limits;
+  if (limits.ending == scenario::RunEnding::full ||
+      (scenario_.programs.checks.has("check") && settles() == kNever))
+    return true;
   metrics::ProgramResult found = {found_.findings};
   conclude(found);
   return !found.description_error.empty() ||
          std::ranges::any_of(
              std::span(found.findings).subspan(found_.findings.size()), [&](const metrics::Finding& each) {
-               return shortcuts.wanted.empty() ? shortcuts.waits_for_news &&
-                                                     !memory.recall({metrics::SearchHint::Category::ending,
-                                                                     hint_of(each, history_.excuses().all())})
-                                               : has_signature(each, shortcuts.wanted);
+               return limits.wanted.empty()
+                          ? limits.ending == scenario::RunEnding::brief_unless_news &&
+                                !limits.concluded.contains(question_on(each, history_.excuses().all()))
+                          : has_signature(each, limits.wanted);
              });
 }
 

@@ -8,7 +8,6 @@
 
 #include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
-#include "metrics/search_hint.hpp"
 
 namespace hearsay::checks {
 
@@ -62,9 +61,9 @@ class Checks {
 
   // ---- The end.
 
-  /// Whether a run in haste would lose something by a short ending now: a warning that the search has not
-  /// had, the test of an excuse, or the verdict of a checker on a cluster that is not right.
-  bool needs_full_ending(metrics::HintSource& memory) const;
+  /// Whether the limits ask for a full ending, or a short one would lose something now: a warning that no
+  /// full ending has had, the test of an excuse, or the verdict of a checker on a cluster that is not right.
+  bool needs_full_ending() const;
 
   /// Call this after the record of the end, unless the run was broken off. A short ending concludes only
   /// failures.

@@ -45,7 +45,7 @@ class NewWrites final : public Check {
       found.add(kUndelivered, finding_of(writer, its_readers));
     if (readers.empty() && shortfall.lower && fault_free_ && arrivals_.wait()->needs_all)
       found.add(kWarning, warning_of(*shortfall.lower));
-    if (!readers.empty() && scenario_.programs.shortcuts.is_in_search) warn_beside_known_loss(found);
+    if (!readers.empty()) warn_beside_known_loss(found);
     for (const NodeId node : shortfall.cut_off)
       found.cannot_judge(
           kUndelivered,
@@ -84,7 +84,7 @@ class NewWrites final : public Check {
       found.cannot_judge(kUndelivered, "no node showed a new write of another one");
   }
 
-  /// In a search, an entry of [[known]] for a lost version accepts our findings, but must not hide them.
+  /// An entry of [[known]] for a lost version accepts our findings, but must not hide them.
   void warn_beside_known_loss(metrics::ProgramResult& found) const {
     const JudgedFindings judged_findings = judge(scenario_, found.findings, history_.excuses().all());
     const auto hidden = std::ranges::find_if(judged_findings.all, [](const JudgedFinding& each) {

@@ -8,13 +8,12 @@
 
 namespace hearsay::checks {
 
-bool has_what_it_wants(const scenario::RunShortcuts& shortcuts, metrics::HintSource& memory,
-                       const JudgedFindings& judged_findings) {
-  return shortcuts.ends_at_failure &&
-         std::ranges::any_of(judged_findings.all, [&](const JudgedFinding& each) {
-           return shortcuts.wanted.empty()
-                      ? each.status == FindingStatus::fails && !hint_on(each.finding, memory)
-                      : each.status <= FindingStatus::known && has_signature(each.finding, shortcuts.wanted);
+bool has_what_it_wants(const scenario::RunLimits& limits, const JudgedFindings& judged_findings) {
+  return limits.ends_at_failure && std::ranges::any_of(judged_findings.all, [&](const JudgedFinding& each) {
+           return limits.wanted.empty()
+                      ? each.status == FindingStatus::fails &&
+                            !limits.seen.contains(signature_of(each.finding))
+                      : each.status <= FindingStatus::known && has_signature(each.finding, limits.wanted);
          });
 }
 
@@ -30,12 +29,11 @@ void RecoveryWait::look(Duration waited, const OpenProblems& open, bool is_busy,
   if (!is_right) wrong_at_ = waited;
   right_since_ = is_right ? std::min(right_since_, waited) : kNever;
   follow(open.failures);
-  if (waited >= quiet_ && shortcuts_.patience) extend(open, work);
+  if (waited >= quiet_ && limits_.is_patient) extend(open, work);
 }
 
 /// Notes how long each failure lasts.
 void RecoveryWait::follow(const std::vector<JudgedFinding>& failures) {
-  if (!shortcuts_.is_in_search) return;
   std::map<std::string, Duration> since;
   std::size_t repeated = 0;
   repeats_wanted_ = false;
@@ -43,11 +41,9 @@ void RecoveryWait::follow(const std::vector<JudgedFinding>& failures) {
     const auto [own, is_first] = since.try_emplace(stem_of(each.finding), waited_);
     if (!is_first) continue;
     if (const auto earlier = open_since_.extract(own->first)) own->second = earlier.mapped();
-    if (!shortcuts_.ends_at_failure ||
-        hint_on(each.finding, memory_).value_or(kNever) > waited_ - own->second)
-      continue;
+    if (limits_.time_to_count(signature_of(each.finding)).value_or(kNever) > waited_ - own->second) continue;
     ++repeated;
-    repeats_wanted_ |= has_signature(each.finding, shortcuts_.wanted);
+    repeats_wanted_ |= has_signature(each.finding, limits_.wanted);
   }
   for (const auto& [stem, began] : std::exchange(open_since_, std::move(since)))
     mended_after_[stem] = waited_;
@@ -58,13 +54,12 @@ void RecoveryWait::follow(const std::vector<JudgedFinding>& failures) {
 void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
   WaitExtension::State state = {quiet_, work, 0};
   for (const JudgedFinding& each : open.failures)
-    if (each.status == FindingStatus::fails &&
-        !(shortcuts_.ends_at_failure && hint_on(each.finding, memory_)))
+    if (each.status == FindingStatus::fails && !limits_.seen.contains(signature_of(each.finding)))
       state.mistakes += std::max<std::uint64_t>(each.finding.lacking, 1);
   if (extension_)
     extension_->note(state);
   else if (state.mistakes > 0 && !open.has_lasting_failure)
-    extension_.emplace(busy_, state, shortcuts_.patience.value(), longest_wait_in(memory_));
+    extension_.emplace(busy_, state, limits_.longest_wait);
   else
     return;
   const std::optional<Duration> longer = extension_->next();

@@ -10,13 +10,12 @@
 
 #include "checks/checks.hpp"
 #include "checks/wait_extension.hpp"
-#include "scenario/run_shortcuts.hpp"
+#include "scenario/run_limits.hpp"
 
 namespace hearsay::checks {
 
 /// Whether a run with `ends_at_failure` has shown the failure that it was made for.
-bool has_what_it_wants(const scenario::RunShortcuts& shortcuts, metrics::HintSource& memory,
-                       const JudgedFindings& judged_findings);
+bool has_what_it_wants(const scenario::RunLimits& limits, const JudgedFindings& judged_findings);
 
 class RecoveryWait {
  public:
@@ -24,10 +23,9 @@ class RecoveryWait {
   /// "recheck".
   static constexpr Duration kShortStretch = 3 * kSecond;
 
-  /// `busy`: how long the round has lasted. `shortcuts` and `memory` must outlive this object.
-  RecoveryWait(const scenario::RunShortcuts& shortcuts, metrics::HintSource& memory, Duration quiet,
-               Duration busy)
-      : shortcuts_(shortcuts), memory_(memory), quiet_(quiet), busy_(busy) {}
+  /// `busy`: how long the round has lasted. `limits` must outlive this object.
+  RecoveryWait(const scenario::RunLimits& limits, Duration quiet, Duration busy)
+      : limits_(limits), quiet_(quiet), busy_(busy) {}
 
   /// How long the wait lasts at most. A look at that time may extend it.
   Duration quiet() const { return quiet_; }
@@ -57,8 +55,7 @@ class RecoveryWait {
   void follow(const std::vector<JudgedFinding>& failures);
   void extend(const OpenProblems& open, std::uint64_t work);
 
-  const scenario::RunShortcuts& shortcuts_;
-  metrics::HintSource& memory_;
+  const scenario::RunLimits& limits_;
   Duration quiet_;
   Duration busy_;
   Duration waited_ = 0;    // at the last look

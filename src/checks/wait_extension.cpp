@@ -10,24 +10,15 @@ constexpr Duration kFullWait = 300 * kSecond;
 constexpr Duration kCheapWait = 3'600 * kSecond;  // at most
 constexpr Duration kMaxWait = 3 * kCheapWait;
 constexpr std::uint64_t kCheapWork = 8'000;
+constexpr std::uint64_t kWorkOfPatience = 80'000;  // Waiting may add so many steps: seconds of Python.
 
 }  // namespace
 
-/// A hint never changes, so each longer wait is a new hint that leads on from the one before.
-Duration longest_wait_in(metrics::HintSource& memory) {
-  Duration longest = 0;
-  for (;;) {
-    const Duration next = memory.recall({metrics::SearchHint::Category::slowness, "", longest}).value_or(0);
-    if (next <= longest) return longest;
-    longest = next;
-  }
-}
-
-WaitExtension::WaitExtension(Duration busy, const State& first, std::uint64_t budget, Duration needed)
+WaitExtension::WaitExtension(Duration busy, const State& first, Duration needed)
     : busy_(busy),
       first_(first.quiet),
       min_(std::min(3 * needed, kMaxWait)),
-      budget_(budget + 2 * first.work),
+      budget_(kWorkOfPatience + 2 * first.work),
       last_(first),
       overtime_{first_, first_} {
   const auto times = static_cast<std::uint64_t>((busy_ + min_) / std::max(busy_ + first_, kSecond));

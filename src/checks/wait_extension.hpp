@@ -8,12 +8,8 @@
 
 #include "base/time.hpp"
 #include "metrics/outcome.hpp"
-#include "metrics/search_hint.hpp"
 
 namespace hearsay::checks {
-
-/// Returns the longest wait after which an earlier run of the search became right, or 0.
-Duration longest_wait_in(metrics::HintSource& memory);
 
 /// Waits five minutes where its budget allows, and longer while that shows progress or costs little. A
 /// program that was slow before gets three times as long as it needed then, whatever that costs.
@@ -26,9 +22,8 @@ class WaitExtension {
     std::uint64_t mistakes;  ///< that are left
   };
 
-  /// `busy`: how long the faults lasted. `budget`: the steps of work that waiting may add.
-  /// `needed` is the longest wait that the program has needed before.
-  WaitExtension(Duration busy, const State& first, std::uint64_t budget, Duration needed);
+  /// `busy`: how long the faults lasted. `needed` is the longest wait that the program has needed before.
+  WaitExtension(Duration busy, const State& first, Duration needed);
 
   /// The most work of the faults and the whole wait together.
   std::uint64_t budget() const { return budget_; }

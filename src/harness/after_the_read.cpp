@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "base/errors.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/judging/shortfall.hpp"
 #include "checks/new_writes.hpp"
 #include "faults/heal.hpp"
+#include "harness/questions.hpp"
 
 namespace hearsay::harness {
 
@@ -15,7 +17,7 @@ namespace hearsay::harness {
 void AfterTheRead::look_for_own_numbers() {
   const history::ObservedVersions& observed = world_.history().observed_versions();
   if (!scenario_.programs.server || scenario::makes_messages(scenario_) || scenario::is_map(scenario_) ||
-      scenario_.programs.is_second_run || !world_.history().ambiguity().empty())
+      is_answer() || !world_.history().ambiguity().empty())
     return;
   const Duration age = world_.cluster().began();
   const bool may_count = scenario::reads_any_number(scenario_) && !scenario_.faults.empty();
@@ -27,20 +29,28 @@ void AfterTheRead::look_for_own_numbers() {
           (age + seen) / (index + 1) >= (age + now()) / (observed.versions() + 2))
         latest = std::max(latest, seen);
   if (latest == 0 && !observed.has_repeats()) return;
-  if (const auto ambiguity = second_runs_.own_numbers(latest)) world_.history().add(*ambiguity);
+  if (const auto ambiguity = answers_.to(questions::calm_numbers(scenario_, latest)).measured.own_numbers;
+      ambiguity && !ambiguity->text.empty())
+    world_.history().add(*ambiguity);
+}
+
+/// Returns nothing if such a cluster does not run, or if the run is interrupted.
+std::optional<history::FaultFreeReference> AfterTheRead::traffic_without_faults(
+    NodeId nodes, bool has_writes, std::optional<std::uint64_t> budget) {
+  return answers_.to(questions::calm_traffic(scenario_, nodes, has_writes, now(), budget)).measured.traffic;
 }
 
 /// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
 /// worth a run with the same writes, and of the same age.
 void AfterTheRead::rest() {
   constexpr Duration kMax = 5 * kMinute;
-  if (shortcuts_.ends_once_settled || has_ended_early_ || scenario_.faults.empty() || has_new_failure())
+  if (limits_.ending != scenario::RunEnding::full || has_ended_early_ || scenario_.faults.empty() ||
+      has_new_failure())
     return;
   for (const bool has_writes : {false, true}) {
     const std::optional<history::FaultFreeReference> fault_free =
-        goes_on() && world_.checks().are_in_doubt()
-            ? second_runs_.fault_free(nodes_joined(), has_writes, now())
-            : std::nullopt;
+        goes_on() && world_.checks().are_in_doubt() ? traffic_without_faults(nodes_joined(), has_writes)
+                                                    : std::nullopt;
     if (!fault_free) return;
     world_.history().add(*fault_free);
     world_.history().add(history::PhaseChange{now(), history::Phase::rest});
@@ -50,22 +60,21 @@ void AfterTheRead::rest() {
 }
 
 void AfterTheRead::add_last_reference() {
-  if (interrupted_ || scenario_.programs.is_second_run || !world_.checks().need_reference()) return;
-  if (const auto fault_free = second_runs_.fault_free(nodes_joined(), false, now()))
+  if (interrupted_ || is_answer() || !world_.checks().need_reference()) return;
+  if (const auto fault_free = traffic_without_faults(nodes_joined(), false))
     world_.history().add(*fault_free);
 }
 
 /// Without faults, no yardstick tells a flood from a program that is busy by design.
 bool AfterTheRead::may_flood() const {
-  return scenario_.programs.server && scenario_.clients.budget && !scenario_.faults.empty() &&
-         !scenario_.programs.is_second_run;
+  return scenario_.programs.server && scenario_.clients.budget && !scenario_.faults.empty() && !is_answer();
 }
 
 /// The run without faults gets the same budget. If that is too small for it, too, nobody is blamed.
 void AfterTheRead::look_for_flood() {
   if (has_failed_ || interrupted_ || !has_spent_budget() || !flood_meter_.is_high(now())) return;
   const std::optional<history::FaultFreeReference> fault_free =
-      second_runs_.fault_free(scenario_.cluster.nodes, true, now(), scenario_.clients.budget);
+      traffic_without_faults(scenario_.cluster.nodes, true, scenario_.clients.budget);
   std::optional<metrics::Finding> flood =
       fault_free ? flood_meter_.flood_beside(*fault_free, now()) : std::nullopt;
   if (!flood) return;
@@ -101,8 +110,8 @@ bool AfterTheRead::needs_last_writes() {
     return scenario_.programs.server && expectation_on(checks::kUndelivered, scenario_) != nullptr;
   if (!has_ended_early_) return true;
   return world_.found().waits.is_short &&
-         (shortcuts_.wanted.empty() || shortcuts_.wanted == checks::kReadOnly.name ||
-          shortcuts_.wanted == checks::kNeverDelivers.name);
+         (limits_.wanted.empty() || limits_.wanted == checks::kReadOnly.name ||
+          limits_.wanted == checks::kNeverDelivers.name);
 }
 
 /// Returns how long the last writes may show this kind of finding. A search waits less for one that it has
@@ -110,14 +119,13 @@ bool AfterTheRead::needs_last_writes() {
 Duration AfterTheRead::patience_with(const metrics::FindingKind& kind) {
   const Duration full =
       std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline);
-  return std::min(full, hint_on(kind).value_or(full));
+  return std::min(full, time_to_count(kind).value_or(full));
 }
 
-std::optional<Duration> AfterTheRead::hint_on(const metrics::FindingKind& kind) {
+std::optional<Duration> AfterTheRead::time_to_count(const metrics::FindingKind& kind) {
   if (const auto& brief = scenario_.programs.short_wait; brief && brief->stems.contains(kind.name))
     return brief->length;
-  return shortcuts_.ends_at_failure ? observer_.recall({metrics::SearchHint::Category::failure, kind.name})
-                                    : std::nullopt;
+  return limits_.time_to_count(kind.name);
 }
 
 /// Steady faults are part of the network. If no check has found anything under them, the workload has sampled
@@ -126,7 +134,7 @@ std::optional<Duration> AfterTheRead::hint_on(const metrics::FindingKind& kind) 
 bool AfterTheRead::has_sampled_delivery() {
   const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
   const scenario::Expectation* const asked = expectation_on(checks::kUndelivered, scenario_);
-  return shortcuts_.trusts_workload && world_.found().findings.empty() && !scenario_.clients.watch &&
+  return limits_.trusts_workload && world_.found().findings.empty() && !scenario_.clients.watch &&
          (asked == nullptr || asked->source != scenario::Expectation::Source::written) &&
          std::ranges::all_of(scenario_.faults, is_steady);
 }
@@ -137,12 +145,12 @@ void AfterTheRead::write_again() {
   if (goes_on()) await_writers();
   // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
   const bool has_only_losses =
-      !shortcuts_.is_in_search && !scenario_.programs.is_second_run &&
+      limits_.writes_after_loss &&
       std::ranges::all_of(checks::mistakes_in(world_.found()), [](const metrics::Finding& each) {
         return checks::metric_named(each.metric)->is_loss || each.metric == checks::kDiverged;
       });
   if (scenario_.programs.server &&
-      (!has_new_failure() || has_only_losses || shortcuts_.wanted == checks::kNeverDelivers.name))
+      (!has_new_failure() || has_only_losses || limits_.wanted == checks::kNeverDelivers.name))
     repeat_workload();
 }
 
@@ -168,7 +176,7 @@ void AfterTheRead::repeat_workload() {
   if (const checks::Shortfall first = shortfall();
       goes_on() && (!first.wrong.empty() || (first.lower && !has_ended_early_)))
     measure_fault_free_writes(wait);
-  if (!shortfall().wrong.empty() && !hint_on(checks::kNeverDelivers))
+  if (!shortfall().wrong.empty() && !time_to_count(checks::kNeverDelivers))
     await_arrivals(std::max(2 * wait, world_.cluster().is_virtual() ? 5 * kMinute : 0), writes, needs_all);
   if (goes_on() && !scenario_.faults.empty()) compare_delay(wait);
 }
@@ -178,8 +186,7 @@ void AfterTheRead::repeat_workload() {
 void AfterTheRead::compare_delay(Duration wait) {
   const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
   if (!delay.is_long_beside(0)) return;
-  const std::optional<history::FaultFreeReference> fault_free =
-      second_runs_.fault_free(nodes_up(), true, now());
+  const std::optional<history::FaultFreeReference> fault_free = traffic_without_faults(nodes_up(), true);
   if (!fault_free) return;
   world_.history().add(*fault_free);
   if (!fault_free->loses_writes && delay.is_long_beside(fault_free->spread)) measure_fault_free_writes(wait);
@@ -187,7 +194,7 @@ void AfterTheRead::compare_delay(Duration wait) {
 
 void AfterTheRead::measure_fault_free_writes(Duration wait) {
   if (fault_free_writes_ || scenario_.faults.empty()) return;
-  fault_free_writes_ = second_runs_.writes(wait);
+  fault_free_writes_ = answers_.to(questions::calm_writes(scenario_, wait)).measured.writes;
   if (fault_free_writes_) world_.history().add(*fault_free_writes_);
 }
 
@@ -201,7 +208,9 @@ void AfterTheRead::write_once() {
 void AfterTheRead::await_writers() {
   const workload::LastWrites& writes = world_.last_writes();
   if (writes.takers() >= writes.nodes() || scenario_.faults.empty()) return;
-  const NodeId writers = second_runs_.writers();
+  const OneRun calm = answers_.to(questions::calm_writers(scenario_));
+  if (!calm.refusal.empty()) throw CannotRun(calm.refusal);
+  const NodeId writers = calm.measured.writers.value_or(0);
   world_.history().add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
   step_until(now() + patience_with(checks::kReadOnly),
              [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });

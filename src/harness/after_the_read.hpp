@@ -6,16 +6,15 @@
 #include <optional>
 
 #include "checks/judging/flood.hpp"
-#include "harness/second_runs.hpp"
+#include "harness/answers.hpp"
 #include "harness/stepper.hpp"
 
 namespace hearsay::harness {
 
 class AfterTheRead : protected Stepper {
  protected:
-  AfterTheRead(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
-               RunOnce run_control)
-      : Stepper(scenario, observer, transcript), second_runs_(scenario, std::move(run_control)) {
+  AfterTheRead(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
+      : Stepper(scenario, observer, transcript), answers_(unobserved_runs(observer, transcript != nullptr)) {
     if (may_flood()) world_.history().tell(flood_meter_);
   }
 
@@ -35,8 +34,9 @@ class AfterTheRead : protected Stepper {
   void write_once();
   void await_arrivals(Duration wait, std::uint32_t min_writes, bool needs_all);
 
-  const scenario::RunShortcuts& shortcuts_ = scenario_.programs.shortcuts;
-  SecondRuns second_runs_;
+  bool is_answer() const { return limits_.asks == scenario::Asks::least; }
+
+  Answers answers_;
   bool has_ended_early_ = false;
 
  private:
@@ -47,7 +47,9 @@ class AfterTheRead : protected Stepper {
   bool needs_last_writes();
   bool has_sampled_delivery();
   Duration patience_with(const metrics::FindingKind& kind);
-  std::optional<Duration> hint_on(const metrics::FindingKind& kind);
+  std::optional<history::FaultFreeReference> traffic_without_faults(NodeId nodes, bool has_writes,
+                                                                    std::optional<std::uint64_t> budget = {});
+  std::optional<Duration> time_to_count(const metrics::FindingKind& kind);
   void await_writers();
   void repeat_workload();
   void compare_delay(Duration wait);

@@ -1,11 +1,15 @@
 #pragma once
 
+// One start of a cluster: a whole run, or the measurement of a yardstick.
+
 #include <algorithm>
 #include <functional>
 #include <optional>
 #include <set>
 #include <string>
 
+#include "gossip/engine/observer.hpp"
+#include "harness/transcript.hpp"
 #include "history/history_event.hpp"
 #include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
@@ -17,7 +21,17 @@ struct UseOfDisk {
   bool serves_again;                   ///< After a restart of all nodes, one still shows a write.
 };
 
-/// What one start of a cluster has shown.
+/// A yardstick has the one that its limits ask for, unless it was broken off.
+struct Measurements {
+  std::optional<history::FaultFreeReference> traffic = {};
+  std::optional<NodeId> writers = {};
+  std::optional<history::FaultFreeWrites> writes = {};
+  std::optional<history::Ambiguity> own_numbers = {};  ///< Its text is empty if the program has made none.
+  std::optional<UseOfDisk> disks = {};
+
+  bool has_any() const { return traffic || writers || writes || own_numbers || disks; }
+};
+
 struct OneRun {
   metrics::Outcome outcome = {};
 
@@ -28,19 +42,28 @@ struct OneRun {
   std::optional<std::int64_t> later_date =
       {};  ///< The run does not pass, and a certificate is valid only then.
 
-  // A run without faults has the measurement that its purpose asks for, unless it was broken off.
-  std::optional<history::FaultFreeReference> fault_free = {};
-  std::optional<NodeId> writers = {};
-  std::optional<history::FaultFreeWrites> writes = {};
-  std::optional<history::Ambiguity> own_numbers = {};  ///< Its text is empty if the program has made none.
-  std::optional<UseOfDisk> use_of_disk = {};
+  std::string refusal = {};  ///< An answer has this in place of a result if its cluster did not form.
+  Measurements measured = {};
+  Transcript transcript = {};  ///< It is empty in real time.
+
+  metrics::ProgramResult& found() {
+    return outcome.programs ? *outcome.programs : outcome.programs.emplace();
+  }
 };
 
 inline bool has_lost_versions(const metrics::Outcome& outcome) {
   return std::ranges::contains(outcome.versions, kNever, &metrics::VersionRecord::committed);
 }
 
-/// Runs a prepared scenario once. Throws CannotRun if its cluster does not form. Tests pass a script.
+/// Runs the programs of a scenario. In virtual time, it throws host::NotVirtual if a program cannot have
+/// that. Throws CannotRun if the cluster does not form.
+OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual);
+
+/// Makes the run of a question. Tests pass a script.
 using RunOnce = std::function<OneRun(const scenario::Scenario& scenario)>;
+
+/// These runs tell `observer` only their progress, and ask it only for an interruption. It must outlive the
+/// result.
+RunOnce unobserved_runs(engine::Observer& observer, bool is_virtual);
 
 }  // namespace hearsay::harness

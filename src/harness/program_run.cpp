@@ -301,13 +301,13 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
   history_.add(PhaseChange{
       .at = end, .phase = Phase::end, .fault_free_since = std::max(fault_free_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
-  found_.has_fallen = has_fallen();
+  found_.too_many_nodes_crashed = too_many_nodes_crashed();
   found_.has_changed_files = !cluster_.changed_files().empty();
   if (is_whole) checks_.conclude();
   found_.unjudged_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
         return each.effect != scenario::Effect::settles &&
-               (has_fallen() ? each.window.at > fell_at_ : control_.is_settling());
+               (too_many_nodes_crashed() ? each.window.at > fell_at_ : control_.is_settling());
       }));
   VersionHistory spread = timeline_.spread(found_.findings);
   metrics::Outcome outcome = outcome_of(scenario_, spread, {network_, commit_counter_, observer_, events_},
@@ -365,7 +365,7 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken
   cluster_.flush_logs(*this);
   for (NodeId node = 0; why_broken_off.empty() && node < cluster_.nodes(); ++node) note_cut_log(node);
   checks_.finish(why_broken_off);
-  checks::apply_excuses(scenario_, observer_, history_.excuses().all(), run_without, found_);
+  checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
   checks::note_blackout(scenario_, found_);
   count_writes(outcome);
   if (!checks::mistakes_in(found_).empty()) {

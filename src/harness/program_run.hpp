@@ -66,7 +66,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   void give_up_round();
 
   /// Whether so many nodes have crashed that the rest of the run would judge nothing.
-  bool has_fallen() const { return fell_at_ != kNever; }
+  bool too_many_nodes_crashed() const { return fell_at_ != kNever; }
   bool has_lost_a_node() const { return has_lost_a_node_; }
 
   /// Lets the later faults and the clients go on. Returns by how much they are later than before.

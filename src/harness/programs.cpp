@@ -32,8 +32,7 @@ metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& obser
     alone.lock();
   std::signal(SIGPIPE, SIG_IGN);
   if (!needs_virtual_time.empty() || time_modes().may_be_virtual(scenario)) try {
-      metrics::Outcome outcome =
-          run_seed(scenario, observer, {.is_virtual = true, .is_alone = alone.owns_lock()});
+      metrics::Outcome outcome = run_seed(scenario, observer, true);
       time_modes().had_virtual(scenario);
       return outcome;
     } catch (const host::NotVirtual& why) {
@@ -46,7 +45,7 @@ metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& obser
     alone.lock();
   }
   const host::CleanupGuard nothing_left;
-  return run_seed(scenario, observer, {.is_virtual = false});
+  return run_seed(scenario, observer, false);
 }
 
 }  // namespace hearsay::harness

@@ -92,7 +92,7 @@ bool Stepper::has_what_it_wants(const checks::JudgedFindings& judged_findings) c
                                  }) >= std::ssize(scenario_.programs.traced) &&
            std::ranges::all_of(scenario_.programs.traced,
                                [this](const auto& each) { return each.at <= now(); });
-  return checks::has_what_it_wants(scenario_.programs.shortcuts, observer_, judged_findings);
+  return checks::has_what_it_wants(limits_, judged_findings);
 }
 
 void Stepper::note(const std::string& text, const metrics::FindingKind& kind, NodeId node,

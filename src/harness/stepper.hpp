@@ -50,7 +50,7 @@ class Stepper {
   /// Lets the cluster idle before time 0.
   void idle_until(Tick end);
 
-  /// Whether a run in haste has shown what it was made for.
+  /// Whether a run that may end early has shown what it was made for.
   bool has_what_it_wants(const checks::JudgedFindings& judged_findings) const;
 
   /// Adds a finding that counts as a crash.
@@ -58,6 +58,7 @@ class Stepper {
             std::vector<metrics::Symptom> symptoms);
 
   const scenario::Scenario& scenario_;
+  const scenario::RunLimits& limits_ = scenario_.programs.limits;
   engine::Observer& observer_;
   ProgramRun world_;
   Tick last_ = scenario::last_deadline(scenario_);  // the load ends then at the latest

@@ -22,7 +22,7 @@ void merge(ProgramResult& into, ProgramResult&& next, std::uint32_t run) {
   into.busy |= next.busy;
   into.lacking += next.lacking;
   into.cut_short |= next.cut_short;
-  into.has_fallen |= next.has_fallen;
+  into.too_many_nodes_crashed |= next.too_many_nodes_crashed;
   if (into.description_error.empty()) into.description_error = next.description_error;
   into.unjudged_steps = std::max(into.unjudged_steps, next.unjudged_steps);
   into.work += next.work;

@@ -45,7 +45,7 @@ struct ExtendedWait {
   bool is_progressing = false;  ///< the last extension did
 };
 
-/// How a run with shortcuts waited for its cluster.
+/// How a run waited for its cluster.
 struct RecoveryWaits {
   /// How long a failure lasted at most that time then mended, by the stem of its signature.
   std::map<std::string, Duration> mended_after = {};
@@ -131,7 +131,7 @@ struct ProgramResult {
   Tick healed = kNever;
 
   /// So many nodes have crashed that no cluster was left to judge.
-  bool has_fallen = false;
+  bool too_many_nodes_crashed = false;
 
   /// The files of some node have changed while clients wrote. Stores do not keep it.
   bool has_changed_files = false;
@@ -142,10 +142,9 @@ struct ProgramResult {
   /// It counts this run, and all further runs that its result has needed. Stores do not keep it.
   SearchEffort effort = {};
 
-  // What a search learns from a run: see SearchHint. Stores do not keep it.
+  // What a search learns from a run: see scenario::RunLimits. Stores do not keep it.
   RecoveryWaits waits = {};
-  std::set<std::string> upheld = {};     ///< the excuses that a second run has upheld
-  std::set<std::string> refuted = {};    ///< A second run has shown that these excuses do not hold.
+  std::set<std::string> upheld = {};     ///< Control runs have upheld these excuses and causes.
   std::set<std::string> concluded = {};  ///< the findings of a full ending
 
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.

@@ -28,7 +28,6 @@ class ForwardingObserver : public Base {
   void progress(const engine::Progress& progress) override { next_.progress(progress); }
   metrics::EventSink* events() override { return next_.events(); }
   bool interrupted() override { return next_.interrupted(); }
-  std::optional<Duration> recall(const metrics::SearchHint& hint) override { return next_.recall(hint); }
 
  protected:
   Base& next_;

@@ -21,7 +21,6 @@ class SignalWatch final : public ForwardingObserver<RunWatcher> {
   void done(std::uint32_t runs) override { next_.done(runs); }
   bool skips(std::size_t index) override { return next_.skips(index); }
   bool may_skip(std::size_t index) override { return next_.may_skip(index); }
-  metrics::HintSource& memory_of(std::size_t index) override { return next_.memory_of(index); }
 
   bool interrupted() override { return runner::interrupted() || next_.interrupted(); }
 };
@@ -114,7 +113,7 @@ class Batch {
     if (refused_[index]) return {std::nullopt, refused_[index]};
 
     if (watch_.skips(index)) return {};
-    ParallelRunObserver share([&] { return is_over() || watch_.skips(index); }, &watch_.memory_of(index),
+    ParallelRunObserver share([&] { return is_over() || watch_.skips(index); },
                               [&](const engine::Progress& progress) {
                                 const std::lock_guard lock(mutex_);
                                 if (index == ended_.taken() && !is_taking_) watch_.progress(progress);

@@ -59,7 +59,7 @@ class Repeater {
     scenario::Scenario scenario = scenario_;
     scenario::set_seed(scenario, scenario.seed + index);
     // A run that no longer counts is cut short.
-    ParallelRunObserver share([this, index] { return index >= limit_ || watch_.interrupted(); }, nullptr,
+    ParallelRunObserver share([this, index] { return index >= limit_ || watch_.interrupted(); },
                               [this, index](const engine::Progress& progress) {
                                 const std::lock_guard lock(mutex_);
                                 if (index == ended_.taken()) watch_.progress(progress);

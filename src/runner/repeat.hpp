@@ -29,9 +29,6 @@ class RunWatcher : public engine::Observer {
 
   /// Whether `skips` may ever say so. While a slow run holds up the results, the other runs start first.
   virtual bool may_skip(std::size_t /*index*/) { return false; }
-
-  /// For `Runner::run_each`: returns what the run with this index may recall.
-  virtual metrics::HintSource& memory_of(std::size_t /*index*/) { return *this; }
 };
 
 /// What came of all runs of a scenario.

@@ -46,24 +46,20 @@ inline void merge_next(std::optional<metrics::Outcome>& merged, metrics::Outcome
     merged = std::move(next);
 }
 
-/// The observer of one of several runs at once. It only says whether the run is to end, and what `memory`
-/// recalls.
+/// The observer of one of several runs at once. It only says whether the run is to end, and hears its
+/// progress.
 class ParallelRunObserver final : public engine::Observer {
  public:
-  explicit ParallelRunObserver(std::function<bool()> interrupted, metrics::HintSource* memory = nullptr,
+  explicit ParallelRunObserver(std::function<bool()> interrupted,
                                std::function<void(const engine::Progress&)> progress = {})
-      : interrupted_(std::move(interrupted)), memory_(memory), progress_(std::move(progress)) {}
+      : interrupted_(std::move(interrupted)), progress_(std::move(progress)) {}
   void progress(const engine::Progress& progress) override {
     if (progress_) progress_(progress);
   }
   bool interrupted() override { return interrupted_(); }
-  std::optional<Duration> recall(const metrics::SearchHint& hint) override {
-    return memory_ == nullptr ? std::nullopt : memory_->recall(hint);
-  }
 
  private:
   std::function<bool()> interrupted_;
-  metrics::HintSource* memory_;
   std::function<void(const engine::Progress&)> progress_;
 };
 

@@ -16,7 +16,7 @@
 #include "base/subnet.hpp"
 #include "base/time.hpp"
 #include "scenario/parameters.hpp"
-#include "scenario/run_shortcuts.hpp"
+#include "scenario/run_limits.hpp"
 #include "scenario/selector.hpp"
 #include "scenario/server.hpp"
 
@@ -125,11 +125,8 @@ struct ProgramConfig {
   std::optional<DebugStop> stop = {};
   bool keeps_run_log = false;
   bool meters_usage = false;
-  bool is_second_run = false;            ///< it only answers a question about another run
   std::optional<Schedule> follows = {};  ///< No write and no round begins sooner than in this schedule.
-
-  Purpose purpose = Purpose::plain;
-  RunShortcuts shortcuts = {};
+  RunLimits limits = {};
 
   /// The run takes the stacks of these crashes or hangs, and ends after the last one.
   struct Traced {
@@ -139,7 +136,7 @@ struct ProgramConfig {
   std::vector<Traced> traced = {};
 
   Duration bound_of_hang(NodeId node) const {
-    return shortcuts.has_short_hangs && shortcuts.confirms_hang_of != node
+    return limits.has_short_hangs && limits.confirms_hang_of != node
                ? std::min(hangs_after, std::max(hangs_after / 20, kSecond))
                : hangs_after;
   }

@@ -6,9 +6,13 @@
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/wait_extension.hpp"
+#include "harness/questions.hpp"
 
 namespace hearsay::search {
 namespace {
+
+namespace questions = harness::questions;
+using scenario::RunEnding;
 
 bool has_lasting_failure(const TestResult& result) {
   return std::ranges::any_of(result.bugs,
@@ -32,26 +36,28 @@ void give_needed_quiet(Confirmation& run) {
 
 }  // namespace
 
-std::optional<Confirmation> Confirmer::confirm(const Test& test, RunRequest request, TestResult first) {
+std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult first,
+                                               std::optional<RunEnding> early) {
   std::optional<TestResult> result = std::move(first);
   if (const metrics::RecoveryWaits& waits = result->found().waits;
       (waits.is_short || waits.has_short_round) && has_news(*result)) {
-    std::optional<TestResult> full = run(test, request_for(Purpose::full_ending));
+    std::optional<TestResult> full = run(test, questions::full_ending(scenario_for(test)));
     // Full waits shift the later rounds. A crash that they then miss has still happened.
     if (waits.has_short_round && has_lasting_failure(*result) && full && !has_news(*full)) {
       std::erase_if(result->bugs, [](const verdict::Failure& bug) { return bug.may_mend(); });
     } else {
-      request = request_for(Purpose::full_ending);
+      early.reset();
       result = std::move(full);
     }
   }
-  if (result) result = with_true_hangs(test, request, *std::move(result));
+  if (result && !are_hangs_true(test, scenario_for(test, early), *result))
+    result = runner_.interrupted() ? std::nullopt : run(test, scenario_for(test));
   if (!result) return {};
 
   Confirmation confirmed = {Confirmation::End::passes, test, *result, *result, overtime_in(*result)};
   learn(confirmed.result);
   if (needs_longer_wait(confirmed)) {
-    wait_longer(request, confirmed);
+    wait_longer(confirmed);
     learn(confirmed.result);
     if (confirmed.waited && confirmed.result.lacking() == 0) learn_slowness(confirmed.waited->quiet);
   }
@@ -74,43 +80,54 @@ Confirmation::End Confirmer::end_of(const Confirmation& run) const {
 
 // ---- Runs.
 
-RunRequest Confirmer::request_for(Purpose purpose, harness::RunEnding ending) const {
-  return {.purpose = purpose, .ending = ending, .has_short_hangs = program_.server() && !computes_long_};
+/// A read may repair a Maelstrom program. So it has no patience, and its longer waits are further runs.
+scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnding> early) const {
+  const bool is_server = program_.server().has_value();
+  scenario::RunLimits limits = {.name = !test.is_fixed()          ? "generated"
+                                        : test.test.steps.empty() ? "calm_test"
+                                                                  : "fixed_test",
+                                .asks = test.is_fixed() ? scenario::Asks::causes : scenario::Asks::signatures,
+                                .is_patient = is_server,
+                                .longest_wait = is_server ? learned_.longest_wait : 0,
+                                .has_short_hangs = has_short_hangs(),
+                                .ending = early.value_or(RunEnding::full),
+                                .ends_at_failure = early.has_value(),
+                                .writes_after_loss = false,
+                                .judges_overlaps = true};
+  if (early == RunEnding::brief_unless_news) limits.concluded = learned_.concluded;
+  if (early) limits.seen = learned_.seen;
+  if (!test.is_fixed()) limits.upheld = learned_.upheld;
+  return limits;
 }
 
-std::optional<TestResult> Confirmer::run(const Test& test, const RunRequest& request,
-                                         const std::optional<RunRequest>& follow_up) {
-  runner::Job job = {harness::prepare(scenario_of(test, program_), request)};
-  if (follow_up) job.scenario = harness::prepare(std::move(job.scenario), *follow_up);
-  SearchMemory::Loan loan(memory_);
-  const runner::Runs made = runner_.run(job, loan);
+scenario::Scenario Confirmer::scenario_for(const Test& test, std::optional<RunEnding> early) const {
+  scenario::Scenario scenario = scenario_of(test, program_);
+  scenario.programs.limits = limits_for(test, early);
+  return scenario;
+}
+
+std::optional<TestResult> Confirmer::run(const Test& test, scenario::Scenario scenario) {
+  runner::RunWatcher watch;
+  const runner::Runs made = runner_.run({std::move(scenario)}, watch);
   last_refusal_.clear();
   const metrics::Outcome* const outcome = runner::outcome_unless_refused(made, &last_refusal_);
   return outcome == nullptr ? std::nullopt : std::optional(TestResult(test, program_, *outcome));
 }
 
-std::optional<Confirmation> Confirmer::test(const Test& test, Purpose purpose) {
-  std::optional<TestResult> first = run(test, request_for(purpose));
-  return first ? confirm(test, request_for(purpose), *std::move(first)) : std::nullopt;
+std::optional<Confirmation> Confirmer::test(const Test& test, std::optional<RunEnding> early) {
+  std::optional<TestResult> first = run(test, scenario_for(test, early));
+  return first ? confirm(test, *std::move(first), early) : std::nullopt;
 }
 
 // ---- Hangs.
 
-/// If it has to run the row again, `request` becomes that of the new run.
-std::optional<TestResult> Confirmer::with_true_hangs(const Test& test, RunRequest& request,
-                                                     TestResult result) {
-  if (are_hangs_true(test, request, result)) return result;
-  request = request_for(request.purpose == Purpose::generated ? Purpose::full_ending : request.purpose);
-  return runner_.interrupted() ? std::nullopt : run(test, request);
-}
-
-bool Confirmer::are_hangs_true(const Test& test, const RunRequest& request, const TestResult& result) {
+bool Confirmer::are_hangs_true(const Test& test, const scenario::Scenario& scenario,
+                               const TestResult& result) {
   for (const verdict::Failure& bug : result.bugs) {
-    if (!request.has_short_hangs || !bug.is_hang() || true_hangs_.contains(bug.signature())) continue;
+    if (!has_short_hangs() || !bug.is_hang() || true_hangs_.contains(bug.signature())) continue;
     runner::ProgressLine line(listener_);
     line.say_now(test.name + ": confirming a hang");
-    const std::optional<TestResult> again =
-        run(test, request, RunRequest{.purpose = Purpose::confirm_hang, .hung_node = bug.finding.node});
+    const std::optional<TestResult> again = run(test, questions::confirm_hang(scenario, bug.finding.node));
     const auto is_same = [&bug](const metrics::Finding& each) {
       return checks::is_same_event(each, bug.finding);
     };
@@ -135,21 +152,20 @@ bool Confirmer::needs_longer_wait(const Confirmation& run) const {
 }
 
 /// Runs the row again with the quiet times of checks::WaitExtension.
-void Confirmer::wait_longer(const RunRequest& request, Confirmation& confirmed) {
+void Confirmer::wait_longer(Confirmation& confirmed) {
   runner::ProgressLine line(listener_);
   line.say(confirmed.test.name + ": waiting longer");
   Test test = confirmed.test;
-  SearchMemory::Loan loan(memory_);
   checks::WaitExtension extension(test.busy_until(),
                                   {test.quiet(), confirmed.result.found().work, confirmed.result.lacking()},
-                                  harness::kWorkOfPatience, checks::longest_wait_in(loan));
+                                  learned_.longest_wait);
   if (!program_.server()) test.test.is_timed = false;
   test.test.budget = extension.budget();
   const auto run_with = [&](Duration quiet) {
     test.test.quiet = quiet;
-    std::optional<TestResult> result = run(test, request, request_for(Purpose::longer_wait));
-    if (result && !are_hangs_true(test, request_for(Purpose::longer_wait), *result))
-      result = run(test, request, request_for(Purpose::longer_wait));
+    const auto question = [&] { return questions::longer_wait(scenario_for(test)); };
+    std::optional<TestResult> result = run(test, question());
+    if (result && !are_hangs_true(test, question(), *result)) result = run(test, question());
     return result && !result->found().cut_short ? result : std::nullopt;
   };
 
@@ -171,7 +187,7 @@ void Confirmer::wait_longer(const RunRequest& request, Confirmation& confirmed) 
   }
 }
 
-// ---- The hints.
+// ---- What the search learns.
 
 void Confirmer::learn(const TestResult& result) {
   const metrics::ProgramResult& found = result.found();
@@ -179,24 +195,21 @@ void Confirmer::learn(const TestResult& result) {
     mended_after_[stem] = std::max(mended_after_[stem], after);
   if (found.waits.needed) learn_slowness(found.waits.needed->quiet);
   learn_slowness(found.waits.of_controls);
-  for (const std::string& each : found.upheld) memory_.add({metrics::SearchHint::Category::excuse, each});
-  for (const std::string& each : found.refuted) memory_.add({metrics::SearchHint::Category::no_excuse, each});
-  for (const std::string& each : found.concluded) memory_.add({metrics::SearchHint::Category::ending, each});
+  learned_.upheld.insert_range(found.upheld);
+  learned_.concluded.insert_range(found.concluded);
 }
 
 /// Later runs then wait longer before they fail.
 void Confirmer::learn_slowness(Duration needed) {
   raise_quiet(needed);
-  if (needed > longest_wait_)
-    memory_.add({metrics::SearchHint::Category::slowness, "", std::exchange(longest_wait_, needed)}, needed);
+  learned_.longest_wait = std::max(learned_.longest_wait, needed);
 }
 
 void Confirmer::remember(const verdict::Failure& bug) {
   const std::string stem = checks::stem_of(bug.finding);
   seen_.emplace(bug.signature(), bug.is_new());
-  memory_.add({metrics::SearchHint::Category::failure, bug.signature()}, to_show(stem));
-  if (bug.finding.exit)
-    memory_.add({metrics::SearchHint::Category::failure, stem});  // until its stack is known
+  learned_.seen.try_emplace(bug.signature(), to_show(stem));
+  if (bug.finding.exit) learned_.seen.try_emplace(stem, 0);  // until its stack is known
 }
 
 /// How long a failure with this stem of a signature must last to count again.
@@ -206,7 +219,7 @@ Duration Confirmer::to_show(const std::string& stem) const {
 
 triage::ShrinkHints Confirmer::hints_for(const metrics::Finding& finding) const {
   triage::ShrinkHints hints = {.to_show = to_show(checks::stem_of(finding)),
-                               .has_short_hangs = request_for(Purpose::candidate).has_short_hangs,
+                               .has_short_hangs = has_short_hangs(),
                                .computes_long = computes_long_};
   for (const auto& [signature, is_new] : seen_) hints.seen.insert(signature);
   return hints;

@@ -2,7 +2,7 @@
 
 // The one place that decides whether the result of a run of `try` is true.
 //
-// A run of a search takes shortcuts: see harness/purpose.hpp. `confirm` takes them back, always in this
+// A run of a search may end early: see scenario/run_limits.hpp. `confirm` takes that back, always in this
 // order:
 //
 // 1. A new failure after a short ending or a short round runs again with full waits.
@@ -19,16 +19,11 @@
 #include <set>
 #include <string>
 
-#include "harness/purpose.hpp"
 #include "runner/runner.hpp"
-#include "search/memory.hpp"
 #include "search/suite/test.hpp"
 #include "triage/shrink.hpp"
 
 namespace hearsay::search {
-
-using harness::RunRequest;
-using scenario::Purpose;
 
 struct Confirmation {
   enum class End : std::uint8_t {
@@ -52,27 +47,27 @@ class Confirmer {
             bool keeps_going)
       : runner_(runner), program_(program), listener_(listener), keeps_going_(keeps_going) {}
 
-  /// Returns how a run with this purpose is made now.
-  RunRequest request_for(Purpose purpose, harness::RunEnding ending = harness::RunEnding::full) const;
+  /// Returns the limits that a run of this row gets now. With an `early` ending, it also ends at a failure.
+  scenario::RunLimits limits_for(const Test& test, std::optional<scenario::RunEnding> early = {}) const;
 
-  /// `first` is the result of the row under `request`. Returns nothing if a run that had to replace it could
-  /// not start, or was interrupted.
-  std::optional<Confirmation> confirm(const Test& entry, RunRequest request, TestResult first);
+  scenario::Scenario scenario_for(const Test& test, std::optional<scenario::RunEnding> early = {}) const;
 
-  /// Runs a row now, and confirms nothing. Returns nothing if it could not run, or was interrupted.
-  /// A `follow_up` asks about the run of `request`, and inherits from it.
-  std::optional<TestResult> run(const Test& entry, const RunRequest& request,
-                                const std::optional<RunRequest>& follow_up = {});
+  /// `first` is the result of `scenario_for(test, early)`. Returns nothing if a run that had to replace it
+  /// could not start, or was interrupted.
+  std::optional<Confirmation> confirm(const Test& test, TestResult first,
+                                      std::optional<scenario::RunEnding> early = {});
+
+  /// Runs a scenario of this row now, and confirms nothing. Returns nothing if it could not run, or was
+  /// interrupted.
+  std::optional<TestResult> run(const Test& test, scenario::Scenario scenario);
 
   /// Does both.
-  std::optional<Confirmation> test(const Test& entry, Purpose purpose);
+  std::optional<Confirmation> test(const Test& test, std::optional<scenario::RunEnding> early = {});
 
   /// Why the last run could not start. It is empty if that run did start.
   const std::string& last_refusal() const { return last_refusal_; }
 
-  // ---- The hints.
-
-  SearchMemory& memory() { return memory_; }
+  // ---- What the search has learned.
 
   /// Notes that the search has recorded this bug. It needs no further confirmation.
   void remember(const verdict::Failure& bug);
@@ -82,18 +77,15 @@ class Confirmer {
   Duration quiet() const { return quiet_; }
   void raise_quiet(Duration quiet) { quiet_ = std::max(quiet_, quiet); }
 
-  /// Whether a node has outlasted the short bound of a hang, but not the full one.
-  bool computes_long() const { return computes_long_; }
-
   /// Returns what the minimizer may assume for a failure with this finding.
   triage::ShrinkHints hints_for(const metrics::Finding& finding) const;
 
  private:
-  std::optional<TestResult> with_true_hangs(const Test& entry, RunRequest& request, TestResult result);
-  bool are_hangs_true(const Test& entry, const RunRequest& request, const TestResult& result);
+  bool has_short_hangs() const { return program_.server() && !computes_long_; }
+  bool are_hangs_true(const Test& test, const scenario::Scenario& scenario, const TestResult& result);
   bool has_news(const TestResult& result) const;
   bool needs_longer_wait(const Confirmation& run) const;
-  void wait_longer(const RunRequest& request, Confirmation& run);
+  void wait_longer(Confirmation& confirmed);
   Confirmation::End end_of(const Confirmation& run) const;
   void learn(const TestResult& result);
   void learn_slowness(Duration needed);
@@ -105,13 +97,12 @@ class Confirmer {
   bool keeps_going_;
 
   std::string last_refusal_;
-  SearchMemory memory_;
+  scenario::RunLimits learned_;                  // It has only what earlier runs have shown.
   std::set<std::pair<std::string, bool>> seen_;  // Each has a signature, and whether it is new.
   std::set<std::string> true_hangs_;  // The hangs with these signatures have outlasted the full bound.
   std::map<std::string, Duration> mended_after_;  // See metrics::Waits.
   Duration quiet_ = std::max(kUsualQuiet, program_.server() ? 0 : program_.file.clients.quiet.value_or(0));
-  Duration longest_wait_ = 0;  // The last hint of slowness in `memory_`.
-  bool computes_long_ = false;
+  bool computes_long_ = false;  // A node has outlasted the short bound of a hang, but not the full one.
 };
 
 }  // namespace hearsay::search

@@ -75,7 +75,7 @@ void note_checks(const TestResult& result, const ProgramUnderTest& program, Reco
     const checks::MetricSpec& metric =
         *std::ranges::find_if(kind.metrics, &checks::MetricSpec::counts_findings);
     const record::CoverageItem check = {Category::check, std::string(kind.subject)};
-    const bool lacks_nodes = found.has_fallen && metric.state != checks::MetricSpec::State::none;
+    const bool lacks_nodes = found.too_many_nodes_crashed && metric.state != checks::MetricSpec::State::none;
     const auto unjudged = found.unjudged.find(metric.name);
     const std::string why_not = unjudged != found.unjudged.end() ? unjudged->second
                                 : lacks_nodes                    ? "a crash left no cluster"
@@ -209,7 +209,7 @@ void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder) {
 void note_coverage(const Test& test, const TestResult& result, const TryPlan& plan, Recorder& recorder) {
   record::RunCounts& counts = recorder.facts();
   counts.runs = 1;
-  counts.fallen = result.found().has_fallen ? 1 : 0;
+  counts.fallen = result.found().too_many_nodes_crashed ? 1 : 0;
   note_checks(result, plan.program, recorder);
   // A few chosen tests may lack the fault that an expectation is about.
   if (plan.has(kSearch)) note_expectations(result, plan.program, recorder);

@@ -141,10 +141,9 @@ void test_other_failure(Tester& tester, const triage::OtherFailure& other, const
   if (tester.program.server()) test.test.budget = tester.budget_by_time(test);
   runner::ProgressLine line(tester.listener);
   line.say_now("confirming another failure");
-  const RunRequest request = tester.confirmer.request_for(Purpose::full_ending);
   std::optional<TestResult> result = has_run
                                          ? TestResult(test, tester.program, *shrunk.smallest.value().outcome)
-                                         : tester.confirmer.run(test, request);
+                                         : tester.confirmer.run(test, tester.confirmer.scenario_for(test));
   if (!result) return;
   if (has_run)
     result->outcome.programs.value().waits.outlasted = {shrunk.waited.value(), shrunk.waited.value()};
@@ -157,7 +156,7 @@ void test_other_failure(Tester& tester, const triage::OtherFailure& other, const
   };
   if (only_warns(*result) && tester.recorder.has({record::CoverageItem::Category::warning, other.signature}))
     return;
-  std::optional<Confirmation> confirmed = tester.confirmer.confirm(test, request, *std::move(result));
+  std::optional<Confirmation> confirmed = tester.confirmer.confirm(test, *std::move(result));
   if (!confirmed || tester.runner.interrupted()) return;
   Confirmation& run = *confirmed;
   std::erase_if(run.result.bugs, is_old);

@@ -136,7 +136,7 @@ void FixedTests::aim(std::span<Test> tests) {
     if (death_) {
       death_->test.budget = tester_.budget_by_time(*death_);
       if (!tester_.plan.has(death_->name)) recorder_.leave_uncounted(death_->name);
-      if (const std::optional<Confirmation> run = tester_.confirmer.test(*death_, Purpose::fixed_test))
+      if (const std::optional<Confirmation> run = tester_.confirmer.test(*death_))
         note_detection(run->before_wait);
     }
     if (tester_.detection)
@@ -189,15 +189,13 @@ void FixedTests::end(const std::string& name, record::TestRecord test) {
 std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
   runner::ProgressLine line(tester_.listener);
   line.say("trying " + entry.name);
-  const RunRequest request = tester_.confirmer.request_for(Purpose::calm_test);
-  metrics::Outcome outcome =
-      runner::run_once(tester_.runner, harness::prepare(scenario_of(entry, program_), request));
+  metrics::Outcome outcome = runner::run_once(tester_.runner, tester_.confirmer.scenario_for(entry));
   if (outcome.interrupted) return {};
   trial_.has_virtual_time = !outcome.lag;
   if (tester_.plan.shard && !trial_.has_virtual_time)
     throw CannotRun("the program has no virtual time on this machine, and a search needs it");
   const std::optional<Confirmation> confirmed =
-      tester_.confirmer.confirm(entry, request, TestResult(entry, program_, std::move(outcome)));
+      tester_.confirmer.confirm(entry, TestResult(entry, program_, std::move(outcome)));
   if (!confirmed) return {};
   const TestResult& fault_free = confirmed->before_wait;
   outcome = fault_free.outcome;
@@ -259,10 +257,10 @@ void FixedTests::tell_time(Duration fault_free, std::uint64_t fault_free_size,
                     runner::in_words(one), format_count(tests.size(), "test"), runner::in_words(one * runs)));
 }
 
-void FixedTests::take(const Test& test, const RunRequest& request, runner::Runs run) {
+void FixedTests::take(const Test& test, runner::Runs run) {
   if (!run.thrown) {
     std::optional<Confirmation> confirmed =
-        tester_.confirmer.confirm(test, request, TestResult(test, program_, std::move(run.outcome).value()));
+        tester_.confirmer.confirm(test, TestResult(test, program_, std::move(run.outcome).value()));
     end(test.name, confirmed
                        ? judge(*std::move(confirmed))
                        : record::TestRecord{TestEnd::undecided, "not tested: its cluster could not run"});
@@ -282,7 +280,7 @@ bool FixedTests::passes_if_listed(const Test& test) {
   Test listed = test;
   std::ranges::find(listed.test.steps, scenario::Effect::joins, &testgen::TestStep::effect)
       ->set("peers", "all");
-  const std::optional<Confirmation> run = tester_.confirmer.test(listed, Purpose::fixed_test);
+  const std::optional<Confirmation> run = tester_.confirmer.test(listed);
   if (!run || run->result.outcome.duration == 0) return true;  // it does not even start without all of them
   return !run->result.fails();
 }
@@ -370,7 +368,7 @@ record::TestRecord FixedTests::judge_held(const Confirmation& run) {
     return {decides ? TestEnd::undecided : TestEnd::untested,
             "not tested: " + why_untested(result.judgement) + refusals_in(result)};
   }
-  if (result.found().has_fallen)
+  if (result.found().too_many_nodes_crashed)
     return {TestEnd::untested, "not tested: a known crash left no cluster to check"};
   if (!result.bugs.empty()) {
     note_survival(run.result, tester_.recorder.facts());

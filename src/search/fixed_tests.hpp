@@ -22,7 +22,7 @@ class FixedTests {
 
   /// Judges the run of a row. If it could not run, throws what it threw, unless the program has failed
   /// already.
-  void take(const Test& test, const RunRequest& request, runner::Runs run);
+  void take(const Test& test, runner::Runs run);
 
   /// Gives each test that races the detection of a death its moment. It measures that time, unless a test
   /// has.

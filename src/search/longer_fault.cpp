@@ -75,7 +75,7 @@ std::optional<Confirmation> run_with_longer_fault(const Confirmation& first, Tes
   test.test.quiet = std::max(test.quiet(), tester.confirmer.quiet());
   for (testgen::TestStep& step : test.test.steps)
     step.set_length(std::max(step.length().value_or(0), length));
-  return tester.confirmer.test(test, Purpose::fixed_test);
+  return tester.confirmer.test(test);
 }
 
 }  // namespace hearsay::search

@@ -13,7 +13,7 @@ namespace {
 /// What two nodes do teaches the search nothing, so the run has a confirmer of its own.
 std::optional<std::string> trouble_in(const Test& test, const Tester& tester) {
   Confirmer confirmer(tester.runner, tester.program, runner::nobody(), false);
-  const std::optional<Confirmation> run = confirmer.test(test, Purpose::calm_test);
+  const std::optional<Confirmation> run = confirmer.test(test);
   if (!run) return confirmer.last_refusal();
   const TestResult& result = run->result;
   if (const auto bug = std::ranges::find_if(result.bugs, &verdict::Failure::is_new); bug != result.bugs.end())

@@ -91,9 +91,8 @@ std::string how_each_does_alone(runner::Runner& runner, const ProgramUnderTest& 
     if (command != program.command) begin_old(alone.test, alone.test.nodes, program);
     for (testgen::TestStep& step : alone.test.steps)
       if (installs(step)) step.set("command", command);
-    // The hints of the mixed cluster do not apply.
-    const std::optional<Confirmation> run =
-        Confirmer(runner, program, runner::nobody(), false).test(alone, Purpose::one_release);
+    // What the search has learned of the mixed cluster does not apply.
+    const std::optional<Confirmation> run = Confirmer(runner, program, runner::nobody(), false).test(alone);
     if (run && run->result.fails()) return "fails";
     return run && run->result.is_judged() ? "passes" : "has no verdict";
   };

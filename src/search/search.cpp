@@ -90,10 +90,11 @@ std::vector<Turn> Search::draw(std::size_t max) {
 }
 
 /// The first runs only look for failures: a new warning takes the whole quiet time, and often a second run.
-harness::RunEnding Search::ending_of(const Turn& turn) {
+std::optional<scenario::RunEnding> Turn::ending() const {
   constexpr std::uint64_t kFirstRuns = 16;
-  if (turn.test.test.has_full_ending) return harness::RunEnding::full;
-  return turn.round >= kFirstRuns ? harness::RunEnding::brief_unless_news : harness::RunEnding::brief;
+  if (!round) return {};
+  if (test.test.has_full_ending) return scenario::RunEnding::full;
+  return round >= kFirstRuns ? scenario::RunEnding::brief_unless_news : scenario::RunEnding::brief;
 }
 
 /// A program that works a lot even without faults gets a greater budget. But an ordinary run, even one with a
@@ -131,15 +132,11 @@ void Search::take(const Turn& turn, runner::Runs run) {
   const TestProfile& profile = tester_.program.profile();
   work_ += std::clamp(run.outcome ? run.outcome->programs.value().work : usual_work(), profile.work_of_run,
                       usual_work() / profile.min_runs);
-  const auto how_runs_are_made = [this] {
-    return std::pair(tester_.confirmer.computes_long(),
-                     tester_.program.server() ? 0 : tester_.confirmer.quiet());
-  };
-  const auto before = how_runs_are_made();
+  const Duration quiet = tester_.confirmer.quiet();
   if (const std::optional<Confirmation> confirmed = result_of(turn, std::move(run));
       confirmed && !tester_.runner.interrupted())
     note(*confirmed);
-  if (how_runs_are_made() != before) is_held_ = true;
+  if (!tester_.program.server() && tester_.confirmer.quiet() != quiet) is_held_ = true;
   tester_.recorder.end_generated_run(rounds_done_, work_);
 }
 
@@ -160,7 +157,7 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
   }
   if (!run.outcome) return {};
   std::optional<Confirmation> confirmed = tester_.confirmer.confirm(
-      test, turn.request, TestResult(test, tester_.program, *std::move(run.outcome)));
+      test, TestResult(test, tester_.program, *std::move(run.outcome)), turn.ending());
   if (!confirmed) return {};
   const TestResult& result = confirmed->result;
   if (!test.has_late_nodes() || !has_not_formed(result) || result.is_grave()) return confirmed;
@@ -193,7 +190,7 @@ bool Search::can_start(const Test& refused) {
   if (const auto known = starts_.find(cluster); known != starts_.end()) return known->second;
   calm.test.budget = tester_.budget_by_time(calm);
   const std::optional<Confirmation> run =
-      Confirmer(tester_.runner, tester_.program, runner::nobody(), false).test(calm, Purpose::calm_test);
+      Confirmer(tester_.runner, tester_.program, runner::nobody(), false).test(calm);
   if (tester_.runner.interrupted()) return true;
   const bool starts = run && !has_not_formed(run->result);
   if (!starts)
@@ -218,8 +215,10 @@ void Search::note(const Confirmation& run) {
     if (const std::string& why = result.found().description_error; !why.empty())
       tester_.recorder.leave_undecided(std::string(record::kGenerated),
                                        fmt::format("a run ({}) has no verdict: {}", in_short(test), why));
-    counts.unjudged =
-        result.fails() || !test.may_not_apply || result.lacks_verdict() || result.found().has_fallen ? 1 : 0;
+    counts.unjudged = result.fails() || !test.may_not_apply || result.lacks_verdict() ||
+                              result.found().too_many_nodes_crashed
+                          ? 1
+                          : 0;
   }
   if (counts.reach || !counts.bugs.empty()) note_coverage(test, result, plan_, tester_.recorder);
 }

@@ -20,7 +20,9 @@ namespace hearsay::search {
 struct Turn {
   Test test;
   std::optional<std::uint64_t> round = {};  ///< of the search; nothing: it is a fixed row
-  RunRequest request = {};                  ///< It is set just before the run starts.
+
+  /// How a run of the search may end early. A fixed row never does.
+  std::optional<scenario::RunEnding> ending() const;
 };
 
 class Search {
@@ -43,8 +45,6 @@ class Search {
   /// Draws at most so many of the next runs. Give their results to `take`, in their order, before you call
   /// this again.
   std::vector<Turn> draw(std::size_t max);
-
-  static harness::RunEnding ending_of(const Turn& turn);
 
   /// Whether the drawn runs that are left are no longer needed. Runs call this from their threads.
   bool skips();

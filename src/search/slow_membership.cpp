@@ -57,7 +57,7 @@ void SlowMembership::warn_of_slow_detection(const Confirmation& run) {
 std::optional<Confirmation> SlowMembership::run_test(Test test) {
   test.test.budget = tester_.budget_by_time(test);
   if (!tester_.plan.has(test.name)) tester_.recorder.leave_uncounted(test.name);
-  return tester_.confirmer.test(test, Purpose::fixed_test);
+  return tester_.confirmer.test(test);
 }
 
 /// The kernel of a frozen node still accepts connections. A few seconds may be chance.

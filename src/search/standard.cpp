@@ -156,7 +156,7 @@ class SuiteFitter {
 
   std::optional<Confirmation> run(const Test& entry) {
     if (runner_.interrupted()) return {};
-    return confirmer_.test(entry, Purpose::fixed_test);
+    return confirmer_.test(entry);
   }
 
   void measure_timers(Test fault_free) {

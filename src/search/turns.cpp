@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <deque>
 #include <iterator>
 #include <optional>
 #include <span>
@@ -90,50 +89,41 @@ class Turns final : private runner::RunWatcher {
   }
 
   /// A turn is judged and told as soon as it and those before it have ended. Meanwhile the next ones run.
-  /// Returns how many were judged.
+  /// Those begin anew if a result changes their limits, so nothing depends on how many run at once. Returns
+  /// how many were judged.
   std::size_t run_until_a_pause() {
     has_failed_ = tester_.must_stop();
     std::vector<scenario::Scenario> scenarios;
-    loans_.clear();
-    for (Turn& turn : turns_) {
-      turn.request = turn.round ? tester_.confirmer.request_for(Purpose::generated, Search::ending_of(turn))
-                                : tester_.confirmer.request_for(Purpose::fixed_test);
-      scenarios.push_back(harness::prepare(scenario_of(turn.test, tester_.program), turn.request));
-      loans_.emplace_back(tester_.confirmer.memory());
-    }
+    for (const Turn& turn : turns_)
+      scenarios.push_back(tester_.confirmer.scenario_for(turn.test, turn.ending()));
     runner::ProgressLine line(tester_.listener);
     std::size_t taken = 0;
-    const auto take = [&, computed_long = tester_.confirmer.computes_long()](std::size_t i,
-                                                                             runner::Runs run) {
+    const auto is_outdated = [&](std::size_t i) {
+      return i < turns_.size() &&
+             scenarios[i].programs.limits != tester_.confirmer.limits_for(turns_[i].test, turns_[i].ending());
+    };
+    const auto take = [&](std::size_t i, runner::Runs run) {
       const runner::Stopwatch stopwatch;
       const Duration of_first_run = run.spent;
-      if (loans_[i].is_outdated()) run = skips(i) ? runner::Runs() : run_again(scenarios[i]);
       if (tester_.runner.interrupted()) return false;
       taken = i + 1;
       const bool is_needed = !skips(i);
       if (is_needed && run.outcome && run.outcome->programs) work_ += run.outcome->programs->work;
       if (is_needed) tester_.runner.count(run);
       if (!turns_[i].round)
-        rows_.take(turns_[i].test, turns_[i].request, std::move(run));
+        rows_.take(turns_[i].test, std::move(run));
       else if (!has_failed_)
         search_.value().take(turns_[i], std::move(run));
       tester_.trial.spent[turns_[i].test.name] += of_first_run + stopwatch.passed();
       if (!turns_[i].round) size_done_ += turns_[i].test.size();
       has_failed_ = tester_.must_stop();
-      if (tester_.has_stopped_here() || is_time_to_shrink() ||
-          tester_.confirmer.computes_long() != computed_long)
-        return false;
+      if (tester_.has_stopped_here() || is_time_to_shrink() || is_outdated(i + 1)) return false;
       announce(i + 1, line);
       return true;
     };
     announce(0, line);
     tester_.runner.uncounted().run_each(scenarios, take, *this);
     return taken;
-  }
-
-  runner::Runs run_again(scenario::Scenario scenario) {
-    search::SearchMemory::Loan loan(tester_.confirmer.memory());
-    return tester_.runner.uncounted().run({std::move(scenario)}, loan);
   }
 
   void announce(std::size_t index, runner::ProgressLine& line) {
@@ -161,7 +151,6 @@ class Turns final : private runner::RunWatcher {
   }
 
   bool may_skip(std::size_t index) override { return turns_[index].round.has_value(); }
-  metrics::HintSource& memory_of(std::size_t index) override { return loans_[index]; }
 
   Tester& tester_;
   FixedTests rows_;
@@ -170,10 +159,9 @@ class Turns final : private runner::RunWatcher {
   runner::Stopwatch since_announced_;
   std::uint64_t size_of_rows_ = 0;
   std::uint64_t size_done_ = 0;
-  std::uint64_t work_ = 0;                        // The turns so far have taken this work.
-  std::vector<Turn> turns_;                       // that run now
-  std::deque<search::SearchMemory::Loan> loans_;  // Each of those turns has one.
-  std::atomic<bool> has_failed_ = false;          // so that the search ends. Runs read it from their threads
+  std::uint64_t work_ = 0;                // The turns so far have taken this work.
+  std::vector<Turn> turns_;               // that run now
+  std::atomic<bool> has_failed_ = false;  // so that the search ends. Runs read it from their threads
 };
 
 }  // namespace

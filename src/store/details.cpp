@@ -88,7 +88,7 @@ struct Declared<metrics::ProgramResult> {
                                          store::detail("unjudged_steps", &T::unjudged_steps),
                                          store::detail("filter_error", &T::description_error),
                                          store::detail("healed", &T::healed),
-                                         store::detail("has_fallen", &T::has_fallen),
+                                         store::detail("has_fallen", &T::too_many_nodes_crashed),
                                          store::detail("bounds", &T::bounds)};
 };
 

@@ -11,7 +11,7 @@
 #include "base/units.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
-#include "harness/purpose.hpp"
+#include "harness/questions.hpp"
 #include "triage/shrink.hpp"
 
 namespace hearsay::triage {
@@ -95,8 +95,7 @@ class MilderRuns {
     std::optional<scenario::Scenario> scenario = variant_of(failing_, test);
     if (!scenario || runner_.interrupted()) return {};
     const Schedule& schedule = outcome_.programs.value().run_log->schedule;
-    scenario = harness::prepare(*std::move(scenario), {.purpose = scenario::Purpose::nearest_pass,
-                                                       .has_short_hangs = failure_.is_hang()});
+    scenario = harness::questions::nearest_pass(*std::move(scenario), failure_.is_hang());
     scenario->programs.keeps_run_log = true;
     scenario->programs.follows = schedule;
     runner::RunWatcher watch;

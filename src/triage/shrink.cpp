@@ -11,7 +11,7 @@
 #include "base/formatting.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
-#include "harness/purpose.hpp"
+#include "harness/questions.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "scenario/secrets.hpp"
@@ -27,22 +27,26 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   /// All arguments but `target` must outlive it.
   Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
        verdict::Failure target, const ShrinkPlan& plan)
-      : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {}
+      : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {
+    for (const std::string& signature : plan.hints.seen) limits_.seen[signature] = kToShowAgain;
+    limits_.seen[limits_.wanted] = plan.hints.to_show;
+  }
 
   /// Gives the candidates a short ending, unless the failure of this test case comes only after one.
   void shorten_endings(const testgen::TestCase& test, bool may_come_late) {
-    request_.ending = harness::RunEnding::brief;
-    if (may_come_late && run({test}).front() != Result::fails) request_.ending = harness::RunEnding::full;
+    limits_.ending = scenario::RunEnding::brief;
+    if (may_come_late && run({test}).front() != Result::fails) limits_.ending = scenario::RunEnding::full;
   }
 
   /// Takes back each pass of a threshold that a run with a full ending does not confirm.
   void confirm(std::vector<testgen::Threshold>& thresholds) {
-    if (std::exchange(request_.ending, harness::RunEnding::full) == harness::RunEnding::full) return;
+    if (std::exchange(limits_.ending, scenario::RunEnding::full) == scenario::RunEnding::full) return;
     std::vector<scenario::Scenario> scenarios;
     std::vector<std::pair<testgen::Threshold*, std::int64_t>> passes;
     for (testgen::Threshold& each : thresholds)
       if (each.passes) {
-        scenarios.push_back(harness::prepare(variant_of(original_, each.passing.value()).value(), request_));
+        scenarios.push_back(
+            harness::questions::candidate(variant_of(original_, each.passing.value()).value(), limits_));
         passes.emplace_back(&each, *std::exchange(each.passes, {}));
       }
     const auto take = [&](std::size_t i, const runner::Runs& run) {
@@ -79,12 +83,12 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   }
 
   /// Returns how to play the result. That run confirms a hang of a server on one node, and ends there.
-  harness::RunRequest request_for_result() const {
-    if (!target_.is_hang() || !original_.programs.server) return {scenario::Purpose::smallest};
-    return {.purpose = scenario::Purpose::smallest_hang,
-            .wanted = request_.wanted,
-            .hung_node = target_.finding.node,
-            .has_short_hangs = !plan_.hints.computes_long};
+  scenario::RunLimits limits_of_result() const {
+    if (!target_.is_hang() || !original_.programs.server) return {};
+    return {.has_short_hangs = !plan_.hints.computes_long,
+            .confirms_hang_of = target_.finding.node,
+            .ends_at_failure = true,
+            .wanted = limits_.wanted};
   }
 
   /// Returns the failure in the run of the result. That run tests the blame, which may change the kind.
@@ -115,7 +119,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
                                           const metrics::Outcome& outcome) const {
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
-      if (each.signature() == request_.wanted || (each.is_loss && target_.is_loss && target_.spec == nullptr))
+      if (each.signature() == limits_.wanted || (each.is_loss && target_.is_loss && target_.spec == nullptr))
         return each;
 
     return {};
@@ -128,7 +132,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     std::vector<std::size_t> indices;
     for (std::size_t i = 0; i < tests.size() && !is_spent(); ++i)
       if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
-        scenarios.push_back(harness::prepare(*std::move(valid), request_));
+        scenarios.push_back(harness::questions::candidate(*std::move(valid), limits_));
         indices.push_back(i);
       }
     std::vector<Result> results(tests.size(), Result::unknown);
@@ -143,7 +147,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
       if (outcome != nullptr) results[indices[i]] = judge(scenarios[i], *outcome);
       if (outcome != nullptr && outcome->programs) {
         const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenarios[i], *outcome);
-        note_others(tests[indices[i]], bugs, request_.wanted, results[indices[i]] == Result::fails);
+        note_others(tests[indices[i]], bugs, limits_.wanted, results[indices[i]] == Result::fails);
         for (const verdict::Failure& bug : bugs)
           if (plan_.notes != nullptr && results[indices[i]] != Result::fails)
             plan_.notes->without_target.insert(bug.signature());
@@ -181,12 +185,6 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     return answer->second = fails;
   }
 
-  std::optional<Duration> recall(const metrics::SearchHint& hint) override {
-    if (hint.of != metrics::SearchHint::Category::failure) return {};
-    if (hint.signature == request_.wanted) return plan_.hints.to_show;
-    return plan_.hints.seen.contains(hint.signature) ? std::optional(kToShowAgain) : std::nullopt;
-  }
-
   /// Whether versions are lost in another way than before. All losses share one signature, but not one
   /// advice.
   bool has_another_cause(const verdict::Failure& same) const {
@@ -220,10 +218,10 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   const scenario::Scenario& original_;
   verdict::Failure target_;
   const ShrinkPlan& plan_;
-  harness::RunRequest request_ = {
-      .purpose = scenario::Purpose::candidate,
-      .wanted = target_.signature(),
-      .has_short_hangs = plan_.hints.has_short_hangs || (target_.is_hang() && !plan_.hints.computes_long)};
+  scenario::RunLimits limits_ = {
+      .has_short_hangs = plan_.hints.has_short_hangs || (target_.is_hang() && !plan_.hints.computes_long),
+      .ends_at_failure = true,
+      .wanted = target_.signature()};
   std::map<NodeId, bool> calm_failures_;  // by the number of nodes
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
@@ -271,8 +269,7 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                    runner::Listener& listener, const ShrinkPlan& plan) {
   testgen::TestCase test = testgen::TestCase::of(scenario);
-  const scenario::Scenario first =
-      harness::prepare(variant_of(scenario, test).value(), {scenario::Purpose::original});
+  const scenario::Scenario first = harness::questions::original(variant_of(scenario, test).value());
   const metrics::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
   if (outcome.interrupted || (runner.interrupted() && !plan.undisturbed)) return {};
   const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
@@ -303,7 +300,7 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   };
   minimal.test = be_patient(minimal.test);
   const scenario::Scenario smallest =
-      harness::prepare(variant_of(scenario, minimal.test).value(), runs.request_for_result());
+      harness::questions::smallest(variant_of(scenario, minimal.test).value(), runs.limits_of_result());
   FailureTimeline timeline;
   runner::WithSink watch(&timeline);
   const runner::Runs played =

@@ -148,10 +148,8 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
     const std::vector<Finding>& findings = found.findings;
     const std::vector<Finding> without =
         Troubles{.lackers = std::vector<NodeId>(shows_without ? 1 : 0, 1)}.run(scenario).findings;
-    metrics::HintSource memory;
     const ControlResult control = {.has_run = true, .findings = without};
-    verify_causes(
-        scenario, memory, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
+    verify_causes(scenario, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
     EXPECT_EQ(findings.at(0).kind.name, shows_without ? without.at(0).kind.name : kForgetsAll.name);
     EXPECT_EQ(findings[0].blamed.empty(), shows_without);
     EXPECT_EQ(!findings[0].text.contains("nap"), shows_without);
@@ -169,9 +167,7 @@ TEST(Judge, AWarningKeepsItsCauseUnlessTheControlRunLosesTheSameVersion) {
   metrics::ProgramResult found;
   found.findings = {loss(1, {1}), loss(2, {1})};
   const ControlResult control = {.has_run = true, .findings = {loss(2, {}), loss(3, {})}};
-  metrics::HintSource memory;
-  verify_causes(
-      scenario, memory, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
+  verify_causes(scenario, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
   EXPECT_THAT(found.findings[0].blamed, ElementsAre(1));
   EXPECT_TRUE(found.findings[1].blamed.empty());
 }

@@ -1,4 +1,4 @@
-// How long a run in haste waits for its cluster, and what a short ending concludes.
+// How long a run with limits waits for its cluster, and what a short ending concludes.
 
 #include "checks/wait.hpp"
 
@@ -13,33 +13,16 @@
 namespace hearsay::checks {
 namespace {
 
-using metrics::SearchHint;
-using scenario::RunShortcuts;
+using scenario::RunLimits;
 
 constexpr Duration kQuietOfWait = 90 * kSecond;
 
-struct Remembering final : metrics::HintSource {
-  using Recall = std::function<std::optional<Duration>(const SearchHint&)>;
-  explicit Remembering(Recall its_answer) : answer(std::move(its_answer)) {}
-  std::optional<Duration> recall(const SearchHint& lesson) override { return answer(lesson); }
-  Recall answer;
-};
-
-/// A search that has seen each failure and each warning, or none.
-Remembering having_seen(bool has_seen_it) {
-  return Remembering([has_seen_it](const SearchHint& lesson) {
-    return has_seen_it && lesson.of != SearchHint::Category::slowness ? std::optional(20 * kSecond)
-                                                                      : std::nullopt;
-  });
-}
-
 /// Looks as a run does, until the wait is over. `lacking` says how many versions nodes lack after some time.
 /// A second takes 100 steps of work.
-std::pair<Duration, metrics::RecoveryWaits> waited(const RunShortcuts& haste,
+std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
                                                    const std::function<std::uint64_t(Duration)>& lacking,
-                                                   FindingStatus standing = FindingStatus::fails,
-                                                   Remembering memory = having_seen(false)) {
-  RecoveryWait wait(haste, memory, kQuietOfWait, 10 * kSecond);
+                                                   FindingStatus standing = FindingStatus::fails) {
+  RecoveryWait wait(limits, kQuietOfWait, 10 * kSecond);
   Duration time = 0;
   while (time < wait.quiet() && !wait.repeats() && !wait.is_right_for(RecoveryWait::kShortStretch)) {
     if (time += kSecond; !wait.is_due(time)) continue;
@@ -55,7 +38,7 @@ std::pair<Duration, metrics::RecoveryWaits> waited(const RunShortcuts& haste,
 
 std::uint64_t for_ever(Duration) { return 5; }
 
-RunShortcuts patient() { return {.is_in_search = true, .ends_at_failure = true, .patience = 80'000}; }
+RunLimits patient() { return {.is_patient = true, .ends_at_failure = true}; }
 
 TEST(Wait, GivesANewFailureFiveMinutes) {
   const auto [time, waits] = waited(patient(), for_ever);
@@ -65,16 +48,10 @@ TEST(Wait, GivesANewFailureFiveMinutes) {
 }
 
 TEST(Wait, GivesAProgramThatWasSlowThreeTimesAsLongAsItNeeded) {
-  const Remembering memory([](const SearchHint& lesson) -> std::optional<Duration> {
-    if (lesson.of != SearchHint::Category::slowness || lesson.beyond > 2 * kMinute) return {};
-    return lesson.beyond == 0 ? 2 * kMinute : 14 * kMinute;
-  });
-  EXPECT_FALSE(waited(
-                   patient(), [](Duration time) { return time < 15 * kMinute ? 1U : 0U; },
-                   FindingStatus::fails, memory)
-                   .second.outlasted);
-  EXPECT_EQ(waited(patient(), for_ever, FindingStatus::fails, memory).second.outlasted.value().quiet,
-            42 * kMinute);
+  RunLimits limits = patient();
+  limits.longest_wait = 14 * kMinute;
+  EXPECT_FALSE(waited(limits, [](Duration time) { return time < 15 * kMinute ? 1U : 0U; }).second.outlasted);
+  EXPECT_EQ(waited(limits, for_ever).second.outlasted.value().quiet, 42 * kMinute);
 }
 
 TEST(Wait, EndsWithTheQuietTimeWithoutPatienceOrForAKnownFailure) {
@@ -94,7 +71,9 @@ TEST(Wait, GoesOnWhileThatShowsProgressAndSaysHowLongItTook) {
 }
 
 TEST(Wait, EndsOnceAFailureThatWasSeenHasLastedLongEnough) {
-  EXPECT_THAT(waited(patient(), for_ever, FindingStatus::fails, having_seen(true)).first,
+  RunLimits limits = patient();
+  limits.seen["lacks"] = 20 * kSecond;
+  EXPECT_THAT(waited(limits, for_ever).first,
               ::testing::AllOf(::testing::Gt(20 * kSecond), ::testing::Lt(25 * kSecond)));
 }
 
@@ -113,11 +92,11 @@ Written& with_a_loss(Written& run) {
   return run;
 }
 
-scenario::Scenario of_best_effort(RunShortcuts haste) {
+scenario::Scenario of_best_effort(RunLimits limits) {
   scenario::Scenario scenario = written_server();
   scenario.expectations.push_back(scenario::expectation_that("missing == 0", {}, {}, metric_specs()));
   scenario.expectations[0].severity = scenario::Severity::warn;
-  scenario.programs.shortcuts = std::move(haste);
+  scenario.programs.limits = std::move(limits);
   return scenario;
 }
 
@@ -133,12 +112,13 @@ TEST(AShortEnding, NeitherWarnsOfALossNorCountsIt) {
 }
 
 TEST(AShortEnding, WaitsOnlyForAWarningThatTheSearchHasNotHad) {
+  Written full(of_best_effort({}));
+  const std::set<std::string> concluded = with_a_loss(full).end().concluded;
   for (const bool has_had_it : {false, true}) {
-    RunShortcuts haste = patient();
-    Remembering memory = having_seen(has_had_it);
-    haste.waits_for_news = true;
-    Written run(of_best_effort(haste));
-    EXPECT_EQ(with_a_loss(run).checks().needs_full_ending(memory), !has_had_it);
+    RunLimits limits = {.ending = scenario::RunEnding::brief_unless_news};
+    if (has_had_it) limits.concluded = concluded;
+    Written run(of_best_effort(limits));
+    EXPECT_EQ(with_a_loss(run).checks().needs_full_ending(), !has_had_it);
   }
 }
 
@@ -146,14 +126,9 @@ TEST(ASearch, TestsAnExcuseOnceForEachSignature) {
   std::set<std::string> upheld;
   for (const int second_runs : {1, 0}) {
     scenario::Scenario scenario = written_server();
-    scenario.programs.shortcuts.reuses_answers = true;
+    scenario.programs.limits.upheld = upheld;
     scenario.faults.emplace_back().name = "damage";
     Written run(scenario);
-    run.memory = std::make_shared<Remembering>([&](const SearchHint& lesson) {
-      return lesson.of == SearchHint::Category::excuse && upheld.contains(lesson.signature)
-                 ? std::optional<Duration>(0)
-                 : std::nullopt;
-    });
     run.add(history::Message{
         .at = kSecond, .from = 0, .to = 2, .what = history::Message::Type::delivered, .damaged_by = 1});
     const metrics::ProgramResult found = with_a_loss(run).end();

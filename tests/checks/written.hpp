@@ -92,7 +92,7 @@ class Written {
     const ControlResult control = {.has_run = true, .findings = without};
     const ControlResult clean = {.has_run = true};
     apply_excuses(
-        scenario_, *memory, history_.excuses().all(),
+        scenario_, history_.excuses().all(),
         [&](const auto& excuses) -> const ControlResult& {
           ++second_runs;
           return true_cause && std::ranges::contains(excuses, *true_cause, &history::Excuse::cause) ? clean
@@ -110,7 +110,6 @@ class Written {
 
   int second_runs = 0;
   std::optional<history::Excuse::Cause> true_cause;  ///< A run without it has no findings.
-  std::shared_ptr<metrics::HintSource> memory = std::make_shared<metrics::HintSource>();
 
  private:
   scenario::Scenario scenario_;

@@ -6,7 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/second_runs.hpp"
+#include "harness/answers.hpp"
+#include "harness/questions.hpp"
 #include "runner/load.hpp"
 
 namespace hearsay::harness {
@@ -24,7 +25,7 @@ fault = [{ name = "off", kind = "power-off", nodes = 1, at = "1s", restart_after
          { name = "noise", kind = "corrupt", probability = 1, at = "9s", for = "3s" }])",
                                                       "it.toml", {});
   std::vector<scenario::Scenario> started_;
-  SecondRuns runs_ = SecondRuns(first_, [this](const scenario::Scenario& scenario) {
+  Answers answers_ = Answers([this](const scenario::Scenario& scenario) {
     started_.push_back(scenario);
     OneRun made;
     made.outcome.programs.emplace();
@@ -33,8 +34,7 @@ fault = [{ name = "off", kind = "power-off", nodes = 1, at = "1s", restart_after
 };
 
 TEST_F(ControlScenarios, AYardstickHasTheSameLinksSizeLoadAndAge) {
-  runs_.fault_free(4, true, 100 * kSecond);
-  const scenario::Scenario& calm = started_.at(0);
+  const scenario::Scenario calm = questions::calm_traffic(first_, 4, true, 100 * kSecond);
   EXPECT_THAT(calm.faults, ::testing::IsEmpty());
   EXPECT_EQ(calm.network.latency.value().low, 170 * kMillisecond);
   EXPECT_EQ(calm.cluster.nodes, 4U);
@@ -44,7 +44,8 @@ TEST_F(ControlScenarios, AYardstickHasTheSameLinksSizeLoadAndAge) {
 }
 
 TEST_F(ControlScenarios, ALossOfPowerKeepsItsFilesAndTheOtherFaultsStay) {
-  runs_.without(std::vector<history::Excuse>{{history::Excuse::Cause::lost_data, {1}, 1, "", 3 * kSecond}});
+  answers_.without_excuses(
+      first_, std::vector<history::Excuse>{{history::Excuse::Cause::lost_data, {1}, 1, "", 3 * kSecond}});
   const scenario::Scenario& control = started_.at(0);
   EXPECT_EQ(control.seed, 7U);
   ASSERT_THAT(scenario::names(control.faults), ::testing::ElementsAre("off", "noise"));

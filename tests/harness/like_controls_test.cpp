@@ -4,7 +4,8 @@
 
 #include <vector>
 
-#include "harness/second_runs.hpp"
+#include "harness/answers.hpp"
+#include "harness/questions.hpp"
 #include "runner/load.hpp"
 #include "workload/generator.hpp"
 
@@ -17,7 +18,7 @@ class LikeControls : public ::testing::Test {
   RunOnce script() {
     return [this](const scenario::Scenario& scenario) {
       started_.push_back(scenario);
-      OneRun made = {.writers = workload::clients_of(scenario)};
+      OneRun made = {.measured = {.writers = workload::clients_of(scenario)}};
       made.outcome.programs.emplace();
       return made;
     };
@@ -38,23 +39,24 @@ read = { run = "get", match = '(.+)', every = "1s" })",
 };
 
 TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
-  SecondRuns runs(first_, script());
-  runs.without(std::vector<history::Excuse>{{history::Excuse::Cause::damage, {1}, {}, "", 0}});
-  runs.writes(kMinute);
+  Answers answers(script());
+  answers.without_excuses(first_,
+                          std::vector<history::Excuse>{{history::Excuse::Cause::damage, {1}, {}, "", 0}});
+  answers.to(questions::calm_writes(first_, kMinute));
   ASSERT_EQ(started_.size(), 2U);
   for (const scenario::Scenario& control : started_)
     EXPECT_EQ(workload::idle_time(control), workload::idle_time(first_));
 }
 
 TEST_F(LikeControls, TheAgeOfAYardstickIncludesTheIdleTime) {
-  SecondRuns(first_, script()).fault_free(3, true, 100 * kSecond);
-  EXPECT_GE(started_.at(0).run.length, workload::idle_time(first_) + 100 * kSecond);
+  EXPECT_GE(questions::calm_traffic(first_, 3, true, 100 * kSecond).run.length,
+            workload::idle_time(first_) + 100 * kSecond);
 }
 
 TEST_F(LikeControls, RunsWithOtherClientsDoNotShareTheirWriters) {
   for (const NodeId clients : {1U, 3U}) {
     first_.clients.count = clients;
-    EXPECT_EQ(SecondRuns(first_, script()).writers(), clients);
+    EXPECT_EQ(Answers(script()).to(questions::calm_writers(first_)).measured.writers, clients);
   }
 }
 

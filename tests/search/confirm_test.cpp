@@ -12,7 +12,7 @@
 #include "checks/judging/excusing.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/wait.hpp"
-#include "harness/second_runs.hpp"
+#include "harness/answers.hpp"
 #include "runner/load.hpp"
 #include "tests/support/scripted_runner.hpp"
 
@@ -25,7 +25,7 @@ struct RepairingServer {
   Duration repair;
   Duration gives_up_after = kNever;  // It never repairs a partition of this length.
 
-  metrics::Outcome operator()(const scenario::Scenario& scenario, metrics::HintSource& memory) const {
+  metrics::Outcome operator()(const scenario::Scenario& scenario) const {
     Duration right_after = 0;
     std::vector<history::Excuse> excuses;
     for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
@@ -45,7 +45,7 @@ struct RepairingServer {
                                    .scope = {{metrics::Symptom::lack}}};
     checks::OpenProblems open;
     if (excuses.empty()) open.failures = checks::judge(scenario, std::vector{lack}).all;
-    checks::RecoveryWait wait(scenario.programs.shortcuts, memory, scenario.clients.quiet.value(), kMinute);
+    checks::RecoveryWait wait(scenario.programs.limits, scenario.clients.quiet.value(), kMinute);
     Duration waited = 0;
     while (waited < wait.quiet()) {
       waited = std::min(waited + 5 * kSecond, wait.quiet());
@@ -57,12 +57,11 @@ struct RepairingServer {
     metrics::ProgramResult& found = outcome.programs.value();
     wait.report(found.waits);
     if (waited < right_after) found.findings.push_back(lack);
-    harness::SecondRuns second_runs(scenario, [&](const scenario::Scenario& control) {
-      return harness::OneRun{(*this)(control, memory)};
-    });
-    checks::apply_excuses(scenario, memory, excuses,
-                          std::bind_front(&harness::SecondRuns::without, &second_runs), found);
-    second_runs.report(found);
+    harness::Answers answers(
+        [&](const scenario::Scenario& control) { return harness::OneRun{(*this)(control)}; });
+    checks::apply_excuses(scenario, excuses,
+                          std::bind_front(&harness::Answers::without_excuses, &answers, scenario), found);
+    answers.report(found);
     found.lacking = found.count_of("missing");
     found.measure("missing").add(static_cast<std::int64_t>(found.lacking));
     return outcome;
@@ -91,12 +90,15 @@ class Confirming : public ::testing::Test {
 
   /// Runs the tests in one search.
   std::vector<Confirmation> confirmed(const RepairingServer& server, const std::vector<search::Test>& rows,
-                                      Purpose purpose = Purpose::fixed_test) const {
+                                      bool are_generated = false) const {
     ScriptedRunner runner(server);
     Confirmer confirmer(runner, subject_, runner::nobody(), true);
     std::vector<Confirmation> all;
-    for (const search::Test& row : rows) {
-      all.push_back(confirmer.test(row, purpose).value());
+    for (search::Test row : rows) {
+      if (are_generated) row.name = kSearch;
+      all.push_back(
+          confirmer.test(row, are_generated ? std::optional(scenario::RunEnding::full) : std::nullopt)
+              .value());
       for (const verdict::Failure& bug : all.back().result.bugs) confirmer.remember(bug);
     }
     return all;
@@ -120,9 +122,8 @@ TEST_F(Confirming, PlainRunOfTheSavedScenarioGivesTheSameResult) {
   for (int count = 0; count < kServers; ++count) {
     const RepairingServer server = {seconds_up_to(300), seconds_up_to(60)};
     for (const Confirmation& run : confirmed(server, some_tests())) {
-      metrics::HintSource none;
       const scenario::Scenario saved = runner::load_text(toml_of(run.test, subject_), "saved", {});
-      const metrics::Outcome plain = server(saved, none);
+      const metrics::Outcome plain = server(saved);
       EXPECT_EQ(signatures_in(plain), signatures_in(run.result.outcome)) << toml_of(run.test, subject_);
       EXPECT_EQ(checks::judge(saved, plain).has_new_failure(), run.end == Confirmation::End::fails);
       seen.insert(signatures_in(plain));
@@ -147,8 +148,8 @@ TEST_F(Confirming, AFixedTestHasTheSameResultAloneAsAfterOthers) {
 TEST_F(Confirming, ACorrectServerMayTakeFiveMinutesToRepair) {
   for (int count = 0; count < kServers; ++count) {
     const RepairingServer server = {count == 0 ? 5 * kMinute : seconds_up_to(300)};
-    for (const Purpose purpose : {Purpose::fixed_test, Purpose::generated})
-      for (const Confirmation& run : confirmed(server, some_tests(), purpose))
+    for (const bool are_generated : {false, true})
+      for (const Confirmation& run : confirmed(server, some_tests(), are_generated))
         EXPECT_FALSE(run.result.fails()) << server.repair / kSecond << " s\n" << toml_of(run.test, subject_);
   }
 }

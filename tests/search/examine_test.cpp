@@ -28,7 +28,7 @@ class AfterAFailure : public Searching {
   static bool has(const Scenario& scenario, const char* kind) {
     return std::ranges::contains(scenario.faults, kind, &scenario::Fault::kind);
   }
-  static bool is_candidate(const Scenario& scenario) { return !scenario.programs.shortcuts.wanted.empty(); }
+  static bool is_candidate(const Scenario& scenario) { return !scenario.programs.limits.wanted.empty(); }
 
   static void crash(Outcome& outcome, const char* mark, const char* kind = "crash") {
     add_finding(outcome, "crashes",
@@ -88,7 +88,7 @@ TEST_F(AfterAFailure, ShrinkingLeavesTheTestsTheirShare) {
     return outcome;
   });
   const auto second = std::ranges::find_if(started_, [&](const Scenario& each) {
-    return each.programs.shortcuts.wanted == searched.failures.at(1).bug.name;
+    return each.programs.limits.wanted == searched.failures.at(1).bug.name;
   });
   EXPECT_GT(second, std::ranges::find(started_, "flapping", &Scenario::name));
   for (const std::size_t i : {0U, 1U}) {
@@ -167,7 +167,7 @@ TEST_F(AfterAFailure, ALongComputationIsNoHang) {
   });
   EXPECT_THAT(failures_in(searched), ::testing::IsEmpty());
   EXPECT_EQ(searched.rounds(), 12U);
-  EXPECT_FALSE(started_.back().programs.shortcuts.has_short_hangs);
+  EXPECT_FALSE(started_.back().programs.limits.has_short_hangs);
 }
 
 TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
@@ -175,7 +175,7 @@ TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
     Outcome outcome = outcome_with(scenario, scenario.name == kSearch && !scenario.faults.empty() ? 1 : 0);
     for (metrics::Finding& finding : outcome.programs->findings) {
       finding.text = "a fault took it";
-      finding.has_untested_blame = scenario.programs.shortcuts.defers_blame;
+      finding.has_untested_blame = scenario.programs.limits.asks < scenario::Asks::causes;
     }
     return outcome;
   });
@@ -284,7 +284,7 @@ TEST_F(OneBug, AfterAShortRoundOnlyACrashNeedsNoConfirmation) {
   plan_.rounds = 1;
   const Searched searched = tried([&](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (scenario.programs.purpose != scenario::Purpose::generated) return outcome;
+    if (scenario.programs.limits.name != "generated") return outcome;
     outcome.programs->waits.has_short_round = true;
     add_split(outcome, 0, 1, "left");
     add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash"}, .node = 2});

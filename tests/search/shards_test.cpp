@@ -140,7 +140,7 @@ TEST_F(SplitSearch, IsNoPassIfAKnownCrashLeavesNoClusterInAnyRun) {
       tried([](const scenario::Scenario& scenario) {
         metrics::Outcome outcome = outcome_with(scenario);
         add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash", ""}, .mark = "old"});
-        outcome.programs.value().has_fallen = true;
+        outcome.programs.value().too_many_nodes_crashed = true;
         return outcome;
       }).summary;
   EXPECT_EQ(summary.verdict, verdict::Verdict::inconclusive);

@@ -107,8 +107,7 @@ TEST_F(TrueConclusions, TheWaitOfAControlRunIsNoRecovery_ButTheSavedScenarioHasI
     return outcome;
   });
   Confirmer confirmer(runner, plan_.program, runner::nobody(), true);
-  const Confirmation run =
-      confirmer.test(test_named("empty folder", plan_.program, 1), Purpose::fixed_test).value();
+  const Confirmation run = confirmer.test(test_named("empty folder", plan_.program, 1)).value();
   EXPECT_EQ(run.end, Confirmation::End::passes);
   EXPECT_FALSE(run.waited);
   EXPECT_EQ(run.test.quiet(), 4 * kMinute);

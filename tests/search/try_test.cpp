@@ -349,13 +349,14 @@ TEST_F(Try, ConfirmsAFailureOfAShortEndingWithAFullOne) {
   plan_ = {.program = a_server(), .rounds = 10};
   const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    outcome.programs->waits.is_short = scenario.programs.shortcuts.ends_once_settled;
+    outcome.programs->waits.is_short = scenario.programs.limits.ending != scenario::RunEnding::full;
     if (outcome.programs->waits.is_short)
       add_finding(outcome, "crashes", {.text = "too soon", .kind = {"crash", ""}});
     return outcome;
   });
-  EXPECT_TRUE(std::ranges::any_of(
-      started_, [](const Scenario& each) { return each.programs.shortcuts.ends_once_settled; }));
+  EXPECT_TRUE(std::ranges::any_of(started_, [](const Scenario& each) {
+    return each.programs.limits.ending != scenario::RunEnding::full;
+  }));
   EXPECT_THAT(trial.failures, IsEmpty());
 }
 

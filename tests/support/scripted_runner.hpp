@@ -18,15 +18,7 @@ class ScriptedRunner final : public runner::Runner {
  public:
   using Script = std::function<metrics::Outcome(const scenario::Scenario& scenario)>;
 
-  /// This script may recall the hints of a search.
-  using LearningScript =
-      std::function<metrics::Outcome(const scenario::Scenario& scenario, metrics::HintSource& memory)>;
-
-  explicit ScriptedRunner(LearningScript script) : script_(std::move(script)) {}
-  explicit ScriptedRunner(Script script)
-      : script_([own = std::move(script)](const scenario::Scenario& scenario, metrics::HintSource&) {
-          return own(scenario);
-        }) {}
+  explicit ScriptedRunner(Script script) : script_(std::move(script)) {}
 
   runner::Runs run(const runner::Job& job, runner::RunWatcher& watch) override {
     if (interrupted()) return {};
@@ -52,15 +44,15 @@ class ScriptedRunner final : public runner::Runner {
 
  private:
   runner::Run one_run() {
-    return [this](const scenario::Scenario& scenario, engine::Observer& observer) {
+    return [this](const scenario::Scenario& scenario, engine::Observer&) {
       started.push_back(scenario);
-      metrics::Outcome outcome = script_(scenario, observer);
+      metrics::Outcome outcome = script_(scenario);
       outcome.run_values = verdict::run_values_of(scenario, outcome);
       return outcome;
     };
   }
 
-  LearningScript script_;
+  Script script_;
 };
 
 /// Adds a finding, and counts it.

@@ -159,16 +159,15 @@ void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> e
   }
 }
 
-std::string hint_of(const Finding& finding, std::span<const Excuse> excuses) {
+std::string question_on(const Finding& finding, std::span<const Excuse> excuses) {
   const std::vector<const Excuse*> used = excuses_for(finding, excuses);
   return used.empty() ? stem_of(finding)
                       : fmt::format("{} {} {}", static_cast<int>(used.front()->cause), used.front()->mark,
                                     stem_of(finding));
 }
 
-void apply_excuses(const scenario::Scenario& scenario, metrics::HintSource& memory,
-                   std::span<const Excuse> excuses, const RunWithout& run_without,
-                   metrics::ProgramResult& found) {
+void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
+                   const RunWithout& run_without, metrics::ProgramResult& found) {
   if (excuses.empty()) return;
   std::set<std::string_view> failing;  // the metrics that would fail without any excuse
   for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all)
@@ -184,23 +183,16 @@ void apply_excuses(const scenario::Scenario& scenario, metrics::HintSource& memo
       return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);
     });
     if (excuses_for(finding, valid).empty() || !is_mistake(finding)) continue;
-    const scenario::RunShortcuts& shortcuts = scenario.programs.shortcuts;
-    const metrics::SearchHint hint = {metrics::SearchHint::Category::excuse, hint_of(finding, valid)};
+    const scenario::RunLimits& limits = scenario.programs.limits;
     const bool would_fail = failing.contains(finding.metric);
-    if ((would_fail ? shortcuts.ends_at_failure && hint_on(finding, memory) : shortcuts.reuses_answers) &&
-        memory.recall({metrics::SearchHint::Category::no_excuse, hint.signature}))
-      continue;
-    const bool is_tested = shortcuts.wanted.empty() ? !(shortcuts.reuses_answers && memory.recall(hint))
-                                                    : has_signature(finding, shortcuts.wanted);
+    const bool is_tested = limits.wanted.empty() ? !limits.upheld.contains(question_on(finding, valid))
+                                                 : has_signature(finding, limits.wanted);
     using Answer = ControlResult::Answer;
     const Answer answer = is_tested ? run_without(valid).answer_on(finding) : Answer::unknown;
-    if (answer == Answer::same_failure) {
-      found.refuted.insert(hint.signature);
-      continue;
-    }
+    if (answer == Answer::same_failure) continue;
     if (answer == Answer::failure_gone) {
       valid = without_needless_causes(finding, std::move(valid), run_without);
-      found.upheld.insert(hint_of(finding, valid));
+      found.upheld.insert(question_on(finding, valid));
     }
     // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
     if (would_fail || !is_tested || answer == Answer::failure_gone)

@@ -8,7 +8,6 @@
 
 #include "checks/judging/same_failure.hpp"
 #include "history/excuses.hpp"
-#include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
@@ -22,18 +21,16 @@ std::vector<const history::Excuse*> excuses_for(const metrics::Finding& finding,
 void limit_repairs(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
                    std::span<metrics::Finding> findings);
 
-/// Names a finding for a metrics::SearchHint: by its signature, and by the kind of the likeliest excuse that
+/// Names a finding for scenario::RunLimits: by its signature, and by the kind of the likeliest excuse that
 /// explains it.
-std::string hint_of(const metrics::Finding& finding, std::span<const history::Excuse> excuses);
+std::string question_on(const metrics::Finding& finding, std::span<const history::Excuse> excuses);
 
 /// Runs the same seed without these excuses.
 using RunWithout = std::function<const ControlResult&(std::span<const history::Excuse> excuses)>;
 
 /// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it.
-/// Generated runs ask once for each signature and kind of excuse, and the minimizer only for the failure that
-/// it wants.
-void apply_excuses(const scenario::Scenario& scenario, metrics::HintSource& memory,
-                   std::span<const history::Excuse> excuses, const RunWithout& run_without,
-                   metrics::ProgramResult& found);
+/// It tests no excuse that the limits uphold. If they want one failure, it asks only about that.
+void apply_excuses(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
+                   const RunWithout& run_without, metrics::ProgramResult& found);
 
 }  // namespace hearsay::checks

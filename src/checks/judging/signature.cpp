@@ -102,10 +102,6 @@ std::string signature_of(const metrics::Finding& finding) {
   return signature;
 }
 
-std::optional<Duration> hint_on(const metrics::Finding& finding, metrics::HintSource& memory) {
-  return memory.recall({metrics::SearchHint::Category::failure, signature_of(finding)});
-}
-
 bool names_only_a_symptom(const metrics::Finding& finding) {
   return !finding.frame && finding.metric != kReports && finding.metric != kForbidden &&
          finding.metric != kViolations;

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "metrics/outcome.hpp"
-#include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
@@ -24,9 +23,6 @@ std::string stem_of(const metrics::Finding& finding);
 
 /// It stands between the stem of a signature and its frame.
 inline constexpr std::string_view kBeforeFrame = " in ";
-
-/// If an earlier run of the search has shown this bug: how long it must last to count again.
-std::optional<Duration> hint_on(const metrics::Finding& finding, metrics::HintSource& memory);
 
 /// Whether the signature of the finding names only a symptom, which other bugs may share.
 bool names_only_a_symptom(const metrics::Finding& finding);

@@ -54,6 +54,15 @@ bool verify_warnings(const Finding& first, const std::set<FaultId>& all, const R
   return stay;
 }
 
+/// No finding with this symptom names its cause any more.
+void leave_untested(const Finding& first, std::vector<Finding>& findings) {
+  for (Finding& finding : findings)
+    if (is_same_symptom(finding, first) && !finding.blamed.empty()) {
+      finding.has_untested_blame = true;
+      finding.text = symptom_in_words(finding);
+    }
+}
+
 /// Verifies one failure. The findings of the run with fewer faults may name other faults. Those are tested
 /// next, all in one run, if the run `tests_blame`.
 void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tests_blame,
@@ -61,11 +70,7 @@ void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tes
   const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
   if (without != nullptr && without->mark != failure.mark) without = nullptr;
   std::set<FaultId> innocent = without == nullptr ? std::set<FaultId>() : all;
-  if (!tests_blame && without == nullptr) {
-    for (Finding& finding : findings)
-      finding.has_untested_blame |= is_same_symptom(finding, failure) && !finding.blamed.empty();
-    return;
-  }
+  if (!tests_blame && without == nullptr) return leave_untested(failure, findings);
   for (std::set<FaultId> named = failure.blamed; !std::ranges::includes(innocent, named);) {
     named.insert_range(innocent);
     const ControlResult& control = run_without(named);
@@ -88,34 +93,31 @@ void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tes
 
 }  // namespace
 
-void verify_causes(const scenario::Scenario& scenario, metrics::HintSource& memory,
-                   const RunWithoutFaults& run_without, metrics::ProgramResult& found) {
+void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
+                   metrics::ProgramResult& found) {
   std::set<FaultId> all;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<FaultId>(i + 1));
-  const scenario::RunShortcuts& shortcuts = scenario.programs.shortcuts;
-  // The test may give a failure another kind. Only the signature of a loss does not have
-  // the kind.
-  const auto tests_blame = [&](const JudgedFinding& judged_finding) {
-    return !shortcuts.defers_blame || !judged_finding.spec->is_loss;
-  };
+  const scenario::RunLimits& limits = scenario.programs.limits;
   std::set<std::string> verified;
   for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all) {
     const Finding& finding = judged_finding.finding;
-    const metrics::SearchHint hint = {metrics::SearchHint::Category::excuse, stem_of(finding)};
-    if (judged_finding.status <= FindingStatus::known) {
-      if (!(shortcuts.ends_at_failure && hint_on(finding, memory)) && verified.insert(hint.signature).second)
-        verify_cause(finding, all, tests_blame(judged_finding), run_without, found.findings);
+    if (!limits.wanted.empty() && !has_signature(finding, limits.wanted)) continue;
+    const std::string stem = stem_of(finding);
+    // The test may give a failure another kind. Only the signature of a loss does not have the kind.
+    const bool is_failure = judged_finding.status <= FindingStatus::known;
+    const bool tests_blame = !judged_finding.spec->is_loss ||
+                             limits.asks >= (is_failure ? scenario::Asks::causes : scenario::Asks::all);
+    if (is_failure) {
+      if (!limits.seen.contains(signature_of(finding)) && verified.insert(stem).second)
+        verify_cause(finding, all, tests_blame, run_without, found.findings);
     } else if (judged_finding.status == FindingStatus::warns && !finding.excused && !finding.blamed.empty() &&
-               !(shortcuts.only_counts_losses && judged_finding.spec->is_loss) &&
-               verified.insert(hint.signature).second && !(shortcuts.reuses_answers && memory.recall(hint)) &&
-               verify_warnings(finding, all, run_without, found.findings)) {
-      found.upheld.insert(hint.signature);
+               verified.insert(stem).second) {
+      if (!tests_blame)
+        leave_untested(finding, found.findings);
+      else if (!limits.upheld.contains(stem) && verify_warnings(finding, all, run_without, found.findings))
+        found.upheld.insert(stem);
     }
   }
-  // No later run tests the blame in a row of a comparison, so its text names no cause.
-  if (scenario.programs.purpose == scenario::Purpose::row)
-    for (Finding& finding : found.findings)
-      if (finding.has_untested_blame) finding.text = symptom_in_words(finding);
 }
 
 }  // namespace hearsay::checks

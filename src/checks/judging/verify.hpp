@@ -7,7 +7,6 @@
 
 #include "checks/judging/same_failure.hpp"
 #include "metrics/outcome.hpp"
-#include "metrics/search_hint.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
@@ -16,9 +15,10 @@ namespace hearsay::checks {
 using RunWithoutFaults = std::function<const ControlResult&(const std::set<FaultId>& faults)>;
 
 /// Tests whether each failure and warning needs the faults that it names, and whether a symptom needs any. If
-/// not, the finding gets the kind, the advice and the words of the one in the run without them. A generated
-/// run tests no failure that the search has seen, and no warning whose cause has held before.
-void verify_causes(const scenario::Scenario& scenario, metrics::HintSource& memory,
-                   const RunWithoutFaults& run_without, metrics::ProgramResult& found);
+/// not, the finding gets the kind, the advice and the words of the one in the run without them. It tests
+/// no failure that the limits have seen, and no warning whose cause they uphold. If they want one failure, it
+/// tests no other.
+void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
+                   metrics::ProgramResult& found);
 
 }  // namespace hearsay::checks

@@ -22,7 +22,6 @@
 #include "cli/runs/rows.hpp"
 #include "compare/compare.hpp"
 #include "compare/compared_runs.hpp"
-#include "harness/purpose.hpp"
 #include "host/used_files.hpp"
 #include "regression/unpaired_test.hpp"
 #include "report/compare/comparison.hpp"
@@ -128,7 +127,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     if (options.rows.gate)
       added[i] = compare::watch_traffic(variants[i].scenario);
     else
-      variants[i].scenario = harness::prepare(std::move(variants[i].scenario), {scenario::Purpose::row});
+      variants[i].scenario.programs.limits = {.name = "row", .asks = scenario::Asks::signatures};
     if (!options.against.empty()) compare::vary_ages(variants[i].scenario, added[i]);
   }
   std::vector<runner::Runs> all = run_variants(variants, reference, options);

@@ -17,7 +17,6 @@
 #include "cli/print.hpp"
 #include "cli/runs/added_runs.hpp"
 #include "cli/runs/suite_evidence.hpp"
-#include "harness/purpose.hpp"
 #include "report/layout.hpp"
 #include "report/notes_text.hpp"
 #include "report/report.hpp"
@@ -185,10 +184,11 @@ class Suite {
   /// The runs of one scenario, merged.
   runner::Runs measure_all(const scenario::Scenario& scenario, runner::RunWatcher& watch) {
     const bool is_exact = lies_in_own_folder(scenario.file) || scenario::is_regression_test(scenario);
-    runner::Job job = {.scenario = harness::prepare(scenario, {.trusts_workload = !is_exact}),
+    runner::Job job = {.scenario = scenario,
                        .runs = options_.repeat_of(scenario).value_or(1),
                        .with_events = options_.outputs.has_trace() || options_.check_determinism,
                        .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};
+    job.scenario.programs.limits.trusts_workload = !is_exact;
     added_.allow(index_of(scenario), job, plan_);
     spreading_.clear();
     runner::Runs merged = runner_.run(job, watch);

@@ -7,7 +7,6 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "metrics/event.hpp"
-#include "metrics/search_hint.hpp"
 
 namespace hearsay::engine {
 
@@ -28,9 +27,11 @@ struct Progress {
   Stage stage = Stage::none;
 };
 
-/// Watches a run, and may end it. All calls come on the thread of the run, except `recall`.
-class Observer : public metrics::HintSource {
+/// Watches a run, and may end it. All calls come on the thread of the run.
+class Observer {
  public:
+  virtual ~Observer() = default;
+
   /// All nodes are ready. In worlds with ports, node i listens on ports[i].
   virtual void ready(const std::vector<std::uint16_t>& /*ports*/) {}
 

@@ -287,7 +287,7 @@ std::string identity_of_run(const scenario::Scenario& scenario) {
   if (const scenario::Member* faults = scenario.written ? scenario.written->find("fault") : nullptr;
       faults != nullptr && !scenario.faults.empty())
     text += scenario::toml_lines({{*faults}});
-  if (programs.is_second_run && programs.traced.empty())
+  if (programs.limits.asks == scenario::Asks::least && programs.traced.empty())
     text += " again";  // the first run may still have its folder
   return text;
 }

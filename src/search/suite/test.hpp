@@ -125,7 +125,7 @@ struct TestResult {
   bool has_judged_versions() const;
 
   /// Whether the run is judged, and most of its nodes were still there for that.
-  bool has_judged_a_cluster() const { return is_judged() && !found().has_fallen; }
+  bool has_judged_a_cluster() const { return is_judged() && !found().too_many_nodes_crashed; }
 
   /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
   bool lacks_verdict() const;

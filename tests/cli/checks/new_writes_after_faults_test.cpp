@@ -5,7 +5,6 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "harness/purpose.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "runner/runner.hpp"
@@ -50,14 +49,13 @@ TEST_F(WritesAfterFaults, OneThatArrivesDoesNotStandForTheNext) {
 }
 
 TEST_F(WritesAfterFaults, AShortEndingOfASearchStillSeesARefusal) {
-  const scenario::Scenario refusing =
+  scenario::Scenario refusing =
       runner::load_text("publish = { versions = 2, interval = '100ms' }\n" + server("sulks", kFromLog) +
                             fault("cut", "partition", "between = [0, '*']\nat = '1s'\nfor = '5s'"),
                         "it.toml", {"clients.quiet=90s"});
   runner::LocalRunner local(1);
-  const metrics::Outcome outcome = runner::run_once(
-      local, harness::prepare(
-                 refusing, {.purpose = scenario::Purpose::generated, .ending = harness::RunEnding::brief}));
+  refusing.programs.limits = {.ending = scenario::RunEnding::brief, .ends_at_failure = true};
+  const metrics::Outcome outcome = runner::run_once(local, refusing);
   EXPECT_TRUE(outcome.programs.value().waits.is_short);
   EXPECT_GT(outcome.programs.value().count_of("read_only"), 0U);
 }

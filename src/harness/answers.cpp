@@ -1,0 +1,119 @@
+#include "harness/answers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <mutex>
+#include <ranges>
+#include <string>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "faults/kinds.hpp"
+#include "harness/questions.hpp"
+#include "scenario/key_role.hpp"
+#include "scenario/keys.hpp"
+#include "workload/generator.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+using scenario::Scenario;
+using scenario::Yardstick;
+
+/// All that a yardstick with a fixed seed depends on.
+std::string identity_of(Scenario fault_free) {
+  std::string text =
+      fmt::format("{} {} {} {} {} {} {} {} {}\n", fault_free.programs.limits.name,
+                  fault_free.programs.workload, static_cast<int>(fault_free.cluster.commit),
+                  fault_free.run.length, fault_free.cluster.nodes, fault_free.publish.versions,
+                  fault_free.publish.interval, fault_free.publish.keys, workload::clients_of(fault_free));
+  text += fmt::format("{}\n", fault_free.programs.unused_numbers);
+  for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
+  if (!fault_free.written) return text;
+  // Neither "durable" nor "time" changes a run without faults.
+  for (const auto& [key, value] : scenario::keys_of(*fault_free.written))
+    if ((scenario::is_of_program(key) || scenario::role_of(key) == scenario::KeyRole::network) &&
+        key != "nodes.durable" && key != "nodes.time")
+      text += fmt::format("{} = {:?}\n", key, value);
+  return text;
+}
+
+}  // namespace
+
+void Answers::report(metrics::ProgramResult& found) const {
+  found.effort += effort_;
+  for (const checks::ControlResult& result : controls_ | std::views::values)
+    found.waits.of_controls = std::max(found.waits.of_controls, result.quiet);
+}
+
+OneRun Answers::attempt(const Scenario& question) const try {
+  return run_(question);
+} catch (const CannotRun& error) {
+  return {.refusal = error.what()};
+}
+
+OneRun Answers::to(const Scenario& question) {
+  const Yardstick yardstick = question.programs.limits.yardstick;
+  if (yardstick != Yardstick::none && yardstick != Yardstick::writes) return shared(question);
+  OneRun made = attempt(question);
+  effort_ += made.found().effort;
+  return made;
+}
+
+/// A thread that needs the yardstick meanwhile waits for the answer. If the run has no measurement, the next
+/// call tries again.
+OneRun Answers::shared(const Scenario& yardstick) {
+  static std::mutex of_all;
+  static std::map<std::string, std::pair<std::mutex, OneRun>> all;
+  const std::string identity = identity_of(yardstick);
+  std::unique_lock lock(of_all);
+  auto& [own, made] = all[identity];
+  lock.unlock();
+  const std::scoped_lock measuring(own);
+  if (!made.measured.has_any()) made = attempt(yardstick);
+  effort_.add(yardstick.programs.limits.name, made.found().effort.total(),
+              std::hash<std::string>()(identity) | 1);
+  return {.refusal = made.refusal, .measured = made.measured};
+}
+
+const checks::ControlResult& Answers::control(const Scenario& asking, const Changes& changes,
+                                              const Scenario& question) {
+  const auto [answer, is_new] = controls_.try_emplace(changes);
+  checks::ControlResult& result = answer->second;
+  if (!is_new || asking.programs.limits.asks == scenario::Asks::least) return result;
+  OneRun made = to(question);
+  metrics::ProgramResult& found = made.found();
+  result = {.has_run = made.refusal.empty() && !found.cut_short,
+            .quiet = found.waits.needed ? found.waits.needed->quiet : 0,
+            .findings = std::move(found.findings)};
+
+  std::vector<FaultId> our_ids;  // by the id that a fault has in the other run
+  for (std::size_t id = kNoFault; id <= asking.faults.size(); ++id)
+    if (!changes.first.contains(static_cast<FaultId>(id))) our_ids.push_back(static_cast<FaultId>(id));
+  for (metrics::Finding& finding : result.findings)
+    for (const FaultId id : std::exchange(finding.blamed, {})) finding.blamed.insert(our_ids.at(id));
+  return result;
+}
+
+const checks::ControlResult& Answers::without_excuses(const Scenario& asking,
+                                                      std::span<const history::Excuse> excuses) {
+  Changes changes;
+  for (const history::Excuse& excuse : excuses)
+    for (const FaultId fault : excuse.faults)
+      if (fault != kNoFault) {
+        const bool can_stay = excuse.node && excuse.cause != history::Excuse::Cause::dead_seed &&
+                              faults::kind_of(asking.faults.at(fault - 1U)).without_excuse != nullptr;
+        (can_stay ? changes.second : changes.first).insert(fault);
+      }
+  return control(asking, changes, questions::without_excuse(asking, changes.first, changes.second));
+}
+
+const checks::ControlResult& Answers::without_faults(const Scenario& asking, const std::set<FaultId>& gone) {
+  Changes changes = {gone, {}};
+  changes.first.erase(kNoFault);
+  return control(asking, changes, questions::without_blamed(asking, gone));
+}
+
+}  // namespace hearsay::harness

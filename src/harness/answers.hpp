@@ -1,0 +1,48 @@
+#pragma once
+
+// Makes the runs that answer questions, remembers them, and counts their work.
+
+#include <map>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "checks/judging/same_failure.hpp"
+#include "harness/one_run.hpp"
+#include "history/excuses.hpp"
+
+namespace hearsay::harness {
+
+class Answers {
+ public:
+  explicit Answers(RunOnce run) : run_(std::move(run)) {}
+
+  /// Takes a scenario from questions.hpp. A yardstick with a fixed seed is measured once for all runs of the
+  /// process.
+  OneRun to(const scenario::Scenario& question);
+
+  /// These two answer each question about `asking` once, so all calls must pass the same scenario. Their
+  /// findings name the faults by their places in it. A dead bootstrap node stays alive in the first.
+  const checks::ControlResult& without_excuses(const scenario::Scenario& asking,
+                                               std::span<const history::Excuse> excuses);
+  const checks::ControlResult& without_faults(const scenario::Scenario& asking,
+                                              const std::set<FaultId>& gone);
+
+  /// Adds the work and the waits that the answers have needed.
+  void report(metrics::ProgramResult& found) const;
+
+ private:
+  /// The faults that a run lacks, and those that it has without their excuse.
+  using Changes = std::pair<std::set<FaultId>, std::set<FaultId>>;
+
+  OneRun attempt(const scenario::Scenario& question) const;
+  OneRun shared(const scenario::Scenario& yardstick);
+  const checks::ControlResult& control(const scenario::Scenario& asking, const Changes& changes,
+                                       const scenario::Scenario& question);
+
+  RunOnce run_;
+  std::map<Changes, checks::ControlResult> controls_;
+  metrics::SearchEffort effort_;
+};
+
+}  // namespace hearsay::harness

@@ -1,0 +1,58 @@
+#pragma once
+
+// One run that may or may not be reported. It holds back what the observer would get, except for progress.
+
+#include <utility>
+#include <vector>
+
+#include "harness/one_run.hpp"
+
+namespace hearsay::harness {
+
+class HeldRun final : public OneRun, private engine::Observer, private metrics::EventSink {
+ public:
+  /// Makes the run. `sink` is that of the observer. Both must outlive this object.
+  HeldRun(scenario::Scenario to_run, engine::Observer& observer, metrics::EventSink* sink, bool is_virtual)
+      : scenario(std::move(to_run)), observer_(&observer), sink_(sink) {
+    static_cast<OneRun&>(*this) = run_once(scenario, *this, is_virtual);
+  }
+
+  /// Tells the observer what happened.
+  void release() const {
+    observer_->ready({});
+    for (const Version version : published_) observer_->published(version);
+    for (const Learned& each : learned_)
+      observer_->learned(each.version, each.at, each.holders, each.commits);
+    for (const metrics::Event& event : events_) {
+      sink_->reached(event.at);
+      sink_->happened(event);
+    }
+  }
+
+  scenario::Scenario scenario;
+
+ private:
+  struct Learned {
+    Version version;
+    Tick at;
+    NodeId holders;
+    bool commits;
+  };
+
+  void published(Version version) override { published_.push_back(version); }
+  void learned(Version version, Tick at, NodeId holders, bool commits) override {
+    learned_.push_back({version, at, holders, commits});
+  }
+  void progress(const engine::Progress& progress) override { observer_->progress(progress); }
+  bool interrupted() override { return observer_->interrupted(); }
+  metrics::EventSink* events() override { return sink_ == nullptr ? nullptr : this; }
+  void happened(const metrics::Event& event) override { events_.push_back(event); }
+
+  engine::Observer* observer_;
+  metrics::EventSink* sink_;
+  std::vector<Version> published_;
+  std::vector<Learned> learned_;
+  std::vector<metrics::Event> events_;
+};
+
+}  // namespace hearsay::harness

@@ -1,0 +1,232 @@
+#include "harness/questions.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "faults/heal.hpp"
+#include "faults/kinds.hpp"
+#include "workload/generator.hpp"
+
+namespace hearsay::harness::questions {
+namespace {
+
+using scenario::Asks;
+using scenario::RunEnding;
+using scenario::RunLimits;
+using scenario::Yardstick;
+
+Scenario named(Scenario scenario, std::string_view name) {
+  scenario.programs.limits.name = name;
+  return scenario;
+}
+
+/// Nobody sees such a run, and it asks nothing that it can do without.
+Scenario unseen(Scenario scenario, RunLimits limits) {
+  limits.asks = Asks::least;
+  limits.writes_after_loss = false;
+  scenario.programs.limits = std::move(limits);
+  scenario.programs.logs.clear();
+  scenario.programs.keeps_run_log = false;
+  scenario.programs.stop.reset();
+  scenario.programs.traffic_limit.reset();
+  scenario.programs.is_checked = false;
+  scenario.clients.traffic_limit.reset();
+  return scenario;
+}
+
+Scenario calm(const Scenario& asking, std::string_view name, Yardstick yardstick) {
+  Scenario made = unseen(asking, {.name = name, .yardstick = yardstick});
+  made.faults.clear();
+  made.expectations.clear();
+  made.run = {};
+  made.programs.follows.reset();
+  made.programs.checks.parameters.erase("check");
+  return made;
+}
+
+/// How long a server's run lasts with all its faults.
+Duration length_with_faults(const Scenario& scenario) {
+  Duration length = scenario.run.length;
+  if (!scenario.programs.server) return length;
+  for (const scenario::Fault& fault : scenario.faults) length = std::max(length, fault.window.at);
+  const std::optional<faults::Outage> outage = faults::outage(scenario);
+  return outage ? std::max(length, outage->heals) : length;
+}
+
+/// Whole minutes let more runs share a yardstick.
+Duration next_minute(Duration time) { return (time / kMinute + 1) * kMinute; }
+
+/// The minimizer belongs to a search, so its runs judge as the search does.
+Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name, Asks asks) {
+  limits.asks = asks;
+  limits.writes_after_loss = false;
+  limits.judges_overlaps = true;
+  scenario.programs.limits = std::move(limits);
+  return named(std::move(scenario), name);
+}
+
+void take_back_early_ends(RunLimits& limits) {
+  limits.ending = RunEnding::full;
+  limits.ends_at_failure = false;
+  limits.seen.clear();
+}
+
+}  // namespace
+
+Scenario calm_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Duration age,
+                      std::optional<std::uint64_t> budget) {
+  Scenario made = calm(asking, "calm_traffic", Yardstick::traffic);
+  if (made.programs.groups.empty() && made.network.groups.empty()) made.cluster.nodes = nodes;
+  if (asking.run.age) age += workload::idle_time(asking);
+  if (has_writes) made.run.length = next_minute(age);
+  made.seed = 1;
+  made.programs.meters_usage = has_writes;
+  made.clients = {.count = asking.clients.count, .reads = 0};
+  made.clients.budget = budget;
+  made.programs.durable = true;
+  made.publish.deadline = kMinute;
+  if (!has_writes || made.publish.versions == 0) {
+    made.publish.versions = 0;
+    made.publish.interval = kSecond;
+  }
+  return made;
+}
+
+Scenario calm_writers(const Scenario& asking) {
+  Scenario made = calm(asking, "calm_writers", Yardstick::writers);
+  made.seed = 1;
+  made.publish.versions = 1;
+  made.publish.interval = kSecond;
+  return made;
+}
+
+Scenario calm_writes(const Scenario& asking, Duration wait) {
+  Scenario made = calm(asking, "calm_writes", Yardstick::writes);
+  made.run = {.length = length_with_faults(asking), .age = asking.run.age};
+  made.clients.quiet = wait;
+  return made;
+}
+
+Scenario calm_numbers(const Scenario& asking, Tick until) {
+  constexpr std::uint64_t kWrites = 3;
+  Scenario made = calm(asking, "calm_numbers", Yardstick::own_numbers);
+  made.seed = 1;
+  made.programs.unused_numbers = asking.publish.versions + 1;
+  made.publish.versions = kWrites;
+  made.run.length =
+      next_minute(workload::idle_time(asking) + until + Duration{kWrites + 1} * made.publish.interval);
+  return made;
+}
+
+Scenario calm_files(const Scenario& asking, bool has_writes) {
+  constexpr std::uint64_t kWrites = 10;
+  Scenario made = calm(asking, "calm_files", Yardstick::disks);
+  made.seed = 1;
+  made.publish.versions = kWrites;
+  made.run.length = next_minute(length_with_faults(asking));
+  made.publish.interval = has_writes ? kSecond : kHour + made.run.length * 2;  // The run ends before a write.
+  return made;
+}
+
+Scenario calm_reads(const Scenario& asking) {
+  constexpr std::uint64_t kEnough = 3;
+  Scenario made = calm(asking, "calm_reads", Yardstick::none);
+  made.publish.versions = std::min(made.publish.versions, kEnough);
+  return made;
+}
+
+Scenario without_excuse(const Scenario& asking, const std::set<FaultId>& gone,
+                        const std::set<FaultId>& harmless) {
+  const RunLimits& own = asking.programs.limits;
+  Scenario made = unseen(asking, {.name = "without_excuse",
+                                  .is_patient = own.is_patient,
+                                  .longest_wait = own.longest_wait,
+                                  .open_until = own.open_until,
+                                  .has_short_hangs = own.has_short_hangs,
+                                  .judges_overlaps = own.judges_overlaps});
+  made.run = {.length = length_with_faults(asking), .age = asking.run.age};
+  std::erase_if(made.expectations,
+                [](const auto& each) { return each.condition.metric == scenario::MetricId::recovery; });
+  made.faults.clear();
+  FaultId id = kNoFault;
+  for (const scenario::Fault& fault : asking.faults)
+    if (!gone.contains(++id))
+      made.faults.push_back(harmless.contains(id) ? faults::kind_of(fault).without_excuse(fault) : fault);
+  return made;
+}
+
+Scenario without_blamed(const Scenario& asking, const std::set<FaultId>& gone) {
+  return named(without_excuse(asking, gone, {}), "without_blamed");
+}
+
+Scenario longer_quiet(Scenario asking) {
+  asking.clients.quiet = 2 * asking.publish.deadline;
+  return named(std::move(asking), "longer_quiet");
+}
+
+/// The timed run has judged what faults without an end do in the long run.
+Scenario untimed(Scenario asking) {
+  asking.clients.timed = false;
+  asking.programs.limits.open_until = scenario::last_deadline(asking) - asking.publish.deadline + kSecond;
+  return named(std::move(asking), "untimed");
+}
+
+Scenario in_memory(Scenario asking) {
+  asking.programs.durable = false;
+  return named(std::move(asking), "in_memory");
+}
+
+Scenario later_date(Scenario asking, std::int64_t date) {
+  asking.programs.date = date;
+  asking.programs.logs.clear();
+  asking.programs.stop.reset();
+  return named(std::move(asking), "later_date");
+}
+
+Scenario replay(Scenario asking) {
+  asking.programs.logs.clear();
+  asking.programs.stop.reset();
+  return named(std::move(asking), "replay");
+}
+
+Scenario stacks(Scenario asking, std::vector<scenario::ProgramConfig::Traced> ends, bool has_hang) {
+  RunLimits limits = asking.programs.limits;
+  limits.name = "stacks";
+  limits.has_short_hangs |= has_hang;
+  limits.confirms_hang_of.reset();
+  asking.programs.traced = std::move(ends);
+  return unseen(std::move(asking), std::move(limits));
+}
+
+Scenario full_ending(Scenario asking) {
+  take_back_early_ends(asking.programs.limits);
+  return named(std::move(asking), "full_ending");
+}
+
+Scenario confirm_hang(Scenario asking, NodeId node) {
+  asking.programs.limits.confirms_hang_of = node;
+  return named(std::move(asking), "confirm_hang");
+}
+
+Scenario longer_wait(Scenario asking) {
+  take_back_early_ends(asking.programs.limits);
+  asking.programs.limits.is_patient = false;
+  return named(std::move(asking), "longer_wait");
+}
+
+Scenario original(Scenario failing) { return in_minimizer(std::move(failing), {}, "original", Asks::causes); }
+
+Scenario candidate(Scenario smaller, RunLimits limits) {
+  return in_minimizer(std::move(smaller), std::move(limits), "candidate", Asks::signatures);
+}
+
+Scenario smallest(Scenario found, RunLimits limits) {
+  return in_minimizer(std::move(found), std::move(limits), "smallest", Asks::causes);
+}
+
+Scenario nearest_pass(Scenario similar, bool has_short_hangs) {
+  return unseen(std::move(similar),
+                {.name = "nearest_pass", .has_short_hangs = has_short_hangs, .ends_at_failure = true});
+}
+
+}  // namespace hearsay::harness::questions
