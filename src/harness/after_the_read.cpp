@@ -67,17 +67,19 @@ void AfterTheRead::add_last_reference() {
 
 /// Without faults, no yardstick tells a flood from a program that is busy by design.
 bool AfterTheRead::may_flood() const {
-  return scenario_.programs.server && scenario_.clients.budget && !scenario_.faults.empty() && !is_answer();
+  return scenario_.programs.server && !scenario_.faults.empty() && !is_answer();
 }
 
 /// The run without faults gets the same budget. If that is too small for it, too, nobody is blamed.
-void AfterTheRead::look_for_flood() {
-  if (has_failed_ || interrupted_ || !has_spent_budget() || !flood_meter_.is_high(now())) return;
+void AfterTheRead::stepped() {
+  if (has_failed_ ||
+      !(has_spent_budget() ? flood_meter_.is_high(now()) : flood_meter_.has_become_plain(now())))
+    return;
   const std::optional<history::FaultFreeReference> fault_free =
       traffic_without_faults(scenario_.cluster.nodes, true, scenario_.clients.budget);
   std::optional<metrics::Finding> flood =
       fault_free ? flood_meter_.flood_beside(*fault_free, now()) : std::nullopt;
-  if (!flood) return;
+  if (!flood) return flood_meter_.accept(now());
   world_.found().add(checks::kCrashes, *std::move(flood));
   world_.found().cut_short = false;  // No larger budget would help.
   has_failed_ = true;

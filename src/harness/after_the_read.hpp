@@ -27,9 +27,6 @@ class AfterTheRead : protected Stepper {
   /// Tells the checks what the cluster does without faults, if they still need that.
   void add_last_reference();
 
-  /// Adds a failure if a flood has spent the budget of the run.
-  void look_for_flood();
-
   /// A run without faults uses only these two parts of `write_again`.
   void write_once();
   void await_arrivals(Duration wait, std::uint32_t min_writes, bool needs_all);
@@ -40,6 +37,9 @@ class AfterTheRead : protected Stepper {
   bool has_ended_early_ = false;
 
  private:
+  /// Adds a failure once a flood is plain, or has spent the budget of the run.
+  void stepped() override;
+
   bool may_flood() const;
   NodeId nodes_joined();
   NodeId nodes_up();
@@ -56,7 +56,7 @@ class AfterTheRead : protected Stepper {
   void measure_fault_free_writes(Duration wait);
 
   std::optional<history::FaultFreeWrites> fault_free_writes_;
-  checks::FloodMeter flood_meter_{world_.history()};
+  checks::FloodMeter flood_meter_{world_.history(), world_.commit_counter().messages()};
 };
 
 }  // namespace hearsay::harness

@@ -85,9 +85,10 @@ const checks::ControlResult& Answers::control(const Scenario& asking, const Chan
   if (!is_new || asking.programs.limits.asks == scenario::Asks::least) return result;
   OneRun made = to(question);
   metrics::ProgramResult& found = made.found();
-  result = {.has_run = made.refusal.empty() && !found.cut_short,
+  result = {.has_run = made.refusal.empty() && !found.cut_short && !made.outcome.interrupted,
             .quiet = found.waits.needed ? found.waits.needed->quiet : 0,
-            .findings = std::move(found.findings)};
+            .findings = std::move(found.findings),
+            .is_interrupted = made.outcome.interrupted};
 
   std::vector<FaultId> our_ids;  // by the id that a fault has in the other run
   for (std::size_t id = kNoFault; id <= asking.faults.size(); ++id)

@@ -1,6 +1,7 @@
 #pragma once
 
-// One run that may or may not be reported. It holds back what the observer would get, except for progress.
+// One run that may or may not be reported. It holds back what the observer would get, except for progress
+// and a certain failure.
 
 #include <utility>
 #include <vector>
@@ -43,6 +44,7 @@ class HeldRun final : public OneRun, private engine::Observer, private metrics::
   void learned(Version version, Tick at, NodeId holders, bool commits) override {
     learned_.push_back({version, at, holders, commits});
   }
+  void failed(const std::string& finding) override { observer_->failed(finding); }
   void progress(const engine::Progress& progress) override { observer_->progress(progress); }
   bool interrupted() override { return observer_->interrupted(); }
   metrics::EventSink* events() override { return sink_ == nullptr ? nullptr : this; }

@@ -23,6 +23,7 @@
 #include "checks/judging/verify.hpp"
 #include "checks/kinds.hpp"
 #include "harness/answers.hpp"
+#include "harness/certain_failure.hpp"
 #include "harness/held_run.hpp"
 #include "harness/questions.hpp"
 #include "harness/time_modes.hpp"
@@ -104,6 +105,7 @@ class OneSeed {
         {Asks::signatures, false,   &OneSeed::check_date},
         {Asks::signatures, false,   &OneSeed::check_durability},
         {Asks::least,      false,   &OneSeed::check_description},
+        {Asks::all,        false,   &OneSeed::announce_failure},
         {Asks::signatures, true,    &OneSeed::repeat},
         {Asks::signatures, true,    &OneSeed::stop_for_debugger},
         {Asks::signatures, true,    &OneSeed::add_stacks},
@@ -240,6 +242,13 @@ class OneSeed {
     if (scenario_.faults.empty()) throw CannotRun(run.why_blind);
     const OneRun calm = answers_.to(questions::calm_reads(scenario_));
     if (const std::string why = calm.refusal + calm.why_blind; !why.empty()) throw CannotRun(why);
+  }
+
+  /// The rows after this one change no verdict.
+  void announce_failure(HeldRun& run, Rows /*earlier*/) {
+    if (const std::vector<Finding> failures = checks::judge(run.scenario, run.outcome).failures();
+        is_whole(run) && standing_of(run) == FindingStatus::fails && !failures.empty())
+      announce(failures.front(), run.scenario, observer_);
   }
 
   /// The first failure of a scenario is repeated. So is a run without the logs that the user wants.

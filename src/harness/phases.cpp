@@ -40,6 +40,8 @@ OneRun Phases::run_all() {
 
   metrics::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(fault_free_since_, now()));
   const metrics::ProgramResult& found = world_.found();
+  if (is_whole && why_blind.empty())
+    announce_failure(checks::judge(scenario_, found.findings, world_.history().excuses().all()), true);
   if (!world_.has_lost_a_node() && !found.busy && why_blind.empty())
     run_phases({&Phases::watch, &Phases::rest, &Phases::write_again});
   add_last_reference();
@@ -57,10 +59,7 @@ OneRun Phases::run_all() {
 
 void Phases::run_phases(std::initializer_list<void (Phases::*)()> phases) try {
   for (const auto phase : phases)
-    if (goes_on()) {
-      (this->*phase)();
-      look_for_flood();
-    }
+    if (goes_on()) (this->*phase)();
 } catch (const host::Abandoned&) {
   interrupted_ = true;
 }

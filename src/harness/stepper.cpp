@@ -8,6 +8,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/wait.hpp"
 #include "gossip/engine/finish.hpp"
+#include "harness/certain_failure.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -30,9 +31,14 @@ void Stepper::watch() {
     note(flood->text + " at " + format_time(now()), flood->kind, flood->node, {metrics::Symptom::crash});
     has_failed_ = true;
   }
-  if (const std::size_t count = world_.found().findings.size(); std::exchange(findings_seen_, count) != count)
-    has_failed_ |= has_what_it_wants(
-        checks::judge(scenario_, world_.found().findings, world_.history().excuses().all()));
+  if (const std::size_t count = world_.found().findings.size();
+      std::exchange(findings_seen_, count) != count) {
+    const checks::JudgedFindings judged_findings =
+        checks::judge(scenario_, world_.found().findings, world_.history().excuses().all());
+    has_failed_ |= has_what_it_wants(judged_findings);
+    announce_failure(judged_findings, false);
+  }
+  stepped();
   interrupted_ = observer_.interrupted();
   const auto real = std::chrono::steady_clock::now();
   if (real < next_progress_) return;
@@ -41,6 +47,19 @@ void Stepper::watch() {
       engine::progress_of(world_.commit_counter(), world_.history().has_begun() ? now() : 0, expected_end_);
   progress.stage = stage_of(world_.history().phase().phase);
   observer_.progress(progress);
+}
+
+/// A further run may still show that the description is wrong, or that a Maelstrom program is only slow.
+void Stepper::announce_failure(const checks::JudgedFindings& judged_findings, bool has_waited) {
+  const auto failure = std::ranges::find_if(judged_findings.all, [&](const checks::JudgedFinding& each) {
+    if (each.status != checks::FindingStatus::fails) return false;
+    const bool may_be_in_memory =
+        scenario_.programs.is_durable_by_default && world_.history().has_any_gone_down();
+    return !each.spec->may_mend || (has_waited && scenario_.programs.server && !may_be_in_memory);
+  });
+  if (limits_.asks == scenario::Asks::all && failure != judged_findings.all.end() &&
+      world_.history().has_begun() && !world_.transport().later_date())
+    announce(failure->finding, scenario_, observer_);
 }
 
 std::optional<scenario::TrafficLimit> Stepper::traffic_limit() const {

@@ -20,6 +20,11 @@ class Stepper {
   Stepper(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
       : scenario_(scenario), observer_(observer), world_(scenario, observer, transcript) {}
 
+  virtual ~Stepper() = default;
+
+  /// Hears of each step.
+  virtual void stepped() = 0;
+
   Tick now() const { return world_.now(); }
   bool goes_on() { return !interrupted_ && !has_failed_ && !world_.found().cut_short; }
 
@@ -46,6 +51,9 @@ class Stepper {
     step_until(kNever,
                [&] { return timeout.is_over(now(), work) ? 0 : std::min(timeout.next(), may_end()); });
   }
+
+  /// Announces a failure that no later answer can take back. Time may mend some, unless the run `has_waited`.
+  void announce_failure(const checks::JudgedFindings& judged_findings, bool has_waited);
 
   /// Lets the cluster idle before time 0.
   void idle_until(Tick end);

@@ -25,6 +25,7 @@ class ForwardingObserver : public Base {
   void lost(Version version, NodeId holding, NodeId required) override {
     next_.lost(version, holding, required);
   }
+  void failed(const std::string& finding) override { next_.failed(finding); }
   void progress(const engine::Progress& progress) override { next_.progress(progress); }
   metrics::EventSink* events() override { return next_.events(); }
   bool interrupted() override { return next_.interrupted(); }

@@ -115,9 +115,21 @@ Progress::Progress(WorkPlan& plan, std::size_t part, std::uint64_t runs, std::st
   tell("");
 }
 
+void Progress::failed(const std::string& finding) {
+  if (std::exchange(announces_, false)) failure_ = finding;
+  tell_failure();
+}
+
+void Progress::tell_failure() {
+  if (!failure_.empty() && stopwatch_.passed() >= kSecond)
+    plan_.listener_.notice(
+        fmt::format("✗ {}{}{}", what_, what_.empty() ? "" : ", ", std::exchange(failure_, "")));
+}
+
 /// Once a run has ended, the count of runs says enough.
 void Progress::progress(const engine::Progress& progress) {
   constexpr double kMaxOfRun = 0.99;
+  tell_failure();
   if (part_.done >= 1) return;
   if (part_.expected == 1 && progress.end > 0 && progress.stage != engine::Progress::Stage::control_run) {
     part_.done = std::clamp(seconds(progress.now) / seconds(progress.end), part_.done, kMaxOfRun);

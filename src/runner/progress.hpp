@@ -158,6 +158,7 @@ class Progress final : public TimeLimit {
            std::optional<Duration> limit = {});
 
   void progress(const engine::Progress& progress) override;
+  void failed(const std::string& finding) override;
   void done(std::uint32_t runs) override { count(runs); }
 
   /// So many of these runs are done.
@@ -165,7 +166,11 @@ class Progress final : public TimeLimit {
 
   void set_what(std::string what) { what_ = std::move(what); }
 
+  /// The first failure then gets a notice, unless the runs end within a second anyway.
+  void announce_failure() { announces_ = true; }
+
  private:
+  void tell_failure();
   void tell(const std::string& state);
 
   WorkPlan& plan_;
@@ -173,6 +178,8 @@ class Progress final : public TimeLimit {
   WorkPlan::Part before_;
   std::uint64_t done_ = 0;
   bool is_overdue_ = false;  // The only run has passed its expected end.
+  bool announces_ = false;
+  std::string failure_;  // It waits for its notice.
   std::string what_;
   ProgressLine line_;
   Stopwatch stopwatch_;

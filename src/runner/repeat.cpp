@@ -63,6 +63,10 @@ class Repeater {
                               [this, index](const engine::Progress& progress) {
                                 const std::lock_guard lock(mutex_);
                                 if (index == ended_.taken()) watch_.progress(progress);
+                              },
+                              [this](const std::string& finding) {
+                                const std::lock_guard lock(mutex_);
+                                watch_.failed(finding);
                               });
     engine::Observer& observer = jobs_ == 1 ? static_cast<engine::Observer&>(watch_) : share;
     try {

@@ -17,7 +17,8 @@ namespace hearsay::runner {
 using Run = std::function<metrics::Outcome(const scenario::Scenario& scenario, engine::Observer& observer)>;
 
 /// Watches over all runs of a scenario. With one job, each run reports to it as to any observer. With several
-/// jobs, runs only call `interrupted`, from their threads, and the oldest run also reports its progress.
+/// jobs, runs only call `interrupted` and `failed`, from their threads, and the oldest run also reports its
+/// progress.
 class RunWatcher : public engine::Observer {
  public:
   /// Reports how many runs are done. Calls never overlap.

@@ -51,16 +51,21 @@ inline void merge_next(std::optional<metrics::Outcome>& merged, metrics::Outcome
 class ParallelRunObserver final : public engine::Observer {
  public:
   explicit ParallelRunObserver(std::function<bool()> interrupted,
-                               std::function<void(const engine::Progress&)> progress = {})
-      : interrupted_(std::move(interrupted)), progress_(std::move(progress)) {}
+                               std::function<void(const engine::Progress&)> progress = {},
+                               std::function<void(const std::string&)> failed = {})
+      : interrupted_(std::move(interrupted)), progress_(std::move(progress)), failed_(std::move(failed)) {}
   void progress(const engine::Progress& progress) override {
     if (progress_) progress_(progress);
+  }
+  void failed(const std::string& finding) override {
+    if (failed_) failed_(finding);
   }
   bool interrupted() override { return interrupted_(); }
 
  private:
   std::function<bool()> interrupted_;
   std::function<void(const engine::Progress&)> progress_;
+  std::function<void(const std::string&)> failed_;
 };
 
 }  // namespace hearsay::runner

@@ -102,9 +102,8 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
 
   if (std::ranges::contains(demands_of(program, !test.test.steps.empty()), bug.spec))
     failure.test.test.expectations.push_back(bug.expectation);
-  // The budget has ended this flood. Each smaller run would cost as much.
-  failure.can_shrink =
-      !checks::is_flood(bug.finding) || !test.test.budget || failure.work <= *test.test.budget;
+  // Each smaller run with this flood would cost as much.
+  failure.can_shrink = !checks::is_flood(bug.finding) || failure.work * kMinCandidates <= kToExamine;
   if (failure.can_shrink) failure.test.test.budget.reset();
   return failure;
 }

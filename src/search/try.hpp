@@ -42,7 +42,7 @@ struct TryPlan {
 
 /// What it takes to examine the first run with a signature. The record has its example.
 struct Counterexample {
-  Test test;  ///< as it ran, but without a budget, unless a flood has spent that
+  Test test;  ///< as it ran, but without a budget, unless it has a flood that is too dear to shrink
   record::CoverageItem bug = {};
   bool names_a_symptom = false;         ///< so other bugs may have its signature
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there

@@ -159,7 +159,8 @@ TEST(Rest, AnEndlessExchangeIsNoTimerAndNoLastWrite) {
 TEST(Floods, OneThatCutsInterruptCountsIfItHasMostPackets) {
   const auto floods = [](int in_quiet_second, bool goes_on) {
     Written run(written_server());
-    FloodMeter meter(run.history());
+    const metrics::MessageCounts messages;
+    FloodMeter meter(run.history(), messages);
     for (Tick at = 0; at <= 200 * kSecond; at += kSecond)
       for (int i = 0; i < ((at >= 180 * kSecond && at < 188 * kSecond) || (goes_on && at == 200 * kSecond)
                                ? 1'000
@@ -171,6 +172,24 @@ TEST(Floods, OneThatCutsInterruptCountsIfItHasMostPackets) {
   EXPECT_TRUE(floods(10, true));
   EXPECT_FALSE(floods(100, true));
   EXPECT_FALSE(floods(10, false)) << "a burst that has ended by itself is no flood";
+}
+
+TEST(Floods, OneIsPlainWithoutABudgetOnceItLastsOrMultiplies) {
+  const auto packets_until_plain = [](int in_second, std::uint64_t in_flight = 0) {
+    Written run(written_server());
+    const metrics::MessageCounts messages = {.in_flight = in_flight};
+    FloodMeter meter(run.history(), messages);
+    for (int count = 1; count <= 100'000; ++count) {
+      const Tick at = count / in_second * kSecond;
+      meter.observe(history::Message{at, 0, 1, history::Message::Type::delivered});
+      if (meter.has_become_plain(at)) return count;
+    }
+    return 0;
+  };
+  EXPECT_EQ(packets_until_plain(2'000), 60'000);
+  EXPECT_EQ(packets_until_plain(1'000'000, 50'000), 50'000);
+  EXPECT_EQ(packets_until_plain(50'000, 4'000), 0) << "a snapshot ends by itself";
+  EXPECT_EQ(packets_until_plain(500), 0) << "a storm only warns";
 }
 
 TEST(Rest, TrafficAsBeforeTheFaultsNeedsNoSecondRun) {

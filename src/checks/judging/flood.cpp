@@ -13,18 +13,37 @@ namespace hearsay::checks {
 namespace {
 
 constexpr std::int64_t kSecondsOfWindow = history::FaultFreeReference::kWindow / kSecond;
+constexpr std::uint64_t kHuge = 50'000;
 
 }  // namespace
 
 bool is_flood(const metrics::Finding& finding) { return finding.kind.name == kFlood.name; }
 
 void FloodMeter::observe(const history::HistoryEvent& record) {
-  if (const auto* packet = std::get_if<history::Message>(&record);
-      packet != nullptr && packet->what == history::Message::Type::delivered && history_.has_begun()) {
-    const auto second = static_cast<std::size_t>(packet->at / kSecond);
-    arrivals_.resize(std::max(arrivals_.size(), second + 1));
-    ++arrivals_[second];
+  const auto* packet = std::get_if<history::Message>(&record);
+  if (packet == nullptr || packet->what != history::Message::Type::delivered) return;
+  if (!history_.has_begun()) {
+    usual_ = ++before_begin_ * kSecondsOfWindow /
+             static_cast<std::uint64_t>(std::max(packet->at / kSecond, kSecondsOfWindow));
+    return;
   }
+  const auto second = static_cast<std::size_t>(packet->at / kSecond);
+  arrivals_.resize(std::max(arrivals_.size(), second + 1));
+  ++arrivals_[second];
+  ++since_look_;
+}
+
+bool FloodMeter::has_become_plain(Tick now) {
+  constexpr std::uint64_t kBetweenLooks = 2'000;
+  constexpr std::uint64_t kFast = 1'000;  // packets in a second
+  constexpr std::int64_t kLong = 30;      // seconds
+  if (since_look_ < kBetweenLooks) return false;
+  since_look_ = 0;
+  std::uint64_t arrived = arrivals_in(now / kSecond);
+  std::int64_t seconds = 1;
+  for (; arrivals_in(now / kSecond - seconds) >= kFast; ++seconds)
+    arrived += arrivals_in(now / kSecond - seconds);
+  return arrived >= kHuge && (seconds > kLong || messages_.in_flight >= kHuge) && last_flood(usual_, now);
 }
 
 std::uint64_t FloodMeter::arrivals_in(std::int64_t second) const {
@@ -41,12 +60,12 @@ std::uint64_t FloodMeter::arrivals_up_to(std::int64_t second) const {
 /// Returns the last second of the latest window with a flood.
 ///
 /// A cluster may catch up on all writes at once. Each of them may then pass each link, and get an answer. A
-/// snapshot is a burst, too. So a flood must be huge, or have gone on for five seconds. A fault may interrupt
-/// it. So an earlier window counts, too, if the nodes are busy again, and such seconds had most packets of
-/// the run.
+/// snapshot is a burst, too. So a flood must be huge, multiply, or have gone on for five seconds. A fault may
+/// interrupt it. So an earlier window counts, too, if the nodes are busy again, and such seconds had most
+/// packets of the run.
 std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now) const {
   constexpr std::uint64_t kMinPackets = 2'000;
-  constexpr std::uint64_t kHuge = 50'000;
+  constexpr std::uint64_t kMultiplying = 10'000;  // So many have arrived, and as many are under way again.
   constexpr std::uint64_t kTimesOfUsual = 30;
   const std::uint64_t links = std::uint64_t{history_.nodes()} * history_.nodes();
   const std::uint64_t max = std::max(kMinPackets, kTimesOfUsual * usual);
@@ -60,7 +79,9 @@ std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now
     bool lasts = true;
     for (std::int64_t age = 1; age <= kSecondsOfWindow / 2; ++age)
       lasts &= is_busy(arrivals_in(second - age));
-    if (arrived > max + 2 * links * history_.observed_versions().versions() && (lasts || arrived >= kHuge))
+    const bool multiplies = std::min(arrived, messages_.in_flight) >= kMultiplying;
+    if (arrived > max + 2 * links * history_.observed_versions().versions() &&
+        (lasts || multiplies || arrived >= kHuge))
       return second;
   }
   return {};
@@ -72,12 +93,10 @@ std::optional<metrics::Finding> FloodMeter::flood_beside(const history::FaultFre
   if (!second) return {};
   const Tick end = std::min(now, (*second + 1) * kSecond);
   return metrics::Finding{
-      .text = fmt::format("the nodes flood each other: {} arrived in the {} before {}, {} reached its limit "
-                          "on work{}. Without faults, they send {} in such a time",
+      .text = fmt::format("the nodes flood each other: {} arrived in the {} before {}. Without faults, they "
+                          "send {} in such a time",
                           format_count(arrivals_up_to(*second), "packet"),
                           format_time(history::FaultFreeReference::kWindow), format_time(end),
-                          end == now ? "when the run had" : "and the run had",
-                          end == now ? "" : " at " + format_time(now),
                           fault_free.packets == 0 ? "none" : fmt::format("at most {}", fault_free.packets)),
       .kind = {kFlood.name, kEndlessExchange.should},
       .at = now,

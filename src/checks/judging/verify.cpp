@@ -74,6 +74,7 @@ void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tes
   for (std::set<FaultId> named = failure.blamed; !std::ranges::includes(innocent, named);) {
     named.insert_range(innocent);
     const ControlResult& control = run_without(named);
+    if (control.is_interrupted) return leave_untested(failure, findings);
     const Finding* const alike = control.counterpart_of(failure);
     if (alike == nullptr) break;
     without = alike;
@@ -92,6 +93,10 @@ void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tes
 }
 
 }  // namespace
+
+std::string without_blame(const Finding& finding) {
+  return finding.blamed.empty() ? finding.text : symptom_in_words(finding);
+}
 
 void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
                    metrics::ProgramResult& found) {

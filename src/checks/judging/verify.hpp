@@ -4,12 +4,16 @@
 
 #include <functional>
 #include <set>
+#include <string>
 
 #include "checks/judging/same_failure.hpp"
 #include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
+
+/// What a finding says while its blame is untested.
+std::string without_blame(const metrics::Finding& finding);
 
 /// Runs the same seed without these faults.
 using RunWithoutFaults = std::function<const ControlResult&(const std::set<FaultId>& faults)>;

@@ -138,6 +138,7 @@ class Suite {
     std::optional<runner::Progress> progress(std::in_place, plan_, index_of(scenario),
                                              options_.repeat_of(scenario).value_or(1),
                                              all_.several ? scenario.name : "", options_.timeout);
+    if (!options_.quiet) progress->announce_failure();
     runner::Runs merged = measure_all(scenario, *progress);
     progress.reset();
     plan_.finish(index_of(scenario));

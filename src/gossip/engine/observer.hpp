@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "base/ids.hpp"
@@ -42,6 +43,10 @@ class Observer {
 
   /// The version can no longer commit in time. `holding` of the `required` nodes have it.
   virtual void lost(Version, NodeId /*holding*/, NodeId /*required*/) {}
+
+  /// The run of programs has failed for certain, with this finding. It may go on, and further runs may look
+  /// for the cause.
+  virtual void failed(const std::string& /*finding*/) {}
 
   /// Called several times a second.
   virtual void progress(const Progress&) {}

@@ -83,6 +83,7 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
     observer_.lost(version, holding, required);
   }
   void progress(const engine::Progress& progress) override { observer_.progress(progress); }
+  void failed(const std::string& finding) override { observer_.failed(finding); }
   bool interrupted() override { return observer_.interrupted(); }
   metrics::EventSink* events() override;
 
