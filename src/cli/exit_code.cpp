@@ -41,6 +41,8 @@ Failure failure() {
   } catch (const InputError& error) {
     return {kBadUsage, on_a_terminal(error.what())};
   } catch (const runner::Interrupted&) {
+    if (!runner::was_signalled())
+      return {kInconclusive, "the time of --for ran out before there was a result"};
     return {kInterrupted, "interrupted before there was a result"};
   } catch (const CannotRun& error) {
     return cannot_run(error.what());

@@ -34,7 +34,9 @@ class SuiteCheck {
       if (!complete_together(*next)) extend(*next, {});
     for (const auto& [i, runs] : begun_)
       if (is_open(i) && (looks_worse(check_of(i)) || runs.lacks_first_runs()))
-        judge(i, runner_.interrupted() ? "the command was interrupted" : "another scenario has regressed");
+        judge(i, runner_.is_out_of_time() ? "the time of --for ran out"
+                 : runner_.interrupted()  ? "the command was interrupted"
+                                          : "another scenario has regressed");
     return std::move(checked_);
   }
 

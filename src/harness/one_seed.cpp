@@ -285,8 +285,9 @@ class OneSeed {
     }
     if (ends.empty()) return;
 
-    std::vector<Finding> others =
-        answers_.to(questions::stacks(run.scenario, std::move(ends), has_hang)).found().findings;
+    OneRun traced = answers_.to(questions::stacks(run.scenario, std::move(ends), has_hang));
+    run.outcome.interrupted |= traced.outcome.interrupted;  // Its signatures are then unfinished.
+    std::vector<Finding>& others = traced.found().findings;
     std::set<std::string> seen;
     for (Finding& finding : std::exchange(run.found().findings, {})) {
       const auto other = std::ranges::find_if(

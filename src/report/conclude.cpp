@@ -130,7 +130,9 @@ Conclusion conclude(const ComparisonResult& comparison) {
                  {Level::warning, note_on_lag(comparison)},
                  {Level::warning, unchecked.text()}};
   if (comparison.is_interrupted)
-    whole.push_back({Level::inconclusive, "interrupted, so the rows have fewer runs than planned"});
+    whole.push_back({Level::inconclusive,
+                     std::string(comparison.is_out_of_time ? "the time of --for ran out" : "interrupted") +
+                         ", so the rows have fewer runs than planned"});
   Conclusion conclusion = all.finish(comparison.missing, counts_in_words(comparison), std::move(whole));
   if ((!comparison.advice.empty() || comparison.is_interrupted) && conclusion.verdict == Verdict::pass)
     conclusion.verdict = Verdict::inconclusive;

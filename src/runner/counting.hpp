@@ -40,6 +40,8 @@ class CountingRunner final : public Runner {
   }
 
   bool interrupted() override { return next_.interrupted(); }
+  bool is_out_of_time() override { return next_.is_out_of_time(); }
+  double share_of_time() override { return next_.share_of_time(); }
 
  private:
   Runner& next_;

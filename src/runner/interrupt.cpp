@@ -2,8 +2,10 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <csignal>
 #include <cstdint>
 #include <ctime>
@@ -13,6 +15,10 @@ namespace {
 
 std::atomic<bool> was_interrupted = false;
 std::atomic<int> undisturbed = 0;
+std::atomic<Duration> time_limit = kNever;
+const auto launch = std::chrono::steady_clock::now();
+
+Duration since_launch() { return (std::chrono::steady_clock::now() - launch) / std::chrono::microseconds(1); }
 
 /// When the first signal came, in milliseconds; 0: none has. A signal to the process group comes twice:
 /// directly, and queued by the guard. So each way has its own time.
@@ -44,7 +50,25 @@ void catch_interrupts() {
   }
 }
 
-bool interrupted() { return was_interrupted && undisturbed == 0; }
+void limit_time(std::optional<Duration> limit) { time_limit = limit.value_or(kNever); }
+
+double share_of_time() {
+  const Duration limit = time_limit;
+  return limit == kNever
+             ? 0
+             : static_cast<double>(since_launch()) / static_cast<double>(std::max<Duration>(limit, 1));
+}
+
+bool was_signalled() { return was_interrupted; }
+
+bool interrupted() {
+  const bool is_shielded = undisturbed > 0;
+  if (was_interrupted && !is_shielded) return true;
+  const Duration limit = time_limit;
+  if (limit == kNever) return false;
+  const Duration grace = std::max(limit / 10, 5 * kSecond);
+  return since_launch() - limit >= grace / 10 * (is_shielded ? 9 : 6);
+}
 
 InterruptShield::InterruptShield() { ++undisturbed; }
 InterruptShield::~InterruptShield() { --undisturbed; }

@@ -222,5 +222,7 @@ void LocalRunner::run_grid(const std::vector<const scenario::Scenario*>& rows, s
 }
 
 bool LocalRunner::interrupted() { return runner::interrupted(); }
+bool LocalRunner::is_out_of_time() { return runner::interrupted() && !was_signalled(); }
+double LocalRunner::share_of_time() { return runner::share_of_time(); }
 
 }  // namespace hearsay::runner

@@ -11,7 +11,7 @@
 namespace hearsay::runner {
 
 /// Runs jobs on the threads of this machine, as many at once as fit in memory. It ends them after ^C or
-/// SIGTERM, if the program has called `catch_interrupts`.
+/// SIGTERM, or when the time is over: see interrupt.hpp.
 class LocalRunner final : public Runner {
  public:
   /// `threads`: the most runs at once. `listener` hears when the runner measures memory, and must outlive it.
@@ -27,6 +27,8 @@ class LocalRunner final : public Runner {
   void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
                 const OutcomeCallback& keep, RowWatch& watch) override;
   bool interrupted() override;
+  bool is_out_of_time() override;
+  double share_of_time() override;
   Listener& listener() override { return listener_; }
 
  private:

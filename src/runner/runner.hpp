@@ -65,8 +65,14 @@ class Runner {
   virtual void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
                         const OutcomeCallback& keep, RowWatch& watch) = 0;
 
-  /// Whether the user wants everything to end. The runner then ends its runs, whatever their watch says.
+  /// Whether everything is to end. The runner then ends its runs, whatever their watch says.
   virtual bool interrupted() = 0;
+
+  /// Whether only the limit on the command's time has ended the work.
+  virtual bool is_out_of_time() { return false; }
+
+  /// The share of that time that has passed. It is 0 without a limit.
+  virtual double share_of_time() { return 0; }
 
   /// It gets the notices about runs.
   virtual Listener& listener() { return nobody(); }

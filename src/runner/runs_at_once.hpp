@@ -47,7 +47,7 @@ inline void merge_next(std::optional<metrics::Outcome>& merged, metrics::Outcome
 }
 
 /// The observer of one of several runs at once. It only says whether the run is to end, and hears its
-/// progress.
+/// progress and its failure.
 class ParallelRunObserver final : public engine::Observer {
  public:
   explicit ParallelRunObserver(std::function<bool()> interrupted,

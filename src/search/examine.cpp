@@ -192,12 +192,13 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
                         .keeps_nodes = program.nodes.has_value(),
                         .signature = failure.bug.name,
                         .patience = work == 0 ? test.quiet() : failure.waited.value_or(test.quiet()),
+                        .undisturbed = [&listener] { return listener.undisturbed(); },
                         .hints = hints,
                         .notes = &failure.notes,
                         .advanced = [&listener](double share) { listener.shrinks(share); },
                         .failed = failure.outcome.get(),
                         .wrap = [&listener](const runner::Run& world) { return listener.playing(world); }});
-  if (runner.interrupted()) return;
+  if (runner.interrupted() && !failure.smallest) return;
   if (failure.smallest) {
     std::vector<std::string> lines = thresholds_in_words(*failure.smallest, test.test);
     if (failure.smallest->steps.empty() && !program.nodes && test.test.nodes < kUsualNodes)

@@ -31,6 +31,12 @@ void Recorder::leave_uncounted(const std::string& test) {
   own.text = "not chosen; it ran only to measure the program";
 }
 
+void Recorder::leave_rest_untested() {
+  for (auto& [name, test] : record_.tests)
+    if (test.end == record::TestRecord::End::not_run && test.text.empty() && name != record::kGenerated)
+      leave_undecided(name, std::string(record::kOutOfTime));
+}
+
 void Recorder::leave_undecided(const std::string& test, const std::string& why) {
   record::join(record_.tests[test], {record::TestRecord::End::undecided, why});
 }

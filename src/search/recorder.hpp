@@ -35,6 +35,9 @@ class Recorder {
   /// Notes that a test has run, although the plan leaves it out.
   void leave_uncounted(const std::string& test);
 
+  /// Notes that the time has ended before the fixed tests that have no result yet.
+  void leave_rest_untested();
+
   /// Notes that a test has no verdict, unless it finds a bug.
   void leave_undecided(const std::string& test, const std::string& why);
 

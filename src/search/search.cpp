@@ -41,19 +41,20 @@ Search::Search(Tester& tester)
 
 // ---- How long it goes on.
 
-void Search::grant_half_time() { half_.emplace(plan_.time ? std::optional(*plan_.time / 2) : std::nullopt); }
-
 std::uint64_t Search::usual_work() const { return tester_.program.profile().work; }
 
 void Search::go_on_after_rows(std::uint64_t work_of_rows) {
   const std::uint64_t both = tester_.program.profile().work_with_rows;
-  enough_work_ = plan_.time || plan_.rounds ? std::numeric_limits<std::uint64_t>::max()
-                                            : std::max(enough_work_, both - std::min(both, work_of_rows));
+  are_rows_done_ = true;
+  enough_work_ = plan_.is_by_clock || plan_.rounds
+                     ? std::numeric_limits<std::uint64_t>::max()
+                     : std::max(enough_work_, both - std::min(both, work_of_rows));
 }
 
 bool Search::has_done_enough() const { return work_ >= enough_work_; }
 
-bool Search::is_out_of_time() { return tester_.limit.interrupted() && (!half_ || half_->interrupted()); }
+/// A verdict needs all fixed rows. So until those are done, the search only takes turns in the first third.
+bool Search::is_out_of_time() { return tester_.runner.share_of_time() * (are_rows_done_ ? 1 : 3) >= 1; }
 
 bool Search::goes_on() {
   return rounds_done_ < max_rounds_ && !tester_.must_stop() && !has_done_enough() && !is_out_of_time() &&
@@ -62,9 +63,7 @@ bool Search::goes_on() {
 
 double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) const {
   const TestProfile& profile = tester_.program.profile();
-  if (plan_.time)
-    return static_cast<double>(tester_.stopwatch.passed()) /
-           static_cast<double>(std::max<Duration>(*plan_.time, 1));
+  if (plan_.is_by_clock) return tester_.runner.share_of_time();
   const double rows = static_cast<double>(work_of_rows) / share_of_rows;
   const auto rounds = static_cast<double>(rounds_done_);
   const double own =

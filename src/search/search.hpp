@@ -30,9 +30,6 @@ class Search {
   /// What the fixed rows have shown until now decides the catalog.
   explicit Search(Tester& tester);
 
-  /// If the fixed rows were slow, the search still gets half of its time from now on.
-  void grant_half_time();
-
   /// Until now, the search has ended with its least work. From now on, it also gets what the fixed rows have
   /// left of the usual work, or what --for and --runs ask for.
   void go_on_after_rows(std::uint64_t work_of_rows);
@@ -67,7 +64,7 @@ class Search {
   testgen::FaultCatalog catalog_;
   std::uint64_t max_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
 
-  std::optional<runner::TimeLimit> half_;
+  std::atomic<bool> are_rows_done_ = false;
   std::map<std::string, bool> starts_;  // whether a cluster starts without faults, by its nodes and knobs
   std::uint64_t rounds_done_ = tester_.recorder.part().rounds;
   std::atomic<std::uint64_t> work_ = tester_.recorder.part().work;

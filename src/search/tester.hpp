@@ -20,8 +20,6 @@ struct Tester {
   TryListener& listener;
   Recorder& recorder;
   LocalSearchState& trial;
-  runner::TimeLimit limit{plan.time};
-  runner::Stopwatch stopwatch = {};
   const ProgramUnderTest& program = plan.program;
 
   Confirmer confirmer{runner, program, listener, plan.keeps_going};

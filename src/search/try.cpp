@@ -19,7 +19,12 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
   Tester tester = {counting, plan, listener, recorder, trial};
   take_turns(tester);
   listener.advanced(1);
-  const bool is_finished = tester.must_stop() || !runner.interrupted();
+  const bool is_out_of_time = runner.is_out_of_time() && !tester.must_stop();
+  const bool is_finished = tester.must_stop() || is_out_of_time || !runner.interrupted();
+  if (is_out_of_time) recorder.leave_rest_untested();
+  if (plan.is_by_clock && std::ranges::contains(plan.only, kSearch) && recorder.part().rounds == 0 &&
+      is_finished && !tester.must_stop())
+    recorder.leave_undecided(std::string(kSearch), std::string(record::kOutOfTime));
   while (examine_next_failure(tester)) {
   }
   if (is_finished) recorder.finish(tester.must_stop());

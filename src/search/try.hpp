@@ -25,7 +25,7 @@ struct TryPlan {
   std::uint64_t seed = 1;
 
   // With neither of these, the search does the usual amount of work for the kind of program.
-  std::optional<Duration> time = {};         ///< of the wall clock, to look for failures
+  bool is_by_clock = false;                  ///< The search goes on until the time of the runner is over.
   std::optional<std::uint64_t> rounds = {};  ///< the most runs of the search
 
   bool keeps_going = false;  ///< after a failure
@@ -86,6 +86,9 @@ class TryListener : public runner::Listener {
 
   /// May add something to the run that plays the smallest scenario of a failure. `examined` comes next.
   virtual runner::Run playing(const runner::Run& world) { return world; }
+
+  /// Shrinking has ended. After an interruption, the smallest run so far is played while the result lives.
+  virtual std::shared_ptr<void> undisturbed() { return nullptr; }
 
   /// A new failure has got its thresholds and its smallest run, as far as there are any.
   virtual void examined(const Counterexample& /*failure*/, record::Reproducer& /*example*/) {}

@@ -7,9 +7,12 @@
 #include <iterator>
 #include <optional>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "checks/judging/judge.hpp"
+#include "checks/judging/verify.hpp"
 #include "search/examine.hpp"
 #include "search/fixed_tests.hpp"
 #include "search/search.hpp"
@@ -35,7 +38,6 @@ class Turns final : private runner::RunWatcher {
     rows_.aim({later, tests->end()});
     if (tester_.trial.has_virtual_time && tester_.plan.has(kSearch)) search_.emplace(tester_);
     run_rows({later, dear}, runs_before_row());
-    if (search_) search_->grant_half_time();
     search();
     if (!tester_.must_stop()) run_rows({dear, tests->end()});
     if (!search_) return;
@@ -105,7 +107,11 @@ class Turns final : private runner::RunWatcher {
     const auto take = [&](std::size_t i, runner::Runs run) {
       const runner::Stopwatch stopwatch;
       const Duration of_first_run = run.spent;
-      if (tester_.runner.interrupted()) return false;
+      const std::string failure = first_failure(scenarios[i], run);
+      if (tester_.runner.interrupted()) {
+        note_unconfirmed(turns_[i], failure);
+        return false;
+      }
       taken = i + 1;
       const bool is_needed = !skips(i);
       if (is_needed && run.outcome && run.outcome->programs) work_ += run.outcome->programs->work;
@@ -114,6 +120,7 @@ class Turns final : private runner::RunWatcher {
         rows_.take(turns_[i].test, std::move(run));
       else if (!has_failed_)
         search_.value().take(turns_[i], std::move(run));
+      note_unconfirmed(turns_[i], failure);
       tester_.trial.spent[turns_[i].test.name] += of_first_run + stopwatch.passed();
       if (!turns_[i].round) size_done_ += turns_[i].test.size();
       has_failed_ = tester_.must_stop();
@@ -124,6 +131,20 @@ class Turns final : private runner::RunWatcher {
     announce(0, line);
     tester_.runner.uncounted().run_each(scenarios, take, *this);
     return taken;
+  }
+
+  static std::string first_failure(const scenario::Scenario& scenario, const runner::Runs& run) {
+    if (!run.outcome || !run.outcome->programs) return "";
+    const checks::JudgedFindings judged = checks::judge(scenario, run.outcome->programs->findings);
+    return judged.has_new_failure() ? checks::without_blame(judged.failures().front()) : "";
+  }
+
+  /// A failure must not vanish because the time has ended before its run or its confirmation.
+  void note_unconfirmed(const Turn& turn, const std::string& failure) {
+    if (!failure.empty() && tester_.runner.is_out_of_time() && !tester_.recorder.has_new_failure())
+      tester_.recorder.leave_undecided(
+          turn.test.name, "a run has failed, but the time of --for ran out before that was confirmed: " +
+                              failure.substr(0, failure.find('\n')));
   }
 
   void announce(std::size_t index, runner::ProgressLine& line) {

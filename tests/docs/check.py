@@ -43,7 +43,7 @@ export TOKEN=secret HEARSAY_CONTROL_TOKEN=secret
 port_of() { sed -n "s/^$1 //p" up.log | grep -o '[0-9]*$' | head -n 1; }
 hearsay() {
   (($#)) || { command hearsay || true; return 0; }
-  [[ $1 == try && -z ${EXPECTED:-} ]] && set -- try --for 1s "${@:2}"
+  [[ $1 == try && -z ${EXPECTED:-} ]] && set -- try --runs 1 "${@:2}"
   [[ " $* " == *" --against "* ]] && set -- "$@" --repeat 18  # not 50, which is slow
   if [[ $1 != up ]]; then
     local code=0

@@ -91,13 +91,32 @@ TEST_F(FixedTestResults, ThreadsStall) {
   EXPECT_EQ(searched.example().test, "slow threads");
 }
 
-TEST_F(FixedTestResults, AllRunEvenIfTheTimeForTheSearchIsOver) {
+TEST_F(FixedTestResults, ThoseThatDoNotFitIntoTheTimeLeaveNoPass) {
   plan_.rounds.reset();
-  plan_.time = 1;
-  const Searched searched = tried_with([](const scenario::Scenario& scenario, metrics::Outcome& outcome) {
-    if (has(scenario, "duplicate")) crash(outcome);
+  plan_.is_by_clock = true;
+  for (const std::size_t runs : {4U, 80U}) {
+    ScriptedRunner runner([](const scenario::Scenario& scenario) { return outcome_with(scenario); });
+    runner.runs_in_time = runs;
+    const Searched searched = tried(runner);
+    EXPECT_EQ(runner.started.size(), runs);
+    EXPECT_EQ(searched.summary.unfinished, "");
+    EXPECT_EQ(std::ranges::contains(searched.summary.lines, record::kOutOfTime, &record::TestSummary::text),
+              runs == 4);
+    EXPECT_EQ(std::ranges::contains(searched.summary.undecided, "copies"), runs == 4);
+  }
+}
+
+TEST_F(FixedTestResults, AFailureAtTheEndOfTheTimeIsNamed) {
+  plan_.only = {"partition"};
+  ScriptedRunner runner([](const scenario::Scenario& scenario) {
+    metrics::Outcome outcome = outcome_with(scenario);
+    if (has(scenario, "partition")) crash(outcome);
+    return outcome;
   });
-  EXPECT_EQ(searched.summary.verdict, verdict::Verdict::fail);
+  runner.runs_in_time = 2;
+  const Searched searched = tried(runner);
+  EXPECT_EQ(searched.summary.verdict, verdict::Verdict::inconclusive);
+  EXPECT_THAT(lines_, ::testing::Contains(::testing::HasSubstr("partition: a run has failed, but")));
 }
 
 TEST_F(FixedTestResults, ACrashFailsALateJoinThoughNoClusterForms) {

@@ -67,8 +67,9 @@ Outcome server_outcome(const Scenario& scenario, std::uint64_t lost = 0) {
 class TryServers : public Searching {
  protected:
   TryServers() {
-    plan_ = {
-        .program = server_with(std::string(kMembersByLog) + kVersionsByLog), .time = kHour, .rounds = 11};
+    plan_ = {.program = server_with(std::string(kMembersByLog) + kVersionsByLog),
+             .is_by_clock = true,
+             .rounds = 11};
   }
 };
 
@@ -85,7 +86,7 @@ TEST_F(TryServers, AServerMaySendOnlyBetweenTheFlaps) {
 }
 
 TEST_F(TryServers, AFaultThatNoMemberNoticesLastsLonger) {
-  plan_ = {.program = server_with(kMembersByLog), .time = kHour, .rounds = 0};
+  plan_ = {.program = server_with(kMembersByLog), .is_by_clock = true, .rounds = 0};
   tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.programs.value()
@@ -121,7 +122,7 @@ TEST_F(TryServers, ASecondStepComesHalfwayToTheDetection) {
 }
 
 TEST_F(TryServers, ARowDoesNotClaimALongerFaultThatHadNoResult) {
-  plan_ = {.program = server_with(kMembersByLog), .time = kHour, .rounds = 0};
+  plan_ = {.program = server_with(kMembersByLog), .is_by_clock = true, .rounds = 0};
   tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.programs.value().measure("declared_deaths").add(0);

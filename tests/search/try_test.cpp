@@ -30,7 +30,7 @@ using ::testing::Not;
 
 class Try : public Searching {
  protected:
-  Try() { plan_ = {.program = {"./node", "broadcast"}, .time = 3'600 * kSecond, .rounds = 33}; }
+  Try() { plan_ = {.program = {"./node", "broadcast"}, .is_by_clock = true, .rounds = 33}; }
 
   static Duration longest(const Scenario& scenario, const std::string& kind) {
     Duration most = 0;

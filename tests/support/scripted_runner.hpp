@@ -37,10 +37,15 @@ class ScriptedRunner final : public runner::Runner {
       std::rethrow_exception(thrown);
   }
 
-  bool interrupted() override { return started.size() >= interrupt_after; }
+  bool interrupted() override { return started.size() >= interrupt_after || is_out_of_time(); }
+  bool is_out_of_time() override { return started.size() >= runs_in_time; }
+  double share_of_time() override {
+    return static_cast<double>(started.size()) / static_cast<double>(runs_in_time);
+  }
 
   std::vector<scenario::Scenario> started;
   std::size_t interrupt_after = std::numeric_limits<std::size_t>::max();  ///< runs
+  std::size_t runs_in_time = std::numeric_limits<std::size_t>::max();
 
  private:
   runner::Run one_run() {

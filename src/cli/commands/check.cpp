@@ -217,6 +217,7 @@ int check(const CheckOptions& options) {
     std::ranges::move(files_needed_by(work.scenario), std::back_inserter(files));
   options.outputs.check(files);
   runner::catch_interrupts();
+  runner::limit_time(options.time);
   print_heading_of_check(all, options);
   if (const std::string note = options.note_on_subfolders(); !note.empty()) options.outputs.say_line(note);
   if (options.dry_run) {
@@ -262,6 +263,7 @@ void add_check(CLI::App& app, int& exit_code) {
              fmt::format("Run each scenario N times, with seed, seed + 1, …, but never more often than in "
                          "the baseline; default: {}, {} for live nodes, and up to {} for programs",
                          kRunsOfACheck, regression::kFirstRuns, regression::kMaxRuns));
+  add_duration(command, "--for", options->time, kMeaningOfFor);
   add_jobs(command, options->jobs);
   command.add_flag("--dry-run", options->dry_run, kMeaningOfDryRun);
   command.add_flag("--quiet", options->quiet, "Do not show progress");

@@ -40,6 +40,7 @@ struct CompareOptions : GridOptionsOfRuns {
   std::vector<std::string> paths;
   ComparisonOptions rows;
   std::string against;
+  std::optional<Duration> time;
 };
 
 bool by_scenario(const std::vector<Variant>& variants) {
@@ -161,7 +162,9 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     }
   }
   comparison.is_interrupted = runner::interrupted();
-  if (comparison.is_interrupted) exit_code = kInterrupted;
+  comparison.is_out_of_time = comparison.is_interrupted && !runner::was_signalled();
+  if (runner::was_signalled()) exit_code = kInterrupted;
+  if (comparison.is_out_of_time && !comparison.missing.empty()) exit_code = worse(exit_code, kInconclusive);
 
   return worse(exit_code,
                show_comparison(std::move(comparison), reference_row, options.rows, stopwatch.passed()));
@@ -238,6 +241,7 @@ int compare(const CompareOptions& options) {
   const std::size_t reference = reference_of(all, options.rows.reference);
   for (const Variant& variant : all) print_notices(variant.scenario);
   runner::catch_interrupts();
+  runner::limit_time(options.time);
   options.rows.outputs.say_line(in_force(all, options));
   announce_work(all, options);
   if (options.dry_run) {
@@ -258,6 +262,7 @@ void add_compare(CLI::App& app, int& exit_code) {
       ->type_name("FILE|DIR")
       ->required();
   options->add_measuring_to(command);
+  add_duration(command, "--for", options->time, kMeaningOfFor);
   options->rows.add_to(command);
   command
       .add_option("--against", options->against,

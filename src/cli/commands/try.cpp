@@ -45,13 +45,10 @@ int try_here(const search::TryPlan& plan, const TryOptions& options, record::Sea
   if (!options.warning.empty()) return printer.keep_warning();
   search::Counterexample* const failure = trial.first_new();
   if (local.interrupted() && failure != nullptr && !failure->is_examined) {
-    options.outputs.save(printer.result());
-    print_notice(
-        "\ninterrupted; the failure still gets its timeline and its logs, unless you interrupt again\n");
-    const runner::InterruptShield undisturbed;
+    const std::shared_ptr<void> undisturbed = printer.undisturbed();
     failure->can_shrink &= trial.has_virtual_time;
     search::examine(local, plan.program, *failure, record.examples.at(failure->bug), printer, 0);
-    printer.examined(*failure, record.examples.at(failure->bug));
+    if (failure->is_examined) printer.examined(*failure, record.examples.at(failure->bug));
   }
   return printer.conclude(trial);
 } catch (const CannotRun& error) {
@@ -61,11 +58,11 @@ int try_here(const search::TryPlan& plan, const TryOptions& options, record::Sea
 }
 
 /// The file may also have the parts of other shards.
-int try_shard(search::TryPlan plan, const TryOptions& options, record::SearchRecord saved) {
+int try_shard(const search::TryPlan& plan, const TryOptions& options, record::SearchRecord saved) {
   const std::uint32_t shard = plan.shard.value().number;
   if (!saved.parts.contains(shard)) return try_here(plan, options, {saved.identity});
   std::erase_if(saved.parts, [&](const auto& each) { return each.first != shard; });
-  if (plan.time) plan.time = std::max<Duration>(0, *plan.time - saved.parts[shard].spent);
+  if (options.time) runner::limit_time(std::max<Duration>(0, *options.time - saved.parts[shard].spent));
   if (!saved.has_finished(shard)) return try_here(plan, options, std::move(saved));
 
   const TrialOutputs& outputs = options.outputs;
@@ -117,10 +114,12 @@ std::string conditions_of(const search::ProgramUnderTest& program, const TryOpti
 int try_program(const TryOptions& options) {
   const std::string command = tried_command(options.command);
   const ShardOptions& shards = options.shards;
+  if (!shards.on_slurm) runner::limit_time(options.time);
   host::watch_build();
   if (!options.store.empty()) host::leave_out_of_build(options.store);
   const std::optional<ProbeResult> probed = probe_program(command, options.program);
-  if (!probed) return kInterrupted;
+  if (!probed && runner::was_signalled()) return kInterrupted;
+  if (!probed) throw runner::Interrupted();
   const search::ProgramUnderTest& program = probed->program;
   options.outputs.check(probed->files);
   options.outputs.check(files_needed_by(program.file));
@@ -128,7 +127,7 @@ int try_program(const TryOptions& options) {
   print_heading(command, *probed, options);
   const search::TryPlan plan = {program,
                                 options.seed,
-                                options.time,
+                                options.time.has_value(),
                                 options.searches() ? options.runs : 0,
                                 options.keeps_going,
                                 shards.shard,
@@ -175,8 +174,8 @@ void add_try(CLI::App& app, int& exit_code) {
                   "generated; default: 1")
       ->check(seed_range());
   add_duration(command, "--for", options->time,
-               "Search for this long, by the wall clock; a longer search also generates longer faults and "
-               "more writes");
+               "Let the whole command take this long, by the wall clock. Fixed tests that do not fit make it "
+               "inconclusive. A longer search also generates longer faults and more writes");
   command
       .add_option("--runs", options->runs,
                   "Make this many runs of the search; default: as many as a fixed amount of work pays for")

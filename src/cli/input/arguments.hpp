@@ -15,6 +15,9 @@ namespace hearsay::cli {
 inline constexpr const char* kMeaningOfDryRun =
     "Check the input, and run no scenario. Containers still start once, to show their ports and jobs";
 
+inline constexpr const char* kMeaningOfFor =
+    "End after this time, by the wall clock, and judge the runs that were made";
+
 /// Adds an option that takes a duration with its unit, such as 30s.
 CLI::Option* add_duration(CLI::App& command, const std::string& name, std::optional<Duration>& value,
                           const std::string& meaning);

@@ -88,7 +88,7 @@ std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage
 
 /// The record of a search says by itself whether that has come to its end.
 void mind_interruption(report::SearchResult& result) {
-  if (!runner::interrupted()) return;
+  if (!runner::was_signalled()) return;
   record::Summary& summary = result.summary;
   summary.lines.push_back({record::TestSummary::End::untested, "interrupted", "not all runs were made"});
   if (summary.verdict == verdict::Verdict::pass && !result.record)
@@ -282,7 +282,7 @@ int TrialOutputs::conclude(report::SearchResult result) const {
   const report::Conclusion conclusion = report::conclude(result.summary);
   const int written = write(report::search_formats(), result, conclusion);
   say(annotations_of(result, conclusion));
-  if (runner::interrupted()) return kInterrupted;
+  if (runner::was_signalled()) return kInterrupted;
   return worse(exit_code_of(conclusion), written);
 }
 

@@ -18,6 +18,7 @@ struct CheckOptions : compare::CheckTerms, SuiteOptions {
   Overrides overrides;
   bool update = false;
   std::optional<std::uint32_t> repeat;
+  std::optional<Duration> time;
   std::uint32_t jobs = runner::processors();
   bool dry_run = false;
   bool quiet = false;

@@ -47,10 +47,10 @@ int add_to_report(const CheckJob& work, compare::CheckJobResult checked, const C
     checks.all.push_back(*std::move(checked.check));
     return kPass;
   }
-  const Failure failed = checked.thrown ? complained(work, checked.thrown)
-                                        : Failure{kPass, !options.update && work.lacks_baseline()
-                                                             ? why_not_in_baseline(work, options)
-                                                             : ""};
+  Failure failed = {kPass,
+                    runner::interrupted() && !runner::was_signalled() ? "the time of --for ran out" : ""};
+  if (!options.update && work.lacks_baseline()) failed.why = why_not_in_baseline(work, options);
+  if (checked.thrown) failed = complained(work, checked.thrown);
   checks.missing.push_back({work.scenario, command, failed.why});
   return failed.exit_code;
 }
@@ -75,7 +75,7 @@ int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
   std::vector<compare::CheckJobResult> checked =
       compare::check(local, all, options, progress_line(options.quiet));
   report::CheckResults checks;
-  int exit_code = runner::interrupted() ? kInterrupted : kPass;
+  int exit_code = runner::was_signalled() ? kInterrupted : kPass;
   for (auto [job, result] : std::views::zip(all, checked))
     exit_code = worse(exit_code, add_to_report(job, std::move(result), options, checks));
   const report::Conclusion conclusion = report::conclude(checks);
@@ -95,10 +95,11 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
   std::vector<compare::NewBaseline> made =
       compare::measure_baseline(local, all, exists ? baseline::read(options.baseline) : baseline::Baseline(),
                                 options, progress_line(options.quiet));
-  if (runner::interrupted()) std::ranges::fill(made, compare::NewBaseline());
+  const bool is_cut_short = runner::interrupted();
+  if (is_cut_short) std::ranges::fill(made, compare::NewBaseline());
   report::CheckResults checks = {.all = {}, .is_update = true};
   baseline::Baseline blocks;
-  int exit_code = runner::interrupted() ? kInterrupted : kPass;
+  int exit_code = runner::was_signalled() ? kInterrupted : is_cut_short ? kInconclusive : kPass;
   for (auto [job, fresh] : std::views::zip(all, made)) {
     exit_code = worse(exit_code, add_to_report(job, {std::move(fresh.check), fresh.thrown}, options, checks));
     blocks[job.scenario.name] = std::move(fresh.entry);
@@ -117,7 +118,8 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
                     count > all.size() ? "; it keeps " + format_count(count - all.size(), "other") : ""));
     print_given_secrets();
   } else {
-    complain(fmt::format("{} was not {}\n", options.baseline, exists ? "changed" : "written"));
+    complain(fmt::format("{} was not {}{}\n", options.baseline, exists ? "changed" : "written",
+                         is_cut_short && !runner::was_signalled() ? ": the time of --for ran out" : ""));
   }
   return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
 }

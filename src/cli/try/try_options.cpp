@@ -79,9 +79,9 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   take_old_release(options);
   std::ranges::sort(options.only);  // Their order changes nothing, and must not keep shards apart.
   const std::vector<std::filesystem::path> files = files_in(tried_command(options.command), "");
-  if (!options.searches() && (options.time || options.runs > 0U))
-    throw InputError(fmt::format("{} is for the generated runs, which --only leaves out; add --only {}",
-                                 options.time ? "--for" : "--runs", search::kSearch));
+  if (!options.searches() && options.runs > 0U)
+    throw InputError(fmt::format("--runs is for the generated runs, which --only leaves out; add --only {}",
+                                 search::kSearch));
   if (!options.only.empty() && options.searches() && options.runs == 0U)
     throw InputError(
         fmt::format("--runs 0 leaves out the test {}, which --only asks for", quote(search::kSearch)));

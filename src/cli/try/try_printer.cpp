@@ -200,6 +200,15 @@ std::string TryPrinter::command_to_keep(const record::Reproducer& failure) const
                      is_described ? ' ' + shell_file(program_in(command).program) : "");
 }
 
+std::shared_ptr<void> TryPrinter::undisturbed() {
+  if (!runner::interrupted()) return nullptr;
+  outputs_.save(result());
+  if (runner::was_signalled())
+    heartbeat_.notice(
+        "\ninterrupted; the failure still gets its timeline and its logs, unless you interrupt again");
+  return std::make_shared<runner::InterruptShield>();
+}
+
 /// Records the run for the folder.
 runner::Run TryPrinter::playing(const runner::Run& world) {
   if (!options_.keeps_failure) return world;
@@ -244,8 +253,10 @@ int TryPrinter::conclude(const search::LocalSearchState& trial) {
   search_result.spent = trial.spent;
   print_new(search_result.summary.lines);
 
-  const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped &&
-                           (part_.rounds > 0 || options_.only.empty());
+  const bool is_by_clock =
+      options_.time && trial.has_virtual_time && !part_.has_stopped &&
+      (part_.rounds > 0 || options_.only.empty()) &&
+      !std::ranges::contains(search_result.summary.lines, record::kOutOfTime, &record::TestSummary::text);
   outputs_.say(report::summary_of(
       search_result.summary, outputs_.style(),
       {.repeat = is_by_clock ? command_of_search(part_.rounds) : "",
@@ -261,7 +272,7 @@ int TryPrinter::conclude(const search::LocalSearchState& trial) {
 
 int TryPrinter::keep_warning() {
   progress("");
-  if (runner::interrupted()) return kInterrupted;
+  if (runner::was_signalled()) return kInterrupted;
   const auto found = record_.examples.find({record::CoverageItem::Category::warning, options_.warning});
   if (found == record_.examples.end() || found->second.scenario.empty()) {
     complain(fmt::format("no run showed the warning {}\n", hearsay::quoted_output(options_.warning)));

@@ -32,6 +32,7 @@ class TryPrinter final : public search::TryListener {
   /// After a trial with --warning: keeps the run of that warning in a folder. Returns the exit code.
   int keep_warning();
 
+  std::shared_ptr<void> undisturbed() override;
   void examined(const search::Counterexample& failure, record::Reproducer& reproducer) override;
 
  private:

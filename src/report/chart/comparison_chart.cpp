@@ -105,7 +105,9 @@ class ChartMaker {
       text += fmt::format(
           " Faults: {}{}.", fmt::join(faults | std::views::take(kMaxFaults), ", "),
           faults.size() > kMaxFaults ? fmt::format(" and {} more", faults.size() - kMaxFaults) : "");
-    return text + (comparison_.is_interrupted ? " The command was interrupted." : "");
+    return text + (comparison_.is_out_of_time   ? " The time ran out."
+                   : comparison_.is_interrupted ? " The command was interrupted."
+                                                : "");
   }
 
   /// Adds a line for each bound of the row to which `value_of` gives a value.

@@ -68,6 +68,7 @@ struct ComparisonResult {
   bool has_gate = false;
   double visible_share = 0;  ///< See regression::visible_share.
   bool is_interrupted = false;
+  bool is_out_of_time = false;  ///< The limit of --for has interrupted it.
 };
 
 /// Whether the rows come from two builds.

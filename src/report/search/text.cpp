@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <utility>
 
 #include "base/formatting.hpp"
@@ -169,18 +170,18 @@ std::string_view word_of(record::CoverageItem::Category standing) {
 std::string text_of_lines(const std::vector<record::TestSummary>& lines, const TextStyle& style,
                           bool has_signatures) {
   std::string text;
-  std::vector<std::string> not_run;
+  std::map<std::string, std::vector<std::string>> left_out;  // by the label of their line
   for (const record::TestSummary& line : lines) {
-    if (line.end == LineEnd::not_run)
-      not_run.push_back(line.test);
+    if (line.end == LineEnd::not_run || line.text == record::kOutOfTime)
+      left_out[line.end == LineEnd::not_run ? "not run" : "out of time"].push_back(line.test);
     else
       text += text_of_line(line, style);
     if (has_signatures && line.end == LineEnd::failed)
       text += fmt::format("{:{}}signature: {}\n", "", kIndentOfResults, printable(line.signature));
   }
-  if (not_run.empty()) return text;
-  return text +
-         text_of_line({LineEnd::untested, "not run", fmt::format("{}", fmt::join(not_run, ", "))}, style);
+  for (const auto& [label, tests] : left_out)
+    text += text_of_line({LineEnd::untested, label, fmt::format("{}", fmt::join(tests, ", "))}, style);
+  return text;
 }
 
 std::string text_of_failure(const record::Reproducer& failure, const TextStyle& style) {

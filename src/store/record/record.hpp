@@ -26,6 +26,7 @@ namespace hearsay::record {
 
 /// The generated runs have this name among the tests.
 inline constexpr std::string_view kGenerated = "search";
+inline constexpr std::string_view kOutOfTime = "not tested: the time of --for ran out";
 
 /// It names the candidates of the minimizer that fail in another way. They are no test of their own.
 inline constexpr std::string_view kShrinking = "shrinking";

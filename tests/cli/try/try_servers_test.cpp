@@ -35,7 +35,7 @@ class TryWithServers : public WithServers {
 };
 
 TEST_F(TryWithServers, PassesACorrectNodeOfSwim) {
-  const Ended tried = at_home({"try", "--nodes", "3", "--for", "1ms", "examples/swim.toml"});
+  const Ended tried = at_home({"try", "--nodes", "3", "--runs", "0", "examples/swim.toml"});
   EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
   EXPECT_THAT(tried.out, HasSubstr("a server with members"));
   EXPECT_THAT(tried.out, Not(HasSubstr("Maelstrom")));
