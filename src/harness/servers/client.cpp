@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <concepts>
 #include <map>
 #include <variant>
 
@@ -14,7 +15,6 @@
 #include "checks/unseen.hpp"
 #include "harness/servers/names.hpp"
 #include "history/dead_seeds.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::harness {
 
@@ -45,6 +45,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
 
 void ServerClient::observe(const history::HistoryEvent& record) {
   bounds_.observe(record);
+  note_work(record);
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
   if (const auto* identified = std::get_if<history::Identified>(&record)) {
     startup_.identified(identified->node);
@@ -75,10 +76,30 @@ void ServerClient::observe(const history::HistoryEvent& record) {
   for (Watcher* watcher : watchers_) watcher->hear(scenario::RequestSpec::Form::log, line->node, line->text);
 }
 
-/// A read itself wakes the program, so a wake in the instant of a read does not count.
+/// A packet counts even in the instant of a poll.
+void ServerClient::note_work(const history::HistoryEvent& record) {
+  if (const auto* message = std::get_if<history::Message>(&record)) {
+    if (message->what == history::Message::Type::delivered)
+      for (Watcher* watcher : watchers_) watcher->note_work(message->to);
+    return;
+  }
+  const auto is_event = []<typename Record>(const Record&) {
+    return std::same_as<Record, history::Operation> || std::same_as<Record, history::NodeChange> ||
+           std::same_as<Record, history::OpenFaults> || std::same_as<Record, history::PhaseChange>;
+  };
+  if (std::visit(is_event, record))
+    for (Watcher* watcher : watchers_) watcher->note_event();
+}
+
+/// A poll itself wakes the program, so a wake in the instant of a poll does not count.
 void ServerClient::woke(NodeId first) {
-  for (NodeId node = first; versions_ && node < cluster_.end_of_machine(first); ++node)
-    if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->stir(node);
+  const auto has_asked = [&](const Watcher* watcher) { return watcher->last_asked(first) == cluster_.now(); };
+  const bool is_for_poll = std::ranges::any_of(watchers_, has_asked);
+  for (NodeId node = first; node < cluster_.end_of_machine(first); ++node) {
+    if (versions_ && versions_->watcher().last_asked(node) < cluster_.now()) versions_->stir(node);
+    if (!is_for_poll)
+      for (Watcher* watcher : watchers_) watcher->note_work(node);
+  }
 }
 
 void ServerClient::hear_wire(NodeId node, std::string_view bytes) {
@@ -127,105 +148,6 @@ std::uint64_t ServerClient::work() {
   for (Invariant& invariant : invariants_) invariant.work();
   for (Watcher* watcher : watchers_) watcher->act();
   return requests_.work();
-}
-
-// ---- The cluster forms.
-
-/// What programs tried to reach outside of the cluster, as the end of a sentence. Empty: nothing.
-std::string ServerClient::outside() const {
-  std::set<std::string> all;
-  for (const host::net::Stack* stack : cluster_.stacks()) all.insert_range(stack->outside());
-  if (history_.has_formed())  // Until then, even these may explain why no cluster forms.
-    for (const std::string& known : programs_.outside) all.erase(known);
-  std::vector<std::string_view> shown(all.begin(), all.end());
-  shown.resize(std::min(shown.size(), host::net::Stack::kMaxOutside));
-  return all.empty()
-             ? ""
-             : fmt::format("; programs tried to reach {} outside of the cluster, which Hearsay refused",
-                           listed(shown, "and"));
-}
-
-/// Returns a line with the command of a node, with its placeholders filled in. An image has its own command.
-std::string ServerClient::command_of(NodeId node) const {
-  constexpr std::size_t kMaxShown = 1'000;
-  if (cluster_.server(node).container) return "";
-  const std::string command =
-      scenario::without_secrets(cluster_.start_of(node).command, scenario::secrets_of(scenario_));
-  return fmt::format("\nThe command of node {} was: {}", node,
-                     printable(command.substr(0, kMaxShown)) + (command.size() > kMaxShown ? "…" : ""));
-}
-
-void ServerClient::refuse_start(const history::NodeChange& crash) const {
-  const bool is_missing = crash.exit && crash.exit->could_not_start();
-  const std::string what = cluster_.server(crash.node).container
-                               ? "a program that the container runs is missing, or cannot be executed: "
-                               : "\"command\" in [nodes] cannot be started: ";
-  throw CannotRun(fmt::format("{}node {} {} before {}{}{}{}", is_missing ? what : "", crash.node,
-                              crash.exit ? crash.exit->words : "",
-                              crash.was_up ? "the cluster had formed" : "it was ready", outside(),
-                              cluster_.log(crash.node).tail(), command_of(crash.node)));
-}
-
-namespace {
-
-/// Nothing shows when a replica or a voter can take over, or when a recognised server without "members" has
-/// met its peers.
-Duration time_to_settle(const scenario::Server& server) {
-  for (const auto& [name, invariant] : server.invariants)
-    if (invariant.needs_any || invariant.needs_quorum) return 30 * kSecond;
-  return scenario::is_recognized(server) && server.read && !server.members ? 15 * kSecond : 0;
-}
-
-}  // namespace
-
-/// A server may close an idle subscription while Hearsay waits in vain for the members. That is no fault of
-/// `read`.
-Tick ServerClient::forms() const {
-  for (const Watcher* watcher : watchers_)
-    if (watcher->saw_an_end() && (watcher->key() == "members" || !members_ || members_->has_formed()))
-      throw CannotRun(
-          fmt::format("the answer to {} in [nodes] has ended, so it cannot be followed; to ask again and "
-                      "again, add every = \"500ms\"",
-                      quote(watcher->key())));
-  if (!startup_.is_set_up() || (members_ && !members_->has_formed())) return kNever;
-  for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (startup_.is_awaited(node)) return kNever;  // its policy starts it again
-  Tick forms = versions_ ? versions_->may_begin() : 0;
-  for (const scenario::Server* each : scenario::servers_in(programs_))
-    if (const Duration time = time_to_settle(*each); time > 0)
-      forms = std::max(forms, startup_.all_ready_at() + time);
-  return forms;
-}
-
-std::string ServerClient::why_not_formed() const {
-  const std::string within = format_duration(programs_.start_within) + outside();
-  constexpr std::string_view kAdvice = "\nIf nodes need longer, raise \"start_within\" in [nodes]";
-  for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (startup_.is_awaited(node) && history_.lifecycles().of(node).has_joined)  // others may wait for it
-      return fmt::format("node {} was not ready within {}: {}{}{}{}", node, within,
-                         startup_.why_not_ready(node), startup_.lines_of(node), command_of(node), kAdvice);
-  for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (const std::optional<NodeId> other = cluster_.awaited_identity(node);
-        other && startup_.is_awaited(node))
-      return fmt::format(
-          "node {0} never started, since it waits for the {{identity}} of node {1}. {2}", node, *other,
-          cluster_.server(*other).identity ? "That node waits, too" : "That node has no \"identity\"");
-  if (!startup_.is_set_up())
-    return fmt::format(
-        "\"setup\" in [nodes] did not end within {}. A command must exit, and \"send\" waits for its "
-        "\"match\", or until the server closes the connection{}",
-        within, cluster_.log(cluster_.first()).tail());
-  if (members_ && !members_->has_formed())
-    return fmt::format("the cluster did not form within {}: {}{}{}", within, members_->why_apart(),
-                       command_of(cluster_.nodes() - 1), kAdvice);
-  return versions_.value().watcher().why_nothing("a write");
-}
-
-std::string ServerClient::why_not_back(NodeId node) const {
-  for (const std::string_view key : {"ready", "identity"})
-    if (history_.filter_errors().has(key, node)) throw CannotRun(history_.filter_errors().open_error(key));
-  return fmt::format("node {} was not ready after a restart: {}{}", node, startup_.why_not_ready(node),
-                     cluster_.log(node).last_words());
 }
 
 // ---- The end.

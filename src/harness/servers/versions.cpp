@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ranges>
 #include <utility>
 
 #include "base/errors.hpp"
@@ -25,6 +26,8 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
                {.saw = [this](const Matches& matches) { see(matches); },
                 .wants = [this](NodeId node) { return wants_read(node); },
                 .follows = [this](NodeId node) { note_subscription(node); },
+                .may_rest = [this](NodeId node) { return !lacks_any(node); },
+                .is_stuck = [this] { return is_any_overdue(); },
                 .keys = scenario.publish.keys}),
       answered_(cluster.nodes(), -1) {
   if (scenario::makes_messages(scenario))
@@ -45,8 +48,24 @@ bool Versions::wants_read(NodeId node) const {
   const bool is_watched = may_lose_ || history_.is_waiting() || history_.excuses().may_end() ||
                           history_.disturbances().fault_free_since() != kNever;
   return (is_watched && observed.versions() > 0 && history_.phase().phase < history::Phase::end) ||
-         observed.holder(node).held < observed.versions() || answered_[node] < last_from_ ||
-         needs_first_read(node) || history_.arrivals().misses_at(node);
+         lacks_any(node) || answered_[node] < last_from_ || needs_first_read(node);
+}
+
+bool Versions::lacks_any(NodeId node) const {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  return observed.holder(node).held < observed.versions() || history_.arrivals().misses_at(node);
+}
+
+/// Until the deadline, a rarer read could make a write seem late.
+bool Versions::is_any_overdue() const {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  return observed.versions() > 0 &&
+         observed.write(observed.versions() - 1).asked + scenario_.publish.deadline < cluster_.run_time() &&
+         std::ranges::any_of(
+             std::views::iota(NodeId{0}, cluster_.nodes()),
+             [this](NodeId node) {
+               return history_.is_up(node) && watcher_.watches(node) && lacks_any(node);
+             });
 }
 
 bool Versions::needs_first_read(NodeId node) const {
@@ -161,7 +180,7 @@ void Versions::stir_all() {
 Duration Versions::gap_of_reads(Duration age) const {
   constexpr Duration kOfNodeAndVersion = 5;
   const auto size = static_cast<Duration>(scenario_.publish.versions * cluster_.nodes());
-  return std::max(age / 32,
+  return std::max(age / Watcher::kPartsOfPrecision,
                   scenario_.clients.precision.value_or(std::max(kMillisecond, size * kOfNodeAndVersion)));
 }
 
