@@ -29,7 +29,7 @@ std::string identity_of(Scenario fault_free) {
                   fault_free.programs.workload, static_cast<int>(fault_free.cluster.commit),
                   fault_free.run.length, fault_free.cluster.nodes, fault_free.publish.versions,
                   fault_free.publish.interval, fault_free.publish.keys, workload::clients_of(fault_free));
-  text += fmt::format("{}\n", fault_free.programs.unused_numbers);
+  text += fmt::format("{} {}\n", fault_free.programs.unused_numbers, workload::idle_time(fault_free));
   for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
   if (!fault_free.written) return text;
   // Neither "durable" nor "time" changes a run without faults.

@@ -38,7 +38,7 @@ Scenario calm(const Scenario& asking, std::string_view name, Yardstick yardstick
   Scenario made = unseen(asking, {.name = name, .yardstick = yardstick});
   made.faults.clear();
   made.expectations.clear();
-  made.run = {};
+  made.run = {.age = asking.run.age};
   made.programs.follows.reset();
   made.programs.checks.parameters.erase("check");
   return made;
@@ -77,7 +77,7 @@ Scenario calm_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Dur
                       std::optional<std::uint64_t> budget) {
   Scenario made = calm(asking, "calm_traffic", Yardstick::traffic);
   if (made.programs.groups.empty() && made.network.groups.empty()) made.cluster.nodes = nodes;
-  if (asking.run.age) age += workload::idle_time(asking);
+  if (std::exchange(made.run.age, {})) age += workload::idle_time(asking);
   if (has_writes) made.run.length = next_minute(age);
   made.seed = 1;
   made.programs.meters_usage = has_writes;
@@ -102,7 +102,7 @@ Scenario calm_writers(const Scenario& asking) {
 
 Scenario calm_writes(const Scenario& asking, Duration wait) {
   Scenario made = calm(asking, "calm_writes", Yardstick::writes);
-  made.run = {.length = length_with_faults(asking), .age = asking.run.age};
+  made.run.length = length_with_faults(asking);
   made.clients.quiet = wait;
   return made;
 }
@@ -113,6 +113,7 @@ Scenario calm_numbers(const Scenario& asking, Tick until) {
   made.seed = 1;
   made.programs.unused_numbers = asking.publish.versions + 1;
   made.publish.versions = kWrites;
+  made.run.age.reset();
   made.run.length =
       next_minute(workload::idle_time(asking) + until + Duration{kWrites + 1} * made.publish.interval);
   return made;

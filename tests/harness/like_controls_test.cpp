@@ -48,6 +48,12 @@ TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
     EXPECT_EQ(workload::idle_time(control), workload::idle_time(first_));
 }
 
+TEST_F(LikeControls, ClientsWaitAsLongInARunThatAsksWhatTheySee) {
+  for (const scenario::Scenario& calm :
+       {questions::calm_reads(first_), questions::calm_writers(first_), questions::calm_files(first_, true)})
+    EXPECT_GE(workload::idle_time(calm), 10 * kMinute) << calm.programs.limits.name;
+}
+
 TEST_F(LikeControls, TheAgeOfAYardstickIncludesTheIdleTime) {
   EXPECT_GE(questions::calm_traffic(first_, 3, true, 100 * kSecond).run.length,
             workload::idle_time(first_) + 100 * kSecond);
