@@ -45,8 +45,8 @@ OneRun Phases::run_all() {
   if (!world_.has_lost_a_node() && !found.busy && why_blind.empty())
     run_phases({&Phases::watch, &Phases::rest, &Phases::write_again});
   add_last_reference();
-  // The description is not to blame if nodes have crashed, or if containers do not serve.
-  const bool is_explained = found.count_of(checks::kCrashes) > 0 ||
+  // The description is not to blame if nodes have crashed or failed for good, or if containers do not serve.
+  const bool is_explained = found.count_of(checks::kCrashes) > 0 || has_lasting_failure() ||
                             (scenario::has_containers(scenario_.programs) &&
                              world_.client().do_writes_fail() && found.count_of(checks::kBroken) > 0);
   world_.finish(outcome, why_broken_off(),
@@ -62,6 +62,14 @@ void Phases::run_phases(std::initializer_list<void (Phases::*)()> phases) try {
     if (goes_on()) (this->*phase)();
 } catch (const host::Abandoned&) {
   interrupted_ = true;
+}
+
+bool Phases::has_lasting_failure() {
+  return std::ranges::any_of(
+      checks::judge(scenario_, world_.found().findings, world_.history().excuses().all()).all,
+      [](const checks::JudgedFinding& each) {
+        return each.status == checks::FindingStatus::fails && !each.spec->may_mend;
+      });
 }
 
 std::string Phases::why_broken_off() {

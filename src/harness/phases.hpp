@@ -31,6 +31,7 @@ class Phases : protected AfterTheRead {
 
  private:
   void run_phases(std::initializer_list<void (Phases::*)()> phases);
+  bool has_lasting_failure();
   std::string why_broken_off();
   void load();
   void follow_own_messages();

@@ -98,6 +98,13 @@ TEST_F(AnswerInTime, AFailureIsToldBeforeAnyControlRun) {
               AllOf(::testing::StartsWith("seed 1 has failed: node "), HasSubstr("signal 6")));
 }
 
+TEST_F(AnswerInTime, AFailureStandsThoughNoReadShowsAnything) {
+  const Ended ended = hearsay({"run", folder_.write("it.toml", describe("sleeps", "4s")), "--repeat=1",
+                               "--set=nodes.read.match='none (.+)'", "--set=nodes.forbid='polled'"});
+  EXPECT_EQ(ended.exit_code, 1) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("logged a forbidden line"));
+}
+
 TEST_F(AnswerInTime, ACheckThatDoesNotFitIntoItsTimeIsNoPass) {
   const std::string file = folder_.write("it.toml", describe("ticks", "60s"));
   const Ended ended = hearsay(
