@@ -23,7 +23,7 @@ class SeccompFilter {
     bool output = false;     ///< writes to standard output and error
     bool network = false;    ///< and with it all writes
     bool users = false;      ///< The program runs in an image.
-    bool real_time = false;  ///< It traps only what observer.hpp needs, and few calls that can wait.
+    bool real_time = false;  ///< It traps only what real_time_calls.hpp needs, and few calls that can wait.
     bool reading = false;    ///< In real time, it also traps the opening of a file to read it.
     auto operator<=>(const Traps&) const = default;
   };

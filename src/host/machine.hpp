@@ -93,7 +93,7 @@ struct Machine {
   bool keeps_counters = false;
   bool needs_each_line = false;
 
-  bool is_virtual = true;  ///< In real time, only some handlers see it. See observer.hpp.
+  bool is_virtual = true;  ///< In real time, only some handlers see it. See real_time_calls.hpp.
 
   bool has_new_signals = false;  ///< since the supervisor last looked at the threads
   bool has_had_signals = false;

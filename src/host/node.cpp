@@ -24,9 +24,9 @@
 #include "host/last_words.hpp"
 #include "host/launch.hpp"
 #include "host/net/stack.hpp"
-#include "host/observer.hpp"
 #include "host/own_files.hpp"
 #include "host/proc.hpp"
+#include "host/real_time_calls.hpp"
 #include "host/supervisor.hpp"
 #include "host/tracer.hpp"
 #include "host/used_files.hpp"
@@ -70,16 +70,16 @@ std::array<Descriptor, 2> open_pipe() {
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
-/// Starts a program in real time. Where the machine allows it, that program gets an observer.
-std::pair<pid_t, std::unique_ptr<Observer>> start_in_real_time(const std::vector<Launch>& launches,
-                                                               const std::array<int, 3>& files,
-                                                               const Disk* disk, StreamEnd& standard) {
+/// Starts a program in real time. Where the machine allows it, some of its calls are trapped.
+std::pair<pid_t, std::unique_ptr<RealTimeCalls>> start_in_real_time(const std::vector<Launch>& launches,
+                                                                    const std::array<int, 3>& files,
+                                                                    const Disk* disk, StreamEnd& standard) {
   if (disk == nullptr) return {start(launches, files, nullptr, nullptr), nullptr};
   pid_t process = 0;
   try {
     SeccompFilter filter({.real_time = true, .reading = watches_build()});
     process = start(launches, files, &filter, disk->isolation());
-    return {process, std::make_unique<Observer>(filter.listener(), process, *disk, standard)};
+    return {process, std::make_unique<RealTimeCalls>(filter.listener(), process, *disk, standard)};
   } catch (const NotVirtual&) {
     if (process > 0 && kill(process, SIGKILL) == 0) waitpid(process, nullptr, 0);
   }
@@ -156,7 +156,7 @@ void Node::launch(Tick now) {
   const std::array standard = {their_input.number(), their_output.number(),
                                (has_network ? their_output : log).number()};
   if (!filter) {
-    std::tie(process_, observer_) = start_in_real_time(launches, standard, setup_.disk, standard_);
+    std::tie(process_, real_calls_) = start_in_real_time(launches, standard, setup_.disk, standard_);
     return;
   }
   process_ =
@@ -190,7 +190,7 @@ void Node::launch(Tick now) {
 
 void Node::run(Tick now) {
   if (!supervisor_) {
-    if (observer_) observer_->check();
+    if (real_calls_) real_calls_->check();
     standard_.flush();
     return standard_.drain();
   }
@@ -288,14 +288,14 @@ void Node::resume() const { signal(SIGCONT); }
 
 /// A program that runs as another user is left behind. It may end when nobody writes to it.
 void Node::kill() {
-  if (process_ > 0 && setup_.disk != nullptr && !setup_.randomness && !observer_)
+  if (process_ > 0 && setup_.disk != nullptr && !setup_.randomness && !real_calls_)
     note_program(setup_.disk->folder(), process_, false);
   if (tracer_) stack_ = std::exchange(tracer_, nullptr)->finish();
   signal(SIGKILL);
   const bool is_ours = process_ > 0 && ::kill(process_, SIGKILL) == 0;
   supervisor_.reset();
   if (const pid_t process = std::exchange(process_, 0); is_ours) waitpid(process, nullptr, 0);
-  observer_.reset();
+  real_calls_.reset();
   standard_ = {};
 }
 
@@ -319,7 +319,7 @@ std::optional<ProcessExit> Node::ending() {
 }
 
 std::vector<ProcessExit> Node::take_ends() {
-  if (observer_) return observer_->take_crashes();
+  if (real_calls_) return real_calls_->take_crashes();
   return supervisor_ ? std::exchange(supervisor_->machine().ends, {}) : std::vector<ProcessExit>();
 }
 

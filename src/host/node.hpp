@@ -26,7 +26,7 @@
 namespace hearsay::host {
 
 class Disk;
-class Observer;
+class RealTimeCalls;
 class Supervisor;
 class Tracer;
 namespace net {
@@ -217,7 +217,7 @@ class Node {
   std::optional<Launch> begun_;  // how that process began its latest program, while a shortcut is sought
   bool is_terminated_ = false;
   std::unique_ptr<Supervisor> supervisor_;
-  std::unique_ptr<Observer> observer_;  // in real time
+  std::unique_ptr<RealTimeCalls> real_calls_;  // in real time
   bool is_traced_ = false;
   std::unique_ptr<Tracer> tracer_;
   std::vector<Frame> stack_;

@@ -127,7 +127,7 @@ class UsedFiles {
   std::string changed_;
 };
 
-/// It is never destroyed, since the thread of an Observer may outlast main.
+/// It is never destroyed, since the thread of an RealTimeCalls may outlast main.
 UsedFiles& used_files() {
   static auto* const all = new UsedFiles;
   return *all;

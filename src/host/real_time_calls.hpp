@@ -18,15 +18,15 @@
 namespace hearsay::host {
 
 /// A thread of its own answers the calls of one node.
-class Observer {
+class RealTimeCalls {
  public:
   /// `listener` is that of a filter with Traps::real_time. `first` is left for its parent to wait for.
-  Observer(Descriptor listener, pid_t first, const Disk& disk, StreamEnd& standard);
+  RealTimeCalls(Descriptor listener, pid_t first, const Disk& disk, StreamEnd& standard);
 
   /// Kills all processes that it knows, since nobody would answer their calls.
-  ~Observer();
-  Observer(const Observer&) = delete;
-  Observer& operator=(const Observer&) = delete;
+  ~RealTimeCalls();
+  RealTimeCalls(const RealTimeCalls&) = delete;
+  RealTimeCalls& operator=(const RealTimeCalls&) = delete;
 
   /// The crashes of other processes than the first, since the last call.
   std::vector<ProcessExit> take_crashes();

@@ -1,4 +1,4 @@
-#include "host/observer.hpp"
+#include "host/real_time_calls.hpp"
 
 #include <poll.h>
 #include <sys/eventfd.h>
@@ -19,7 +19,7 @@
 
 namespace hearsay::host {
 
-Observer::Observer(Descriptor listener, pid_t first, const Disk& disk, StreamEnd& standard)
+RealTimeCalls::RealTimeCalls(Descriptor listener, pid_t first, const Disk& disk, StreamEnd& standard)
     : first_(first),
       disk_(disk, times_),
       machine_{.standard = standard,
@@ -33,7 +33,7 @@ Observer::Observer(Descriptor listener, pid_t first, const Disk& disk, StreamEnd
   thread_ = std::thread([this] { follow(); });
 }
 
-Observer::~Observer() {
+RealTimeCalls::~RealTimeCalls() {
   constexpr int kMillisecondsToDie = 1'000;
   eventfd_write(stop_.number(), 1);
   thread_.join();
@@ -42,18 +42,18 @@ Observer::~Observer() {
   note_ends();
 }
 
-std::vector<ProcessExit> Observer::take_crashes() {
+std::vector<ProcessExit> RealTimeCalls::take_crashes() {
   const std::scoped_lock lock(mutex_);
   return std::exchange(crashes_, {});
 }
 
-void Observer::check() {
+void RealTimeCalls::check() {
   const std::scoped_lock lock(mutex_);
   if (refusal_) std::rethrow_exception(refusal_);
 }
 
 /// No descriptor tells of a signal for a thread whose call waits, so such calls are tried again and again.
-void Observer::follow() try {
+void RealTimeCalls::follow() try {
   constexpr int kMillisecondsToRetry = 10;
   for (int listener = machine_.listener.number();;) {
     std::vector<pollfd> files = {{stop_.number(), POLLIN, 0}, {listener, POLLIN, 0}};
@@ -72,14 +72,14 @@ void Observer::follow() try {
   refusal_ = std::current_exception();
 }
 
-void Observer::receive() {
+void RealTimeCalls::receive() {
   seccomp_notif call = {};
   if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_RECV, &call) == 0)
     callers_.push_back({.id = static_cast<pid_t>(call.pid), .call = call});
 }
 
 /// Returns whether the call is over.
-bool Observer::tries_to_answer(Thread& thread) {
+bool RealTimeCalls::tries_to_answer(Thread& thread) {
   const ProcessStatus status = status_of(thread.id);
   if (status.has_ended() ||
       (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0 &&
@@ -103,7 +103,7 @@ bool Observer::tries_to_answer(Thread& thread) {
 }
 
 /// Most calls pass unseen, so what a handler has learnt of descriptors and memory does not last.
-std::optional<SyscallResult> Observer::handle(Syscall& call) {
+std::optional<SyscallResult> RealTimeCalls::handle(Syscall& call) {
   if (call.number() == SYS_wait4 || call.number() == SYS_waitid) return attempt_wait(call);
   if (watches_build()) note_real_call(disk_.folder(), call.thread.call);
   if (call.number() == SYS_execve || call.number() == SYS_execveat) return SyscallResult::go_on();
@@ -116,7 +116,7 @@ std::optional<SyscallResult> Observer::handle(Syscall& call) {
 
 /// The status of a child is gone once its parent has it. So the kernel gets a wait only when that will not
 /// block, or if its caller also waits for the stops of a child.
-std::optional<SyscallResult> Observer::attempt_wait(Syscall& call) {
+std::optional<SyscallResult> RealTimeCalls::attempt_wait(Syscall& call) {
   const int options = options_of_wait(call);
   bool needs_kernel = call.thread.has_signal;
   for (const pid_t child : children_of(call.process.id())) {
@@ -130,14 +130,14 @@ std::optional<SyscallResult> Observer::attempt_wait(Syscall& call) {
   return (options & WNOHANG) != 0 ? std::optional(no_child_has_ended(call)) : std::nullopt;
 }
 
-Process& Observer::process_with(pid_t id) {
+Process& RealTimeCalls::process_with(pid_t id) {
   auto& all = machine_.processes;
   const auto found = std::ranges::find(all, id, &Process::id);
   return found != all.end() ? **found : *all.emplace_back(std::make_unique<Process>(id, machine_.randomness));
 }
 
 /// It also does the work of init for orphans.
-void Observer::note_ends() {
+void RealTimeCalls::note_ends() {
   std::erase_if(machine_.processes, [this](const auto& process) {
     if (!process->has_ended()) return false;
     if (process->id() == first_) return true;
