@@ -178,12 +178,14 @@ void AfterTheRead::repeat_workload() {
   if (const checks::Shortfall first = shortfall();
       goes_on() && (!first.wrong.empty() || (first.lower && !has_ended_early_)))
     measure_fault_free_writes(wait);
-  // A server that is slow without faults, too, must not pass for a lossy one.
+  // A server that is slow without faults, too, must not pass for a lossy one. No yardstick then tells the two
+  // apart, so the wait ends with five silent minutes.
   const bool seems_lossy = fault_free_writes_ && fault_free_writes_->loses_any &&
                            checks::promises_delivery(scenario_) &&
                            !world_.history().arrivals().misses().empty();
   if ((seems_lossy || !shortfall().wrong.empty()) && !time_to_count(checks::kNeverDelivers))
-    await_arrivals(std::max(2 * wait, world_.cluster().is_virtual() ? 5 * kMinute : 0), writes, needs_all);
+    await_arrivals(std::max(2 * wait, world_.cluster().is_virtual() ? (seems_lossy ? 10 : 5) * kMinute : 0),
+                   writes, needs_all);
   if (goes_on() && !scenario_.faults.empty()) compare_delay(wait);
 }
 

@@ -32,7 +32,7 @@ if 'dots' in mode: os.write(1, b'...')
 if 'invents' in mode: items.add('777777')
 due, reads, began = 0, 0, time.time()
 while True:
-    if time.time() >= due: due = time.time() + 0.5; udp.sendto(' '.join(items).encode(), (peer, 7000))
+    if time.time() >= due: due = time.time() + (240 if 'dawdles' in mode else 0.5); udp.sendto(' '.join(items).encode(), (peer, 7000))
     for ready in select.select([udp, tcp], [], [], due - time.time() + 0.001)[0]:
         if ready is udp: news = udp.recv(60000).decode().split()
         else:
@@ -152,6 +152,12 @@ TEST_F(Unseen, AnInvariantWithoutAnAnswerHasNotHeld) {
 TEST_F(Unseen, NewWritesThatAreLostWithoutFaultsAreNoPass) {
   expect(run("halves", "fault = [{ kind = 'kill', nodes = 1, at = '1.5s', restart_after = '1s' }]"), 2,
          "also lost without faults");
+}
+
+TEST_F(Unseen, NewWritesThatTakeFourMinutesAreNotLost) {
+  expect(run("dawdles",
+             "fault = [{ kind = 'pause', nodes = 1, at = '1.5s', for = '1s' }]\nclients.quiet = '250s'"),
+         0, "verdict: pass");
 }
 
 TEST_F(Unseen, EachReadOfASetIsJudged) {
