@@ -1,14 +1,22 @@
 #pragma once
 
+// A run tells of its failure as soon as no further run can take that back.
+
 #include <fmt/format.h>
 
 #include <string>
 
 #include "checks/judging/verify.hpp"
+#include "checks/kinds.hpp"
 #include "gossip/engine/observer.hpp"
 #include "scenario/secrets.hpp"
 
 namespace hearsay::harness {
+
+/// Whether `durable = false` may excuse such a failure. What nodes believe of each other needs no disk.
+inline bool may_need_a_disk(const checks::MetricSpec& metric) {
+  return metric.may_mend && metric.timeline != checks::MetricSpec::TimelineKind::members;
+}
 
 /// Tells the observer that the run has failed. No fault gets the blame yet.
 inline void announce(const metrics::Finding& failure, const scenario::Scenario& scenario,

@@ -81,7 +81,7 @@ bool is_cheap_to_repeat(HeldRun& failed) {
 Finding* loss_by_restart(HeldRun& run) {
   if (!run.scenario.programs.is_durable_by_default || !is_whole(run) || !run.has_ends) return nullptr;
   for (const checks::JudgedFinding& each : checks::judge(run.scenario, run.outcome).all)
-    if (each.status == FindingStatus::fails && each.spec->may_mend)
+    if (each.status == FindingStatus::fails && may_need_a_disk(*each.spec))
       for (Finding& finding : run.found().findings)
         if (finding.metric == each.spec->name) return &finding;
   return nullptr;

@@ -53,8 +53,8 @@ void Stepper::watch() {
 void Stepper::announce_failure(const checks::JudgedFindings& judged_findings, bool has_waited) {
   const auto failure = std::ranges::find_if(judged_findings.all, [&](const checks::JudgedFinding& each) {
     if (each.status != checks::FindingStatus::fails) return false;
-    const bool may_be_in_memory =
-        scenario_.programs.is_durable_by_default && world_.history().has_any_gone_down();
+    const bool may_be_in_memory = may_need_a_disk(*each.spec) && scenario_.programs.is_durable_by_default &&
+                                  world_.history().has_any_gone_down();
     return !each.spec->may_mend || (has_waited && scenario_.programs.server && !may_be_in_memory);
   });
   if (limits_.asks == scenario::Asks::all && failure != judged_findings.all.end() &&
