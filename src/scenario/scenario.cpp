@@ -212,7 +212,8 @@ Tick PublishConfig::time_of(std::uint64_t number) const {
   // The extra times ascend and the others descend, so those that the versions up to this one take come first.
   const auto indices = std::views::iota(std::uint64_t{0}, std::min<std::uint64_t>(extra.size(), number));
   const auto taken = static_cast<std::uint64_t>(
-      std::ranges::partition_point(indices, [&](std::uint64_t i) { return extra[i] < on_schedule(i); }) - indices.begin());
+      std::ranges::partition_point(indices, [&](std::uint64_t i) { return extra[i] < on_schedule(i); }) -
+      indices.begin());
   return std::max(on_schedule(taken), taken == 0 ? 0 : extra[taken - 1]);
 }
 
