@@ -96,6 +96,7 @@ class Turns final : private runner::RunWatcher {
   std::size_t run_until_a_pause() {
     has_failed_ = tester_.must_stop();
     std::vector<scenario::Scenario> scenarios;
+    scenarios.reserve(turns_.size());
     for (const Turn& turn : turns_)
       scenarios.push_back(tester_.confirmer.scenario_for(turn.test, turn.ending()));
     runner::ProgressLine line(tester_.listener);

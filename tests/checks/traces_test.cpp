@@ -174,7 +174,7 @@ TEST(Traces, NameACrashByEachErrorOfItsChain) {
            {{"node-nested"}, kStatus, "Error: tick failed in wrap, after " + kRoundOfNode},
            {{"node-group"},
             kStatus,
-            "AggregateError: all failed in group, after " + kRoundOfNode + kAfterParse},
+            fmt::format("AggregateError: all failed in group, after {}{}", kRoundOfNode, kAfterParse)},
            {{"node-suppressed"},
             kStatus,
             "SuppressedError: An error was suppressed during disposal in suppressed, after " +
