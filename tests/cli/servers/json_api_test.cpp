@@ -34,8 +34,8 @@ read = { http = 'GET /entries', every = '1s', jq = 'to_entries[] | "\(.key)=\(.v
 using SlowJsonApi = JsonApi;
 
 TEST_F(SlowJsonApi, EachRequestHasTheHeadersOfNodesUnlessItHasItsOwn) {
-  const std::string keys = R"(headers = { Authorization = 'for all', X-Zone = 'north' }
-write = { http = 'PUT /write', body = '{version}', headers.Authorization = 'for writers' }
+  const std::string keys = R"(headers = { X-Caller = 'for all', X-Zone = 'north' }
+write = { http = 'PUT /write', body = '{version}', headers.X-Caller = 'for writers' }
 read = { http = 'GET /entries', every = '1s', jq = '.[].version' }
 ready.http = 'GET /ready'
 setup.http = 'GET /setup'
@@ -52,10 +52,9 @@ actions.tidy = { http = 'GET /action', effect.http = 'GET /effect', within = '5s
     const auto heads = logged(path == "leave" ? 1 : 0, "served [A-Z]+ /" + path + " (.*)");
     EXPECT_FALSE(heads.empty()) << path;
     const bool has_its_own = path == "write";
-    EXPECT_THAT(heads,
-                Each(AllOf(HasSubstr("X-Zone: north"),
-                           HasSubstr(has_its_own ? "Authorization: for writers" : "Authorization: for all"),
-                           Not(HasSubstr(has_its_own ? "for all" : "for writers")))))
+    EXPECT_THAT(heads, Each(AllOf(HasSubstr("X-Zone: north"),
+                                  HasSubstr(has_its_own ? "X-Caller: for writers" : "X-Caller: for all"),
+                                  Not(HasSubstr(has_its_own ? "for all" : "for writers")))))
         << path;
   }
 }
