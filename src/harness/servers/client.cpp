@@ -45,7 +45,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
 
 void ServerClient::observe(const history::HistoryEvent& record) {
   bounds_.observe(record);
-  note_work(record);
+  note_event(record);
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
   if (const auto* identified = std::get_if<history::Identified>(&record)) {
     startup_.identified(identified->node);
@@ -76,13 +76,7 @@ void ServerClient::observe(const history::HistoryEvent& record) {
   for (Watcher* watcher : watchers_) watcher->hear(scenario::RequestSpec::Form::log, line->node, line->text);
 }
 
-/// A packet counts even in the instant of a poll.
-void ServerClient::note_work(const history::HistoryEvent& record) {
-  if (const auto* message = std::get_if<history::Message>(&record)) {
-    if (message->what == history::Message::Type::delivered)
-      for (Watcher* watcher : watchers_) watcher->note_work(message->to);
-    return;
-  }
+void ServerClient::note_event(const history::HistoryEvent& record) {
   const auto is_event = []<typename Record>(const Record&) {
     return std::same_as<Record, history::Operation> || std::same_as<Record, history::NodeChange> ||
            std::same_as<Record, history::OpenFaults> || std::same_as<Record, history::PhaseChange>;
@@ -91,15 +85,10 @@ void ServerClient::note_work(const history::HistoryEvent& record) {
     for (Watcher* watcher : watchers_) watcher->note_event();
 }
 
-/// A poll itself wakes the program, so a wake in the instant of a poll does not count.
+/// A read itself wakes the program, so a wake in the instant of a read does not count.
 void ServerClient::woke(NodeId first) {
-  const auto has_asked = [&](const Watcher* watcher) { return watcher->last_asked(first) == cluster_.now(); };
-  const bool is_for_poll = std::ranges::any_of(watchers_, has_asked);
-  for (NodeId node = first; node < cluster_.end_of_machine(first); ++node) {
-    if (versions_ && versions_->watcher().last_asked(node) < cluster_.now()) versions_->stir(node);
-    if (!is_for_poll)
-      for (Watcher* watcher : watchers_) watcher->note_work(node);
-  }
+  for (NodeId node = first; versions_ && node < cluster_.end_of_machine(first); ++node)
+    if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->stir(node);
 }
 
 void ServerClient::hear_wire(NodeId node, std::string_view bytes) {

@@ -69,7 +69,7 @@ class ServerClient final : public workload::Client {
  private:
   OwnMessages* own_messages() { return versions_ ? versions_->own_messages() : nullptr; }
   bool has_load() const { return versions_ && versions_->has_load(); }
-  void note_work(const history::HistoryEvent& record);
+  void note_event(const history::HistoryEvent& record);
   void take(const history::NodeChange& change);
   void refuse_start(const history::NodeChange& crash) const;
   void note_filtered(std::string_view key, NodeId node, const std::string& error);

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
-#include <ranges>
 
 #include "harness/servers/names.hpp"
 #include "history/views.hpp"
@@ -19,17 +18,7 @@ Members::Members(const scenario::Server& server, const Cluster& cluster, Request
       has_identities_(server.identity.has_value()),
       history_(history),
       watcher_("members", Watcher::single(&scenario::Server::members), cluster, requests,
-               {.saw = [this](const Matches& matches) { see(matches); },
-                .may_rest = [this](NodeId node) { return awaits_no_change(node); }}) {}
-
-/// The time to notice a death, a pause or a return is precise to one period, even if the answer only follows
-/// the node's clock.
-bool Members::awaits_no_change(NodeId node) const {
-  return !history_.is_any_down() && cluster_.faults().all_attend() &&
-         std::ranges::all_of(std::views::iota(NodeId{0}, cluster_.nodes()), [&](NodeId about) {
-           return about == node || !is_in(about) || history_.believes_alive(node, about);
-         });
-}
+               {[this](const Matches& matches) { see(matches); }}) {}
 
 std::vector<bool> Members::apart() const {
   return history::apart_from_most(

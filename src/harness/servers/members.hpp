@@ -51,7 +51,6 @@ class Members {
 
   bool is_in(NodeId node) const { return cluster_.has_joined(node) && history_.duties(node).is_member; }
   std::vector<bool> apart() const;
-  bool awaits_no_change(NodeId node) const;
   void see(const Matches& matches);
   bool is_about_an_earlier_incarnation(const Matches& matches, NodeId about);
   void note_incarnation(NodeId about, const std::string& incarnation);

@@ -26,7 +26,6 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
                {.saw = [this](const Matches& matches) { see(matches); },
                 .wants = [this](NodeId node) { return wants_read(node); },
                 .follows = [this](NodeId node) { note_subscription(node); },
-                .may_rest = [this](NodeId node) { return !lacks_any(node); },
                 .is_stuck = [this] { return is_any_overdue(); },
                 .keys = scenario.publish.keys}),
       answered_(cluster.nodes(), -1) {

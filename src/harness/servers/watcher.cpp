@@ -124,17 +124,7 @@ void Watcher::hurry(NodeId node, Tick since) {
 
 void Watcher::note_event() {
   last_event_ = cluster_.now();
-  for (Watched& watched : nodes_) watched.is_idle = false;
-}
-
-/// Returns how long after its last answer a node needs no poll.
-Duration Watcher::rest(NodeId node) const {
-  constexpr Duration kPeriodsOfIdle = 5;
-  constexpr Duration kMaxOfIdle = 5 * kSecond;
-  const Watched& watched = nodes_[node];
-  return std::max(
-      watched.was_stuck ? (watched.ended - last_event_) / kPartsOfPrecision : 0,
-      watched.is_idle && !follows_clock_ ? std::min(kPeriodsOfIdle * ask(node).every, kMaxOfIdle) : 0);
+  for (Watched& watched : nodes_) watched.rests_until = 0;
 }
 
 Tick Watcher::due(NodeId node) const {
@@ -142,8 +132,7 @@ Tick Watcher::due(NodeId node) const {
   if (watched.due == kNever) return kNever;
   if (follows(node) || watched.is_stale) return std::min(watched.due, watched.sooner);
   if (hooks_.wants && !hooks_.wants(node)) return kNever;
-  return std::min(has_formed_ ? std::max(watched.due, watched.ended + rest(node)) : watched.due,
-                  watched.sooner);
+  return std::min(std::max(watched.due, watched.rests_until), watched.sooner);
 }
 
 Tick Watcher::next() const {
@@ -173,7 +162,6 @@ void Watcher::request(NodeId node) {
   Watched& watched = nodes_[node];
   watched.due = watched.sooner = kNever;
   watched.is_open = true;
-  watched.was_idle = std::exchange(watched.is_idle, true);
   watched.windows = {};
   watched.answer = {.node = node,
                     .is_whole = true,
@@ -185,7 +173,6 @@ void Watcher::request(NodeId node) {
     return requests_.inquire(key_, ask(node), node, Requests::kTimeout,
                              [this, node](const Requests::Answer& answer) {
                                hooks_.answered(node, nodes_[node].answer.asked, answer);
-                               nodes_[node].answer.found = {answer.failure, std::string(answer.text)};
                                ended(node, "");
                              });
   if (ask(node).asks_each_key) return request_key(node, 1);
@@ -259,19 +246,11 @@ void Watcher::take_list(NodeId node, std::string_view list) {
   hooks_.saw(all);
 }
 
-void Watcher::note_answer(NodeId node) {
-  Watched& watched = nodes_[node];
-  if (hooks_.saw) hooks_.saw(watched.answer);
-  follows_clock_ |= watched.was_idle && watched.is_idle && watched.found != watched.answer.found;
-  watched.found = std::move(watched.answer.found);
-}
-
 void Watcher::ended(NodeId node, const std::string& failure) {
   constexpr Duration kToFollowAgain = kSecond;
   constexpr Duration kMaxWhileForming = 5 * kSecond;
   Watched& watched = nodes_[node];
   watched.is_open = false;
-  watched.ended = cluster_.now();
   watched.is_stale &= watched.answer.asked < asked_again_;
   const Duration every = std::max(ask(node).every, hooks_.min_period ? hooks_.min_period(node) : 0);
   const Duration period = has_formed_ ? every : std::min(every, kMaxWhileForming);
@@ -284,11 +263,12 @@ void Watcher::ended(NodeId node, const std::string& failure) {
     last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
   } else if (follows(node)) {
     saw_an_end_ = true;
-  } else {
-    note_answer(node);
+  } else if (hooks_.saw) {
+    hooks_.saw(watched.answer);
   }
-  watched.was_stuck = hooks_.is_stuck && hooks_.is_stuck();
-  watched.is_idle &= failure.empty() && (!hooks_.may_rest || hooks_.may_rest(node));
+  const Tick now = cluster_.now();
+  watched.rests_until =
+      hooks_.is_stuck && hooks_.is_stuck() ? now + (now - last_event_) / kPartsOfPrecision : 0;
 }
 
 std::string Watcher::doubt_of_gone() const {

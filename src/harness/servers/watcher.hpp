@@ -3,9 +3,6 @@
 // Watches all nodes for one request, such as `read` or `members`. With `every`, it asks again and again, and
 // each answer is a node's whole state. Else it follows the log, the wire, or one endless answer, and each
 // line is a change.
-//
-// A node that has not run since its last answer has changed nothing. Only its clock can change the next
-// answer, so it gets fewer polls until it runs again. That ends once such an answer has changed.
 
 #include <array>
 #include <functional>
@@ -47,9 +44,6 @@ class Watcher {
     /// question.
     std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
     std::function<Duration(NodeId)> min_period = {};  ///< It may lengthen "every" for a while.
-    std::function<bool(NodeId)> may_rest =
-        {};  ///< Whether an idle node needs fewer polls. If empty, it does.
-
     std::function<bool()> is_stuck = {};  ///< Whether the cluster waits for a repair. Polls then get rarer.
     std::uint32_t keys = 0;               ///< A request that asks for each key of a map asks for so many.
   };
@@ -81,9 +75,6 @@ class Watcher {
   /// A write, a fault or a phase has begun or ended. A metric may count from now, so polls get frequent
   /// again.
   void note_event();
-
-  /// The node has run, or has got a packet.
-  void note_work(NodeId node) { nodes_[node].is_idle = false; }
 
   /// What the node shows may have changed. So it is asked again, at least `gap` after the last time.
   void stir(NodeId node, Duration gap);
@@ -138,22 +129,16 @@ class Watcher {
     Tick due = kNever;  // of the next request; kNever: one is open, or none is needed
     Tick since = kNever;
     Tick stirred = kNever;
-    Tick sooner = kNever;                 // when that makes the next request due
-    Tick ended = 0;                       // The last request ended then.
-    bool is_idle = false;                 // It has not run since the last request began.
-    bool was_idle = false;                // It had not run before that request, either.
-    std::vector<std::string> found = {};  // The answer before had these.
-    bool was_stuck = false;               // The cluster was, at that time.
-    bool is_open = false;                 // a request
-    bool is_stale = false;                // no request has begun and ended since `ask_again`
+    Tick sooner = kNever;   // when that makes the next request due
+    Tick rests_until = 0;   // A stuck cluster needs no poll before this time.
+    bool is_open = false;   // a request
+    bool is_stale = false;  // no request has begun and ended since `ask_again`
     std::string failure = {};
     Matches answer = {};
     std::array<scenario::LineWindow, 2> windows = {};  // for `gone`, and for the other pattern
   };
 
   Tick due(NodeId node) const;
-  Duration rest(NodeId node) const;
-  void note_answer(NodeId node);
   void follow(NodeId node, Tick since);
   void request(NodeId node);
   void request_key(NodeId node, std::uint32_t key);
@@ -177,7 +162,6 @@ class Watcher {
   bool has_heard_ = false;
   bool has_heard_json_ = false;
   Tick last_event_ = 0;
-  bool follows_clock_ = false;  // The answer of an idle node has changed.
   Tick asked_again_ = -1;
   bool has_formed_ = false;
   bool saw_an_end_ = false;

@@ -24,10 +24,9 @@ using ::testing::Le;
 class AnswerInTime : public ::testing::Test {
  protected:
   AnswerInTime() {
-    folder_.write("node.py", R"(import os, select, socket, sys, time
+    folder_.write("node.py", R"(import os, select, socket, sys
 mode, own, peer = sys.argv[1:]
 udp, tcp, items = socket.socket(2, 2), socket.create_server((own, 7000)), set()
-began = time.time()
 udp.bind((own, 7000))
 while True:
     for ready in select.select([udp, tcp], [], [], 0.15 if 'ticks' in mode else None)[0]:
@@ -39,8 +38,7 @@ while True:
         client = tcp.accept()[0]
         for news in client.recv(99).split()[1:]: items.add(news); udp.sendto(news, (peer, 7000)); break
         else: print('polled', flush=True)
-        shown = sorted(items, reverse='lazy' in mode and time.time() > began + 9)
-        client.sendall(b' '.join(shown) + b'\n')
+        client.sendall(b' '.join(items) + b'\n')
         client.close()
 )");
   }
@@ -70,13 +68,9 @@ read = {{ send = "all\n", match = '\d+', every = "200ms" }}
   Folder folder_;
 };
 
-TEST_F(AnswerInTime, AnIdleNodeGetsEveryFifthPoll) {
-  EXPECT_THAT(polls_of("ticks", "60s", 0), AllOf(Ge(150), Le(200)));
-  EXPECT_THAT(polls_of("sleeps", "60s", 0), AllOf(Ge(30), Le(60)));
-}
-
-TEST_F(AnswerInTime, AnIdleNodeWhoseAnswerFollowsItsClockGetsEachPollFromThenOn) {
-  EXPECT_THAT(polls_of("lazy", "60s", 0), AllOf(Ge(110), Le(200)));
+/// Its answer may follow its clock.
+TEST_F(AnswerInTime, AnIdleNodeGetsEachPoll) {
+  EXPECT_THAT(polls_of("sleeps", "60s", 0), AllOf(Ge(150), Le(200)));
 }
 
 TEST_F(AnswerInTime, PollsGetRarerWhileAWriteStaysMissing) {
