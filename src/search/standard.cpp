@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <span>
 
 #include "base/errors.hpp"
 #include "base/median.hpp"
@@ -57,12 +56,14 @@ void draw_phases(Test& entry, Duration min) {
   testgen::TestCase& test = entry.test;
   const Duration fixed_end = test.steps_end();
   Duration usual_end = 0;
-  for (testgen::TestStep& step : std::span(test.steps).subspan(entry.meets_a_write ? 1 : 0)) {
+  for (std::size_t i = entry.meets_a_write ? 1 : 0; i < test.steps.size(); ++i) {
+    testgen::TestStep& step = test.steps[i];
     step.later_by = std::min(kSecond, step.at());
     if (step.declaration->on_nodes == nullptr) step.set_at(step.at() - step.later_by);
     if (const Duration length = step.length().value_or(0); length > min) {
       const Duration longest = entry.precedes_detection || step.window.every > 0 ? length : 5 * length / 4;
-      step.set_length(std::max(min, length / 8 / kUnit * kUnit));
+      const Duration shortest = i < entry.long_steps ? 3 * length / 4 : length / 8;
+      step.set_length(std::max(min, shortest / kUnit * kUnit));
       step.longer_by = (longest - step.length().value()) / kUnit * kUnit;
     }
     usual_end = std::max(usual_end, step.end(test.nodes) + step.longer_by / 2);

@@ -44,6 +44,26 @@ std::string all_steps_of(const std::vector<search::Test>& rows) {
   return all;
 }
 
+TEST(StandardRows, HaveLossOnTheOnlyLink_ManyWritesBeforeARestart_AndFewKeysOnALateLink) {
+  const ProgramUnderTest map =
+      described("write = { run = 'set {key} {version}' }\nread = { run = 'all', match = '(\\d+)=(\\d+)' }\n");
+  const std::vector<search::Test> rows = standard_tests(map, 1);
+
+  const search::Test links = test_among(rows, "dead links");
+  ASSERT_EQ(links.test.steps.size(), 2U);
+  EXPECT_EQ(links.test.steps[1].kind, "drop");
+  EXPECT_EQ(links.test.steps[1].at(), links.test.steps[0].at());
+  EXPECT_EQ(links.test.steps[1].length(), links.test.steps[0].length());
+
+  const testgen::TestCase aged = test_among(rows, "aged restart").test;
+  EXPECT_GE(aged.steps.back().at() / aged.interval / aged.nodes, 25);
+  EXPECT_GT(aged.writes_end(), aged.steps_end());
+
+  const scenario::Scenario stale = scenario_of(test_among(rows, "stale news"), map);
+  EXPECT_EQ(stale.publish.keys, 3U);
+  EXPECT_EQ(stale.publish.versions, 60U);
+}
+
 // A fault that is open when the clients stop would make a correct program fail.
 void expect_that_it_heals(const scenario::Scenario& scenario, bool crash) {
   for (const scenario::Fault& fault : scenario.faults) {

@@ -27,6 +27,8 @@ class MechanismTests {
 
  private:
   static constexpr Duration kDetect = kUsualDetection;
+  static constexpr Duration kWrites = 20;
+  static constexpr Duration kWritesOfAgedNode = 40;
 
   void add_tests_of_probes() {
     add("short pauses",
@@ -34,11 +36,19 @@ class MechanismTests {
         "suspicion.",
         2, {pauses(6)})
         .precedes_detection = true;
-    add("dead links", "The last node reaches only the first one. Probes and writes must go through that one.",
+    // In a full mesh, other paths make up for a lost packet, and so hide a timeout that is too tight.
+    add("dead links",
+        "The last node reaches only the first one, over a link that loses packets. Probes and writes must go "
+        "through that one.",
         3,
         {testgen::step_of("dead links", "partition",
                           fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kSecond,
-                          6 * kDetect)});
+                          5 * kDetect),
+         testgen::step_of("loss", "drop",
+                          fmt::format("probability = \"20%\"\nfrom = [{0}, {1}]\nto = [{0}, {1}]", last_,
+                                      members_.front()),
+                          kSecond, 5 * kDetect)})
+        .long_steps = 2;
     add("no datagrams", "No datagram reaches one node. Probes and full exchanges must use TCP.", 2,
         {testgen::step_of("firewall", "drop",
                           fmt::format("probability = \"100%\"\nprotocol = \"udp\"\nto = {}", last_), kSecond,
@@ -60,16 +70,21 @@ class MechanismTests {
         {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), kSecond,
                           9 * kDetect),
          testgen::step_of("death", "power-off", fmt::format("nodes = {}", mortal_.front()), 2 * kDetect)});
-    add("stale news",
-        "One node is paused until it counts as dead. Some news of that arrives long after its return, and "
-        "must be rejected.",
-        3,
-        {testgen::step_of("freeze", "pause", of_last_, kSecond, 5 * kDetect / 2),
-         testgen::step_of("late link", "delay",
-                          fmt::format("delay = \"{}s\"\noptional = true\nfrom = {}\nto = {}",
-                                      7 * kDetect / kSecond, members_.front(), middle_.front()),
-                          kSecond, 3 * kDetect / 2)},
-        kDetect);
+    Test& stale =
+        add("stale news",
+            "One node is paused until it counts as dead. Some news of that, and of values that clients have "
+            "replaced since, arrives long after its return, and must be rejected.",
+            3,
+            {testgen::step_of("freeze", "pause", of_last_, kSecond, 5 * kDetect / 2),
+             testgen::step_of("late link", "delay",
+                              fmt::format("delay = \"{}s\"\noptional = true\nfrom = {}\nto = {}",
+                                          7 * kDetect / kSecond, members_.front(), middle_.front()),
+                              kSecond, 3 * kDetect / 2)},
+            kDetect, program_.is_map() ? 3 * kWrites : kWrites);
+    stale.long_steps = 2;
+    // With few keys, a later write overtakes each one that is on the late link.
+    if (program_.is_map() && blank_.find("publish", "keys") == nullptr)
+      stale.test.set("publish", "keys", std::int64_t{3});
     add("damaged news", "One in ten datagrams is corrupted, and must be rejected.", 2,
         {testgen::step_of("damage", "corrupt", "probability = \"10%\"\nprotocol = \"udp\"", kSecond,
                           4 * kDetect)})
@@ -91,11 +106,14 @@ class MechanismTests {
         {restart(last_, 2 * kDetect, kSecond),
          testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), 2 * kDetect,
                           3 * kDetect)});
-    const testgen::TestStep ageing = pauses(8);
+    const testgen::TestStep ageing = pauses(7);
     add("aged restart",
-        "One node refutes several suspicions, and then restarts. It must overrule what the others remember "
-        "of it.",
-        2, {ageing, restart(last_, ageing.end(blank_.nodes) + kDetect / 2, 2 * kDetect)});
+        "One node refutes several suspicions, takes many writes, and then restarts. It must overrule what "
+        "the "
+        "others remember of it.",
+        2, {ageing, restart(last_, ageing.end(blank_.nodes) + kDetect / 2, 2 * kDetect)}, kDetect,
+        kWritesOfAgedNode * blank_.nodes)
+        .long_steps = 1;
   }
 
   void add_tests_of_rejoining() {
@@ -151,10 +169,10 @@ class MechanismTests {
 
   /// Clients write until so long `after` the last step.
   Test& add(std::string_view name, const char* about, std::size_t min_members,
-            std::vector<testgen::TestStep> steps, Duration after = 0) {
+            std::vector<testgen::TestStep> steps, Duration after = 0, Duration writes = kWrites) {
     const testgen::TestCase course = {.nodes = blank_.nodes, .steps = std::move(steps)};
     Test& test = tests_.emplace_back(
-        server_test(program_, blank_, name, about, course.steps_end() + after, course.steps, 20));
+        server_test(program_, blank_, name, about, course.steps_end() + after, course.steps, writes));
     test.may_go_unnoticed = true;
     if (program_.has_one_process()) test.why_not = "all nodes share one process";
     if (members_.size() < min_members)

@@ -64,6 +64,7 @@ struct Test {
   bool precedes_detection = false;  ///< Its faults must end before the nodes detect them.
   bool meets_a_write = false;       ///< A write must fall into its first step.
   bool ignores_detection = false;   ///< Its times have nothing to do with the failure detector.
+  std::size_t long_steps = 0;       ///< So many of its first steps show nothing if they are short.
 
   /// Returns `about` with the true length of that step.
   std::string comment() const;
