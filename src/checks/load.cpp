@@ -78,7 +78,8 @@ Kind load() {
                           "the datagrams and TCP packets that servers send under load: for \"length\" in "
                           "[run], and at least until 5 s after the last write",
                           "packets under load", 5),
-                      metric_of_load(kBytesOfLoad, "the bytes of these packets, without headers",
+                      metric_of_load(kBytesOfLoad,
+                                     "the bytes of these packets, with the headers of IP and UDP or TCP",
                                      "bytes under load", 0),
                       metric_of_load(kConnectionsOfLoad,
                                      "the connections that servers try to open to each other in that time",

@@ -10,6 +10,16 @@
 
 namespace hearsay::checks {
 
+/// Each packet that counts has one set of headers, also a datagram that IP splits. A lost HTTP request stands
+/// for a packet of TCP.
+constexpr std::int64_t bytes_of_headers(Traffic::Unit unit) {
+  constexpr std::int64_t kIp = 20;
+  constexpr std::int64_t kUdp = 8;
+  constexpr std::int64_t kTcp = 32;  // with timestamps
+  if (unit == Traffic::Unit::message) return 0;
+  return kIp + (unit == Traffic::Unit::datagram ? kUdp : kTcp);
+}
+
 struct TrafficCount {
   std::int64_t packets = 0;
   std::int64_t bytes = 0;
@@ -17,7 +27,7 @@ struct TrafficCount {
 
   void add(const history::Message& message) {
     ++packets;
-    bytes += static_cast<std::int64_t>(message.bytes);
+    bytes += static_cast<std::int64_t>(message.bytes) + bytes_of_headers(message.traffic.unit);
     connections += message.opens ? 1 : 0;
   }
 

@@ -297,7 +297,7 @@ struct Message {
   bool is_doubtful = false;                    ///< it had other numbers, too, so these may be no versions
   std::string_view line = {};                  ///< if it is delivered: the whole message as JSON
   const nlohmann::json* body = nullptr;        ///< if it is sent, and the transport can read it
-  std::size_t bytes = 0;                       ///< of a packet that is sent
+  std::size_t bytes = 0;                       ///< of a packet that is sent, without headers
   bool opens = false;                          ///< that packet opens a connection
   Traffic traffic = {};                        ///< It has the protocol and the ports of that packet.
 

@@ -48,7 +48,7 @@ constexpr const char* kText = R"text({
    "world": "sim"
   }
  },
- "schema": "hearsay/baseline/12"
+ "schema": "hearsay/baseline/13"
 }
 )text";
 

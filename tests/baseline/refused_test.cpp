@@ -61,8 +61,8 @@ TEST(RefusedBaseline, IsQuotedShortly) {
 
 TEST(RefusedBaseline, OfAForeignSchema) {
   EXPECT_THAT(refusal_of("[]"), HasSubstr("it.json: is not a baseline: it has no \"schema\""));
-  EXPECT_THAT(refusal_of("{}"), HasSubstr("it has no \"schema\", which must be \"hearsay/baseline/12\""));
-  EXPECT_THAT(refusal_of(changed("baseline/12", "baseline/99")),
+  EXPECT_THAT(refusal_of("{}"), HasSubstr("it has no \"schema\", which must be \"hearsay/baseline/13\""));
+  EXPECT_THAT(refusal_of(changed("baseline/13", "baseline/99")),
               HasSubstr("it.json: /schema: \"hearsay/baseline/99\" is of a newer release of Hearsay"));
   EXPECT_THAT(refusal_of("{\"schema\": \"hearsay/result/1\"}"), HasSubstr("not \"hearsay/result/1\""));
 }

@@ -70,7 +70,7 @@ TEST(ReleasedBaseline, OfAnotherMethodKeepsItsBlocksAndTheirSchemaWhenOthersAreA
 TEST(ReleasedBaseline, OfSimulatedBuiltInNodesOnlyGetsThePresentSchema) {
   for (const char* name : {"baseline-3.json", "during-8.json"}) {
     nlohmann::json expected = nlohmann::json::parse(released_text(name));
-    expected["schema"] = "hearsay/baseline/12";
+    expected["schema"] = "hearsay/baseline/13";
     nlohmann::json written = nlohmann::json::parse(to_text(read_text(released_text(name), name)));
     EXPECT_EQ(written["scenarios"].front().erase("about"), 1U);
     EXPECT_EQ(written, expected) << name;
@@ -78,7 +78,7 @@ TEST(ReleasedBaseline, OfSimulatedBuiltInNodesOnlyGetsThePresentSchema) {
 }
 
 TEST(ReleasedBaseline, OfThePresentSchemaIsWrittenAsItWas) {
-  const std::string text = released_text("baseline-12.json");
+  const std::string text = released_text("baseline-13.json");
   const Baseline all = read_text(text, "it.json");
   EXPECT_FALSE(all.at("lossy").has_other_method);
   EXPECT_EQ(to_text(all), text);

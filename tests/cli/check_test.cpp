@@ -375,7 +375,7 @@ TEST_F(Check, ABadBaselineIsRefusedBeforeAnythingStarts) {
   refused({}, "base.json:2:13: is not valid JSON");
   refused({"--update"}, "base.json:2:13: is not valid JSON");
   folder_.write("base.json", "{\"schema\": \"else/1\"}");
-  refused({"--update"}, "schema: must be \"hearsay/baseline/12\", not \"else/1\"");
+  refused({"--update"}, "schema: must be \"hearsay/baseline/13\", not \"else/1\"");
   baseline_ = folder_.path("no/base.json");
   refused({"--update"}, "no/base.json: cannot be written");
   baseline_ = folder_.path(".");

@@ -4,7 +4,7 @@
 //
 // Sorted JSON, one block per scenario, by its name:
 //
-//   schema      "hearsay/baseline/12", of the file
+//   schema      "hearsay/baseline/13", of the file
 //   program     the version of Hearsay that measured the block
 //   world, nodes, versions, commit, and for programs: time
 //               must be the same as today, or nothing can be compared
@@ -41,7 +41,7 @@
 namespace hearsay::baseline {
 
 inline constexpr std::string_view kSchemaPrefix = "hearsay/baseline/";
-inline constexpr int kNewestSchema = 12;
+inline constexpr int kNewestSchema = 13;
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.

@@ -62,7 +62,8 @@ class OldFiles : public ::testing::Test {
 };
 
 TEST_F(OldFiles, ASimulatedBaselineStaysCurrentSinceSchema3) {
-  for (const std::string name : {"baseline-3.json", "baseline-11.json", "baseline-12.json"}) {
+  for (const std::string name :
+       {"baseline-3.json", "baseline-11.json", "baseline-12.json", "baseline-13.json"}) {
     EXPECT_EQ(check_lossy(name).exit_code, 0) << name;
     EXPECT_EQ(check_lossy(name, {"--loss=0"}).exit_code, 0) << name;
     const Ended worse = check_lossy(name, {"--loss=85%"});
@@ -94,7 +95,7 @@ TEST_F(OldFiles, ARenewedBaselineFailsARegression) {
   for (const std::string name : {"baseline-1.json", "baseline-2.json"}) {
     ASSERT_EQ(check_lossy(name, {"--update", "--repeat=30"}).exit_code, 0);
     const Json renewed = Json::parse(text(name));
-    EXPECT_EQ(renewed["schema"], "hearsay/baseline/12");
+    EXPECT_EQ(renewed["schema"], "hearsay/baseline/13");
     EXPECT_FALSE(renewed["scenarios"]["lossy"].contains("schema"));
     EXPECT_THAT(check_lossy(name).out, Not(HasSubstr("not compared")));
     EXPECT_EQ(check_lossy(name, {"--loss=85%"}).exit_code, 1) << name;

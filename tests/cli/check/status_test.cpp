@@ -36,7 +36,7 @@ fault = [{ name = "early", kind = "delay", delay = "500ms", for = "1s" },
          { name = "late", kind = "delay", delay = "1ms", at = "2s", for = "400ms" }]
 expect = [{ that = "commit_latency.p50 <= 150ms", during = "late" }])";
   ASSERT_EQ(command("check", it, {"--update", "--repeat=40"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("baseline.json")), HasSubstr("hearsay/baseline/12"));
+  EXPECT_THAT(text_of(folder_.path("baseline.json")), HasSubstr("hearsay/baseline/13"));
   EXPECT_THAT(text_of(folder_.path("baseline.json")),
               HasSubstr("\"it\": {\n   \"about\": [\n    \"commit rate: 100%\",\n"));
   EXPECT_EQ(command("check", it).exit_code, 0);

@@ -112,7 +112,7 @@ TEST_F(Membership, CheckFindsThatDetectionGotSlower) {
     return command("check", scenario, options);
   };
   ASSERT_EQ(check({"--update", "--repeat", "24"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("it.json")), HasSubstr("hearsay/baseline/12"));
+  EXPECT_THAT(text_of(folder_.path("it.json")), HasSubstr("hearsay/baseline/13"));
   const Ended slower = check({"--set", "nodes.values.timeout=5"});
   EXPECT_EQ(slower.exit_code, 1) << slower.err;
   EXPECT_THAT(slower.out, AllOf(HasSubstr("nodes.values.timeout was 3, and is now 5"),

@@ -40,7 +40,7 @@ while True:
               fault("call", "action", "do = 'call'\nnodes = 1\nat = '1230ms'"),
           {"--repeat=1", "--keep=kept"});
   const Json result = Json::parse(file("kept/result.json"));
-  EXPECT_EQ(figure_of(result, "bytes"), 5 * 700);
+  EXPECT_EQ(figure_of(result, "bytes"), 5 * 700 + 52 * Json(figure_of(result, "packets")).get<double>());
   EXPECT_EQ(figure_of(result, "connections"), 1);
   EXPECT_GE(figure_of(result, "packets"), 5);
 
