@@ -103,6 +103,13 @@ struct TrafficPart {
   double now;
 };
 
+/// The share of each side's runs in which an amount is at least `from`.
+struct Tail {
+  double from;
+  double before;
+  double now;
+};
+
 struct Change {
   /// What `before` and `now` of a time are. They are the medians, unless only a few runs are worse.
   enum class Statistic : std::uint8_t { usual, p90, worst_run };
@@ -122,6 +129,7 @@ struct Change {
   bool is_of_program = false;
   bool is_lower_bound = false;           ///< The true value is greater than `now`.
   std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
+  std::optional<Tail> tail = {};         ///< For an amount that has changed: where the sides differ most.
   double bound = NAN;  ///< With the first of `seeds`, the baseline meets this, and the new run does not.
   double in_worst_run = NAN;  ///< For an amount: the new value with that seed.
   std::uint64_t first_seed = 0;
@@ -129,6 +137,8 @@ struct Change {
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }
+  /// It only tells that something else has gone wrong.
+  bool is_consequence() const { return reason == Reason::no_longer_measured; }
   bool is_traffic() const { return kind == Kind::count && spec != nullptr && spec->is_traffic; }
   bool is_any_traffic() const { return is_traffic() || kind == Kind::messages; }
   bool has_values() const { return !std::isnan(before) && !std::isnan(now); }

@@ -162,6 +162,29 @@ void show_slow_runs(const ComparedMetric& metric, Change& change) {
   }
 }
 
+/// Returns the tail that has grown most, or shrunk most for a gain. Of equal ones, it takes the highest.
+std::optional<Tail> tail_that_moved(const ComparedMetric& metric, bool is_gain) {
+  RunValues before = measured(metric.old_runs);
+  RunValues now = measured(metric.new_runs);
+  if (before.empty() || now.empty()) return {};
+  std::ranges::sort(before);
+  std::ranges::sort(now);
+  const auto share = [](const RunValues& runs, double from) {
+    return static_cast<double>(runs.end() - std::ranges::lower_bound(runs, from)) /
+           static_cast<double>(runs.size());
+  };
+  std::optional<Tail> best;
+  double most = 0;
+  for (const double from : (is_gain ? before : now) | std::views::reverse) {
+    const Tail tail = {from, share(before, from), share(now, from)};
+    if (const double moved = is_gain ? tail.before - tail.now : tail.now - tail.before; moved > most) {
+      most = moved;
+      best = tail;
+    }
+  }
+  return best;
+}
+
 std::uint64_t runs_to_decide(const ComparedMetric& metric, Reason reason, const TestStatistics& statistics) {
   constexpr double kEnoughFailures = 36;  // The test needs about 20, and the rate is only an estimate.
   if (reason == Reason::new_failure)
@@ -198,6 +221,8 @@ Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& ter
   }
   if (metric.is_amount() && (metric.kind == Kind::time || metric.kind == Kind::latency))
     show_slow_runs(metric, change);
+  if (metric.is_amount() && status != Status::same && status != Status::not_compared)
+    change.tail = tail_that_moved(metric, status == Status::better);
   if (terms.has_other_method && status != Status::same && status != Status::not_compared) {
     change.status = Status::undecided;
     change.reason = Reason::other_method;
@@ -287,7 +312,7 @@ verdict::Verdict verdict_of(const std::vector<Change>& changes) {
 const Change* most_informative(const std::vector<Change>& changes) {
   // A run that crashes, or breaks an expectation, says more than a slow one.
   const auto weight = [](const Change& each) {
-    return std::tuple(each.status, each.reason == Reason::new_bug,
+    return std::tuple(each.status, !each.is_consequence(), each.reason == Reason::new_bug,
                       each.kind == Kind::rate || each.kind == Kind::bound || each.kind == Kind::signature,
                       each.statistics.is_outsized);
   };

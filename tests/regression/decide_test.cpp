@@ -67,6 +67,22 @@ RC_GTEST_PROP(Decide, AnExpectationThatHeldAndNowAlwaysFailsNeverPasses, ()) {
   RC_ASSERT(std::ranges::find(all, that, &Change::name)->status >= Status::undecided);
 }
 
+TEST(Decide, AChangedAmountHasTheTailInWhichTheSidesDifferMost) {
+  const auto never_in = [](int runs) {
+    metrics::Outcome all = runs_with({{"merge", kNever}}, expecting({}), runs);
+    metrics::merge(all, runs_with({{"merge", kSecond}}, expecting({}), 40 - runs));
+    return all;
+  };
+  const auto tail_of = [&](int before, int now) {
+    const std::vector<Change> all =
+        changes(samples_of(expecting({}), never_in(before)), expecting({}), never_in(now), 1e-5);
+    const Tail tail = std::ranges::find(all, "merge", &Change::name)->tail.value();
+    return std::tuple(tail.from, tail.before, tail.now);
+  };
+  EXPECT_EQ(tail_of(2, 38), std::tuple(static_cast<double>(kNever), 0.05, 0.95));
+  EXPECT_EQ(tail_of(38, 2), std::tuple(static_cast<double>(kNever), 0.95, 0.05));
+}
+
 TEST(Decide, TrafficBesideABaselineThatAlwaysCrashedIsNotCompared) {
   EXPECT_EQ(decision_on("bytes", {{"crashes", 1}, {"bytes", 100}}, {{"crashes", 0}, {"bytes", 3'500}}),
             std::pair(Status::not_compared, Reason::crashes));

@@ -93,6 +93,48 @@ TEST(CheckText, NamesCountsAndTheSlowestCommitInPlainWords) {
               AllOf(HasSubstr("slowest commit"), HasSubstr("missing per run")));
 }
 
+TEST(CheckText, BeginsWithTheHarmAndNotWithItsConsequence) {
+  CheckResults checks = {{some_checks().all[0]}};
+  std::vector<Change>& changes = checks.all[0].changes;
+  changes.push_back({.name = "undelivered",
+                     .kind = regression::Kind::count,
+                     .before = 0,
+                     .status = regression::Status::worse,
+                     .reason = regression::Reason::no_longer_measured,
+                     .seeds = {1}});
+  const auto begins_with = [](const std::string& text) { return HasSubstr("loss\", " + text); };
+  changes[0].reason = regression::Reason::no_longer_holds;
+  changes[0].status = regression::Status::undecided;
+  EXPECT_THAT(on_terminal(checks, {}), AllOf(begins_with("commit rate fell"), HasSubstr(kShowsRate),
+                                             HasSubstr("not checked"), Not(HasSubstr("undecided row"))));
+  EXPECT_THAT(as_markdown(checks), HasSubstr("commit rate fell"));
+  changes[0].reason = regression::Reason::needs_runs;
+  EXPECT_THAT(on_terminal(checks, {}), begins_with("undelivered is no longer checked"));
+  changes[0].status = regression::Status::worse;
+  changes[0].kind = regression::Kind::latency;
+  EXPECT_THAT(on_terminal(checks, {}), begins_with("commit rate"));
+}
+
+TEST(CheckText, NeverShowsTwoEqualFigures) {
+  constexpr auto kLost = static_cast<double>(kNever);
+  CheckResults checks = {{some_checks().all[0]}};
+  checks.all[0].changes = {{.name = "commit_latency.max",
+                            .kind = regression::Kind::latency,
+                            .before = kLost,
+                            .now = kLost,
+                            .status = regression::Status::worse,
+                            .seeds = {1},
+                            .tail = regression::Tail{kLost, 0.1, 0.8}}};
+  Change& change = checks.all[0].changes[0];
+  EXPECT_THAT(on_terminal(checks, {}),
+              AllOf(HasSubstr("slowest commit was lost in 10% of the runs"),
+                    ::testing::ContainsRegex(R"(slowest commit, runs lost +10% +80% +\+70.00 pt)")));
+  change.tail->from = 2e6;
+  EXPECT_EQ(change_text(change), "slowest commit was 2s or more in 10% of the runs before, and now in 80%");
+  change.tail.reset();
+  EXPECT_THAT(on_terminal(checks, {}), ::testing::ContainsRegex("slowest commit +lost +as before"));
+}
+
 TEST(CheckMarkdown, BeginsWithTheVerdict) {
   EXPECT_THAT(
       as_markdown(some_checks()),

@@ -9,6 +9,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "regression/samples.hpp"
 #include "report/characters.hpp"
 
@@ -59,11 +60,24 @@ auto place_of(const ChangeRow& row) {
   const bool is_new =
       is_signature(change) && change.status >= Status::undecided && change.reason != Reason::cut_short;
   return std::tuple(
-      !change.is_worse(), !is_new,
+      !change.is_worse(), change.is_consequence(), !is_new,
       -static_cast<int>(is_signature(change) ? std::max(change.status, Status::not_compared) : change.status),
       change.is_undecided() && change.statistics.loss == regression::Strength::hint,
       change.is_traffic() ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
       is_new && change.spec != nullptr ? -change.spec->gravity : 0);
+}
+
+/// A consequence needs no statistics, so it may end the runs while the failure behind it is still undecided.
+/// That failure then comes first. A figure that is undecided may be just another consequence.
+void begin_with_harm(std::vector<ChangeRow>& rows) {
+  if (rows.empty() || !rows.front().change->is_consequence()) return;
+  const auto harm = std::ranges::find_if(rows, [](const ChangeRow& row) {
+    const Change& change = *row.change;
+    return change.is_undecided() && std::ranges::any_of(row.check->changes, &Change::is_consequence) &&
+           (change.reason == Reason::new_failure || change.reason == Reason::no_longer_holds ||
+            (is_signature(change) && change.statistics.loss >= regression::Strength::likely));
+  });
+  if (harm != rows.end()) std::rotate(rows.begin(), harm, harm + 1);
 }
 
 double relative_size(const Change& change) {
@@ -77,8 +91,21 @@ std::string value_cell(const Change& change, double value, std::size_t runs) {
   return fmt::format("{} of {}", std::llround(value * static_cast<double>(runs)), runs);
 }
 
+std::string old_value_cell(const Change& change) {
+  return shows_tail(change) ? rounded_share(change.tail->before)
+                            : value_cell(change, change.before, change.runs_before);
+}
+
 std::string new_value_cell(const Change& change) {
-  return is_signature(change) ? value_cell(change, change.now, change.runs_now) : format_new_value(change);
+  if (shows_tail(change)) return rounded_share(change.tail->now);
+  const std::string cell =
+      is_signature(change) ? value_cell(change, change.now, change.runs_now) : format_new_value(change);
+  return has_equal_figures(change) && cell == old_value_cell(change) ? "as before" : cell;
+}
+
+std::string name_cell(const Change& change, bool has_key) {
+  if (is_signature(change)) return change.name;
+  return plain_name(change, has_key) + (shows_tail(change) ? ", runs " + range_of_tail(change) : "");
 }
 
 /// Returns the text, or its beginning and "…" in so many columns.
@@ -126,6 +153,7 @@ std::string status_cell(const ChangeRow& row) {
 
 std::string short_change_cell(const ChangeRow& row) {
   const Change& change = *row.change;
+  if (change.is_undecided()) return is_signature(change) && change.before == 0 ? "new" : "undecided";
   if (!change.is_worse()) return is_signature(change) ? status_cell(row) : size_of(change);
   if (change.reason == Reason::no_longer_measured) return "not checked";
   if (change.reason == Reason::new_expectation) return "new";
@@ -141,8 +169,7 @@ std::string scenario_cell(const ChangeRow& row, bool is_brief) {
 }
 
 std::string metric_cell(const ChangeRow& row, bool has_key) {
-  if (is_signature(*row.change)) return row.change->name;
-  return plain_name(*row.change, has_key) +
+  return name_cell(*row.change, has_key) +
          (row.more_traffic == 0 ? "" : " and " + format_count(row.more_traffic, "similar metric"));
 }
 
@@ -175,6 +202,7 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
   std::ranges::stable_sort(single, {}, [has_details](const ChangeRow& row) {
     return std::pair(place_of(row), has_details && !row.change->is_worse() ? 0 : -relative_size(*row.change));
   });
+  begin_with_harm(single);
   if (has_details) return single;
   std::vector<ChangeRow> rows;
   for (ChangeRow& each : single) {
@@ -197,9 +225,9 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
 std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows) {
   const bool may_be_a_trade = std::ranges::any_of(
       rows, [](const ChangeRow& row) { return row.change->is_worse() && row.change->is_any_traffic(); });
-  std::erase_if(rows, [&](const ChangeRow& row) {
+  std::erase_if(rows, [&, first = rows.front().change](const ChangeRow& row) {
     const Change& change = *row.change;
-    return !change.is_worse() && !is_clue(row) &&
+    return row.change != first && !change.is_worse() && !is_clue(row) &&
            !(change.status == Status::better && (may_be_a_trade || is_signature(change)));
   });
   fold_traffic(Status::worse, rows);
@@ -213,10 +241,8 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
   std::vector<std::vector<std::string>> lines = {{" ", "scenario", "metric", "baseline", "now", "change"}};
   for (const ChangeRow& row : rows) {
     const Change& change = *row.change;
-    lines.push_back({" ", printable(row.check->result.scenario.name),
-                     printable(is_signature(change) ? change.name : plain_name(change, false)),
-                     value_cell(change, change.before, change.runs_before), new_value_cell(change),
-                     short_change_cell(row)});
+    lines.push_back({" ", printable(row.check->result.scenario.name), printable(name_cell(change, false)),
+                     old_value_cell(change), new_value_cell(change), short_change_cell(row)});
   }
   const auto width_without = [&](std::size_t left_out) {
     std::size_t sum = 0;
@@ -263,8 +289,7 @@ Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, b
   for (const ChangeRow& row : rows) {
     const Change& change = *row.change;
     table.add({mark_of(row, style), printable(scenario_cell(row, is_brief)),
-               printable(metric_cell(row, style.has_details)),
-               value_cell(change, change.before, change.runs_before), new_value_cell(change),
+               printable(metric_cell(row, style.has_details)), old_value_cell(change), new_value_cell(change),
                is_signature(change) ? "" : size_of(change),
                coloured(colour_of(row), status_cell(row), style)});
   }

@@ -20,8 +20,8 @@ struct ChangeRow {
 /// New failures come first. With details, each metric of each scenario has a row of its own.
 std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details);
 
-/// Keeps the rows that explain a red result: what is worse, a fixed failure, and a fall of traffic in a
-/// scenario that has regressed.
+/// Keeps the rows that explain a red result: the first one, what is worse, a fixed failure, and a fall of
+/// traffic in a scenario that has regressed.
 std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows);
 
 /// Returns the text of these rows, with one line for each.

@@ -150,7 +150,7 @@ std::string plain_name(const Change& change, bool has_key) {
   const checks::MetricSpec* const metric = checks::metric_named(change.name);
   return plain_subject(change.name) +
          (!has_key || metric == nullptr || metric->counts_findings() ? "" : " (" + change.name + ')') +
-         kStatistics.at(static_cast<std::size_t>(change.statistic));
+         (shows_tail(change) ? "" : kStatistics.at(static_cast<std::size_t>(change.statistic)));
 }
 
 std::string format_value(const Change& change, double value) {
@@ -167,6 +167,18 @@ std::string format_new_value(const Change& change) {
          format_value(change, change.now);
 }
 
+bool has_equal_figures(const Change& change) {
+  return change.status != Status::same && change.has_values() &&
+         format_value(change, change.before) == format_new_value(change);
+}
+
+bool shows_tail(const Change& change) { return change.tail && has_equal_figures(change); }
+
+std::string range_of_tail(const Change& change) {
+  const double from = change.tail.value().from;
+  return format_value(change, from) + (from < static_cast<double>(kNever) ? " or more" : "");
+}
+
 std::string command_for(const Change& change, const std::string& show) {
   std::string command = show;
   const std::string that = expectation_of_baseline(change);
@@ -177,6 +189,7 @@ std::string command_for(const Change& change, const std::string& show) {
 }
 
 std::string size_of(const Change& change) {
+  if (shows_tail(change)) return fmt::format("{:+.2f} pt", 100 * (change.tail->now - change.tail->before));
   if (!change.has_values() || change.is_lower_bound) return "";
   if (change.kind == MetricKind::rate || change.kind == MetricKind::bound ||
       change.kind == MetricKind::signature)
@@ -204,8 +217,13 @@ std::string change_text(const Change& change) {
                                         std::llround(change.now * static_cast<double>(change.runs_now))),
                                     "run"),
                        change.name);
+  if (shows_tail(change))
+    return fmt::format("{} was {} in {} of the runs before, and now in {}", plain_name(change),
+                       range_of_tail(change), rounded_share(change.tail->before),
+                       rounded_share(change.tail->now));
   const std::string before = format_value(change, change.before);
   const std::string now = format_new_value(change);
+  if (has_equal_figures(change)) return fmt::format("{}: {}, as before", plain_name(change), now);
   if (!change.has_values() || before == now)
     return fmt::format("{}: {} before, {} now", plain_name(change), before, now);
   if (change.kind == MetricKind::signature)

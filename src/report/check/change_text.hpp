@@ -22,6 +22,16 @@ std::string format_value(const regression::Change& change, double value);
 /// Returns the new value. A lower bound has ">" before it.
 std::string format_new_value(const regression::Change& change);
 
+/// Whether a metric has changed, but its two figures read alike. Its tail then stands for them, if it has
+/// one.
+bool has_equal_figures(const regression::Change& change);
+
+/// Whether the tail stands for the figures.
+bool shows_tail(const regression::Change& change);
+
+/// Returns "late or lost" or "7s or more".
+std::string range_of_tail(const regression::Change& change);
+
 /// Returns the command that shows the worst run of a change. `show` runs its scenario once. If it can, the
 /// command expects what the baseline met, so that the run fails and tells why.
 std::string command_for(const regression::Change& change, const std::string& show);

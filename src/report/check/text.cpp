@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "base/formatting.hpp"
@@ -111,7 +112,7 @@ std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::str
 }
 
 bool is_red(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
-  return !checks.is_update && !rows.empty() && rows.front().change->is_worse();
+  return !checks.is_update && std::ranges::any_of(rows, &Change::is_worse, &ChangeRow::change);
 }
 
 /// A fall of traffic beside a worse metric may show the mechanism that is gone.
@@ -123,9 +124,7 @@ std::string first_sentence(const CheckResults& checks, const std::vector<ChangeR
     if (each.is_any_traffic() && each.status == regression::Status::better && each.part &&
         each.part->before > 0 && (clue == nullptr || each.now / each.before < clue->now / clue->before))
       clue = &each;
-  return printable(clue == nullptr
-                       ? text
-                       : text + ". " + capitalized(moved_traffic_in_words(*clue, check.result.scenario)));
+  return printable(clue == nullptr ? text : text + sentence_on_traffic(*clue, check.result.scenario));
 }
 
 std::string text_of_remarks(const CheckResults& checks, std::ptrdiff_t max_lines, const TextStyle& style) {
@@ -153,7 +152,8 @@ std::string line_on_unchanged(const CheckResults& checks, const TextStyle& style
 /// Counts what a red result leaves out. It is empty if that is nothing.
 std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& notes, const TextStyle& style) {
   std::vector<std::string> parts;
-  if (const auto undecided = std::ranges::count_if(rows, &Change::is_undecided, &ChangeRow::change);
+  if (const auto undecided =
+          std::ranges::count_if(rows | std::views::drop(1), &Change::is_undecided, &ChangeRow::change);
       undecided > 0)
     parts.push_back(format_count(static_cast<std::uint64_t>(undecided), "undecided row"));
   if (const auto old = std::ranges::count_if(notes, &Note::is_old); old > 0)
@@ -176,7 +176,7 @@ std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& r
   // The counts at the end have the scenarios that are not finished.
   std::erase_if(notes, [&](const Note& note) {
     return note.is_old || (note.level == Level::inconclusive && note.gravity == 0) ||
-           (note.level == Level::failure && note.topic == rows.front().change->name);
+           (note.level <= Level::inconclusive && note.topic == rows.front().change->name);
   });
   if (const std::string remarks = text_of_remarks(checks, kScreen / 7, style); !remarks.empty())
     text += '\n' + remarks;

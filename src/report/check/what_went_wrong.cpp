@@ -51,7 +51,7 @@ std::string frequency_in_words(const CheckResult& check, const Change& change) {
 }
 
 std::string growth_in_words(const Change& change) {
-  if (change.reason == Reason::new_expectation || change.reason == Reason::no_longer_measured)
+  if (change.reason == Reason::new_expectation || change.is_consequence() || has_equal_figures(change))
     return change_text(change);
   if (change.kind == regression::Kind::bound)
     return fmt::format("{} held for {} in the baseline, and now for {}", quote(change.name),
@@ -115,7 +115,7 @@ std::string storm_in_words(const CheckResult& check, const Change& storm) {
   text += fmt::format(". The busiest run of the baseline sent {}", rounded_number(sent->before));
   // A storm before time 0 is in no part of the traffic.
   const bool shows_storm = sent->part && !(sent->part->now < 2 * sent->part->before);
-  return shows_storm ? text + ". " + capitalized(moved_traffic_in_words(*sent, check.result.scenario)) : text;
+  return shows_storm ? text + sentence_on_traffic(*sent, check.result.scenario) : text;
 }
 
 /// The figure of a change is that of many runs. The story is that of one.
@@ -125,7 +125,7 @@ std::string lead_to_worst_run(const Change& change) {
     return ": ";
   if (std::isnan(change.in_worst_run)) return ". In one run, ";
   const std::string value = format_value(change, change.in_worst_run);
-  return value == format_value(change, change.now) || change.is_lower_bound
+  return (value == format_value(change, change.now) && !shows_tail(change)) || change.is_lower_bound
              ? ": "
              : fmt::format(
                    ". {} {}: ", change.kind == regression::Kind::count ? "One run had" : "In one run, it was",
@@ -145,10 +145,16 @@ std::string moved_traffic_in_words(const Change& change, const scenario::Scenari
   if (std::isnan(part.before))
     return fmt::format("{}most of it is {}, with {} {} a second", when, part.kind, rounded_number(part.now),
                        unit);
+  if (rounded_number(part.before) == rounded_number(part.now)) return "";
   return fmt::format("{}traffic {} {} {} from {} to {} {} a second", when,
                      scenario.programs.server ? "on" : "of type", part.kind,
                      part.now > part.before ? "grew" : "fell", rounded_number(part.before),
                      rounded_number(part.now), unit);
+}
+
+std::string sentence_on_traffic(const Change& change, const scenario::Scenario& scenario) {
+  const std::string moved = moved_traffic_in_words(change, scenario);
+  return moved.empty() ? "" : ". " + capitalized(moved);
 }
 
 std::string change_of_most_scenarios(const CheckResults& checks) {
@@ -158,7 +164,7 @@ std::string change_of_most_scenarios(const CheckResults& checks) {
     for (const Change& each : check.changes)
       if (each.status >= regression::Status::undecided && each.statistics.loss > regression::Strength::none &&
           each.kind != regression::Kind::signature && each.kind != regression::Kind::bound &&
-          each.kind != regression::Kind::rate && each.now > each.before)
+          each.kind != regression::Kind::rate && each.now > each.before && !has_equal_figures(each))
         by_metric[each.name].push_back(&each);
   const auto growth = [](const Change* each) { return each->now / regression::at_least_small(each->before); };
   const Change* typical = nullptr;
