@@ -44,12 +44,6 @@ std::filesystem::path file_in_build(const std::string& name) {
   return name.contains('/') ? std::filesystem::path(name) : program_on_path(name);
 }
 
-std::string hash_in_build(const std::string& name) {
-  if (name.starts_with('$')) return hash_of_variable(name.substr(1));
-  std::string hash = name.ends_with('/') ? hash_of_folder(name) : content_hash(file_in_build(name));
-  return hash.empty() ? kHashOfAbsent : hash;
-}
-
 std::string percent_encoded(std::string_view name) {
   std::string text;
   for (const char letter : name)
@@ -121,6 +115,12 @@ std::string name_in_build(const std::filesystem::path& file) {
     return file.lexically_relative(here);
   if (fs::equivalent(program_on_path(file.filename()), file, error)) return file.filename();
   return is_below(home) ? "~/" + file.lexically_relative(home).string() : file.string();
+}
+
+std::string hash_in_build(const std::string& name) {
+  if (name.starts_with('$')) return hash_of_variable(name.substr(1));
+  std::string hash = name.ends_with('/') ? hash_of_folder(name) : content_hash(file_in_build(name));
+  return hash.empty() ? kHashOfAbsent : hash;
 }
 
 std::string differing_file(const BuildFiles& one, const BuildFiles& other) {

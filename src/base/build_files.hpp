@@ -29,6 +29,9 @@ std::string hash_of_variable(const std::string& name);
 /// or "../bin/server" near the working folder, "serf" on PATH, "~/lib.py", or else the path.
 std::string name_in_build(const std::filesystem::path& file);
 
+/// Returns the hash that this name of a build has on this machine.
+std::string hash_in_build(const std::string& name);
+
 /// Returns a file that has other bytes in each build, or an empty text if they may be the same build.
 std::string differing_file(const BuildFiles& one, const BuildFiles& other);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "compare/check_sides.hpp"
@@ -21,13 +22,28 @@ enum class Suspicion : std::uint8_t { hint, undecided, lacks_runs, hint_in_few_r
 /// decided.
 class SuiteCheck {
  public:
-  SuiteCheck(runner::Runner& runner, const std::vector<CheckJob>& all, const CheckTerms& terms,
-             runner::Listener& listener)
-      : runner_(runner), all_(all), terms_(terms), plan_(listener, all.size()), checked_(all.size()) {}
+  SuiteCheck(runner::Runner& runner, runner::Runner& of_older, const std::vector<CheckJob>& all,
+             const CheckTerms& terms, runner::Listener& listener)
+      : runner_(runner),
+        of_older_(of_older),
+        all_(all),
+        terms_(terms),
+        plan_(listener, all.size()),
+        checked_(all.size()) {
+    for (std::size_t i = 0; i < all.size(); ++i)
+      waiting_.try_emplace(i, runner, of_older, all, i, terms, plan_);
+  }
 
   std::vector<CheckJobResult> run() && {
     plan_first_runs();
+    run_older(waiting_, [](const CheckedRuns& runs) {
+      return runs.work().fills_cache ? runs.work().runs : scouting_runs(runs.work());
+    });
     begin();
+    run_older(begun_, [](const CheckedRuns& runs) {
+      return runs.equal_traces() < runs.outcome().runs ? runs.work().runs : 0;
+    });
+    suspect_rare_differences();
     for (const auto& [i, runs] : begun_) judge(i);
     pool_failures();
     for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());)
@@ -58,20 +74,54 @@ class SuiteCheck {
       plan_.set_estimate(runner::EstimateKind::if_unchanged);
   }
 
-  bool scouts(std::size_t i) const { return all_.size() > 1 && all_[i].adds_runs && !all_[i].against; }
+  /// Gives the older build so many runs of each scenario that may stop early. After an error, the later
+  /// scenarios make their own.
+  void run_older(std::map<std::size_t, CheckedRuns>& scenarios, const auto& wanted) {
+    std::vector<PlannedLook> looks;
+    for (const auto& [i, runs] : scenarios)
+      if (all_[i].stops_early && runs.older_runs() < wanted(runs))
+        looks.push_back({i, all_[i].older.value(), runs.older_runs(), wanted(runs)});
+    if (looks.empty()) return;
+    run_ahead(of_older_, all_, looks, plan_, [&](std::size_t look, std::vector<runner::Runs> made) {
+      const std::size_t i = looks[look].job;
+      try {
+        scenarios.at(i).add_older(std::move(made));
+      } catch (...) {
+        checked_[i].thrown = std::current_exception();
+        scenarios.erase(i);
+      }
+      return true;
+    });
+  }
+
+  /// If most runs repeat the trace of the older build, one that differs is a hint.
+  void suspect_rare_differences() {
+    std::uint32_t all = 0;
+    std::uint32_t equal = 0;
+    for (const auto& [i, runs] : begun_) {
+      all += all_[i].stops_early ? runs.outcome().runs : 0;
+      equal += all_[i].stops_early ? runs.equal_traces() : 0;
+    }
+    for (auto& [i, runs] : begun_)
+      if (2 * equal > all && runs.equal_traces() < runs.outcome().runs) runs.suspect();
+  }
+
+  bool scouts(std::size_t i) const {
+    return all_[i].stops_early || (all_.size() > 1 && all_[i].adds_runs && !all_[i].against);
+  }
 
   /// Whether the earlier scenarios of its program have left its first runs as they were planned.
   bool scouts_as_planned(std::size_t i) {
     const std::string& program = program_of(i);
-    return scouts(i) && !all_[i].lacks_baseline() && !storming_.contains(program) &&
-           !costly_.contains(program) && lasting_[program].empty();
+    return scouts(i) && waiting_.contains(i) && waiting_.at(i).work().before &&
+           !storming_.contains(program) && !costly_.contains(program) && lasting_[program].empty();
   }
 
   void begin() {
     for (std::size_t next = 0; next < all_.size() && !runner_.interrupted();) {
       std::vector<PlannedLook> looks;
       for (std::size_t i = next; i < all_.size() && scouts_as_planned(i); ++i)
-        looks.push_back({i, 0, scouting_runs(all_[i])});
+        looks.push_back({i, scenario_to_check(waiting_.at(i).work(), {}), 0, scouting_runs(all_[i])});
       if (looks.empty())
         begin(next++, {});
       else
@@ -85,9 +135,10 @@ class SuiteCheck {
   /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
   void begin(std::size_t i, std::vector<runner::Runs> made) {
     const std::string& program = program_of(i);
-    if (all_[i].lacks_baseline() || storming_.contains(program)) return plan_.finish(i);
+    if (all_[i].lacks_baseline() || !waiting_.contains(i) || storming_.contains(program))
+      return plan_.finish(i);
     try {
-      CheckedRuns runs(runner_, all_, i, terms_, plan_);
+      CheckedRuns& runs = waiting_.at(i);
       runs.supply(std::move(made));
       if (costly_.contains(program))
         runs.scout(1, lasting_[program]);
@@ -100,7 +151,7 @@ class SuiteCheck {
       if (runs.has_become_costly()) costly_.insert(program);
       lasting_[program].insert_range(runs.lasting());
       parts_ += regression::parts_of_error(runs.work().before.value().samples, runs.outcome());
-      begun_.emplace(i, std::move(runs));
+      begun_.insert(waiting_.extract(i));
     } catch (...) {
       checked_[i].thrown = std::current_exception();
       plan_.finish(i);
@@ -111,12 +162,14 @@ class SuiteCheck {
   /// their ranks. Returns false if the runs of `urgent` cannot be made ahead.
   bool complete_together(std::size_t urgent) {
     const auto is_ready = [this](std::size_t i) {
-      return scouts(i) && begun_.at(i).lacks_first_runs() && begun_.at(i).waits_in_full();
+      return scouts(i) && !all_[i].stops_early && begun_.at(i).lacks_first_runs() &&
+             begun_.at(i).waits_in_full();
     };
     if (!is_ready(urgent) || is_red()) return false;
     std::vector<PlannedLook> looks;
     for (const auto& [i, runs] : begun_)
-      if (is_ready(i)) looks.push_back({i, runs.outcome().runs, all_[i].runs});
+      if (is_ready(i))
+        looks.push_back({i, scenario_to_check(all_[i], {}), runs.outcome().runs, all_[i].runs});
     std::ranges::stable_sort(looks, std::greater(),
                              [this](const PlannedLook& each) { return rank_of(each.job); });
     plan_.set_estimate(runner::EstimateKind::if_unchanged);
@@ -131,9 +184,10 @@ class SuiteCheck {
     try {
       CheckedRuns& runs = begun_.at(i);
       if (is_red() && runs.lacks_first_runs()) --suspects_left_;
-      if (is_red() || !runs.lacks_first_runs()) plan_.set_estimate(runner::EstimateKind::unknown);
+      if (is_red() || !runs.lacks_first_runs() || all_[i].stops_early)
+        plan_.set_estimate(runner::EstimateKind::unknown);
       runs.supply(std::move(made));
-      runs.extend_to(runs.next_look(check_of(i), all_.size()));
+      runs.go_on(check_of(i), all_.size(), is_red() ? all_[i].runs : 0);
       judge(i);
     } catch (...) {
       checked_[i] = {.thrown = std::current_exception()};
@@ -149,6 +203,8 @@ class SuiteCheck {
                      {regression::kFalseAlarm / static_cast<double>(parts_), runs.max_runs(all_.size()),
                       why_cut_short, new_in_suite_[i]}));
     check.result.spent = runs.spent();
+    if (runs.equal_traces() == runs.outcome().runs)
+      check.notes.emplace_back("both builds sent the same messages at the same times");
     if (!is_open(i)) plan_.finish(i);
   }
 
@@ -178,16 +234,20 @@ class SuiteCheck {
     };
     if (has_change(i, loses(regression::Strength::likely))) return Suspicion::clearly_worse;
     const bool is_undecided = regression::verdict_of(check_of(i).changes) != verdict::Verdict::pass;
-    if (!begun_.at(i).lacks_first_runs()) return is_undecided ? Suspicion::undecided : Suspicion::hint;
+    if (!begun_.at(i).lacks_first_runs() && !all_[i].stops_early)
+      return is_undecided ? Suspicion::undecided : Suspicion::hint;
     return is_undecided || has_change(i, loses(regression::Strength::hint)) ? Suspicion::hint_in_few_runs
                                                                             : Suspicion::lacks_runs;
   }
 
-  /// Of scenarios that look alike, the one with the cheapest runs comes first.
-  std::pair<Suspicion, std::int64_t> rank_of(std::size_t i) const {
+  /// Of scenarios that look alike, the one with the cheapest runs comes first. Few runs often hint at one
+  /// metric by chance, so there the number of hints counts before that.
+  std::tuple<Suspicion, std::ptrdiff_t, std::int64_t> rank_of(std::size_t i) const {
     const metrics::Outcome& outcome = check_of(i).result.outcome;
     const std::uint64_t work = outcome.programs ? outcome.programs->work : outcome.messages.sent;
-    return {suspicion_of(i), -static_cast<std::int64_t>(work / outcome.runs)};
+    return {suspicion_of(i),
+            all_[i].stops_early ? std::ranges::count_if(check_of(i).changes, &Change::wants_more_runs) : 0,
+            -static_cast<std::int64_t>(work / outcome.runs)};
   }
 
   /// Whoever must weigh more traffic wants to see what it has gained.
@@ -229,10 +289,12 @@ class SuiteCheck {
   }
 
   runner::Runner& runner_;
+  runner::Runner& of_older_;
   const std::vector<CheckJob>& all_;
   const CheckTerms& terms_;
   runner::WorkPlan plan_;
   std::vector<CheckJobResult> checked_;
+  std::map<std::size_t, CheckedRuns> waiting_;  // Their newer side has not run yet.
   std::map<std::size_t, CheckedRuns> begun_;
   std::set<std::string> storming_;  // These three have the commands of programs.
   std::set<std::string> costly_;    // Their later scenarios begin with one run.
@@ -245,8 +307,9 @@ class SuiteCheck {
 }  // namespace
 
 std::vector<CheckJobResult> check(runner::Runner& runner, const std::vector<CheckJob>& all,
-                                  const CheckTerms& terms, runner::Listener& listener) {
-  return SuiteCheck(runner, all, terms, listener).run();
+                                  const CheckTerms& terms, runner::Listener& listener,
+                                  runner::Runner* of_older) {
+  return SuiteCheck(runner, of_older != nullptr ? *of_older : runner, all, terms, listener).run();
 }
 
 }  // namespace hearsay::compare

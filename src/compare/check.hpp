@@ -7,6 +7,11 @@
 // suspicious ones get their first runs. A frequent failure that is new, or that seems to be fixed, is still
 // decided.
 //
+// Two builds in virtual time get only the runs that the decision needs. Both begin with the same few seeds.
+// Where a trace differs, the older build gets all its first runs. The newer one gets more only while a metric
+// looks worse. But if most traces are equal, the change acts only under some faults, and the scenarios with
+// those get all their first runs.
+//
 // A new failure or warning must outlast the full recovery period in one run. Later runs that have only such
 // findings stop waiting after twice the baseline's longest time, but at least 40 s. Their times are lower
 // bounds. A baseline always waits in full, and so do the runs that have one of its findings.
@@ -37,7 +42,7 @@ using regression::Keys;
 /// What the two sides of a check are called.
 struct CheckTerms {
   std::string baseline = {};  ///< its file
-  std::string against = {};   ///< the command of an older program; for a model, the path of another hearsay
+  std::string against = {};   ///< an older checkout, or its command; for a model, also another hearsay
   std::string program = {};   ///< the version of this program
 };
 
@@ -52,13 +57,16 @@ struct CheckJob {
   std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
 
   bool against = false;  ///< it is compared with an older program, not with a baseline
-  std::optional<scenario::Scenario> older =
-      {};  ///< with `against`, for a user's program: the scenario with the older one
-  /// With `against`, for a model: lets the other hearsay measure it. Returns nothing if interrupted.
+  std::optional<scenario::Scenario> older = {};  ///< with `against`: the scenario with the older program
+  std::optional<Keys> older_keys = {};           ///< Those of `older`, if it has another description.
+  /// Without `older`: lets the other hearsay measure it. Returns nothing if interrupted.
   std::function<std::optional<baseline::BaselineEntry>()> measure_older = {};
   bool adds_runs =
       false;  ///< A program gets more runs within the budget: for a baseline, or if it looks worse.
   std::set<NodeId> unchanged_nodes = {};  ///< `older` has the same command for these.
+
+  bool stops_early = false;  ///< Without a hint, `older` and `scenario` end before their first runs.
+  bool fills_cache = false;  ///< `older` gets all its first runs anyway.
 
   bool lacks_baseline() const { return !against && !before; }
 };
@@ -74,9 +82,11 @@ struct CheckJobResult {
 };
 
 /// Measures each scenario, and judges what got worse. Returns one result for each. The probability of a false
-/// alarm is for all scenarios together.
+/// alarm is for all scenarios together. `of_older` makes the runs of an older build in virtual time, unless
+/// it is null. It never works at the same time as `runner`.
 std::vector<CheckJobResult> check(runner::Runner& runner, const std::vector<CheckJob>& all,
-                                  const CheckTerms& terms, runner::Listener& listener = runner::nobody());
+                                  const CheckTerms& terms, runner::Listener& listener = runner::nobody(),
+                                  runner::Runner* of_older = nullptr);
 
 struct NewBaseline {
   baseline::BaselineEntry entry = {};

@@ -102,11 +102,12 @@ std::string time_of(const metrics::Outcome& outcome) {
 
 baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::Outcome& outcome,
                                           const CheckTerms& terms) {
+  const Scenario& scenario = work.older ? *work.older : work.scenario;
   return {.program = terms.program,
-          .world = work.scenario.world,
-          .commit = regression::scale_of(work.scenario).at("cluster.commit"),
-          .keys = work.keys,
-          .samples = regression::samples_of(work.scenario, outcome),
+          .world = scenario.world,
+          .commit = regression::scale_of(scenario).at("cluster.commit"),
+          .keys = work.older_keys.value_or(work.keys),
+          .samples = regression::samples_of(scenario, outcome),
           .time = time_of(outcome)};
 }
 

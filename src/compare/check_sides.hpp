@@ -19,6 +19,7 @@ std::vector<std::string> mismatches(const baseline::BaselineEntry& before,
 /// The time in which a user's program ran: "virtual" or "real". Empty without a program.
 std::string time_of(const metrics::Outcome& outcome);
 
+/// With an older program, the outcome is that of `work.older`.
 baseline::BaselineEntry entry_of_baseline(const CheckJob& work, const metrics::Outcome& outcome,
                                           const CheckTerms& terms);
 

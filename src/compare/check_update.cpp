@@ -128,7 +128,7 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
   expect_first_runs(all, plan);
   for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
     try {
-      CheckedRuns runs(runner, all, i, terms, plan);
+      CheckedRuns runs(runner, runner, all, i, terms, plan);
       if (all[i].adds_runs && begun.empty()) plan.set_estimate(runner::EstimateKind::at_least);
       if (!runs.begin()) continue;
       plan.set_estimate(runner::EstimateKind::about);

@@ -75,7 +75,8 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
   report::CheckResult check{.result = {work.scenario, std::move(outcome), {}, ""},
                             .against = work.against ? terms.against : terms.baseline,
                             .notes = work.notes,
-                            .gaps = work.gaps};
+                            .gaps = work.gaps,
+                            .is_against_build = work.against};
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
   check.reasons.append_range(check.result.judgement.unjudged);
@@ -88,9 +89,11 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
   // A few runs may lack a metric by chance.
   const bool needs_all_metrics =
       now.runs >= work.runs && regression::asks_the_same(work.before->keys, work.keys);
-  check.changes = regression::compare(before, {work.scenario, now, check.result.judgement},
-                                      {error, work.before->keys, needs_all_metrics, is_cut_short,
-                                       work.unchanged_nodes, new_in_suite, work.before->has_other_method});
+  const std::size_t stops_before = work.stops_early ? work.runs : 0;
+  check.changes =
+      regression::compare(before, {work.scenario, now, check.result.judgement},
+                          {error, work.before->keys, needs_all_metrics, is_cut_short, work.unchanged_nodes,
+                           new_in_suite, work.before->has_other_method, stops_before});
   if (!work.against && std::ranges::any_of(check.changes, [&](const regression::Change& each) {
         return each.reason == regression::Reason::no_baseline_value && work.before->program != terms.program;
       }))
@@ -129,8 +132,10 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
   if (std::string why = coarse_reads(work.scenario, now); !why.empty() && check.reasons.empty())
     check.reasons.push_back(std::move(why));
   check.verdict = check.reasons.empty() ? of_changes : Verdict::inconclusive;
+  const std::size_t older_runs =
+      std::max(before.runs(), stops_before);  // A run that differs would get these.
   check.visible_share =
-      regression::visible_share(now, before.runs(), work.against ? max : before.runs(), max, error);
+      regression::visible_share(now, older_runs, work.against ? max : older_runs, max, error, stops_before);
   return check;
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/errors.hpp"
 #include "checks/finding_kinds.hpp"
@@ -36,14 +37,20 @@ bool may_have_stem(const regression::Samples& before, const std::string& stem) {
 
 }  // namespace
 
-CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<CheckJob>& all, std::size_t index,
-                         const CheckTerms& terms, runner::WorkPlan& plan)
+CheckedRuns::CheckedRuns(runner::Runner& runner, runner::Runner& of_older, const std::vector<CheckJob>& all,
+                         std::size_t index, const CheckTerms& terms, runner::WorkPlan& plan)
     : runner_(runner),
+      of_older_(of_older),
       work_(all[index]),
       title_(title_of_job(all, index)),
       terms_(terms),
       plan_(plan),
-      part_(index) {}
+      part_(index) {
+  if (!work_.older_keys) return;
+  baseline::BaselineEntry older = {
+      .program = terms.program, .world = "", .commit = "", .keys = *work_.older_keys};
+  compare_keys(older, terms, work_);
+}
 
 bool CheckedRuns::begin() {
   if (work_.measure_older) {
@@ -65,12 +72,43 @@ bool CheckedRuns::extend_to(std::uint32_t runs) {
   if (!work_.scenario.programs.command.empty()) {
     run_programs(runs);
   } else {
-    runner::Progress progress(plan_, part_, runs, title_);
-    if (auto all = runner::run_merged(runner_, work_.scenario, runs, progress)) now_ = std::move(all);
+    const auto run_model = [&](const scenario::Scenario& scenario, MadeRuns& made) {
+      runner::Progress progress(plan_, part_, runs, title_);
+      if (auto all = runner::run_merged(runner_, scenario, runs, progress)) made.merged = std::move(all);
+    };
+    if (work_.older) run_model(*work_.older, older_);
+    note_older_runs();
+    run_model(work_.scenario, now_);
   }
   spent_ += stopwatch.passed();
-  if (work_.before && now_) need_same_time(work_.before->time, time_of(*now_));
-  return !runner_.interrupted() && now_;
+  if (has_both_sides()) need_same_time(work_.before->time, time_of(outcome()));
+  return !runner_.interrupted() && now_.merged;
+}
+
+void CheckedRuns::go_on(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min) {
+  if (older_may_fail_alike(check))
+    run_older(regression::kFirstRuns);
+  else
+    extend_to(std::max(next_look(check, scenarios), min));
+}
+
+void CheckedRuns::add_older(std::vector<runner::Runs> runs) {
+  for (runner::Runs& run : runs) {
+    spent_ += run.spent;
+    if (!add_run(older_, std::move(run))) break;
+  }
+  note_older_runs();
+}
+
+void CheckedRuns::note_older_runs() {
+  if (older_.merged && (!work_.before || work_.before->samples.runs() != older_.runs()))
+    work_.before = entry_of_baseline(work_, *older_.merged, terms_);
+}
+
+std::uint32_t CheckedRuns::equal_traces() const {
+  std::uint32_t equal = 0;
+  for (const auto& [was, is] : std::views::zip(older_.traces, now_.traces)) equal += was && was == is ? 1 : 0;
+  return equal;
 }
 
 bool CheckedRuns::has_become_costly() const {
@@ -79,22 +117,23 @@ bool CheckedRuns::has_become_costly() const {
          outcome().messages.sent / outcome().runs > regression::kSeveralTimes * std::ranges::max(before);
 }
 
-bool CheckedRuns::has_storm() const { return now_ && checks::storm_in(*now_) != nullptr; }
+bool CheckedRuns::has_storm() const { return now_.merged && checks::storm_in(outcome()) != nullptr; }
+
+void CheckedRuns::run_older(std::uint32_t runs) { run_in_turns({{work_.older.value(), &older_}}, runs); }
 
 /// In virtual time, the older program runs first, and gives the traffic limit. In real time, the two take
 /// turns, so that changes in the machine's load affect both.
 void CheckedRuns::run_programs(std::uint32_t runs) {
   if (!work_.older) return run_newer(runs);
-  const Side older = {*work_.older, &older_};
-  run_in_turns({older}, 1);
-  if (!older_) return;
-  if (older_->lag) return run_in_turns({older, {work_.scenario, &now_}}, runs);
-  run_in_turns({older}, runs);
+  run_older(1);
+  if (!older_.merged) return;
+  if (older_.merged->lag) return run_in_turns({{*work_.older, &older_}, {work_.scenario, &now_}}, runs);
+  run_older(borrowed_ != nullptr ? runs : std::max(runs, work_.runs));
   run_newer(runs);
-  if (!has_storm() || !work_.adds_runs || runs >= regression::kFirstRuns) return;
-  run_in_turns({older}, regression::kFirstRuns);  // It may have such storms, too.
+  if (!has_storm() || !work_.adds_runs || older_.runs() >= regression::kFirstRuns) return;
+  run_older(regression::kFirstRuns);  // It may have such storms, too.
   if (runner_.interrupted()) return;
-  now_.reset();
+  now_ = {};
   run_newer(runs);
 }
 
@@ -102,7 +141,7 @@ void CheckedRuns::run_programs(std::uint32_t runs) {
 /// runs may have borrowed that proof, so a scenario that goes on still needs its own.
 void CheckedRuns::run_newer(std::uint32_t runs) {
   if (borrowed_ != nullptr) return run_with_limits(runs, *borrowed_);
-  const std::uint32_t made = now_ ? now_->runs : 0;
+  const std::uint32_t made = now_.runs();
   const bool needs_proof = made == 0 || (lasting_.empty() && has_shortened_runs());
   if (needs_proof && work_.before && work_.scenario.programs.server)
     run_with_limits(std::min(runs, made + 2), {});
@@ -110,7 +149,8 @@ void CheckedRuns::run_newer(std::uint32_t runs) {
 }
 
 bool CheckedRuns::has_shortened_runs() const {
-  return now_ && std::ranges::any_of(now_->programs.value().stats, [](const metrics::StatsByMetric& run) {
+  return now_.merged &&
+         std::ranges::any_of(outcome().programs.value().stats, [](const metrics::StatsByMetric& run) {
            return run.contains(checks::kShortenedWait);
          });
 }
@@ -120,24 +160,30 @@ void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& las
   bool goes_on = true;
   for (runner::Runs& run : std::exchange(supplied_, {})) {
     spent_ += run.spent;
-    goes_on = add_run(newer, std::move(run));
+    goes_on = add_run(now_, std::move(run));
   }
-  if (goes_on && (!now_ || now_->runs < runs)) run_in_turns({newer}, runs);
+  if (goes_on && now_.runs() < runs) run_in_turns({newer}, runs);
   note_lasting_findings();
 }
 
 /// Returns whether further runs may follow.
-bool CheckedRuns::add_run(const Side& side, runner::Runs run) {
-  if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
+bool CheckedRuns::add_run(MadeRuns& made, runner::Runs run) {
+  try {
+    if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
+  } catch (const CannotRun& error) {
+    if (&made == &older_) throw CannotRun(fmt::format("the older build cannot run: {}", error.what()));
+    throw;
+  }
   if (!run.outcome || run.outcome->interrupted) return false;
   const bool is_storm = checks::storm_in(*run.outcome) != nullptr;
-  runner::merge_next(*side.runs, *std::move(run.outcome));
+  made.traces.push_back(run.outcome->trace_digest);
+  runner::merge_next(made.merged, *std::move(run.outcome));
   return !is_storm;
 }
 
 void CheckedRuns::note_lasting_findings() {
-  if (!now_ || !work_.before || now_->lag) return;
-  const metrics::ProgramResult& found = now_->programs.value();
+  if (!has_both_sides() || outcome().lag) return;
+  const metrics::ProgramResult& found = outcome().programs.value();
   for (const metrics::Finding& finding : found.findings)
     if (const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
         metric != nullptr && metric->may_mend &&
@@ -148,7 +194,7 @@ void CheckedRuns::note_lasting_findings() {
 
 void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t runs) {
   constexpr std::size_t kRunsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
-  const auto made = [](const Side& side) { return side.runs->has_value() ? side.runs->value().runs : 0; };
+  const auto made = [](const Side& side) { return side.made->runs(); };
   std::uint32_t left = 0;
   for (const Side& side : sides) left += runs - std::min(runs, made(side));
   runner::Progress progress(plan_, part_, left, title_);
@@ -164,39 +210,55 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
         owners.push_back(&side);
       }
     const auto take = [&](std::size_t i, runner::Runs run) {
-      return goes_on = goes_on && add_run(*owners[i], std::move(run));
+      return goes_on = goes_on && add_run(*owners[i]->made, std::move(run));
     };
     runner::LaterBatch batch(progress, done);
-    runner_.run_each(scenarios, take, batch);
+    (sides.back().made == &older_ ? of_older_ : runner_).run_each(scenarios, take, batch);
     done += static_cast<std::uint32_t>(owners.size());
   }
-  if (older_) work_.before = entry_of_baseline(work_, *older_, terms_);
+  note_older_runs();
 }
 
 std::uint32_t CheckedRuns::max_runs(std::size_t scenarios) const {
   const metrics::Outcome& now = outcome();
   if (!work_.adds_runs || !now.programs) return now.runs;
-  const std::uint64_t work = now.programs->work / now.runs * scenarios * (older_ ? 2 : 1);
+  const std::uint64_t work = now.programs->work / now.runs * scenarios * (work_.older ? 2 : 1);
   const auto of_baseline = static_cast<std::uint32_t>(work_.before ? work_.before->samples.runs() : 0);
   return std::max(
       {now.lag ? regression::kFirstRuns : regression::affordable_runs(work), now.runs, of_baseline});
 }
 
-/// A look ends with the baseline's seeds.
-std::uint32_t CheckedRuns::next_look(const report::CheckResult& check, std::size_t scenarios) const {
-  if (lacks_first_runs()) return work_.runs;
-  const std::uint32_t made = outcome().runs;
+/// One run proves a failure to be new only if the older build has had its chance to show it.
+bool CheckedRuns::older_may_fail_alike(const report::CheckResult& check) const {
   const auto is_by_statistics = [](const regression::Change& each) {
     return each.is_worse() && each.statistics.loss == regression::Strength::significant;
   };
-  const bool older_may_fail_alike = older_ && made < regression::kFirstRuns && !has_storm() &&
-                                    std::ranges::none_of(check.changes, is_by_statistics);
-  const bool is_open =
-      check.verdict == verdict::Verdict::fail
-          ? older_may_fail_alike
-          : looks_worse(check) || std::ranges::any_of(check.changes, &regression::Change::may_be_fixed);
+  return check.verdict == verdict::Verdict::fail && work_.older && work_.adds_runs &&
+         older_.runs() < regression::kFirstRuns && !has_storm() &&
+         std::ranges::none_of(check.changes, is_by_statistics);
+}
+
+/// Whether each old run has measured something, and no new one has.
+bool CheckedRuns::lacks_a_metric(const report::CheckResult& check) const {
+  const auto& rows = work_.before.value().samples.named;
+  return std::ranges::any_of(check.changes, [&](const regression::Change& each) {
+    return each.reason == regression::Reason::no_value_now && rows.contains(each.name) &&
+           !std::ranges::contains(rows.at(each.name), regression::kNotJudged);
+  });
+}
+
+/// A look ends with the baseline's seeds.
+std::uint32_t CheckedRuns::next_look(const report::CheckResult& check, std::size_t scenarios) const {
+  const std::uint32_t made = outcome().runs;
+  if (lacks_first_runs() && !work_.stops_early) return work_.runs;
+  if (check.verdict == verdict::Verdict::fail) return older_may_fail_alike(check) ? made : 0;
+  if (lacks_first_runs() && (is_suspect_ || outcome().lag || lacks_a_metric(check))) return work_.runs;
+  const bool is_open = looks_worse(check) ||
+                       std::ranges::any_of(check.changes, &regression::Change::may_be_fixed) ||
+                       (lacks_first_runs() && (made < scouting_runs(work_) || !check.reasons.empty()));
   const auto seeds = static_cast<std::uint32_t>(work_.before.value().samples.runs());
-  const std::uint32_t next = std::min({2 * made, max_runs(scenarios), made < seeds ? seeds : 2 * made});
+  const std::uint32_t wanted = work_.stops_early ? regression::runs_after_hint(made) : 2 * made;
+  const std::uint32_t next = std::min({wanted, max_runs(scenarios), made < seeds ? seeds : wanted});
   return is_open && next > made ? next : 0;
 }
 
@@ -216,11 +278,15 @@ std::string title_of_job(const std::vector<CheckJob>& all, std::size_t index) {
   return all[index].scenario.name + (all.size() > 1 ? fmt::format(" ({} of {})", index + 1, all.size()) : "");
 }
 
-std::uint32_t scouting_runs(const CheckJob& work) { return std::min(work.runs, std::max(work.runs / 8, 2U)); }
+std::uint32_t scouting_runs(const CheckJob& work) {
+  return work.stops_early ? regression::few_runs(work.runs)
+                          : std::min(work.runs, std::max(work.runs / 8, 2U));
+}
 
 void expect_first_runs(const std::vector<CheckJob>& all, runner::WorkPlan& plan) {
   for (std::size_t i = 0; i < all.size(); ++i)
-    plan.expect(i, std::uint64_t{all[i].runs} * (all[i].older ? 2 : 1));
+    plan.expect(
+        i, std::uint64_t{all[i].stops_early ? scouting_runs(all[i]) : all[i].runs} * (all[i].older ? 2 : 1));
 }
 
 bool looks_worse(const report::CheckResult& check) {

@@ -18,8 +18,8 @@ using LastingFindings = std::set<std::string>;
 class CheckedRuns {
  public:
   /// The plan has one part for each scenario.
-  CheckedRuns(runner::Runner& runner, const std::vector<CheckJob>& all, std::size_t index,
-              const CheckTerms& terms, runner::WorkPlan& plan);
+  CheckedRuns(runner::Runner& runner, runner::Runner& of_older, const std::vector<CheckJob>& all,
+              std::size_t index, const CheckTerms& terms, runner::WorkPlan& plan);
 
   /// Makes the first runs.
   bool begin();
@@ -33,49 +33,76 @@ class CheckedRuns {
   /// Takes its next runs, which were made ahead. The next function that runs uses them first.
   void supply(std::vector<runner::Runs> runs) { supplied_ = std::move(runs); }
 
+  /// Takes the next runs of the older build, which were made ahead.
+  void add_older(std::vector<runner::Runs> runs);
+
+  /// Makes the runs that `next_look` asks for, but at least so many of the newer side.
+  void go_on(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min);
+
+  /// It gets all its first runs, also without a hint.
+  void suspect() { is_suspect_ = true; }
+
   /// No run follows a traffic storm.
   bool extend_to(std::uint32_t runs);
 
   /// Each of so many `scenarios` gets an equal part of the budget. Runs in real time are too slow for that.
   std::uint32_t max_runs(std::size_t scenarios) const;
 
-  /// Returns the runs of the next look, or 0 if the check has its verdict.
+  /// Returns the runs of the newer side at the next look, or 0 if the check has its verdict.
   std::uint32_t next_look(const report::CheckResult& check, std::size_t scenarios) const;
 
   const CheckJob& work() const { return work_; }
-  bool has_both_sides() const { return now_ && work_.before; }
+  bool has_both_sides() const { return now_.merged && work_.before; }
   bool has_storm() const;
   bool lacks_first_runs() const { return outcome().runs < work_.runs && !has_storm(); }
+
+  std::uint32_t older_runs() const { return older_.runs(); }
+
+  /// Returns how many runs have the same trace as the older build with their seed.
+  std::uint32_t equal_traces() const;
 
   /// Whether a program sends several times as much as before, which makes its runs as much slower.
   bool has_become_costly() const;
 
   const LastingFindings& lasting() const { return lasting_; }
-  const metrics::Outcome& outcome() const { return now_.value(); }
+  const metrics::Outcome& outcome() const { return now_.merged.value(); }
   Duration spent() const { return spent_; }
 
  private:
-  struct Side {
-    scenario::Scenario scenario;
-    std::optional<metrics::Outcome>* runs;
+  struct MadeRuns {
+    std::optional<metrics::Outcome> merged = {};
+    std::vector<std::optional<Digest>> traces = {};  ///< Only programs have these.
+
+    std::uint32_t runs() const { return merged ? merged->runs : 0; }
   };
 
+  struct Side {
+    scenario::Scenario scenario;
+    MadeRuns* made;
+  };
+
+  bool older_may_fail_alike(const report::CheckResult& check) const;
+  bool lacks_a_metric(const report::CheckResult& check) const;
+  void run_older(std::uint32_t runs);
+  void note_older_runs();
   void run_programs(std::uint32_t runs);
   void run_in_turns(const std::vector<Side>& sides, std::uint32_t runs);
   void run_newer(std::uint32_t runs);
   void run_with_limits(std::uint32_t runs, const LastingFindings& lasting);
-  bool add_run(const Side& side, runner::Runs run);
+  bool add_run(MadeRuns& made, runner::Runs run);
   bool has_shortened_runs() const;
   void note_lasting_findings();
 
   runner::Runner& runner_;
+  runner::Runner& of_older_;
   CheckJob work_;
   std::string title_;  // in the line of progress
   const CheckTerms& terms_;
   runner::WorkPlan& plan_;
   std::size_t part_;
-  std::optional<metrics::Outcome> now_;
-  std::optional<metrics::Outcome> older_;
+  MadeRuns now_;
+  MadeRuns older_;
+  bool is_suspect_ = false;
   std::vector<runner::Runs> supplied_;
   Duration spent_ = 0;
   LastingFindings lasting_;                    // Runs of this scenario have shown them.

@@ -24,16 +24,15 @@ class LookProgress final : public runner::RunWatcher {
 void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
                const std::vector<PlannedLook>& looks, runner::WorkPlan& plan, const TakeLook& take) {
   std::vector<scenario::Scenario> scenarios;
-  for (const auto& [job, first, end] : looks)
+  for (const auto& [job, scenario, first, end] : looks)
     for (std::uint32_t run = first; run < end; ++run)
-      scenario::set_seed(scenarios.emplace_back(scenario_to_check(all[job], {})),
-                         all[job].scenario.seed + run);
+      scenario::set_seed(scenarios.emplace_back(scenario), all[job].scenario.seed + run);
 
   std::size_t look = 0;
   std::vector<runner::Runs> made;
   LookProgress watch;
   const auto show_look = [&] {
-    const auto& [job, first, end] = looks[look];
+    const auto& [job, scenario, first, end] = looks[look];
     watch.current.emplace(plan, job, end - first, title_of_job(all, job));
   };
   const auto take_run = [&](std::size_t /*index*/, runner::Runs run) {

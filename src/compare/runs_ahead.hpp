@@ -16,6 +16,7 @@ namespace hearsay::compare {
 /// The runs of one scenario from `first` until before `end`.
 struct PlannedLook {
   std::size_t job;
+  scenario::Scenario scenario;
   std::uint32_t first;
   std::uint32_t end;
 };

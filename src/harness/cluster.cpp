@@ -204,7 +204,8 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
   const scenario::Group* const group = scenario::group_of(programs_, node);
   host::NodeSetup setup = {
       .command = {scenario::filled_command(line, with),
-                  scenario::filled(group != nullptr ? group->folder : programs_.folder, with),
+                  programs_.in_checkout(
+                      scenario::filled(group != nullptr ? group->folder : programs_.folder, with)),
                   options_.environment, !is_client, !machine.container},
       .folder = machine.folder,
       .log = machine.log->source(),

@@ -43,11 +43,11 @@ host::NodeFolder Cluster::folder_of(NodeId node) const {
   if (machine.container) return machine.container->prepare(machine.folder);
   if (machine.disk) return machine.disk->folder();
   const scenario::Group* const group = scenario::group_of(programs_, node);
-  const std::string start =
-      scenario::filled(group != nullptr ? group->folder : programs_.folder, filling(node, {}));
+  const std::string start = programs_.in_checkout(
+      scenario::filled(group != nullptr ? group->folder : programs_.folder, filling(node, {})));
   std::error_code is_missing;  // The start of the program says so.
   host::Areas areas = host::areas_for(
-      privacy(), {std::filesystem::current_path(), std::filesystem::canonical(start, is_missing)},
+      privacy(), {scenario::value_of_here(programs_), std::filesystem::canonical(start, is_missing)},
       canonical_shared_paths(programs_));
   if (!options_.has_network) host::show_real_sockets(areas);  // A server reaches only its own.
   return host::NodeFolder(machine.folder,

@@ -32,6 +32,7 @@ namespace fs = std::filesystem;
 class UsedFiles {
  public:
   std::atomic<bool> is_watched = false;
+  std::atomic<bool> notes_all = false;
 
   void add(const fs::path& path) {
     const std::scoped_lock lock(mutex_);
@@ -57,6 +58,17 @@ class UsedFiles {
       return;
     if (std::string hash = is_listed ? hash_of_folder(path) : kHashOfAbsent; !hash.empty())
       names_[name] = {fs::weakly_canonical(path, error), std::move(hash)};
+  }
+
+  /// The name of a listed folder ends with a slash.
+  void add_found(const std::string& name) {
+    const std::scoped_lock lock(mutex_);
+    found_.insert(name);
+  }
+
+  std::set<std::string> take_found() {
+    const std::scoped_lock lock(mutex_);
+    return std::exchange(found_, {});
   }
 
   void add_output(fs::path real) {
@@ -121,6 +133,7 @@ class UsedFiles {
   std::mutex mutex_;
   std::map<std::string, UsedFile> files_;  // A path keeps its links, since they may change, too.
   std::map<std::string, FoundNames> names_;
+  std::set<std::string> found_;
   BuildFiles variables_;
   std::set<fs::path> outputs_;
   std::set<std::pair<fs::path, fs::path>> mounts_;
@@ -141,19 +154,6 @@ bool describes_machine(const fs::path& path) {
   return std::ranges::any_of(kStarts, [&](const char* start) { return path.native().starts_with(start); });
 }
 
-/// The package manager does not own /usr/local and /usr/src. And a checkout may lie anywhere.
-bool belongs_to_system(const fs::path& path) {
-  constexpr std::array kStarts = {"/usr/lib", "/usr/share/", "/usr/include/", "/usr/bin/", "/usr/sbin/",
-                                  "/lib",     "/bin/",       "/sbin/",        "/etc/",     "/var/cache/"};
-  static const fs::path here = [] {
-    std::error_code error;
-    return fs::current_path(error);
-  }();
-  if (here.parent_path().has_filename() && is_within(path, here)) return false;
-  return describes_machine(path) ||
-         std::ranges::any_of(kStarts, [&](const char* start) { return path.native().starts_with(start); });
-}
-
 /// ".." may follow a link.
 fs::path without_dots(const fs::path& path) {
   std::error_code error;
@@ -168,16 +168,27 @@ fs::path source_of_cache(const fs::path& path) {
   return path.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
 }
 
+void note_found(const NodeFolder& folder, const fs::path& path, bool is_listed) {
+  if (!used_files().notes_all || describes_machine(path) || folder.place_of(path) ||
+      is_within(path, folder.of_run()))
+    return;
+  used_files().add_found(is_listed ? path / "" : source_of_cache(path));
+}
+
 void note_use(const NodeFolder& folder, const fs::path& used, bool counts_in_system) {
   if (!watches_build() || !used.is_absolute()) return;
   if (folder.is_in_image()) {
     const fs::path seen = source_of_cache(used.lexically_normal());
     for (const auto& [top, source] : used_files().mounts())
-      if (is_within(seen, top))
-        used_files().add(seen == top ? source : source / seen.lexically_relative(top));
+      if (is_within(seen, top)) {
+        const fs::path real = seen == top ? source : source / seen.lexically_relative(top);
+        used_files().add(real);
+        if (used_files().notes_all) used_files().add_found(real);
+      }
     return;
   }
   fs::path path = without_dots(used);
+  note_found(folder, path, false);
   if (belongs_to_system(path) && (!counts_in_system || describes_machine(path))) return;
   if (const std::optional<fs::path> place = folder.place_on_disk(path); place && is_taken(*place)) {
     std::error_code error;  // The node has its own file there, or a link to a real one.
@@ -193,12 +204,26 @@ void note_names(const NodeFolder& folder, const fs::path& seen, bool is_listed) 
   if (!watches_build() || !seen.is_absolute() || folder.is_in_image()) return;
   fs::path path = without_dots(seen);
   if (!path.has_filename()) path = path.parent_path();
+  if (is_listed) note_found(folder, path, true);
   if (belongs_to_system(path) || folder.place_of(path) || is_within(path, folder.of_run())) return;
   if (const std::optional<fs::path> place = folder.place_on_disk(path); !place || !is_taken(*place))
     used_files().add_names(path, is_listed);
 }
 
 }  // namespace
+
+/// The package manager does not own /usr/local and /usr/src. And a checkout may lie anywhere.
+bool belongs_to_system(const fs::path& path) {
+  constexpr std::array kStarts = {"/usr/lib", "/usr/share/", "/usr/include/", "/usr/bin/", "/usr/sbin/",
+                                  "/lib",     "/bin/",       "/sbin/",        "/etc/",     "/var/cache/"};
+  static const fs::path here = [] {
+    std::error_code error;
+    return fs::current_path(error);
+  }();
+  if (here.parent_path().has_filename() && is_within(path, here)) return false;
+  return describes_machine(path) ||
+         std::ranges::any_of(kStarts, [&](const char* start) { return path.native().starts_with(start); });
+}
 
 void note_real_call(const NodeFolder& folder, const seccomp_notif& call) {
   const auto* const row = std::ranges::find(kFileCalls, call.data.nr, &FileCall::number);
@@ -237,6 +262,16 @@ void refuse_changed_build() {
     throw CannotRun(printable(name) +
                     " has changed while Hearsay was measuring it. No later run counts, since a result "
                     "belongs to one build. Start again once the build is done");
+}
+
+BuildFiles files_found_during(const std::function<void()>& work) {
+  used_files().take_found();
+  used_files().notes_all = true;
+  work();
+  used_files().notes_all = false;
+  BuildFiles all;
+  for (const std::string& name : used_files().take_found()) all.emplace(name, hash_in_build(name));
+  return all;
 }
 
 void leave_out_of_build(const fs::path& path) {

@@ -11,6 +11,7 @@
 #include <sys/types.h>
 
 #include <filesystem>
+#include <functional>
 #include <string>
 
 #include "base/build_files.hpp"
@@ -27,6 +28,13 @@ BuildFiles build_so_far();
 
 /// Throws CannotRun once a file has had other bytes since then.
 void refuse_changed_build();
+
+/// Returns all that nodes find of the machine while `work` lasts, by absolute paths: also the system's files,
+/// and each missing file and listed folder. It needs `watch_build`, and no other run may go on meanwhile.
+BuildFiles files_found_during(const std::function<void()>& work);
+
+/// Whether the package manager owns a file.
+bool belongs_to_system(const std::filesystem::path& path);
 
 /// This real file or folder is an output.
 void leave_out_of_build(const std::filesystem::path& path);

@@ -68,7 +68,7 @@ class Scales {
         error_(terms.error),
         repeats_latencies_(!now.slowest.empty() &&
                            std::ranges::mismatch(now.slowest, before.slowest).in1 == now.slowest.end()),
-        unpaired_(terms.error, std::min(before.runs(), now.runs())) {}
+        unpaired_(terms.error, std::min(before.runs(), now.runs()), terms.stops_before) {}
 
   std::vector<Weighed> weigh(std::vector<ComparedMetric> metrics) const {
     std::vector<Weighed> all;
@@ -270,8 +270,9 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Com
   return all;
 }
 
-std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error) {
-  const ComparisonTerms terms = {error};
+std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error,
+                                    std::size_t stops_before) {
+  const ComparisonTerms terms = {.error = error, .stops_before = stops_before};
   std::vector<Change> all;
   for (const Weighed& each :
        Scales(before, now, NodeKind::servers, terms).weigh(metrics_of(before, now, NodeKind::servers, true)))
@@ -348,10 +349,10 @@ std::size_t parts_of_error(const Samples& before, const metrics::Outcome& now) {
 std::uint64_t min_runs(double error) { return Differences::min_count(error); }
 
 double visible_share(const metrics::Outcome& now, std::size_t runs_before, std::size_t max_before,
-                     std::size_t max, double error) {
+                     std::size_t max, double error, std::size_t stops_before) {
   if (!now.programs)
     return verdict::upper_limit(std::min<std::uint64_t>(min_runs(error), now.runs), now.runs, 0.95);
-  return UnpairedTest(error, std::min(max_before, max))
+  return UnpairedTest(error, std::min(max_before, max), stops_before)
       .visible_share({runs_before, now.runs}, {max_before, max});
 }
 

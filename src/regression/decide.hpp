@@ -28,14 +28,16 @@ struct ComparisonTerms {
       {};  ///< These run the new program on both sides, so their failures may be new.
   std::set<std::string> new_in_suite = {};  ///< All scenarios together have proved these failures new.
   bool has_other_method =
-      false;  ///< Other rules measured the old runs, so any change may be Hearsay's doing.
+      false;                     ///< Other rules measured the old runs, so any change may be Hearsay's doing.
+  std::size_t stops_before = 0;  ///< See UnpairedTest.
 };
 
 /// Returns one change for each metric of either side.
 std::vector<Change> compare(const Samples& before, const NewRuns& now, const ComparisonTerms& terms);
 
 /// Applies only the statistics, to exact samples of servers. The study of their error rates uses this.
-std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error);
+std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error,
+                                    std::size_t stops_before = 0);
 
 /// Returns the signatures that no scenario had before, and that are now too frequent for chance. `all` has
 /// the changes of each scenario of one program.
@@ -68,6 +70,6 @@ std::uint64_t min_runs(double error);
 /// side has `runs_before`. If something had looked worse, the sides would have grown to `max_before` and
 /// `max` runs.
 double visible_share(const metrics::Outcome& now, std::size_t runs_before, std::size_t max_before,
-                     std::size_t max, double error);
+                     std::size_t max, double error, std::size_t stops_before = 0);
 
 }  // namespace hearsay::regression

@@ -9,6 +9,8 @@
 namespace hearsay::regression {
 namespace {
 
+constexpr double kScoreOfHint = 0.02;
+
 double log_of_choices(std::size_t all, std::size_t chosen) {
   thread_local std::vector<double> factorials = {0};
   while (factorials.size() <= all)
@@ -101,12 +103,24 @@ double score_of(RunValues before, RunValues now, double margin) {
 }
 
 /// Fewer runs need looser limits, or they would pass what more runs find.
-UnpairedTest::UnpairedTest(double error, std::size_t runs) {
+UnpairedTest::UnpairedTest(double error, std::size_t runs, std::size_t stops_before)
+    : stops_before_(std::min<std::size_t>(stops_before, kFirstRuns)) {
   const double share = error * kPartsOfProgram / kFalseAlarm;  // 1 for the only scenario of a command
   fails_ = 1e-6 * share;
   doubts_ = (runs < kMaxRuns ? 0.002 : 0.001) * share;
   doubts_outliers_ = runs < kMaxRuns ? 0.03 * share : 0;
-  suspects_ = std::max(0.2 * share, 0.02);
+  suspects_ = std::max(0.2 * share, kScoreOfHint);
+}
+
+/// The logarithm of a true loss's score grows with the weight of the runs. So a hint is a loss that is on its
+/// way to be one after all first runs, beside a whole baseline.
+double UnpairedTest::limit_of_hint(Runs runs) const {
+  const auto weight = [](std::size_t one, std::size_t other) {
+    return static_cast<double>(one * other) / static_cast<double>(one + other);
+  };
+  if (stops_before_ == 0) return suspects_;
+  return std::max(
+      suspects_, std::pow(kScoreOfHint, weight(runs.first, runs.second) / weight(kFirstRuns, stops_before_)));
 }
 
 Strength UnpairedTest::loss_in(const RunValues& before, const RunValues& now, double margin) const {
@@ -116,7 +130,12 @@ Strength UnpairedTest::loss_in(const RunValues& before, const RunValues& now, do
   if (score <= fails_) return Strength::significant;
   if (score <= doubts_ || p_value(0, before.size(), outliers, now.size()) <= doubts_outliers_)
     return Strength::likely;
-  return score <= suspects_ || outliers * kRunsPerOutlier >= now.size() ? Strength::hint : Strength::none;
+  // Beside a few old runs, an outlier is no surprise. So it holds a scenario only for its first runs.
+  const std::size_t runs_per_outlier =
+      stops_before_ == 0 ? kRunsPerOutlier : std::min(kRunsPerOutlier, stops_before_);
+  return score <= limit_of_hint({before.size(), now.size()}) || outliers * runs_per_outlier >= now.size()
+             ? Strength::hint
+             : Strength::none;
 }
 
 /// With twice as many new runs, most of the doubt lies in the old ones. More new runs then help only if a
@@ -179,7 +198,7 @@ double UnpairedTest::visible_share(Runs first, Runs last) const {
     while (unseen < runs.second && p_value(0, runs.first, unseen + 1, runs.second) > limit) ++unseen;
     return verdict::upper_limit(unseen, runs.second, 0.95);
   };
-  return std::max(share_to_reach(suspects_, first), share_to_reach(doubts_, last));
+  return std::max(share_to_reach(limit_of_hint(first), first), share_to_reach(doubts_, last));
 }
 
 std::uint32_t affordable_runs(std::uint64_t work) {

@@ -28,8 +28,9 @@ double score_of(RunValues before, RunValues now, double margin = 1);
 
 class UnpairedTest {
  public:
-  /// `error` is one part of the command's error. Both sides have at least `runs`.
-  UnpairedTest(double error, std::size_t runs);
+  /// `error` is one part of the command's error. Both sides have at least `runs`. Unless `stops_before` is 0,
+  /// the runs may end before so many first runs. Then less counts as a hint, since few runs can show little.
+  UnpairedTest(double error, std::size_t runs, std::size_t stops_before = 0);
 
   /// An unchanged program repeats the old runs.
   TestStatistics weigh(const ComparedMetric& metric) const;
@@ -40,14 +41,22 @@ class UnpairedTest {
   double visible_share(Runs first, Runs last) const;
 
  private:
+  double limit_of_hint(Runs runs) const;
   Strength loss_in(const RunValues& before, const RunValues& now, double margin) const;
   bool lacks_old_runs(const RunValues& before, const RunValues& now, double margin, bool has_alarm) const;
 
+  std::size_t stops_before_;
   double fails_;
   double doubts_;
   double doubts_outliers_;
   double suspects_;
 };
+
+/// A comparison of two builds begins with so many runs of each.
+inline std::uint32_t few_runs(std::uint32_t first) { return std::min(first, std::max(first / 3, 2U)); }
+
+/// While a scenario shows a hint, it goes from so many runs to the returned number.
+inline std::uint32_t runs_after_hint(std::uint32_t runs) { return runs + std::max(runs / 2, 1U); }
 
 /// Returns the runs to advise if so many have not decided.
 inline std::uint64_t more_runs_than(std::uint64_t runs) {

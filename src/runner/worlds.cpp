@@ -12,13 +12,6 @@
 #include "sim/simulation.hpp"
 
 namespace hearsay::runner {
-namespace {
-
-bool may_have_virtual_time(const scenario::Scenario& scenario) {
-  return !scenario.programs.command.empty() && scenario.programs.time != "real";
-}
-
-}  // namespace
 
 const std::vector<WorldKind>& worlds() {
   static const std::vector<WorldKind> table = {
@@ -48,6 +41,10 @@ void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs) 
   } catch (const CannotRun& error) {
     throw CannotRun(scenario.file + ": " + error.what());
   }
+}
+
+bool may_have_virtual_time(const scenario::Scenario& scenario) {
+  return !scenario.programs.command.empty() && scenario.programs.time != "real";
 }
 
 std::string real_time_notice(const std::vector<const scenario::Scenario*>& scenarios, std::uint32_t runs) {

@@ -35,4 +35,7 @@ void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs);
 /// A notice of how long the scenarios in real time will take. Empty if there is none.
 std::string real_time_notice(const std::vector<const scenario::Scenario*>& scenarios, std::uint32_t runs);
 
+/// Whether the scenario runs programs, and does not ask for real time.
+bool may_have_virtual_time(const scenario::Scenario& scenario);
+
 }  // namespace hearsay::runner

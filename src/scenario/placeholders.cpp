@@ -260,7 +260,7 @@ class Filler {
     if (word == "address") return with_.address(node);
     if (word == "port") return fmt::to_string(port_of_node(server(node), node) + braces.plus);
     if (word == "dir") return with_.dir(is_in_list_ ? with_.node : node);
-    if (word == "here") return std::filesystem::current_path().string();
+    if (word == "here") return with_.programs == nullptr ? value_of_here({}) : value_of_here(*with_.programs);
     if (word == "count") return fmt::to_string(count());
     if (word == "last") return fmt::to_string(with_.nodes - 1);
     if (word == kBytes && braces.text && !is_command_) return bytes_in_hex(*braces.text);
@@ -362,6 +362,10 @@ std::string_view placeholder_meant(std::string_view word, const std::vector<std:
   const bool is_alike = small.size() > 2 && small[0] == near[0] && small.size() + 1 >= near.size() &&
                         small.size() <= near.size() + 1;
   return is_alike ? near : "";
+}
+
+std::string value_of_here(const ProgramConfig& programs) {
+  return programs.checkout.empty() ? std::filesystem::current_path().string() : programs.checkout;
 }
 
 }  // namespace hearsay::scenario

@@ -95,4 +95,7 @@ bool has_target(const RequestSpec& request, const Values& values);
 /// The placeholder among `names` that a word in braces probably meant; empty: it is just text.
 std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names);
 
+/// Returns what {here} stands for.
+std::string value_of_here(const ProgramConfig& programs);
+
 }  // namespace hearsay::scenario

@@ -114,6 +114,7 @@ struct ProgramConfig {
   std::optional<TrafficLimit> traffic_limit = {};
 
   // Only `check` sets these.
+  std::string checkout = {};  ///< This absolute path stands in for the folder in which Hearsay was started.
   std::optional<ShortWait> short_wait = {};
   bool has_baseline = false;  ///< The description has worked before, so it is not blamed.
   bool is_checked = false;    ///< The run also measures what explains a regression.
@@ -134,6 +135,11 @@ struct ProgramConfig {
     Tick at;
   };
   std::vector<Traced> traced = {};
+
+  /// Returns the path with which Hearsay finds a folder that the description names.
+  std::string in_checkout(const std::string& path) const {
+    return checkout.empty() || path.starts_with('/') ? path : checkout + '/' + path;
+  }
 
   Duration bound_of_hang(NodeId node) const {
     return limits.has_short_hangs && limits.confirms_hang_of != node

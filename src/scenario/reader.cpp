@@ -320,6 +320,8 @@ std::vector<std::string> complete_images(Table& tree, const std::string& file, c
   return known.complete_images(tree, with_expectations);
 }
 
+}  // namespace
+
 Scenario read_tree(Table tree, const std::string& file, const Registry& known,
                    const std::vector<std::string>& settings) {
   std::vector<InputProblem> problems;
@@ -332,8 +334,6 @@ Scenario read_tree(Table tree, const std::string& file, const Registry& known,
   scenario.written = std::make_shared<const Table>(std::move(tree));
   return scenario;
 }
-
-}  // namespace
 
 Scenario read(const std::filesystem::path& path, const Registry& known,
               const std::vector<std::string>& settings, std::string_view beneath) {

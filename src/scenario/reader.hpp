@@ -76,6 +76,10 @@ std::string text_in_force(const std::filesystem::path& path, const Registry& kno
                           const std::vector<std::string>& settings,
                           const std::optional<std::string>& text = {});
 
+/// Like `read`, but from a tree that extends nothing, such as Scenario::written.
+Scenario read_tree(Table tree, const std::string& file, const Registry& known,
+                   const std::vector<std::string>& settings = {});
+
 /// Like `read`, but from a text in memory, which errors call `file`. `extends` is an error.
 Scenario read_text(std::string_view text, const std::string& file, const Registry& known,
                    const std::vector<std::string>& settings = {});

@@ -48,7 +48,6 @@ void SuiteCostMeter::measure(scenario::Scenario scenario) {
   const metrics::Outcome run = runner::run_once(runner_, scenario);
   if (run.interrupted || !run.programs) return;
   samples_.push_back({.time = clock.passed(),
-                      .work = run.programs->work,
                       .first_runs = scenario.run.first_runs.value_or(regression::kFirstRuns),
                       .is_in_real_time = run.lag.has_value()});
   if (samples_.size() == 1) costly_polls_ = costly_polls(runner_, scenario, run.programs->work);
@@ -62,17 +61,10 @@ SuiteCost SuiteCostMeter::cost_of(std::size_t scenarios) const {
       runs.count += count;
       runs.time += sample.time * count;
     };
-    add(cost.check, sample.first_runs);
-    add(cost.baseline, sample.is_in_real_time ? regression::kFirstRuns
-                                              : regression::affordable_runs(sample.work * scenarios));
+    add(cost.check, sample.is_in_real_time ? sample.first_runs : regression::few_runs(sample.first_runs));
+    add(cost.older, sample.first_runs);
   }
   return cost;
-}
-
-std::optional<SuiteCost::Runs> quick_check(const SuiteCost& cost, std::uint64_t scenarios) {
-  const std::uint64_t runs = kRunsOfQuickCheck * scenarios;
-  if (cost.check.time <= 5 * kMinute || runs >= cost.check.count) return {};
-  return {{runs, cost.check.time / static_cast<Duration>(cost.check.count) * static_cast<Duration>(runs)}};
 }
 
 }  // namespace hearsay::search

@@ -3,7 +3,6 @@
 // Measures what `check` will cost for a suite.
 
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,16 +16,11 @@ struct SuiteCost {
     Duration time = 0;  ///< The processor time of Hearsay and the nodes.
   };
 
-  Runs baseline = {};
-  Runs check = {};  ///< If nothing looks worse.
+  Runs check = {};  ///< Those of the newer build, if nothing looks worse.
+  Runs older = {};  ///< The first runs of the older build.
   std::map<std::string, Duration> costly_polls =
       {};  ///< The periods of the requests, if those are most of the work.
 };
-
-inline constexpr std::uint64_t kRunsOfQuickCheck = 2;
-
-/// Returns the cost of a check with that many first runs, if the full one takes over five processor minutes.
-std::optional<SuiteCost::Runs> quick_check(const SuiteCost& cost, std::uint64_t scenarios);
 
 class SuiteCostMeter {
  public:
@@ -43,7 +37,6 @@ class SuiteCostMeter {
  private:
   struct Sample {
     Duration time;
-    std::uint64_t work;
     std::uint32_t first_runs;
     bool is_in_real_time;
   };

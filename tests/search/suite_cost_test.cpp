@@ -23,17 +23,10 @@ TEST(CostOfASuite, CountsItsRuns_AndNamesPollsThatAreMostOfTheWork) {
     SuiteCostMeter meter(runner);
     meter.measure(polled);
     const SuiteCost cost = meter.cost_of(2);
-    EXPECT_EQ(cost.baseline.count, 400U);
-    EXPECT_EQ(cost.check.count, 12U);
+    EXPECT_EQ(cost.older.count, 12U);
+    EXPECT_EQ(cost.check.count, 4U);
     EXPECT_EQ(cost.costly_polls.contains("members"), work_of_nodes == 10);
   }
-}
-
-TEST(CostOfASuite, OnlyALongCheckGetsAQuickOne) {
-  EXPECT_FALSE(quick_check({.check = {108, 5 * kMinute}}, 18));
-  const SuiteCost::Runs quick = quick_check({.check = {108, 9 * kMinute}}, 18).value();
-  EXPECT_EQ(quick.count, 36U);
-  EXPECT_EQ(quick.time, 3 * kMinute);
 }
 
 }  // namespace

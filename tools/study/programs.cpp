@@ -97,6 +97,7 @@ struct Design {
   std::size_t first;
   std::size_t most;
   std::size_t scenarios = 1;
+  bool stops_early = false;  ///< It compares two builds whose traces always differ.
 };
 
 constexpr Design kFullBaseline = {"baseline 200", regression::kMaxRuns, regression::kFirstRuns,
@@ -105,6 +106,8 @@ constexpr Design kGate = {"gate", 0, regression::kFirstRuns, regression::kMaxRun
 constexpr Design kSmallBaseline = {"baseline 50", regression::kFirstRuns, regression::kFirstRuns,
                                    regression::kMaxRuns};
 constexpr Design kFolder = {"folder of 12", regression::kFirstRuns, 6, regression::kFirstRuns, 12};
+
+constexpr Design kTwoBuilds = {"two builds, folder of 12", 0, 6, regression::kFirstRuns, 12, true};
 
 struct Drawn {
   Verdict verdict = Verdict::pass;
@@ -122,11 +125,20 @@ Drawn draw_check(const Pool& old_pool, const Pool& new_pool, const Design& desig
   const double error =
       regression::kFalseAlarm / static_cast<double>(regression::kPartsOfProgram * design.scenarios);
   Samples before;
-  for (std::size_t runs = design.first;; runs = std::min(2 * runs, design.most)) {
-    if (const std::size_t wanted = design.baseline == 0 ? runs : design.baseline; before.runs() != wanted)
+  const auto after = [&](std::size_t runs) {
+    return std::min(
+        design.stops_early ? regression::runs_after_hint(static_cast<std::uint32_t>(runs)) : 2 * runs,
+        design.most);
+  };
+  for (std::size_t runs = design.stops_early ? regression::few_runs(static_cast<std::uint32_t>(design.first))
+                                             : design.first;
+       ; runs = after(runs)) {
+    const std::size_t wanted = design.baseline == 0 ? std::max(runs, design.first) : design.baseline;
+    if (before.runs() != wanted)
       before = figures_of_picks(old_pool, std::span(old_runs).first(wanted), nullptr);
     const auto all = regression::compare_samples(
-        before, figures_of_picks(new_pool, std::span(new_runs).first(runs), &before), error);
+        before, figures_of_picks(new_pool, std::span(new_runs).first(runs), &before), error,
+        design.stops_early ? design.first : 0);
     if (std::ranges::any_of(all, &regression::Change::is_worse)) return {Verdict::fail, runs};
     if (runs == design.most || std::ranges::none_of(all, &regression::Change::wants_more_runs))
       return {
@@ -144,14 +156,15 @@ void print_rates(const std::string& name, std::uint32_t checks,
   });
   std::size_t runs = 0;
   for (const Drawn& each : all) runs += each.runs;
-  cli::print(fmt::format("{:60} of {:5}: {:5} fail, {:4} inconclusive; {:3} runs, at most {}\n", name, checks,
+  cli::print(fmt::format("{:70} of {:5}: {:5} fail, {:4} inconclusive; {:3} runs, at most {}\n", name, checks,
                          std::ranges::count(all, Verdict::fail, &Drawn::verdict),
                          std::ranges::count(all, Verdict::inconclusive, &Drawn::verdict), runs / checks,
                          std::ranges::max(all, {}, &Drawn::runs).runs));
 }
 
 void print_change(const std::string& name, const Pool& before, const Pool& now, std::uint32_t checks,
-                  std::initializer_list<Design> designs = {kFullBaseline, kGate, kSmallBaseline}) {
+                  std::initializer_list<Design> designs = {kFullBaseline, kGate, kSmallBaseline, kFolder,
+                                                           kTwoBuilds}) {
   for (const Design& design : designs)
     print_rates(fmt::format("{}, {}", name, design.name), checks,
                 [&](std::mt19937_64& random) { return draw_check(before, now, design, random); });
@@ -173,13 +186,15 @@ void run_resampling(const Resampling& study) {
     unchanged.insert(unchanged.end(), {pool, with_tail});
     cli::print(fmt::format("\n{}: {} runs, {:.3f} commits in each\n", path, pool.latencies.size(),
                            regression::mean_of_runs(pool.figures.committed)));
-    print_change("none", pool, pool, study.checks);
+    print_change("none", pool, pool, study.checks, {kFullBaseline, kGate, kSmallBaseline});
     print_change("none, 1 run in 50 is 100 times slower", with_tail, with_tail, study.checks,
                  {kFullBaseline});
     print_change("1.5 times the latency", pool, scaled(pool, "latency", 1, 1.5), few);
     print_change("20 times the bytes in 1 run of 8", pool, scaled(pool, "bytes", 8, 20), few);
     if (pool.figures.named.contains("detection"))
-      print_change("twice the detection time", pool, scaled(pool, "detection", 1, 2), few, {kFolder});
+      for (const std::size_t period : {1U, 2U, 4U})
+        print_change(fmt::format("twice the detection time in 1 run of {}", period), pool,
+                     scaled(pool, "detection", period, 2), few, {kFolder, kTwoBuilds});
     for (std::size_t row = 1; row < rows.size(); ++row) {
       const Pool worse = load(row);
       print_change(fmt::format("{}, {:.3f} commits", rows[row].settings.front().value,
@@ -187,15 +202,17 @@ void run_resampling(const Resampling& study) {
                    pool, worse, few);
     }
   }
-  print_rates("\nnone, a whole folder of 12", study.checks, [&](std::mt19937_64& random) {
-    Drawn all;
-    for (std::size_t i = 0; i < kFolder.scenarios; ++i) {
-      const Pool& pool = unchanged[i % unchanged.size()];
-      const Drawn one = draw_check(pool, pool, kFolder, random);
-      all = {std::min(all.verdict, one.verdict), all.runs + one.runs};
-    }
-    return all;
-  });
+  for (const Design& design : {kFolder, kTwoBuilds})
+    print_rates(fmt::format("\nnone in any scenario, {}", design.name), study.checks,
+                [&](std::mt19937_64& random) {
+                  Drawn all;
+                  for (std::size_t i = 0; i < design.scenarios; ++i) {
+                    const Pool& pool = unchanged[i % unchanged.size()];
+                    const Drawn one = draw_check(pool, pool, design, random);
+                    all = {std::min(all.verdict, one.verdict), all.runs + one.runs};
+                  }
+                  return all;
+                });
 }
 
 }  // namespace hearsay::study

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/notices.hpp"
+#include "cli/input/older_checkout.hpp"
 #include "cli/input/older_program.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/program_version.hpp"
@@ -62,6 +64,14 @@ void rename_namesakes(std::vector<Scenario>& scenarios, const std::string& basel
       each.name = (fs::proximate(fs::absolute(each.file).parent_path(), base) / each.name).lexically_normal();
 }
 
+/// Adds to a scenario what `check` needs of its runs. Returns that as settings.
+std::vector<std::string> prepare(Scenario& scenario) {
+  scenario.programs.is_checked = true;
+  std::vector<std::string> settings = compare::watch_traffic(scenario);
+  compare::vary_ages(scenario, settings);
+  return settings;
+}
+
 std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overrides& overrides,
                               const CheckOptions& options) {
   std::vector<CheckJob> all;
@@ -89,9 +99,7 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
         simulated ? kRunsOfACheck : scenario.run.first_runs.value_or(regression::kFirstRuns);
     all.push_back({std::move(scenario), std::move(keys), options.repeat.value_or(runs)});
     all.back().adds_runs = !options.repeat && !all.back().scenario.programs.command.empty();
-    all.back().scenario.programs.is_checked = true;
-    all.back().set = compare::watch_traffic(all.back().scenario);
-    compare::vary_ages(all.back().scenario, all.back().set);
+    all.back().set = prepare(all.back().scenario);
   }
   if (!problems.empty()) throw InputError(std::move(problems));
   return all;
@@ -121,23 +129,49 @@ void check_storable(const std::vector<CheckJob>& all, const CheckOptions& option
   }
 }
 
+void add_older_checkout(const CheckOptions& options, CheckJob& work) {
+  OlderScenario older = in_older_checkout(work.scenario, options.against, options.overrides.settings());
+  if (!older.has_description)
+    work.gaps.push_back(
+        fmt::format("{} lacks this scenario, so both builds have the new description", options.against));
+  const regression::Keys newer_keys = scenario::keys_of(*work.scenario.written);
+  const regression::Keys older_keys = scenario::keys_of(*older.scenario.written);
+  regression::Keys& keys = work.older_keys.emplace(work.keys);
+  std::erase_if(keys, [&](const auto& key) {
+    return newer_keys.contains(key.first) && !older_keys.contains(key.first);
+  });
+  for (const auto& key : older_keys)
+    if (!std::ranges::contains(newer_keys, key)) keys[key.first] = key.second;
+  prepare(work.older.emplace(std::move(older.scenario)));
+}
+
+void add_older_command(const CheckOptions& options, CheckJob& work) {
+  work.unchanged_nodes =
+      unchanged_nodes(work.scenario, work.older.emplace(with_older_program(work.scenario, options.against)));
+  if (!work.unchanged_nodes.empty())
+    work.gaps.push_back("not compared, since --against does not change the command of their group: " +
+                        scenario::nodes_in_words(work.scenario.programs, work.unchanged_nodes));
+}
+
 /// The same scenarios, to be compared with --against.
 std::vector<CheckJob> work_against(std::vector<CheckJob> all, const CheckOptions& options) {
-  if (std::ranges::any_of(all, [](const CheckJob& work) { return work.scenario.programs.command.empty(); }))
+  std::error_code error;
+  const bool is_checkout = std::filesystem::is_directory(options.against, error);
+  if (!is_checkout &&
+      std::ranges::any_of(all, [](const CheckJob& work) { return work.scenario.programs.command.empty(); }))
     need_hearsay(options.against);
   for (CheckJob& work : all) {
     work.against = true;
-    if (work.scenario.programs.command.empty()) {
+    if (is_checkout)
+      add_older_checkout(options, work);
+    else if (!work.scenario.programs.command.empty())
+      add_older_command(options, work);
+    else
       work.measure_older = [&options, scenario = work.scenario, runs = work.runs] {
         return measure_with(options.against, scenario, options.overrides, runs, options.jobs);
       };
-      continue;
-    }
-    work.unchanged_nodes = unchanged_nodes(
-        work.scenario, work.older.emplace(with_older_program(work.scenario, options.against)));
-    if (!work.unchanged_nodes.empty())
-      work.gaps.push_back("not compared, since --against does not change the command of their group: " +
-                          scenario::nodes_in_words(work.scenario.programs, work.unchanged_nodes));
+    work.stops_early = work.adds_runs && runner::may_have_virtual_time(work.scenario);
+    work.fills_cache = options.fills_cache;
   }
   return all;
 }
@@ -182,13 +216,25 @@ void print_heading_of_check(const std::vector<CheckJob>& all, const CheckOptions
   for (const CheckJob& work : all)
     options.outputs.say_line(fmt::format(
         "{}, {}, {} {}", report::heading_of(work.scenario),
-        !work.adds_runs  ? format_count(work.runs, "run")
-        : options.update ? fmt::format("{} to {} runs", regression::kFirstRuns, regression::kMaxRuns)
-                         : fmt::format("{} or more runs", work.runs),
+        !work.adds_runs ? format_count(work.runs, "run")
+        : options.update
+            ? fmt::format("{} to {} runs", regression::kFirstRuns, regression::kMaxRuns)
+            : fmt::format("{} or more runs", work.stops_early ? regression::few_runs(work.runs) : work.runs),
         options.update ? "into" : "against", work.against ? options.against : options.baseline));
 }
 
+void print_commands(const std::vector<CheckJob>& all, const CheckOptions& options) {
+  std::set<std::string> printed;
+  for (const CheckJob& work : all)
+    if (work.older && !work.scenario.programs.command.empty())
+      if (const std::string lines = lines_on_commands(*work.older, work.scenario);
+          printed.insert(lines).second)
+        options.outputs.say_line(lines);
+}
+
 int check(const CheckOptions& options) {
+  if (options.fills_cache && !options.baseline.empty())
+    throw InputError("--update takes either --baseline or --against");
   std::vector<CheckJob> all = work_of(options.suite(), options.overrides, options);
   for (const CheckJob& work : all) print_notices(work.scenario);
   std::vector<std::string> files;
@@ -219,6 +265,7 @@ int check(const CheckOptions& options) {
   runner::catch_interrupts();
   runner::limit_time(options.time);
   print_heading_of_check(all, options);
+  print_commands(all, options);
   if (const std::string note = options.note_on_subfolders(); !note.empty()) options.outputs.say_line(note);
   if (options.dry_run) {
     for (const CheckJob& work : all) runner::check_that_it_fits(work.scenario, work.runs);
@@ -249,14 +296,15 @@ void add_check(CLI::App& app, int& exit_code) {
       ->type_name("FILE")
       ->check(file_given);
   command
-      .add_option("--against", options->against,
-                  "Compare with an older program instead of a baseline. For scenarios with [nodes], this is "
-                  "its command, or only the program or script of a server. "
-                  "For others, it is the path of another hearsay")
-      ->type_name("COMMAND");
-  CLI::Option* update = command.add_flag(
-      "--update", options->update,
-      "Measure these scenarios, and write the results to the baseline. Its other scenarios stay as they are");
+      .add_option(
+          "--against", options->against,
+          "Compare with an older build instead of a baseline file. Give the folder of its checkout, in which "
+          "it is built. Or give its program, its script or its whole command; for scenarios without [nodes], "
+          "another hearsay")
+      ->type_name("DIR|COMMAND");
+  command.add_flag("--update", options->update,
+                   "Measure these scenarios, and write the results to the baseline. Its other scenarios stay "
+                   "as they are. With --against, fill the cache with all first runs of the older build");
   options->overrides.add_simulated_to(command);
   options->overrides.add_loss_to(command);
   add_repeat(command, options->repeat,
@@ -270,9 +318,9 @@ void add_check(CLI::App& app, int& exit_code) {
   for (const report::CheckFormat& format : report::check_formats())
     options->outputs.add_to(command, format.name, format.summary);
   options->outputs.add_details_to(command, "Also print unchanged metrics, and the rules of the statistics");
-  update->excludes("--against");
   command.callback([options, &exit_code] {
     if (options->baseline.empty() && options->against.empty()) options->baseline = "baseline.json";
+    options->fills_cache = !options->against.empty() && std::exchange(options->update, false);
     exit_code = options->outputs.reporting_errors(options->paths, [&] { return check(*options); });
   });
 }

@@ -243,6 +243,8 @@ int compare(const CompareOptions& options) {
   runner::catch_interrupts();
   runner::limit_time(options.time);
   options.rows.outputs.say_line(in_force(all, options));
+  if (!options.against.empty())
+    options.rows.outputs.say_line(lines_on_commands(all[0].scenario, all[1].scenario));
   announce_work(all, options);
   if (options.dry_run) {
     for (const Variant& variant : all)
@@ -267,7 +269,7 @@ void add_compare(CLI::App& app, int& exit_code) {
   command
       .add_option("--against", options->against,
                   "Run each row with an older program too, and compare the two builds. This is its command, "
-                  "or only the program or script of a server")
+                  "or only its program or script")
       ->type_name("COMMAND")
       ->excludes("--reference");
   command.callback([options, &exit_code] {

@@ -26,6 +26,7 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"run my.toml --loss 30% --html run.html", "What does 30% loss do?"},
     {"run scenarios --junit results.xml", "Do all of them pass?"},
     {"check my.toml", "Did my change make it worse?"},
+    {"check resilience --against ../base", "Is my branch worse than its base?"},
     {"check my.toml --update", "How do I save a baseline?"},
     {"check my.toml --against ./old-node", "Is my new program worse?"},
     {"compare my.toml --loss 0..70%:10%", "What does more loss do?"},

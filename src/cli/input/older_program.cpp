@@ -4,8 +4,10 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/started_program.hpp"
+#include "cli/output/secrets.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 
@@ -42,20 +44,23 @@ std::set<NodeId> unchanged_nodes(const scenario::Scenario& newer, const scenario
   return nodes;
 }
 
+std::string lines_on_commands(const scenario::Scenario& older, const scenario::Scenario& newer) {
+  const std::string& checkout = older.programs.checkout;
+  return printable(noted_secrets().text(fmt::format(
+             "old: {}{}", older.programs.command,
+             checkout.empty() ? "" : "   (in " + std::filesystem::proximate(checkout).string() + ')'))) +
+         '\n' + printable(noted_secrets().text("new: " + newer.programs.command));
+}
+
 scenario::Scenario with_older_program(scenario::Scenario scenario, const std::string& against) {
   if (scenario::has_containers(scenario.programs) && !scenario.programs.groups.empty())
-    throw InputError(
-        fmt::format("--against cannot replace the images of {}; measure a baseline with the older images, "
-                    "and give --baseline",
-                    scenario.file));
+    throw InputError(fmt::format(
+        "--against cannot replace the images of {}; give `check --against` a folder with the older checkout",
+        scenario.file));
   const std::string folder = scenario.programs.folder;
   const std::string older = checked_command(against, folder);
   const ProgramInCommand given = program_in(older);
-  const auto has_placeholders = [](const std::string& command) {
-    return !scenario::words_in_braces(command, true).empty();
-  };
-  if (!scenario.programs.server || !has_placeholders(scenario.programs.command) || has_placeholders(older) ||
-      !trimmed(given.before + given.after).empty()) {
+  if (!scenario::words_in_braces(older, true).empty() || !trimmed(given.before + given.after).empty()) {
     replace_whole_command(older, scenario);
     return scenario;
   }

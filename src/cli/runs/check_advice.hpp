@@ -17,6 +17,7 @@ namespace hearsay::cli {
 struct CheckOptions : compare::CheckTerms, SuiteOptions {
   Overrides overrides;
   bool update = false;
+  bool fills_cache = false;  ///< It stands in for `update` with --against.
   std::optional<std::uint32_t> repeat;
   std::optional<Duration> time;
   std::uint32_t jobs = runner::processors();

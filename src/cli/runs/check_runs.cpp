@@ -14,6 +14,7 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/secrets.hpp"
+#include "cli/runs/older_runner.hpp"
 #include "host/used_files.hpp"
 #include "report/notes_text.hpp"
 #include "runner/interrupt.hpp"
@@ -72,8 +73,10 @@ int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
   const runner::Stopwatch stopwatch;
   host::watch_build();
   runner::LocalRunner local(options.jobs, progress_line(options.quiet), host::refuse_changed_build);
+  OlderRunner of_older(local);
   std::vector<compare::CheckJobResult> checked =
-      compare::check(local, all, options, progress_line(options.quiet));
+      compare::check(local, all, options, progress_line(options.quiet), &of_older);
+  of_older.save();
   report::CheckResults checks;
   int exit_code = runner::was_signalled() ? kInterrupted : kPass;
   for (auto [job, result] : std::views::zip(all, checked))

@@ -66,8 +66,7 @@ std::string overview_of(const search::StandardSuite& suite) {
     text +=
         fmt::format("Runs begin at cluster ages of up to {}. For a slower timer, raise \"age\" in [run].\n",
                     format_duration(*suite.oldest));
-  if (has_failures)
-    text += "What fails today goes into the baseline. The check fails only if it gets worse.\n";
+  if (has_failures) text += "The check accepts what fails today, unless it gets worse.\n";
   return text;
 }
 
@@ -76,17 +75,16 @@ std::string time_of(const search::SuiteCost::Runs& runs) {
 }
 
 std::string early_estimate(const search::SuiteCost& cost) {
-  return fmt::format(
-      "a first estimate, from one scenario: the baseline will take about {} of processor time, and a check "
-      "{}",
-      time_of(cost.baseline), time_of(cost.check));
+  return fmt::format("a first estimate, from one scenario: a check will take about {} of processor time",
+                     time_of(cost.check));
 }
 
 std::string sentences_on_cost(const search::SuiteCost& cost) {
   std::string text = fmt::format(
-      "The baseline takes about {} of processor time ({} runs), and a check of an unchanged build {} ({} "
-      "runs).",
-      time_of(cost.baseline), cost.baseline.count, time_of(cost.check), cost.check.count);
+      "A check of a refactoring takes about {} of processor time ({} runs). The base build takes up to {} "
+      "more "
+      "({} runs), unless its runs are in the cache.",
+      time_of(cost.check), cost.check.count, time_of(cost.older), cost.older.count);
   std::vector<std::string> polls;
   polls.reserve(cost.costly_polls.size());
   for (const auto& [key, period] : cost.costly_polls)
@@ -98,16 +96,14 @@ std::string sentences_on_cost(const search::SuiteCost& cost) {
   return report::wrapped(text, 0, columns_of(1)) + '\n';
 }
 
-std::string command_to_check(const std::filesystem::path& folder) {
-  return printable(fmt::format("{} check {} --baseline {}", program_name(), shell_file(folder),
-                               shell_file(folder / "baseline.json")));
-}
-
 std::string next_steps(std::uint64_t scenarios, const std::filesystem::path& folder) {
-  return fmt::format(
-      "created {0} in {1}. Measure the baseline, and commit the folder:\n  {2} --update\nThen "
-      "check each change:\n  {2}\n",
-      format_count(scenarios, "scenario"), printable(folder.string()), command_to_check(folder));
+  return printable(
+      fmt::format("created {} in {}. Commit the folder. Then compare each change with the base branch:\n"
+                  "  git worktree add --detach ../base main   # then build your program there, too\n"
+                  "  {} check {} --against ../base\n",
+                  format_count(scenarios, "scenario"), printable(folder.string()), program_name(),
+                  printable(shell_file(folder))),
+      "\n");
 }
 
 /// Removes the files and folders that it has made, unless they are kept.
@@ -210,12 +206,6 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
   print(sentences_on_cost(meter.cost_of(written)));
   print(next_steps(written, folder));
-  if (const std::optional<search::SuiteCost::Runs> quick =
-          search::quick_check(meter.cost_of(written), written))
-    print(fmt::format(
-        "For pull requests, this job takes about {}, but misses more of the rare regressions:\n  {} --set "
-        "run.first_runs={}\n",
-        time_of(*quick), command_to_check(folder), search::kRunsOfQuickCheck));
 }
 
 void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,

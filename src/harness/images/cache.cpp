@@ -16,6 +16,7 @@
 #include "base/errors.hpp"
 #include "base/read_file.hpp"
 #include "harness/images/layers.hpp"
+#include "host/cache_folder.hpp"
 #include "host/descriptor.hpp"
 #include "host/folder.hpp"
 #include "host/guard.hpp"
@@ -29,23 +30,7 @@ namespace fs = std::filesystem;
 constexpr const char* kExtent = "extent";
 constexpr const char* kPinned = "pinned";
 
-/// An overlay cannot change the files of another user.
-fs::path cache_of_images() {
-  const char* const cache = std::getenv("XDG_CACHE_HOME");
-  const char* const home = std::getenv("HOME");
-  const fs::path path =
-      (cache != nullptr && *cache == '/' ? fs::path(cache)
-       : home != nullptr && *home == '/' ? fs::path(home) / ".cache"
-                                         : host::temporary_folder() / fmt::format("cache-{}", geteuid())) /
-      "hearsay/images";
-  std::error_code error;
-  if (fs::create_directories(path, error)) fs::permissions(path, fs::perms::owner_all, error);
-  if (struct stat is = {}; stat(path.c_str(), &is) != 0 || is.st_uid != geteuid())
-    throw CannotRun(fmt::format("the cache {} {}; let XDG_CACHE_HOME name a folder of your own",
-                                path.string(),
-                                error ? "cannot be made: " + error.message() : "belongs to another user"));
-  return fs::canonical(path);
-}
+fs::path cache_of_images() { return host::cache_folder("images"); }
 
 fs::path note_of(const std::string& name) {
   return cache_of_images() / ("name-" + digest_of(name).substr(7, 32));

@@ -107,8 +107,8 @@ Notes notes_of(const CheckResult& check, bool is_update) {
   add_changes(check.changes, "before", check.show, notes);
   for (const Change& change : check.changes) {
     if (has_sentence(change)) add_sentence(change, check.result.outcome, notes);
-    if (!is_update && check.verdict == verdict::Verdict::pass && change.status == Status::better &&
-        !is_restated(change, check.changes))
+    if (!is_update && !check.is_against_build && check.verdict == verdict::Verdict::pass &&
+        change.status == Status::better && !is_restated(change, check.changes))
       notes.push_back({.level = Level::not_checked,
                        .text = "the baseline does not guard this improvement: " + change_text(change),
                        .is_in_table = true});

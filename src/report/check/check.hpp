@@ -20,6 +20,7 @@ struct CheckResult {
   std::vector<std::string> reasons = {};  ///< why the verdict is at best inconclusive
   std::string show = {};                  ///< the command that shows a run, without its seed
   std::vector<std::string> gaps = {};     ///< what was not compared
+  bool is_against_build = false;          ///< The baseline is an older build, and no file.
   std::uint64_t advised_runs = 0;         ///< So many would decide it. 0: there is no such advice.
   bool needs_larger_baseline = false;
   double visible_share = 0;  ///< See regression::visible_share.

@@ -56,9 +56,9 @@ TEST_F(StandardJob, AWriteFallsIntoThePowerBlip) {
 
 TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
   EXPECT_THAT(init().out, AllOf(HasSubstr("created 18 scenarios"),
-                                ContainsRegex("The baseline takes about .* of processor time"),
+                                ContainsRegex("A check of a refactoring takes about .* of processor time"),
                                 Not(HasSubstr("Polling")), HasSubstr("left out: it needs at least 4 members"),
-                                HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
+                                HasSubstr(" check suite --against ../base\n")));
   EXPECT_THAT(file("suite/loss.toml"),
               AllOf(HasSubstr("extends = \"../server.toml\""), HasSubstr("protocol = \"ip\""),
                     HasSubstr("age = \"0s..30s\""), Not(HasSubstr("command"))));

@@ -1,0 +1,26 @@
+#pragma once
+
+// `check --against FOLDER`: the older build is another checkout of the project.
+
+#include <string>
+#include <vector>
+
+#include "base/build_files.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::cli {
+
+struct OlderScenario {
+  scenario::Scenario scenario;
+  bool has_description;  ///< Otherwise the checkout lacks the file, and the program is described as today.
+};
+
+/// Returns the scenario that runs in `folder`. It has the conditions of `newer`, and the keys of the program
+/// from the same file in that folder. `settings` apply to both. Throws InputError.
+OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::string& folder,
+                                const std::vector<std::string>& settings);
+
+/// Throws CannotRun if the files that nodes have `found` show that they did not run the build in `checkout`.
+void need_own_build(const std::string& checkout, const BuildFiles& found);
+
+}  // namespace hearsay::cli

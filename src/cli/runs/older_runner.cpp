@@ -1,0 +1,153 @@
+#include "cli/runs/older_runner.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <ranges>
+#include <utility>
+
+#include "base/digest.hpp"
+#include "base/errors.hpp"
+#include "base/replace_file.hpp"
+#include "checks/kinds.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/older_checkout.hpp"
+#include "cli/output/environment.hpp"
+#include "cli/output/secrets.hpp"
+#include "cli/print.hpp"
+#include "host/cache_folder.hpp"
+#include "host/used_files.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/placeholders.hpp"
+#include "scenario/written.hpp"
+#include "store/details.hpp"
+#include "store/store.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::uintmax_t kMaxBytesOfRunCache = std::uintmax_t{256} << 20;
+
+fs::path file_of_runs(const std::string& key) { return host::cache_folder("runs") / (key + ".db"); }
+
+/// The hash of Hearsay's program stands for the method, and for all else that gives a seed its run.
+std::string key_of_runs(scenario::Scenario scenario) {
+  static const std::string own_program = content_hash("/proc/self/exe");
+  const std::string toml = scenario::to_toml(*scenario.written);
+  std::string text = fmt::format("{}\n{}\n{}\n{}", own_program, scenario::value_of_here(scenario.programs),
+                                 toml, digest_of_environment(toml));
+  for (const std::string* command : scenario::commands_in(scenario)) text += '\n' + *command;
+  return hash_of_text(text);
+}
+
+/// Hearsay does not see the files of a checker, and those that nodes share may differ from run to run.
+bool may_keep_run(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
+  if (outcome.lag || scenario.programs.checks.has("check") || !scenario.programs.shared.empty()) return false;
+  const scenario::SecretMask mask = noted_secrets();
+  if (mask.is_empty()) return true;
+  std::string texts = store::write_details({outcome}) + outcome.programs.value().repeats;
+  for (const metrics::Finding& finding : outcome.programs->findings)
+    texts += '\n' + finding.text + '\n' + finding.kind.should;
+  return mask.text(texts) == texts;
+}
+
+void remove_oldest_runs(const fs::path& folder) {
+  std::vector<fs::directory_entry> files(fs::directory_iterator(folder), {});
+  std::ranges::sort(files, std::greater(),
+                    [](const fs::directory_entry& each) { return each.last_write_time(); });
+  std::uintmax_t bytes = 0;
+  for (const fs::directory_entry& each : files)
+    if (bytes += each.is_regular_file() ? each.file_size() : 0; bytes > kMaxBytesOfRunCache) fs::remove(each);
+}
+
+}  // namespace
+
+OlderRunner::CachedRuns OlderRunner::read(const std::string& key) try {
+  store::Store store(file_of_runs(key), store::Store::WithoutLocks{});
+  CachedRuns runs = {.found = store.plan().build.value()};
+  for (const auto& [name, hash] : runs.found) {
+    if (!hashes_.contains(name)) hashes_[name] = hash_in_build(name);
+    if (hashes_.at(name) != hash) return {};
+  }
+  if (store.plan().scenario != key || store.finished() != store.plan().rows.size()) return {};
+  for (store::StoredRow& row :
+       store.load(std::views::iota(0UZ, store.finished()) | std::ranges::to<std::vector>()))
+    runs.by_seed.emplace(row.outcome.seed, std::move(row.outcome));
+  return runs;
+} catch (const std::exception&) {
+  return {};
+}
+
+OlderRunner::CachedRuns& OlderRunner::runs_of(const scenario::Scenario& scenario) {
+  const std::string key = key_of_runs(scenario);
+  if (!all_.contains(key)) all_[key] = read(key);
+  return all_.at(key);
+}
+
+void OlderRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const runner::RunsCallback& take,
+                           runner::RunWatcher& watch) {
+  std::vector<runner::Runs> all(scenarios.size());
+  std::vector<std::size_t> places;
+  std::vector<scenario::Scenario> missing;
+  for (std::size_t i = 0; i < scenarios.size(); ++i) {
+    if (const CachedRuns& cached = runs_of(scenarios[i]); cached.by_seed.contains(scenarios[i].seed)) {
+      all[i].outcome = cached.by_seed.at(scenarios[i].seed);
+    } else {
+      places.push_back(i);
+      missing.push_back(scenarios[i]);
+    }
+  }
+  const auto is_whole = [](const runner::Runs& run) { return run.outcome && !run.outcome->interrupted; };
+  const auto note = [&](std::size_t index, runner::Runs run) {
+    const runner::Runs& made = all[places[index]] = std::move(run);
+    return is_whole(made) && checks::storm_in(*made.outcome) == nullptr;
+  };
+  const BuildFiles found = host::files_found_during([&] { next_.run_each(missing, note, watch); });
+  for (const std::size_t i : places) {
+    if (!is_whole(all[i])) continue;
+    const scenario::ProgramConfig& programs = scenarios[i].programs;
+    try {
+      if (!programs.checkout.empty() && !scenario::has_containers(programs))
+        need_own_build(programs.checkout, found);
+    } catch (const CannotRun&) {
+      all[i] = {std::nullopt, std::current_exception()};
+      continue;
+    }
+    if (!may_keep_run(scenarios[i], *all[i].outcome)) continue;
+    CachedRuns& cached = runs_of(scenarios[i]);
+    cached.by_seed.emplace(scenarios[i].seed, *all[i].outcome);
+    cached.found.insert_range(found);
+    cached.has_grown = true;
+  }
+  for (std::size_t i = 0; i < all.size() && take(i, std::move(all[i]));) ++i;
+}
+
+void OlderRunner::save() const try {
+  for (const auto& [key, runs] : all_) {
+    if (!runs.has_grown) continue;
+    store::SweepPlan plan = {.program = own_release(),
+                             .command = "",
+                             .file = "",
+                             .scenario = key,
+                             .rows = {},
+                             .build = runs.found};
+    for (const auto& [seed, outcome] : runs.by_seed) plan.rows.push_back({{"seed", fmt::to_string(seed)}});
+    store::Store store("", plan, store::Store::InMemory{});
+    for (std::size_t row = 0; const auto& [seed, outcome] : runs.by_seed)
+      store.keep(row++, {.outcome = outcome, .origin = {own_release()}});
+    const fs::path file = file_of_runs(key);
+    if (const std::string why = replace_file(file, store.bytes()); !why.empty())
+      throw CannotRun(fmt::format("{}: {}", file.string(), why));
+  }
+  if (std::ranges::any_of(all_ | std::views::values, &CachedRuns::has_grown))
+    remove_oldest_runs(host::cache_folder("runs"));
+} catch (const std::exception& error) {
+  complain(fmt::format("notice: the runs of the older build are not cached: {}\n", error.what()));
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,116 @@
+// `check --against` with a checkout of the base branch, and the cache of its runs.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "tests/cli/process.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+namespace fs = std::filesystem;
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+/// The server gets its timeout from a file.
+class OlderCheckout : public ::testing::Test {
+ protected:
+  OlderCheckout() {
+    for (const std::string side : {"new", "base"}) {
+      fs::create_directory(folder_.path(side));
+      fs::create_symlink(fs::path(HEARSAY_PROGRAM).replace_filename("beacon"),
+                         folder_.path(side + "/beacon"));
+      folder_.write(side + "/timeout", "2000\n");
+      describe(side, "./beacon 0 $t");
+    }
+  }
+
+  void describe(const std::string& side, const std::string& start,
+                const std::string& file = "timeout") const {
+    folder_.write(side + "/it.toml",
+                  "extends = '" HEARSAY_SOURCE_DIR
+                  "/tools/study/beacon/beacon.toml'\n"
+                  "cluster.nodes = 2\npublish.versions = 1\nrun = { first_runs = 6, age = '0s..1s' }\n"
+                  "fault = [{ kind = 'power-off', nodes = 1, at = '2s' }]\n"
+                  "nodes.command = 'read t <" +
+                      file + "; exec " + start + " {tries} {resend} {address} {peer}'");
+  }
+
+  Ended check(const std::string& against = "../base") const {
+    return hearsay({"check", "it.toml", "--against", against, "--details"},
+                   {.environment = {"COLUMNS=200", "XDG_CACHE_HOME=" + folder_.path("cache")},
+                    .folder = folder_.path("new")});
+  }
+
+  fs::path cached() const { return fs::directory_iterator(folder_.path("cache/hearsay/runs"))->path(); }
+
+  /// The lines before the times of the command.
+  static std::string results_in(const Ended& ended) {
+    return ended.out.substr(0, ended.out.find("The scenario "));
+  }
+
+  Folder folder_;
+};
+
+TEST_F(OlderCheckout, TheCacheChangesNoResult) {
+  folder_.write("new/timeout", "4000\n");
+  const Ended cold = check();
+  EXPECT_EQ(cold.exit_code, 1);
+  EXPECT_THAT(cold.out, AllOf(HasSubstr("detection time"), HasSubstr("old: read t <timeout; exec ./beacon"),
+                              HasSubstr("(in ../base)\nnew: read")));
+  const auto written = fs::last_write_time(cached());
+  EXPECT_EQ(results_in(check()), results_in(cold));
+  EXPECT_EQ(fs::last_write_time(cached()), written);  // It has made no old run.
+
+  folder_.write("base/timeout", "4000\n");
+  const Ended stale = check();
+  EXPECT_EQ(stale.exit_code, 0);
+  EXPECT_THAT(stale.out, AllOf(HasSubstr("both builds sent the same messages"), Not(HasSubstr("✗"))));
+
+  fs::resize_file(cached(), fs::file_size(cached()) / 2);
+  EXPECT_EQ(results_in(check()), results_in(stale));
+}
+
+TEST_F(OlderCheckout, HasItsOwnDescription) {
+  describe("new", "./beacon 0 4000");
+  const Ended ended = check();
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, HasSubstr("nodes.command was"));
+}
+
+TEST_F(OlderCheckout, NeedNotHaveTheScenarioYet) {
+  fs::remove(folder_.path("base/it.toml"));
+  const Ended ended = check();
+  EXPECT_EQ(ended.exit_code, 0);
+  EXPECT_THAT(ended.out, HasSubstr("../base lacks this scenario"));
+}
+
+TEST_F(OlderCheckout, MustRunItsOwnBuild) {
+  folder_.write("new/timeout", "4000\n");
+  describe("base", "./beacon 0 $t", folder_.path("new/timeout"));
+  const Ended mixed = check();
+  EXPECT_EQ(mixed.exit_code, 69);
+  EXPECT_THAT(mixed.err, HasSubstr("new/timeout of the newer checkout"));
+
+  describe("base", folder_.path("new/beacon") + " 0 2000", "/dev/null");
+  const Ended outside = check();
+  EXPECT_EQ(outside.exit_code, 69);
+  EXPECT_THAT(outside.err, HasSubstr("both sides would run the same program"));
+  EXPECT_EQ(check(".").exit_code, 64);
+}
+
+TEST_F(OlderCheckout, OneWordKeepsTheArguments_AlsoWithoutPlaceholders) {
+  folder_.write("new/it.toml",
+                "nodes = { command = './beacon --every 500', port = 1, env.AT = '{address}', members = { log "
+                "= '(.+)' } }");
+  EXPECT_THAT(
+      hearsay({"check", "it.toml", "--against=../base/beacon", "--dry-run"}, {.folder = folder_.path("new")})
+          .out,
+      HasSubstr("base/beacon --every 500\nnew: ./beacon --every 500\n"));
+}
+
+}  // namespace
+}  // namespace hearsay::cli

@@ -1,0 +1,123 @@
+// Which runs a comparison of two builds makes.
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <functional>
+
+#include "checks/finding_kinds.hpp"
+#include "checks/kinds.hpp"
+#include "compare/check.hpp"
+#include "runner/load.hpp"
+#include "tests/support/scripted_runner.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+using verdict::Verdict;
+
+class RunsOfTwoBuilds : public ::testing::Test {
+ protected:
+  using Change = std::function<void(const scenario::Scenario&, metrics::Outcome&)>;
+
+  static void differ(const scenario::Scenario& /*scenario*/, metrics::Outcome& run) {
+    run.trace_digest->low += 100;
+  }
+
+  static void slow_down(metrics::Outcome& run) {
+    for (metrics::VersionRecord& version : run.versions) version.committed += 5 * kSecond;
+  }
+
+  /// Checks the scenarios a, b and c, and returns the worst verdict.
+  Verdict checked(const Change& of_newer, const Change& of_older = {}, bool fills_cache = false) {
+    ScriptedRunner runner([&](const scenario::Scenario& each) {
+      metrics::Outcome run = outcome_with(each);
+      run.trace_digest = Digest{.high = 1, .low = each.seed};
+      if (const Change& change = each.programs.command == "new" ? of_newer : of_older) change(each, run);
+      return run;
+    });
+    const auto described = [](const std::string& name, const std::string& command) {
+      return runner::load_text(fmt::format("cluster.nodes = 2\nnodes.command = '{}'", command), name, {});
+    };
+    std::vector<CheckJob> all;
+    for (const char* name : {"a", "b", "c"})
+      all.push_back({.scenario = described(name, "new"),
+                     .keys = {},
+                     .runs = 6,
+                     .against = true,
+                     .older = described(name, "old"),
+                     .adds_runs = true,
+                     .stops_early = true,
+                     .fills_cache = fills_cache});
+    Verdict worst = Verdict::pass;
+    for (const CheckJobResult& each : check(runner, all, {}))
+      worst = std::min(worst, each.check.value().verdict);
+    started_ = std::move(runner.started);
+    return worst;
+  }
+
+  std::vector<std::ptrdiff_t> runs_of(const std::string& command) const {
+    std::vector<std::ptrdiff_t> runs;
+    for (const char* name : {"a", "b", "c"})
+      runs.push_back(std::ranges::count_if(started_, [&](const scenario::Scenario& each) {
+        return each.name == name && each.programs.command == command;
+      }));
+    return runs;
+  }
+
+  using Counts = std::vector<std::ptrdiff_t>;
+  std::vector<scenario::Scenario> started_;
+};
+
+TEST_F(RunsOfTwoBuilds, EqualTracesNeedTwoSeeds) {
+  EXPECT_EQ(checked({}), Verdict::pass);
+  EXPECT_EQ(runs_of("old"), Counts({2, 2, 2}));
+  EXPECT_EQ(runs_of("new"), Counts({2, 2, 2}));
+}
+
+TEST_F(RunsOfTwoBuilds, TheJobOfTheBaseMakesAllFirstRunsOfTheOlderBuild) {
+  EXPECT_EQ(checked({}, {}, true), Verdict::pass);
+  EXPECT_EQ(runs_of("old"), Counts({6, 6, 6}));
+  EXPECT_EQ(runs_of("new"), Counts({2, 2, 2}));
+}
+
+TEST_F(RunsOfTwoBuilds, OtherRandomNumbersOnlyCostOldRuns) {
+  EXPECT_EQ(checked(differ), Verdict::pass);
+  EXPECT_EQ(runs_of("old"), Counts({6, 6, 6}));
+  EXPECT_EQ(runs_of("new"), Counts({2, 2, 2}));
+}
+
+TEST_F(RunsOfTwoBuilds, ARareDifferenceGetsAllFirstRuns) {
+  const auto in_one_run = [](const scenario::Scenario& each, metrics::Outcome& run) {
+    if (each.name == "b" && each.seed == 2) differ(each, run);
+  };
+  EXPECT_EQ(checked(in_one_run), Verdict::pass);
+  EXPECT_EQ(runs_of("new"), Counts({2, 6, 2}));
+}
+
+TEST_F(RunsOfTwoBuilds, OnlyTheScenarioWithAHintGoesOnToTheProof) {
+  const auto slower_in_b = [](const scenario::Scenario& each, metrics::Outcome& run) {
+    differ(each, run);
+    if (each.name == "b") slow_down(run);
+  };
+  EXPECT_EQ(checked(slower_in_b), Verdict::fail);
+  EXPECT_EQ(runs_of("old"), Counts({6, 13, 6}));
+  EXPECT_EQ(runs_of("new"), Counts({2, 13, 2}));
+}
+
+TEST_F(RunsOfTwoBuilds, ACrashIsNewOnlyIfFiftyOldRunsLackIt) {
+  const auto crashing_with = [](std::uint64_t seed) {
+    return [seed](const scenario::Scenario& each, metrics::Outcome& run) {
+      if (each.name == "a" && each.seed == seed)
+        add_finding(run, checks::kCrashes, {.kind = checks::kHang, .text = "node 0 hangs"});
+    };
+  };
+  EXPECT_EQ(checked(crashing_with(1)), Verdict::fail);
+  EXPECT_EQ(runs_of("old"), Counts({50, 2, 2}));
+  EXPECT_EQ(runs_of("new"), Counts({2, 2, 2}));
+  EXPECT_EQ(checked(crashing_with(1), crashing_with(40)), Verdict::pass);
+}
+
+}  // namespace
+}  // namespace hearsay::compare
