@@ -15,6 +15,7 @@
 #include <set>
 #include <string_view>
 #include <system_error>
+#include <utility>
 
 #include "base/digest.hpp"
 #include "base/shell.hpp"
@@ -119,6 +120,9 @@ std::string name_in_build(const std::filesystem::path& file) {
 
 std::string hash_in_build(const std::string& name) {
   if (name.starts_with('$')) return hash_of_variable(name.substr(1));
+  if (std::error_code error; name.starts_with('?'))
+    return hash_of_text(
+        fmt::to_string(std::to_underlying(std::filesystem::status(name.substr(1), error).type())));
   std::string hash = name.ends_with('/') ? hash_of_folder(name) : content_hash(file_in_build(name));
   return hash.empty() ? kHashOfAbsent : hash;
 }

@@ -11,7 +11,7 @@
 namespace hearsay {
 
 /// The hash of each file, by its name. Two runs of one build may use different files. "$NAME" is a variable,
-/// and "./plugins/" the names in a folder.
+/// "./plugins/" the names in a folder, and "?/etc/it" the type of a file, or its lack.
 using BuildFiles = std::map<std::string, std::string>;
 
 /// Returns 16 digits, or an empty text if the file cannot be read.

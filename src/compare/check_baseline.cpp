@@ -74,7 +74,8 @@ void tell_changes(const BaselineEntry& before, const std::string& program, Check
       continue;
     const std::string was =
         before.keys.contains(key) ? format_without_secrets(key, before.keys, work.scenario) : "not set";
-    const std::string now = shortened(value_in(work.keys));
+    const std::string now =
+        shortened(scenario::without_secrets(value_in(work.keys), scenario::secrets_of(work.scenario)));
     work.notes.push_back(was == now ? fmt::format("{} has changed, and still begins with {}", key, now)
                                     : fmt::format("{} was {}, and is now {}", key, was, now));
   }

@@ -60,7 +60,6 @@ class UsedFiles {
       names_[name] = {fs::weakly_canonical(path, error), std::move(hash)};
   }
 
-  /// The name of a listed folder ends with a slash.
   void add_found(const std::string& name) {
     const std::scoped_lock lock(mutex_);
     found_.insert(name);
@@ -168,11 +167,10 @@ fs::path source_of_cache(const fs::path& path) {
   return path.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
 }
 
-void note_found(const NodeFolder& folder, const fs::path& path, bool is_listed) {
-  if (!used_files().notes_all || describes_machine(path) || folder.place_of(path) ||
-      is_within(path, folder.of_run()))
-    return;
-  used_files().add_found(is_listed ? path / "" : source_of_cache(path));
+void note_found(const NodeFolder& folder, const fs::path& path, const std::string& name) {
+  if (notes_all_files() && !describes_machine(path) && !folder.place_of(path) &&
+      !is_within(path, folder.of_run()))
+    used_files().add_found(name);
 }
 
 void note_use(const NodeFolder& folder, const fs::path& used, bool counts_in_system) {
@@ -183,12 +181,12 @@ void note_use(const NodeFolder& folder, const fs::path& used, bool counts_in_sys
       if (is_within(seen, top)) {
         const fs::path real = seen == top ? source : source / seen.lexically_relative(top);
         used_files().add(real);
-        if (used_files().notes_all) used_files().add_found(real);
+        if (notes_all_files()) used_files().add_found(real);
       }
     return;
   }
   fs::path path = without_dots(used);
-  note_found(folder, path, false);
+  note_found(folder, path, source_of_cache(path));
   if (belongs_to_system(path) && (!counts_in_system || describes_machine(path))) return;
   if (const std::optional<fs::path> place = folder.place_on_disk(path); place && is_taken(*place)) {
     std::error_code error;  // The node has its own file there, or a link to a real one.
@@ -204,7 +202,7 @@ void note_names(const NodeFolder& folder, const fs::path& seen, bool is_listed) 
   if (!watches_build() || !seen.is_absolute() || folder.is_in_image()) return;
   fs::path path = without_dots(seen);
   if (!path.has_filename()) path = path.parent_path();
-  if (is_listed) note_found(folder, path, true);
+  if (is_listed) note_found(folder, path, path / "");
   if (belongs_to_system(path) || folder.place_of(path) || is_within(path, folder.of_run())) return;
   if (const std::optional<fs::path> place = folder.place_on_disk(path); !place || !is_taken(*place))
     used_files().add_names(path, is_listed);
@@ -272,6 +270,14 @@ BuildFiles files_found_during(const std::function<void()>& work) {
   BuildFiles all;
   for (const std::string& name : used_files().take_found()) all.emplace(name, hash_in_build(name));
   return all;
+}
+
+bool notes_all_files() { return used_files().notes_all; }
+
+void note_look(const NodeFolder& folder, const fs::path& seen) {
+  if (!seen.is_absolute() || folder.is_in_image() || seen.native().contains("__pycache__")) return;
+  const fs::path path = without_dots(seen);
+  note_found(folder, path, '?' + path.native());
 }
 
 void leave_out_of_build(const fs::path& path) {

@@ -30,8 +30,13 @@ BuildFiles build_so_far();
 void refuse_changed_build();
 
 /// Returns all that nodes find of the machine while `work` lasts, by absolute paths: also the system's files,
-/// and each missing file and listed folder. It needs `watch_build`, and no other run may go on meanwhile.
+/// each missing file and listed folder, and what they only look at. It needs `watch_build`, and no other run
+/// may go on meanwhile.
 BuildFiles files_found_during(const std::function<void()>& work);
+bool notes_all_files();
+
+/// Call this meanwhile, before a node reads the status of an absolute path.
+void note_look(const NodeFolder& folder, const std::filesystem::path& seen);
 
 /// Whether the package manager owns a file.
 bool belongs_to_system(const std::filesystem::path& path);

@@ -33,7 +33,7 @@ class RunsOfTwoBuilds : public ::testing::Test {
   Verdict checked(const Change& of_newer, const Change& of_older = {}, bool fills_cache = false) {
     ScriptedRunner runner([&](const scenario::Scenario& each) {
       metrics::Outcome run = outcome_with(each);
-      run.trace_digest = Digest{.high = 1, .low = each.seed};
+      run.trace_digest = Digest{.low = each.seed};
       if (const Change& change = each.programs.command == "new" ? of_newer : of_older) change(each, run);
       return run;
     });
@@ -110,7 +110,7 @@ TEST_F(RunsOfTwoBuilds, ACrashIsNewOnlyIfFiftyOldRunsLackIt) {
   const auto crashing_with = [](std::uint64_t seed) {
     return [seed](const scenario::Scenario& each, metrics::Outcome& run) {
       if (each.name == "a" && each.seed == seed)
-        add_finding(run, checks::kCrashes, {.kind = checks::kHang, .text = "node 0 hangs"});
+        add_finding(run, checks::kCrashes, {.text = "node 0 hangs", .kind = checks::kHang});
     };
   };
   EXPECT_EQ(checked(crashing_with(1)), Verdict::fail);

@@ -45,8 +45,9 @@ std::string all_steps_of(const std::vector<search::Test>& rows) {
 }
 
 TEST(StandardRows, HaveLossOnTheOnlyLink_ManyWritesBeforeARestart_AndFewKeysOnALateLink) {
-  const ProgramUnderTest map =
-      described("write = { run = 'set {key} {version}' }\nread = { run = 'all', match = '(\\d+)=(\\d+)' }\n");
+  const ProgramUnderTest map = described(
+      "write = { run = 'set {key} {version}' }\nread = { run = 'all', every = '1s', match = '(\\d+)=(\\d+)' "
+      "}\n");
   const std::vector<search::Test> rows = standard_tests(map, 1);
 
   const search::Test links = test_among(rows, "dead links");

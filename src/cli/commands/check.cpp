@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,20 +17,16 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/notices.hpp"
-#include "cli/input/older_checkout.hpp"
-#include "cli/input/older_program.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/check_runs.hpp"
-#include "cli/runs/other_hearsay.hpp"
+#include "cli/runs/two_sides.hpp"
 #include "compare/check.hpp"
-#include "compare/compared_runs.hpp"
 #include "regression/unpaired_test.hpp"
 #include "report/layout.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/worlds.hpp"
-#include "scenario/groups.hpp"
 #include "scenario/key_role.hpp"
 #include "scenario/keys.hpp"
 #include "scenario/mount_date.hpp"
@@ -64,14 +59,6 @@ void rename_namesakes(std::vector<Scenario>& scenarios, const std::string& basel
       each.name = (fs::proximate(fs::absolute(each.file).parent_path(), base) / each.name).lexically_normal();
 }
 
-/// Adds to a scenario what `check` needs of its runs. Returns that as settings.
-std::vector<std::string> prepare(Scenario& scenario) {
-  scenario.programs.is_checked = true;
-  std::vector<std::string> settings = compare::watch_traffic(scenario);
-  compare::vary_ages(scenario, settings);
-  return settings;
-}
-
 std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overrides& overrides,
                               const CheckOptions& options) {
   std::vector<CheckJob> all;
@@ -99,7 +86,7 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
         simulated ? kRunsOfACheck : scenario.run.first_runs.value_or(regression::kFirstRuns);
     all.push_back({std::move(scenario), std::move(keys), options.repeat.value_or(runs)});
     all.back().adds_runs = !options.repeat && !all.back().scenario.programs.command.empty();
-    all.back().set = prepare(all.back().scenario);
+    all.back().set = prepare_for_check(all.back().scenario);
   }
   if (!problems.empty()) throw InputError(std::move(problems));
   return all;
@@ -127,53 +114,6 @@ void check_storable(const std::vector<CheckJob>& all, const CheckOptions& option
       throw InputError(work.scenario.file + ": " + error.what());
     }
   }
-}
-
-void add_older_checkout(const CheckOptions& options, CheckJob& work) {
-  OlderScenario older = in_older_checkout(work.scenario, options.against, options.overrides.settings());
-  if (!older.has_description)
-    work.gaps.push_back(
-        fmt::format("{} lacks this scenario, so both builds have the new description", options.against));
-  const regression::Keys newer_keys = scenario::keys_of(*work.scenario.written);
-  const regression::Keys older_keys = scenario::keys_of(*older.scenario.written);
-  regression::Keys& keys = work.older_keys.emplace(work.keys);
-  std::erase_if(keys, [&](const auto& key) {
-    return newer_keys.contains(key.first) && !older_keys.contains(key.first);
-  });
-  for (const auto& key : older_keys)
-    if (!std::ranges::contains(newer_keys, key)) keys[key.first] = key.second;
-  prepare(work.older.emplace(std::move(older.scenario)));
-}
-
-void add_older_command(const CheckOptions& options, CheckJob& work) {
-  work.unchanged_nodes =
-      unchanged_nodes(work.scenario, work.older.emplace(with_older_program(work.scenario, options.against)));
-  if (!work.unchanged_nodes.empty())
-    work.gaps.push_back("not compared, since --against does not change the command of their group: " +
-                        scenario::nodes_in_words(work.scenario.programs, work.unchanged_nodes));
-}
-
-/// The same scenarios, to be compared with --against.
-std::vector<CheckJob> work_against(std::vector<CheckJob> all, const CheckOptions& options) {
-  std::error_code error;
-  const bool is_checkout = std::filesystem::is_directory(options.against, error);
-  if (!is_checkout &&
-      std::ranges::any_of(all, [](const CheckJob& work) { return work.scenario.programs.command.empty(); }))
-    need_hearsay(options.against);
-  for (CheckJob& work : all) {
-    work.against = true;
-    if (is_checkout)
-      add_older_checkout(options, work);
-    else if (!work.scenario.programs.command.empty())
-      add_older_command(options, work);
-    else
-      work.measure_older = [&options, scenario = work.scenario, runs = work.runs] {
-        return measure_with(options.against, scenario, options.overrides, runs, options.jobs);
-      };
-    work.stops_early = work.adds_runs && runner::may_have_virtual_time(work.scenario);
-    work.fills_cache = options.fills_cache;
-  }
-  return all;
 }
 
 /// Without --world, a model runs in real time if its baseline did.
@@ -221,15 +161,6 @@ void print_heading_of_check(const std::vector<CheckJob>& all, const CheckOptions
             ? fmt::format("{} to {} runs", regression::kFirstRuns, regression::kMaxRuns)
             : fmt::format("{} or more runs", work.stops_early ? regression::few_runs(work.runs) : work.runs),
         options.update ? "into" : "against", work.against ? options.against : options.baseline));
-}
-
-void print_commands(const std::vector<CheckJob>& all, const CheckOptions& options) {
-  std::set<std::string> printed;
-  for (const CheckJob& work : all)
-    if (work.older && !work.scenario.programs.command.empty())
-      if (const std::string lines = lines_on_commands(*work.older, work.scenario);
-          printed.insert(lines).second)
-        options.outputs.say_line(lines);
 }
 
 int check(const CheckOptions& options) {

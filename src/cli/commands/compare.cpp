@@ -243,8 +243,7 @@ int compare(const CompareOptions& options) {
   runner::catch_interrupts();
   runner::limit_time(options.time);
   options.rows.outputs.say_line(in_force(all, options));
-  if (!options.against.empty())
-    options.rows.outputs.say_line(lines_on_commands(all[0].scenario, all[1].scenario));
+  if (!options.against.empty()) options.rows.outputs.say(lines_on_commands(all[0].scenario, all[1].scenario));
   announce_work(all, options);
   if (options.dry_run) {
     for (const Variant& variant : all)

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <ranges>
+#include <set>
 #include <utility>
 
 #include "base/errors.hpp"
@@ -16,24 +19,75 @@
 #include "runner/load.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/key_role.hpp"
+#include "scenario/load.hpp"
 #include "scenario/reader.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
 
 namespace fs = std::filesystem;
 
-/// Gives `tree` the keys of the program that `older` has, and no others.
-void take_program(const scenario::Table& older, scenario::Table& tree, const std::string& section = "") {
-  const auto is_of_program = [&](const scenario::Member& each) {
-    return scenario::is_of_program(section + each.key);
+/// Gives `tree` the keys of the program that a file had in its `older` form, wherever it has those of the
+/// `newer` form.
+void take_program(const scenario::Table& older, const scenario::Table& newer, scenario::Table& tree,
+                  const std::string& section = "") {
+  const auto text_in = [](const scenario::Table& table, const std::string& key) {
+    return table.find(key) == nullptr ? "" : scenario::toml_value(table[key]);
   };
-  std::erase_if(tree.members, is_of_program);
-  for (const scenario::Member& each : older.members)
-    if (is_of_program(each)) tree.put(each);
-  for (const std::string name : {"nodes", "publish"})
-    if (section.empty() && (older.find(name) != nullptr || tree.find(name) != nullptr))
-      take_program(older[name].table(), tree.table_at(name), name + '.');
+  std::set<std::string> keys;
+  for (const scenario::Table* table : {&older, &newer})
+    for (const scenario::Member& each : table->members) keys.insert(each.key);
+  for (const std::string& key : keys) {
+    const bool is_of_program = scenario::is_of_program(section + key);
+    if (is_of_program && text_in(tree, key) == text_in(newer, key)) {
+      tree.erase(key);
+      if (const scenario::Member* const member = older.find(key)) tree.put(*member);
+    } else if (tree[key].is<scenario::Table>() && (is_of_program || key == "nodes" || key == "publish")) {
+      take_program(older[key].table(), newer[key].table(), tree.table_at(key), section + key + '.');
+    }
+  }
+}
+
+/// Returns the top of the repository that has a folder, or else the folder.
+fs::path top_of_repository(const fs::path& folder) {
+  std::error_code error;
+  for (fs::path top = folder; top.has_filename(); top = top.parent_path())
+    if (fs::exists(top / ".git", error)) return top;
+  return folder;
+}
+
+/// The tops of the two checkouts. The older one may lie in the newer one.
+struct TwoCheckouts {
+  fs::path older;
+  fs::path newer;
+
+  /// Whether the file at this relative path is the same in both.
+  bool agree_on(const fs::path& name) const {
+    return content_hash(older / name) == content_hash(newer / name);
+  }
+};
+
+TwoCheckouts tops_of_checkouts(const fs::path& checkout) {
+  const TwoCheckouts tops = {top_of_repository(checkout), top_of_repository(fs::current_path())};
+  return tops.older == tops.newer ? TwoCheckouts{checkout, fs::current_path()} : tops;
+}
+
+/// An installed file is a copy of one in a checkout, and has its name. Empty files are copies of anything.
+void refuse_installed_copies(const TwoCheckouts& tops, const std::multimap<fs::path, fs::path>& by_name) {
+  for (const fs::path& top : {tops.newer, tops.older})
+    for (fs::recursive_directory_iterator each(top, fs::directory_options::skip_permission_denied);
+         each != end(each); ++each) {
+      if (each->path() == tops.older || each->path().filename() == ".git") each.disable_recursion_pending();
+      const auto [first, last] = by_name.equal_range(each->path().filename());
+      for (const auto& [name, used] : std::ranges::subrange(first, last))
+        if (content_hash(used) == content_hash(*each) && !fs::is_empty(used) &&
+            !tops.agree_on(each->path().lexically_relative(top)))
+          throw CannotRun(
+              printable(fmt::format("its nodes use {}, a copy of {}. So both sides would run the same code. "
+                                    "Install each build in its own checkout",
+                                    used.string(), each->path().string())));
+    }
 }
 
 }  // namespace
@@ -44,51 +98,63 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
   if (checkout == fs::current_path())
     throw InputError(
         fmt::format("--against {}: is the current folder; give another checkout", printable(folder)));
-  const fs::path file = fs::path(folder) / fs::proximate(newer.file);
-  OlderScenario older = {newer, is_file(file) && !fs::equivalent(file, newer.file)};
-  if (older.has_description) {
-    scenario::Table tree = *newer.written;
-    take_program(*scenario::read(file, known_with_servers(), settings).written, tree);
-    older.scenario = scenario::read_tree(std::move(tree), file, known_with_servers());
-    older.scenario.name = newer.name;
-    runner::validate(older.scenario);
-    if (!older.scenario.missing_secrets.empty()) throw InputError(older.scenario.missing_secrets);
-    note_secrets(older.scenario);
+  const auto counterpart = [&](const fs::path& file) { return fs::path(folder) / fs::proximate(file); };
+  const auto file = std::ranges::find_if(newer.files, [&](const std::string& each) {
+    return is_file(counterpart(each)) && !fs::equivalent(counterpart(each), each);
+  });
+  OlderScenario older = {newer, file != newer.files.end()};
+  try {
+    if (older.has_description) {
+      const auto tree_of = [](const fs::path& path) {
+        return scenario::load(path, known_with_servers()).tree;
+      };
+      scenario::Table tree = tree_of(newer.file);
+      take_program(tree_of(counterpart(*file)), tree_of(fs::proximate(*file)), tree);
+      older.scenario = scenario::read_tree(std::move(tree), newer.file, known_with_servers(), settings);
+      older.scenario.name = newer.name;
+      runner::validate(older.scenario);
+      if (!older.scenario.missing_secrets.empty()) throw InputError(older.scenario.missing_secrets);
+      note_secrets(older.scenario);
+    }
+    scenario::ProgramConfig& programs = older.scenario.programs;
+    programs.checkout = checkout;
+    if (!scenario::has_containers(programs))
+      for (std::string* command : scenario::commands_in(older.scenario))
+        *command = checked_command(*command, programs.in_checkout(programs.folder));
+  } catch (const InputError& error) {
+    throw InputError(fmt::format("{} does not fit the program of {}:\n{}", printable(newer.file),
+                                 printable(folder), error.what()));
   }
-  scenario::ProgramConfig& programs = older.scenario.programs;
-  programs.checkout = checkout;
-  if (!scenario::has_containers(programs))
-    for (std::string* command : scenario::commands_in(older.scenario))
-      *command = checked_command(*command, programs.in_checkout(programs.folder));
   return older;
 }
 
 /// A program that only the system has is the same on both sides, and then only the descriptions differ.
 void need_own_build(const std::string& checkout, const BuildFiles& found) {
-  const fs::path here = fs::current_path();
+  const TwoCheckouts tops = tops_of_checkouts(checkout);
   bool uses_checkout = false;
-  std::string stranger;
+  std::multimap<fs::path, fs::path> strangers;  // by their last part
   for (const auto& [name, hash] : found) {
-    if (name.ends_with('/') || hash == kHashOfAbsent || host::belongs_to_system(name)) continue;
+    if (!name.starts_with('/') || name.ends_with('/') || hash == kHashOfAbsent) continue;
     const fs::path file = fs::weakly_canonical(name);
-    if (host::is_within(name, checkout) || host::is_within(file, checkout)) {
-      uses_checkout = true;
-      continue;
-    }
-    if (stranger.empty()) stranger = name;
-    if (const fs::path own = checkout / file.lexically_relative(here);
-        host::is_within(file, here) && is_file(own) && content_hash(own) != hash)
+    uses_checkout |= host::is_within(name, tops.older);
+    if (host::is_within(file, tops.older) || host::belongs_to_system(file)) continue;
+    const fs::path own = tops.older / file.lexically_relative(tops.newer);
+    if (!host::is_within(file, tops.newer))
+      strangers.emplace(file.filename(), file);
+    else if (content_hash(own) != hash || fs::weakly_canonical(own) == file)
       throw CannotRun(
-          printable(fmt::format("its nodes use {} of the newer checkout, and not {}. Name that file by a "
-                                "relative path, or by {{here}}",
-                                name, own.string())));
+          printable(fmt::format("its nodes use {} of the newer checkout. Give {} such a file of its own, and "
+                                "name it by a relative path, or by {{here}}",
+                                file.string(), checkout)));
   }
-  if (!uses_checkout && !stranger.empty())
+  if (strangers.empty()) return;
+  if (!uses_checkout)
     throw CannotRun(
         printable(fmt::format("its nodes use {}, and no file of {}. So both sides would run the same "
                               "program. Put the program into each "
                               "checkout, and name it by a relative path, or by {{here}}",
-                              stranger, checkout)));
+                              strangers.begin()->second.string(), checkout)));
+  refuse_installed_copies(tops, strangers);
 }
 
 }  // namespace hearsay::cli

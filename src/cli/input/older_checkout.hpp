@@ -12,11 +12,12 @@ namespace hearsay::cli {
 
 struct OlderScenario {
   scenario::Scenario scenario;
-  bool has_description;  ///< Otherwise the checkout lacks the file, and the program is described as today.
+  bool has_description;  ///< Otherwise the checkout has none of its files, and the program is described as
+                         ///< today.
 };
 
 /// Returns the scenario that runs in `folder`. It has the conditions of `newer`, and the keys of the program
-/// from the same file in that folder. `settings` apply to both. Throws InputError.
+/// from the same files in that folder. `settings` apply to both. Throws InputError.
 OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::string& folder,
                                 const std::vector<std::string>& settings);
 

@@ -45,11 +45,11 @@ std::set<NodeId> unchanged_nodes(const scenario::Scenario& newer, const scenario
 }
 
 std::string lines_on_commands(const scenario::Scenario& older, const scenario::Scenario& newer) {
+  const auto line = [](const std::string& text) { return printable(noted_secrets().text(text)) + '\n'; };
   const std::string& checkout = older.programs.checkout;
-  return printable(noted_secrets().text(fmt::format(
-             "old: {}{}", older.programs.command,
-             checkout.empty() ? "" : "   (in " + std::filesystem::proximate(checkout).string() + ')'))) +
-         '\n' + printable(noted_secrets().text("new: " + newer.programs.command));
+  return line("old: " + older.programs.command +
+              (checkout.empty() ? "" : "   (in " + std::filesystem::proximate(checkout).string() + ')')) +
+         line("new: " + newer.programs.command);
 }
 
 scenario::Scenario with_older_program(scenario::Scenario scenario, const std::string& against) {

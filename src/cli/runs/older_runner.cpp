@@ -56,6 +56,16 @@ bool may_keep_run(const scenario::Scenario& scenario, const metrics::Outcome& ou
   return mask.text(texts) == texts;
 }
 
+/// Hearsay does not see what a node only asks `access` for. So each folder of the checkout that leads to a
+/// file of the build must keep its names.
+void add_folders(const fs::path& checkout, BuildFiles& found) {
+  if (checkout.empty()) return;
+  for (const std::string& name : found | std::views::keys | std::ranges::to<std::vector>())
+    for (fs::path folder = fs::path(name).parent_path(); host::is_within(folder, checkout);
+         folder = folder.parent_path())
+      if (!found.contains(folder / "")) found[folder / ""] = hash_in_build(folder / "");
+}
+
 void remove_oldest_runs(const fs::path& folder) {
   std::vector<fs::directory_entry> files(fs::directory_iterator(folder), {});
   std::ranges::sort(files, std::greater(),
@@ -107,22 +117,26 @@ void OlderRunner::run_each(const std::vector<scenario::Scenario>& scenarios, con
     const runner::Runs& made = all[places[index]] = std::move(run);
     return is_whole(made) && checks::storm_in(*made.outcome) == nullptr;
   };
-  const BuildFiles found = host::files_found_during([&] { next_.run_each(missing, note, watch); });
+  BuildFiles found = host::files_found_during([&] { next_.run_each(missing, note, watch); });
   for (const std::size_t i : places) {
-    if (!is_whole(all[i])) continue;
-    const scenario::ProgramConfig& programs = scenarios[i].programs;
-    try {
-      if (!programs.checkout.empty() && !scenario::has_containers(programs))
-        need_own_build(programs.checkout, found);
-    } catch (const CannotRun&) {
-      all[i] = {std::nullopt, std::current_exception()};
-      continue;
-    }
-    if (!may_keep_run(scenarios[i], *all[i].outcome)) continue;
+    if (!is_whole(all[i]) || !may_keep_run(scenarios[i], *all[i].outcome)) continue;
     CachedRuns& cached = runs_of(scenarios[i]);
     cached.by_seed.emplace(scenarios[i].seed, *all[i].outcome);
     cached.found.insert_range(found);
+    add_folders(scenarios[i].programs.checkout, cached.found);
     cached.has_grown = true;
+  }
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const scenario::ProgramConfig& programs = scenarios[i].programs;
+    if (!is_whole(all[i]) || programs.checkout.empty() || scenario::has_containers(programs)) continue;
+    found.insert_range(runs_of(scenarios[i]).found);
+    try {
+      if (!std::ranges::includes(of_own_build_, found)) need_own_build(programs.checkout, found);
+      of_own_build_.insert_range(found);
+    } catch (const std::exception&) {
+      all[i] = {std::nullopt, std::current_exception()};
+      break;
+    }
   }
   for (std::size_t i = 0; i < all.size() && take(i, std::move(all[i]));) ++i;
 }

@@ -49,6 +49,7 @@ class OlderRunner final : public runner::Runner {
 
   runner::Runner& next_;
   std::map<std::string, CachedRuns> all_;  // by the name of their file
+  BuildFiles of_own_build_;                // These files have passed `need_own_build`.
   BuildFiles hashes_;                      // of this machine, as far as a store has asked for them
 };
 

@@ -18,6 +18,7 @@
 #include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
 #include "host/syscalls/terminal.hpp"
+#include "host/used_files.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -110,6 +111,8 @@ SyscallResult on_status(Syscall& call) {
     return SyscallResult::go_on();
   const NamedPath named = named_path(call, Folder, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
   if (Path >= 0 && named.text.empty() && (flags & AT_EMPTY_PATH) == 0) return SyscallResult::go_on();
+  if (!named.text.empty() && call.machine.disk != nullptr && notes_all_files())
+    note_look(call.machine.disk->folder(), absolute_path(call, named));
   const bool is_new_form = call.number() == SYS_statx;
   std::optional<struct statx> is = named.text.empty() ? status_of_terminal(call, named.folder) : std::nullopt;
   if (!is) is = own_status(call, named, is_new_form ? static_cast<unsigned>(call.argument(3)) : 0);

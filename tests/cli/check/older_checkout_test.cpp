@@ -85,7 +85,45 @@ TEST_F(OlderCheckout, NeedNotHaveTheScenarioYet) {
   fs::remove(folder_.path("base/it.toml"));
   const Ended ended = check();
   EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(ended.out, HasSubstr("../base lacks this scenario"));
+  EXPECT_THAT(ended.out, HasSubstr("../base lacks the files of this scenario"));
+}
+
+TEST_F(OlderCheckout, ANewScenarioGetsTheOlderFormOfWhatItExtends) {
+  describe("new", "./beacon 0 4000");
+  fs::rename(folder_.path("new/it.toml"), folder_.path("new/server.toml"));
+  fs::rename(folder_.path("base/it.toml"), folder_.path("base/server.toml"));
+  folder_.write("new/it.toml", "extends = 'server.toml'\nnodes.values.tries = 3");
+  const Ended ended = check();
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("nodes.command was"), Not(HasSubstr("tries was"))));
+}
+
+TEST_F(OlderCheckout, BuiltInNodesGetItsProtocol) {
+  const std::string lossy =
+      "fault = [{ kind = 'drop', probability = '20%' }]\ncluster.nodes = 12\npublish.versions = 1\n";
+  folder_.write("new/it.toml", lossy + "gossip.fanout = 1");
+  folder_.write("base/it.toml", lossy + "gossip.fanout = 4");
+  EXPECT_EQ(check().exit_code, 1);
+  fs::remove(folder_.path("base/it.toml"));
+  EXPECT_THAT(check().err, HasSubstr("there is nothing to compare"));
+}
+
+TEST_F(OlderCheckout, AFileThatNodesOnlyLookAtIsPartOfTheBuild) {
+  for (const std::string side : {"new", "base"}) {
+    describe(side, "./beacon 0 $([ -f flags/slow ] && echo 4000 || echo $t)");
+    fs::create_directory(folder_.path(side + "/flags"));
+    folder_.write(side + "/flags/slow", "");
+  }
+  EXPECT_EQ(check().exit_code, 0);
+  fs::remove(folder_.path("base/flags/slow"));
+  EXPECT_EQ(check().exit_code, 1);
+}
+
+TEST_F(OlderCheckout, ShowsNoChangedSecret) {
+  describe("base", "env API_TOKEN=h3Kd9TtQ5wYc1RzB ./beacon 0 $t");
+  describe("new", "env API_TOKEN=q8Zr4LmN2xVb7KpW ./beacon 1 $t");
+  EXPECT_THAT(check().out,
+              AllOf(HasSubstr("nodes.command"), Not(HasSubstr("q8Zr4")), Not(HasSubstr("h3Kd9"))));
 }
 
 TEST_F(OlderCheckout, MustRunItsOwnBuild) {
@@ -94,6 +132,9 @@ TEST_F(OlderCheckout, MustRunItsOwnBuild) {
   const Ended mixed = check();
   EXPECT_EQ(mixed.exit_code, 69);
   EXPECT_THAT(mixed.err, HasSubstr("new/timeout of the newer checkout"));
+
+  describe("base", "./beacon 0 $t", folder_.write("timeout", "4000\n"));
+  EXPECT_THAT(check().err, HasSubstr("timeout, a copy of"));
 
   describe("base", folder_.path("new/beacon") + " 0 2000", "/dev/null");
   const Ended outside = check();
@@ -105,7 +146,7 @@ TEST_F(OlderCheckout, MustRunItsOwnBuild) {
 TEST_F(OlderCheckout, OneWordKeepsTheArguments_AlsoWithoutPlaceholders) {
   folder_.write("new/it.toml",
                 "nodes = { command = './beacon --every 500', port = 1, env.AT = '{address}', members = { log "
-                "= '(.+)' } }");
+                "= '(.+)', match = '.+' } }");
   EXPECT_THAT(
       hearsay({"check", "it.toml", "--against=../base/beacon", "--dry-run"}, {.folder = folder_.path("new")})
           .out,

@@ -1,0 +1,98 @@
+#include "cli/runs/two_sides.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "cli/input/older_checkout.hpp"
+#include "cli/input/older_program.hpp"
+#include "cli/runs/other_hearsay.hpp"
+#include "compare/compared_runs.hpp"
+#include "runner/worlds.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/keys.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using compare::CheckJob;
+
+/// Returns whether the checkout has a description of its own.
+bool add_older_checkout(const CheckOptions& options, CheckJob& work) {
+  OlderScenario older = in_older_checkout(work.scenario, options.against, options.overrides.settings());
+  if (!older.has_description)
+    work.gaps.push_back(fmt::format(
+        "{} lacks the files of this scenario, so both builds have the new description", options.against));
+  const regression::Keys newer_keys = scenario::keys_of(*work.scenario.written);
+  const regression::Keys older_keys = scenario::keys_of(*older.scenario.written);
+  regression::Keys& keys = work.older_keys.emplace(work.keys);
+  std::erase_if(keys, [&](const auto& key) {
+    return newer_keys.contains(key.first) && !older_keys.contains(key.first);
+  });
+  for (const auto& key : older_keys)
+    if (!std::ranges::contains(newer_keys, key)) keys[key.first] = key.second;
+  prepare_for_check(work.older.emplace(std::move(older.scenario)));
+  return older.has_description;
+}
+
+void add_older_command(const CheckOptions& options, CheckJob& work) {
+  work.unchanged_nodes =
+      unchanged_nodes(work.scenario, work.older.emplace(with_older_program(work.scenario, options.against)));
+  if (!work.unchanged_nodes.empty())
+    work.gaps.push_back("not compared, since --against does not change the command of their group: " +
+                        scenario::nodes_in_words(work.scenario.programs, work.unchanged_nodes));
+}
+
+}  // namespace
+
+std::vector<std::string> prepare_for_check(scenario::Scenario& scenario) {
+  scenario.programs.is_checked = true;
+  std::vector<std::string> settings = compare::watch_traffic(scenario);
+  compare::vary_ages(scenario, settings);
+  return settings;
+}
+
+std::vector<CheckJob> work_against(std::vector<CheckJob> all, const CheckOptions& options) {
+  std::error_code error;
+  const bool is_checkout = std::filesystem::is_directory(options.against, error);
+  if (!is_checkout &&
+      std::ranges::any_of(all, [](const CheckJob& work) { return work.scenario.programs.command.empty(); }))
+    need_hearsay(options.against);
+  bool has_two_sides = !is_checkout;
+  for (CheckJob& work : all) {
+    work.against = true;
+    if (is_checkout)
+      has_two_sides |=
+          add_older_checkout(options, work) ||
+          (!work.scenario.programs.command.empty() && !scenario::has_containers(work.scenario.programs));
+    else if (!work.scenario.programs.command.empty())
+      add_older_command(options, work);
+    else
+      work.measure_older = [&options, scenario = work.scenario, runs = work.runs] {
+        return measure_with(options.against, scenario, options.overrides, runs, options.jobs);
+      };
+    work.stops_early = work.adds_runs && runner::may_have_virtual_time(work.scenario);
+    work.fills_cache = options.fills_cache;
+  }
+  if (!has_two_sides)
+    throw InputError(
+        fmt::format("--against {}: has no file of these scenarios, so there is nothing to compare; give the "
+                    "folder that stands for the current one",
+                    options.against));
+  return all;
+}
+
+void print_commands(const std::vector<CheckJob>& all, const CheckOptions& options) {
+  std::set<std::string> printed;
+  for (const CheckJob& work : all)
+    if (work.older && !work.scenario.programs.command.empty())
+      if (const std::string lines = lines_on_commands(*work.older, work.scenario);
+          printed.insert(lines).second)
+        options.outputs.say(lines);
+}
+
+}  // namespace hearsay::cli
