@@ -70,7 +70,8 @@ RC_GTEST_PROP(Decide, AnExpectationThatHeldAndNowAlwaysFailsNeverPasses, ()) {
 TEST(Decide, AChangedAmountHasTheTailInWhichTheSidesDifferMost) {
   const auto never_in = [](int runs) {
     metrics::Outcome all = runs_with({{"merge", kNever}}, expecting({}), runs);
-    metrics::merge(all, runs_with({{"merge", kSecond}}, expecting({}), 40 - runs));
+    for (int run = runs; run < 40; ++run)
+      metrics::merge(all, runs_with({{"merge", kSecond}}, expecting({}), 1));
     return all;
   };
   const auto tail_of = [&](int before, int now) {
