@@ -6,9 +6,11 @@
 #include <tuple>
 #include <utility>
 
+#include "base/median.hpp"
 #include "compare/check_sides.hpp"
 #include "compare/checked_runs.hpp"
 #include "compare/runs_ahead.hpp"
+#include "regression/unpaired_test.hpp"
 
 namespace hearsay::compare {
 namespace {
@@ -58,7 +60,9 @@ class SuiteCheck {
 
  private:
   const report::CheckResult& check_of(std::size_t i) const { return checked_[i].check.value(); }
-  bool is_open(std::size_t i) const { return begun_.at(i).next_look(check_of(i), all_.size()) > 0; }
+  bool is_open(std::size_t i) const {
+    return begun_.at(i).next_look(check_of(i), all_.size()) > 0 && !is_hint_too_dear(i);
+  }
   bool has_change(std::size_t i, const auto& is_it) const {
     return std::ranges::any_of(check_of(i).changes, is_it);
   }
@@ -104,6 +108,19 @@ class SuiteCheck {
     }
     for (auto& [i, runs] : begun_)
       if (2 * equal > all && runs.equal_traces() < runs.outcome().runs) runs.suspect();
+  }
+
+  /// Some faults make each run of a program many times dearer, such as by a storm that both builds have. A
+  /// mere hint there gets twice its first runs, and then only the work of the most runs of a usual scenario.
+  bool is_hint_too_dear(std::size_t i) const {
+    const CheckedRuns& own = begun_.at(i);
+    if (!all_[i].stops_early || own.outcome().runs <= 2 * all_[i].runs ||
+        check_of(i).verdict != verdict::Verdict::pass)
+      return false;
+    std::vector<std::uint64_t> of_one_run;
+    for (const auto& [other, runs] : begun_)
+      if (all_[other].stops_early) of_one_run.push_back(runs.older_work() / runs.older_runs());
+    return own.older_work() > regression::kMaxRuns * upper_median(of_one_run);
   }
 
   bool scouts(std::size_t i) const {

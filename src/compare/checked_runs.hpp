@@ -57,6 +57,7 @@ class CheckedRuns {
   bool lacks_first_runs() const { return outcome().runs < work_.runs && !has_storm(); }
 
   std::uint32_t older_runs() const { return older_.runs(); }
+  std::uint64_t older_work() const { return older_.merged.value().programs.value().work; }
 
   /// Returns how many runs have the same trace as the older build with their seed.
   std::uint32_t equal_traces() const;

@@ -106,6 +106,21 @@ TEST_F(RunsOfTwoBuilds, OnlyTheScenarioWithAHintGoesOnToTheProof) {
   EXPECT_EQ(runs_of("new"), Counts({2, 13, 2}));
 }
 
+TEST_F(RunsOfTwoBuilds, AMereHintEndsSoonerWhereRunsAreDear) {
+  const auto with_work_in_b = [](std::uint64_t work) {
+    return [work](const scenario::Scenario& each, metrics::Outcome& run) {
+      run.programs.value().work = each.name == "b" ? work : 1;
+    };
+  };
+  const auto sometimes_slow_in_b = [](const scenario::Scenario& each, metrics::Outcome& run) {
+    differ(each, run);
+    if (each.name == "b" && each.seed % 5 == 1) slow_down(run);
+  };
+  EXPECT_EQ(checked(sometimes_slow_in_b, with_work_in_b(100)), Verdict::pass);
+  EXPECT_EQ(runs_of("new"), Counts({2, 13, 2}));
+  EXPECT_NE(checked(sometimes_slow_in_b, with_work_in_b(1)), Verdict::pass);
+}
+
 TEST_F(RunsOfTwoBuilds, ACrashIsNewOnlyIfFiftyOldRunsLackIt) {
   const auto crashing_with = [](std::uint64_t seed) {
     return [seed](const scenario::Scenario& each, metrics::Outcome& run) {
