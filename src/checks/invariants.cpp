@@ -114,7 +114,7 @@ class Settled final : public Check {
   void finish(metrics::ProgramResult& found) const override {
     for (const auto& [name, relapse] : relapses_) found.add(kWarning, relapse);
     for (const auto& [key, finding] : still_broken_)
-      if (entry_for(finding, scenario_.search).empty())
+      if (entry_for(finding, scenario_.search, scenario_.faults).empty())
         note_unseen(
             found, scenario_, kBroken,
             fmt::format("the invariant {} broke again on node {}, and was still broken at {}, when Hearsay "

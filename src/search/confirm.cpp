@@ -143,7 +143,8 @@ bool Confirmer::are_hangs_true(const Test& test, const scenario::Scenario& scena
 // ---- The longer wait.
 
 bool Confirmer::has_news(const TestResult& result) const {
-  return !std::ranges::all_of(result.bugs, [this](const verdict::Failure& bug) { return has_seen(bug); });
+  return !std::ranges::all_of(result.bugs,
+                              [&](const verdict::Failure& bug) { return has_seen(bug, result); });
 }
 
 bool Confirmer::needs_longer_wait(const Confirmation& run) const {
@@ -212,6 +213,26 @@ void Confirmer::remember(const verdict::Failure& bug) {
   if (bug.finding.exit) learned_.seen.try_emplace(stem, 0);  // until its stack is known
 }
 
+void Confirmer::remember_kinds(const std::string& signature) {
+  seen_.erase({std::string(checks::without_kinds(signature)), true});
+  with_kinds_.push_back(signature);
+}
+
+std::string Confirmer::signature_of(const verdict::Failure& bug, const TestResult& result) const {
+  const std::string own = bug.signature();
+  if (!bug.is_new()) return checks::without_kinds(bug.entry) == own ? bug.entry : own;
+  const auto found = std::ranges::find_if(with_kinds_, [&](const std::string& each) {
+    return checks::without_kinds(each) == own &&
+           std::ranges::includes(checks::kinds_in(result.scenario.faults), checks::kinds_named_by(each));
+  });
+  return found == with_kinds_.end() ? own : *found;
+}
+
+bool Confirmer::has_seen(const verdict::Failure& bug, const TestResult& result) const {
+  return seen_.contains({bug.signature(), bug.is_new()}) ||
+         (bug.is_new() && signature_of(bug, result) != bug.signature());
+}
+
 /// How long a failure with this stem of a signature must last to count again.
 Duration Confirmer::to_show(const std::string& stem) const {
   return mended_after_.contains(stem) ? triage::to_show_again(mended_after_.at(stem)) : triage::kToShowAgain;
@@ -222,6 +243,7 @@ triage::ShrinkHints Confirmer::hints_for(const metrics::Finding& finding) const 
                                .has_short_hangs = has_short_hangs(),
                                .computes_long = computes_long_};
   for (const auto& [signature, is_new] : seen_) hints.seen.insert(signature);
+  for (const std::string& signature : with_kinds_) hints.seen.emplace(checks::without_kinds(signature));
   return hints;
 }
 

@@ -19,6 +19,7 @@
 #include <set>
 #include <string>
 
+#include "checks/judging/fault_kinds.hpp"
 #include "runner/runner.hpp"
 #include "search/suite/test.hpp"
 #include "triage/shrink.hpp"
@@ -42,7 +43,8 @@ struct Confirmation {
 
 class Confirmer {
  public:
-  /// All references must outlive this object. Unless the search `keeps_going`, any new failure ends it.
+  /// All references must outlive this object. Unless the search `keeps_going`, a run that has a lasting
+  /// failure awaits no other one.
   Confirmer(runner::Runner& runner, const ProgramUnderTest& program, runner::Listener& listener,
             bool keeps_going)
       : runner_(runner), program_(program), listener_(listener), keeps_going_(keeps_going) {}
@@ -71,7 +73,14 @@ class Confirmer {
 
   /// Notes that the search has recorded this bug. It needs no further confirmation.
   void remember(const verdict::Failure& bug);
-  bool has_seen(const verdict::Failure& bug) const { return seen_.contains({bug.signature(), bug.is_new()}); }
+
+  /// Notes the kinds of fault of a symptom that it remembers. From now on, that is news in a run that lacks
+  /// one.
+  void remember_kinds(const std::string& signature);
+
+  /// Returns the signature under which the search counts a bug of this result.
+  std::string signature_of(const verdict::Failure& bug, const TestResult& result) const;
+  bool has_seen(const verdict::Failure& bug, const TestResult& result) const;
 
   /// The longest quiet time that the program has needed.
   Duration quiet() const { return quiet_; }
@@ -99,6 +108,7 @@ class Confirmer {
   std::string last_refusal_;
   scenario::RunLimits learned_;                  // It has only what earlier runs have shown.
   std::set<std::pair<std::string, bool>> seen_;  // Each has a signature, and whether it is new.
+  std::vector<std::string> with_kinds_;          // These signatures of new failures have kinds of fault.
   std::set<std::string> true_hangs_;  // The hangs with these signatures have outlasted the full bound.
   std::map<std::string, Duration> mended_after_;  // See metrics::Waits.
   Duration quiet_ = std::max(kUsualQuiet, program_.server() ? 0 : program_.file.clients.quiet.value_or(0));

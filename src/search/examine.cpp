@@ -10,6 +10,7 @@
 #include "base/units.hpp"
 #include "runner/progress.hpp"
 #include "scenario/fault_writer.hpp"
+#include "search/mildest_faults.hpp"
 #include "search/one_bug.hpp"
 #include "search/suite/profile.hpp"
 #include "search/test_text.hpp"
@@ -18,6 +19,9 @@ namespace hearsay::search {
 namespace {
 
 using testgen::Threshold;
+
+/// Unless the search keeps going, it ends once shrinking has taken this work.
+constexpr std::uint64_t kToExamineAll = 4 * kToExamine;
 
 std::string length_in_words(const Threshold& threshold, const testgen::TestCase& test) {
   const std::string noun = noun_of(*std::ranges::find(test.steps, threshold.step, &testgen::TestStep::name));
@@ -79,7 +83,7 @@ void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
   const triage::ShrinkResult& smallest = shrunk.smallest.value();
   for (Counterexample& other : tester.trial.failures) {
     if (other.is_examined || other.test.test.steps.size() <= smallest.test.steps.size() ||
-        !shows(shrunk, other.bug.name) || (other.test.is_fixed() && other.run != shrunk.run))
+        !shows(shrunk, other.symptom()) || (other.test.is_fixed() && other.run != shrunk.run))
       continue;
     const testgen::TestCase before = std::exchange(other.test.test, smallest.test);
     other.test.test.quiet = before.quiet;
@@ -89,28 +93,72 @@ void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
   }
 }
 
+/// Returns the steps that the failure is known to need. It is null if a drawn run may have many more.
+const testgen::TestCase* needed_steps(const Counterexample& failure) {
+  if (failure.smallest && (!failure.smallest->may_shrink || failure.test.is_fixed()))
+    return &failure.smallest->test;
+  return failure.test.is_fixed() ? &failure.test.test : nullptr;
+}
+
+/// Gives a symptom the kinds of fault that it needs, and leaves those out of later runs. Returns its example.
+record::Reproducer& note_kinds(Tester& tester, Counterexample& failure, const testgen::TestCase* needed) {
+  const checks::FaultKinds kinds = checks::kinds_in((needed != nullptr  ? *needed
+                                                     : failure.smallest ? failure.smallest->test
+                                                                        : failure.test.test)
+                                                        .steps);
+  tester.is_of_no_use |= kinds.empty();
+  if (!tester.plan.keeps_going && !kinds.empty()) tester.left_out.push_back(kinds);
+  if (needed != nullptr && failure.names_a_symptom && !kinds.empty() &&
+      failure.bug.name == failure.symptom()) {
+    const std::string symptom = std::exchange(failure.bug.name, checks::with_kinds(failure.bug.name, kinds));
+    tester.recorder.rename(symptom, failure.bug.name);
+    tester.confirmer.remember_kinds(failure.bug.name);
+    tester.listener.renamed(*tester.recorder.reproducer_of(failure.bug));
+  }
+  return *tester.recorder.reproducer_of(failure.bug);
+}
+
+/// It only runs if there is another symptom to compare with.
+void find_mildest_kinds(Tester& tester, Counterexample& failure) {
+  const auto is_other_symptom = [&](const Counterexample& each) {
+    return &each != &failure && each.is_new() && each.names_a_symptom && each.is_examined &&
+           !each.is_joined && (failure.is_examined || each.symptom() == failure.symptom());
+  };
+  if (!failure.names_a_symptom || !tester.trial.has_virtual_time ||
+      std::ranges::none_of(tester.trial.failures, is_other_symptom))
+    return;
+  for (Counterexample& each : tester.trial.failures) {
+    const testgen::TestCase* const needed = needed_steps(each);
+    if (each.mildest || needed == nullptr || (&each != &failure && !is_other_symptom(each))) continue;
+    Test test = each.test;
+    test.test = *needed;
+    each.mildest = mildest_kinds(tester, std::move(test), each.symptom());
+  }
+}
+
 /// If an earlier failure stands for this one, this notes that, and returns true.
 bool join_earlier_failure(Tester& tester, Counterexample& failure) {
-  for (Counterexample& earlier : tester.trial.failures) {
+  for (const Counterexample& earlier : tester.trial.failures) {
     if (&earlier == &failure) break;
-    if (!earlier.is_examined || earlier.is_joined || !earlier.is_new() ||
-        !(is_symptom_of(failure, earlier) || (failure.further && has_evidence_for(earlier, failure))))
+    if (!earlier.is_examined || earlier.is_joined || !earlier.is_new() || !is_symptom_of(failure, earlier))
       continue;
-    earlier.symptoms.insert(failure.bug.name);
     failure.is_examined = failure.is_joined = true;
     failure.outcome.reset();
-    if (failure.further) return true;
-    record::Reproducer& symptom = *tester.recorder.reproducer_of(failure.bug);
+    const bool shares_run = failure.symptom() != earlier.symptom() && shows(earlier, failure.symptom()) &&
+                            std::ranges::includes(checks::kinds_in(failure.test.test.steps),
+                                                  checks::kinds_in(earlier.smallest.value().test.steps));
+    record::Reproducer& symptom = note_kinds(tester, failure, needed_steps(shares_run ? earlier : failure));
+    if (failure.bug == earlier.bug) return true;
     const record::Reproducer& first = *tester.recorder.reproducer_of(earlier.bug);
     symptom.same_as = first.same_as.empty() ? first.signature : first.same_as;
     symptom.may_shrink = false;
-    if (shows(earlier, failure.bug.name)) {
+    if (shares_run) {
       const triage::ShrinkResult& shared = earlier.smallest.value();
-      symptom.text = std::ranges::find(shared.bugs, failure.bug.name, &verdict::Failure::signature)->text();
+      symptom.text = std::ranges::find(shared.bugs, failure.symptom(), &verdict::Failure::signature)->text();
       symptom.timeline = shared.timeline;
       symptom.scenario = shared.toml;
     }
-    tester.listener.joined(symptom, *tester.recorder.reproducer_of(earlier.key_of_reproducer()));
+    tester.listener.joined(symptom, first);
     return true;
   }
   return false;
@@ -148,7 +196,7 @@ void test_other_failure(Tester& tester, const triage::OtherFailure& other, const
   if (has_run)
     result->outcome.programs.value().waits.outlasted = {shrunk.waited.value(), shrunk.waited.value()};
   const auto is_old = [&](const verdict::Failure& bug) {
-    return !bug.is_new() || tester.confirmer.has_seen(bug);
+    return !bug.is_new() || tester.confirmer.has_seen(bug, *result);
   };
   std::erase_if(result->bugs, is_old);
   const auto only_warns = [&](const TestResult& each) {
@@ -156,7 +204,7 @@ void test_other_failure(Tester& tester, const triage::OtherFailure& other, const
   };
   if (only_warns(*result) && tester.recorder.has({record::CoverageItem::Category::warning, other.signature}))
     return;
-  std::optional<Confirmation> confirmed = tester.confirmer.confirm(test, *std::move(result));
+  std::optional<Confirmation> confirmed = tester.confirmer.confirm(test, *result);
   if (!confirmed || tester.runner.interrupted()) return;
   Confirmation& run = *confirmed;
   std::erase_if(run.result.bugs, is_old);
@@ -190,7 +238,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
                        {.max = work - kept_for_report,
                         .min_runs = work == 0 ? 0 : kMinCandidates,
                         .keeps_nodes = program.nodes.has_value(),
-                        .signature = failure.bug.name,
+                        .signature = failure.symptom(),
                         .patience = work == 0 ? test.quiet() : failure.waited.value_or(test.quiet()),
                         .undisturbed = [&listener] { return listener.undisturbed(); },
                         .hints = hints,
@@ -225,7 +273,7 @@ Counterexample* next_to_examine(Tester& tester) {
   if (!tester.plan.warning.empty() || tester.runner.interrupted()) return nullptr;
   for (Counterexample& failure : tester.trial.failures) {
     if (failure.is_new() && !failure.is_examined) return &failure;
-    if (failure.is_new() && !tester.plan.keeps_going) break;
+    if (failure.is_new() && tester.must_stop()) break;
   }
   return nullptr;
 }
@@ -235,16 +283,18 @@ bool examine_next_failure(Tester& tester) {
   Counterexample* const failure = next_to_examine(tester);
   if (failure == nullptr) return false;
   failure->can_shrink &= tester.trial.has_virtual_time;
+  find_mildest_kinds(tester, *failure);
   if (join_earlier_failure(tester, *failure)) return true;
   const runner::Stopwatch stopwatch;
-  examine(tester.runner, tester.program, *failure,
-          failure->further ? *failure->further : *tester.recorder.reproducer_of(failure->bug),
+  examine(tester.runner, tester.program, *failure, *tester.recorder.reproducer_of(failure->bug),
           tester.listener, kToExamine, tester.confirmer.hints_for(failure->finding));
   tester.work_of_shrinking += failure->notes.work;
-  if (failure->is_examined && !join_earlier_failure(tester, *failure)) {
-    if (failure->further)
-      tester.recorder.explain(failure->key_of_reproducer(), failure->test, *failure->further);
-    tester.listener.examined(*failure, *tester.recorder.reproducer_of(failure->key_of_reproducer()));
+  tester.is_of_no_use |= tester.work_of_shrinking >= kToExamineAll;
+  if (failure->is_examined) {
+    failure->mildest.reset();  // Its steps have changed.
+    find_mildest_kinds(tester, *failure);
+    if (!join_earlier_failure(tester, *failure))
+      tester.listener.examined(*failure, note_kinds(tester, *failure, needed_steps(*failure)));
   }
   tester.trial.spent[failure->test.name] += stopwatch.passed();
   const Counterexample shrunk = *failure;

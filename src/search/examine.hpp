@@ -7,8 +7,7 @@
 
 namespace hearsay::search {
 
-/// Returns the next new failure to examine, or null. Unless the search keeps going, only the first one
-/// counts.
+/// Returns the next new failure to examine, or null. Once the search must stop, only the first one counts.
 Counterexample* next_to_examine(Tester& tester);
 
 /// Examines that failure. Returns false if there is none.

@@ -1,28 +1,14 @@
 #include "search/one_bug.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "checks/finding_kinds.hpp"
 
 namespace hearsay::search {
 namespace {
 
-/// Each action is a kind of its own, and so is a restart at a new address or with an empty folder. An upgrade
-/// is a stop or a kill.
-std::string kind_of_step(const testgen::TestStep& step) {
-  if (step.effect == scenario::Effect::asks) return scenario::action_of(step);
-  const scenario::FaultTraits traits = step.traits();
-  if (traits.moves) return "new address";
-  if (!step.is_death() && traits.wipes) return "empty folder";
-  return !traits.gap ? step.kind : traits.grace ? "stop" : "kill";
-}
-
-std::set<std::string> kinds_of_step(const Counterexample& failure) {
-  std::set<std::string> kinds;
-  for (const testgen::TestStep& step : (failure.smallest ? failure.smallest->test : failure.test.test).steps)
-    if (step.effect != scenario::Effect::settles) kinds.insert(kind_of_step(step));
-  return kinds;
+checks::FaultKinds kinds_of_step(const Counterexample& failure) {
+  return checks::kinds_in((failure.smallest ? failure.smallest->test : failure.test.test).steps);
 }
 
 /// A run that is not fully shrunk may still have the steps of several bugs.
@@ -54,23 +40,20 @@ bool shows(const Counterexample& shrunk, const std::string& signature) {
 bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk) {
   if (!shrunk.names_a_symptom || !other.names_a_symptom || !other.is_new()) return false;
   if (may_shrink(shrunk) || may_shrink(other)) return false;
+  const bool needs_the_same = other.mildest && other.mildest == shrunk.mildest;
+  if (other.symptom() == shrunk.symptom()) return needs_the_same;
   if (other.run == shrunk.run && are_two_sides(other.finding, shrunk.finding)) return true;
   if (!shrunk.smallest) return false;
   const bool are_splits = is_split(other.finding) && is_split(shrunk.finding);
-  const bool has_same_steps = kinds_of_step(other) == kinds_of_step(shrunk);
+  const bool has_same_steps = needs_the_same || kinds_of_step(other) == kinds_of_step(shrunk);
   const bool is_candidate = other.test.name == kShrinking;
   if (are_splits && has_same_steps && (other.smallest || is_candidate) &&
-      (other.finding.kind.name == shrunk.finding.kind.name || shows(shrunk, other.bug.name)))
+      (other.finding.kind.name == shrunk.finding.kind.name || shows(shrunk, other.symptom())))
     return true;
-  if (other.smallest) return has_same_steps && shows(other, shrunk.bug.name) && shows(shrunk, other.bug.name);
-  return (other.run == shrunk.run || is_candidate) && shows(shrunk, other.bug.name) &&
-         !shrunk.notes.without_target.contains(other.bug.name);
-}
-
-bool has_evidence_for(const Counterexample& shrunk, const Counterexample& other) {
-  return (shrunk.bug == other.bug || shrunk.symptoms.contains(other.bug.name) ||
-          shows(shrunk, other.bug.name)) &&
-         std::ranges::includes(kinds_of_step(other), kinds_of_step(shrunk));
+  if (other.smallest)
+    return has_same_steps && shows(other, shrunk.symptom()) && shows(shrunk, other.symptom());
+  return (other.run == shrunk.run || is_candidate) && shows(shrunk, other.symptom()) &&
+         !shrunk.notes.without_target.contains(other.symptom());
 }
 
 }  // namespace hearsay::search

@@ -53,13 +53,20 @@ void Recorder::see(const record::CoverageItem& bug, const std::string& text, boo
 
 void Recorder::explain(const record::CoverageItem& bug, const Test& test, record::Reproducer reproducer) {
   const auto [each, is_first] = record_.examples.try_emplace(bug);
-  if (bug.of != record::CoverageItem::Category::evidence) reproducer.signature = bug.name;
+  reproducer.signature = bug.name;
   reproducer.test = test.name;
   reproducer.shard = shard_;
   reproducer.folder = each->second.folder;
   reproducer.repeat = each->second.repeat;
   each->second = std::move(reproducer);
   if (is_first) listener_.found(bug, test, each->second);
+}
+
+void Recorder::rename(const std::string& from, const std::string& to) {
+  record_.rename_failure(from, to);
+  bugs_.erase({record::CoverageItem::Category::failure, from});
+  bugs_.insert({record::CoverageItem::Category::failure, to});
+  record_.count_own_runs();
 }
 
 void Recorder::end_test(const std::string& name, record::TestRecord test) {

@@ -19,6 +19,7 @@ class Recorder {
 
   const record::ShardRecord& part() const { return part_; }
   bool has(const record::CoverageItem& bug) const { return bugs_.contains(bug); }
+  const std::set<record::CoverageItem>& bugs() const { return bugs_; }
   bool has_new_failure() const {
     return !bugs_.empty() && bugs_.begin()->of == record::CoverageItem::Category::failure;
   }
@@ -54,6 +55,9 @@ class Recorder {
 
   /// Gives a signature its example. If it had one, the place to look stays the same.
   void explain(const record::CoverageItem& bug, const Test& entry, record::Reproducer reproducer);
+
+  /// Gives a failure of earlier runs another signature.
+  void rename(const std::string& from, const std::string& to);
 
   // After an interruption, these two drop the run, unless it has shown a new failure.
   void end_test(const std::string& name, record::TestRecord test);

@@ -82,8 +82,12 @@ std::vector<Turn> Search::draw(std::size_t max) {
   std::vector<Turn> turns;
   is_held_ = false;
   if (max == 0 || !goes_on()) return turns;
-  for (std::uint64_t round = rounds_done_; turns.size() < max && round < max_rounds_; ++round)
-    if (Test test = row_of(round); is_affordable(test, round)) turns.push_back({std::move(test), round});
+  constexpr std::uint64_t kMaxSkipped = 1'000;  // All runs may have the faults of a failure.
+  const std::uint64_t end =
+      rounds_done_ + std::min<std::uint64_t>(max_rounds_ - rounds_done_, max + kMaxSkipped);
+  for (std::uint64_t round = rounds_done_; turns.size() < max && round < end; ++round)
+    if (Test test = row_of(round); is_affordable(test, round) && !tester_.leaves_out(test))
+      turns.push_back({std::move(test), round});
   if (turns.empty()) rounds_done_ = max_rounds_;
   return turns;
 }

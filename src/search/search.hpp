@@ -1,7 +1,6 @@
 #pragma once
 
-// The search of `hearsay try`: it draws runs and judges them, until its budget is spent or a new failure
-// comes.
+// The search of `hearsay try`: it draws runs and judges them, until its budget is spent.
 
 #include <atomic>
 #include <cstdint>

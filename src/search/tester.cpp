@@ -31,13 +31,30 @@ record::Reproducer::Urgency urgency_of(const metrics::Finding* finding, const Pr
   return expects_only_a_warning(program, finding->metric) ? Urgency::expected : Urgency::usual;
 }
 
-record::CoverageItem item_of(const verdict::Failure& bug) {
-  return {
-      bug.is_new() ? record::CoverageItem::Category::failure : record::CoverageItem::Category::known_failure,
-      bug.signature()};
+/// Says how the entry of a known failure could accept less. It is empty if it cannot.
+std::string advice_on_entry(const verdict::Failure& bug, const Test& test) {
+  const std::string own = bug.signature();
+  const std::string_view lead = ". Its entry may also accept other bugs";
+  const auto narrower = [&](const std::string& signature) {
+    return fmt::format("{}; a narrower one is: signature = {}", lead, scenario::toml_string(signature));
+  };
+  if (checks::without_kinds(bug.entry) != own && bug.entry != own)
+    return bug.finding.lacks_frame() ? "" : narrower(own);
+  if (bug.entry != own || !checks::names_only_a_symptom(bug.finding) || test.test.steps.empty() ||
+      bug.finding.needs_a_fault == false)
+    return "";
+  return test.is_fixed()
+             ? narrower(checks::with_kinds(own, checks::kinds_in(test.test.steps)))
+             : fmt::format("{}; without it, `try` names the kinds of fault that this one needs", lead);
 }
 
 }  // namespace
+
+bool Tester::leaves_out(const Test& test) const {
+  return std::ranges::any_of(left_out, [&](const checks::FaultKinds& needed) {
+    return std::ranges::includes(checks::kinds_in(test.test.steps), needed);
+  });
+}
 
 std::uint64_t Tester::budget_by_time(const Test& test) const {
   constexpr std::uint64_t kWorkToStart = 100'000;
@@ -86,7 +103,9 @@ void Tester::note_rare_lines(const Test& test, const TestResult& result) {
 Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Confirmation& run) const {
   const Test& test = run.test;
   Counterexample failure = {.test = test,
-                            .bug = item_of(bug),
+                            .bug = {bug.is_new() ? record::CoverageItem::Category::failure
+                                                 : record::CoverageItem::Category::known_failure,
+                                    confirmer.signature_of(bug, run.result)},
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
                             .work = run.result.found().work,
                             .outcome = triage::bare_copy_of(run.result.outcome),
@@ -117,11 +136,8 @@ void Tester::note_failure(Counterexample failure, record::Reproducer reproducer,
   reproducer.names_a_symptom = failure.names_a_symptom;
   const auto earlier = std::ranges::find(trial.failures, failure.bug, &Counterexample::bug);
   const bool is_first = earlier == trial.failures.end();
-  const bool is_further = !is_first && (!is_simpler(failure.test, earlier->test) || earlier->is_examined);
-  if (is_further && !(plan.keeps_going && failure.is_new() && failure.names_a_symptom &&
-                      failure.test.is_fixed() && trial.has_virtual_time))
-    return;
-
+  is_of_no_use |= failure.is_new() && (failure.test.test.steps.empty() || !trial.has_virtual_time);
+  if (!is_first && (!is_simpler(failure.test, earlier->test) || earlier->is_examined)) return;
   Test test = failure.test;
   if (failure.waited) {
     test.test.quiet = *failure.waited;
@@ -131,11 +147,6 @@ void Tester::note_failure(Counterexample failure, record::Reproducer reproducer,
   }
   reproducer.scenario = failure.original = toml_of(test, program);
   reproducer.may_shrink = failure.is_new() && failure.can_shrink && trial.has_virtual_time;
-  if (is_further) {
-    reproducer.signature = failure.bug.name;
-    failure.further = std::move(reproducer);
-    return trial.failures.push_back(std::move(failure));
-  }
   const record::Reproducer* const recorded = recorder.reproducer_of(failure.bug);
   failure.is_examined =
       recorded != nullptr &&
@@ -152,11 +163,12 @@ bool Tester::note_bugs(const Confirmation& run) {
   const Test& test = run.test;
   std::vector<verdict::Failure> bugs = run.result.bugs;
   std::erase_if(bugs, [&](const verdict::Failure& bug) {
-    return bug.may_mend() && bug.is_new() && !confirmer.has_seen(bug) && run.end != Confirmation::End::fails;
+    return bug.may_mend() && bug.is_new() && !confirmer.has_seen(bug, run.result) &&
+           run.end != Confirmation::End::fails;
   });
   ++runs_noted;
   const bool are_all_old =
-      std::ranges::all_of(bugs, [this](const auto& bug) { return confirmer.has_seen(bug); });
+      std::ranges::all_of(bugs, [&](const auto& bug) { return confirmer.has_seen(bug, run.result); });
   for (const verdict::Failure& bug : bugs) {
     Counterexample failure = counterexample_of(bug, run);
     record::Reproducer reproducer = {
@@ -165,17 +177,14 @@ bool Tester::note_bugs(const Confirmation& run) {
         .why_known = bug.is_new() ? "" : program.file.search.known.at(bug.entry)};
     reproducer.check = check_of(bug.finding);
     std::string brief = lead_of(test) + failure_in_brief(bug, run.result);
-    const bool is_first = !confirmer.has_seen(bug);
+    const bool is_first = !confirmer.has_seen(bug, run.result);
     if (is_first) {
       if (!program.from.empty() && trial.failures.empty()) {
         const std::string alone = "; " + how_each_does_alone(runner, program, test);
         reproducer.text += alone;
         brief += alone;
       }
-      if (!bug.is_new() && bug.entry != bug.signature() && !bug.finding.lacks_frame())
-        reproducer.text +=
-            fmt::format(". Its entry may also accept other bugs; a narrower one is: signature = {}",
-                        scenario::toml_string(bug.signature()));
+      if (!bug.is_new()) reproducer.text += advice_on_entry(bug, test);
       confirmer.remember(bug);
     }
     if (!bug.is_new()) recorder.facts().counts[{record::CoverageItem::Category::entry, bug.entry}] = 1;

@@ -32,16 +32,21 @@ struct Tester {
   std::optional<Duration> detection = {};  ///< The nodes have needed about so long to detect a kill.
   std::uint64_t work_of_shrinking = 0;
   std::uint64_t runs_noted = 0;
+  std::vector<checks::FaultKinds> left_out = {};  ///< No later run has all kinds of one of these.
+  bool is_of_no_use = false;  ///< Further runs would only fail alike, or take too long beside a failure.
 
   bool has_its_warning() const {
     return !plan.warning.empty() && recorder.has({record::CoverageItem::Category::warning, plan.warning});
   }
   bool must_stop() const {
-    return plan.warning.empty() ? !plan.keeps_going && recorder.has_new_failure() : has_its_warning();
+    return plan.warning.empty() ? !plan.keeps_going && is_of_no_use : has_its_warning();
   }
 
   /// Whether a run of this process is the reason to stop, and not one of an earlier start.
   bool has_stopped_here() { return must_stop() && (has_its_warning() || trial.first_new() != nullptr); }
+
+  /// Whether a test has the kinds of fault that a failure needs.
+  bool leaves_out(const Test& test) const;
 
   /// For programs that never rest. Only a storm takes ten times the work of the run without faults.
   std::uint64_t budget_by_time(const Test& test) const;

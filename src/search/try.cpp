@@ -17,6 +17,9 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
   LocalSearchState trial;
   runner::CountingRunner counting(runner, trial.effort);
   Tester tester = {counting, plan, listener, recorder, trial};
+  for (const record::CoverageItem& bug : recorder.bugs())  // of an earlier start
+    if (bug.of == record::CoverageItem::Category::failure && !checks::kinds_named_by(bug.name).empty())
+      tester.confirmer.remember_kinds(bug.name);
   take_turns(tester);
   listener.advanced(1);
   const bool is_out_of_time = runner.is_out_of_time() && !tester.must_stop();
@@ -27,7 +30,7 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
     recorder.leave_undecided(std::string(kSearch), std::string(record::kOutOfTime));
   while (examine_next_failure(tester)) {
   }
-  if (is_finished) recorder.finish(tester.must_stop());
+  if (is_finished) recorder.finish(tester.must_stop() || !tester.left_out.empty());
   return trial;
 }
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/shard.hpp"
+#include "checks/judging/fault_kinds.hpp"
 #include "runner/progress.hpp"
 #include "runner/runner.hpp"
 #include "search/suite/test.hpp"
@@ -28,7 +29,7 @@ struct TryPlan {
   bool is_by_clock = false;                  ///< The search goes on until the time of the runner is over.
   std::optional<std::uint64_t> rounds = {};  ///< the most runs of the search
 
-  bool keeps_going = false;  ///< after a failure
+  bool keeps_going = false;  ///< Otherwise, later runs lack the kinds of fault that a failure needs.
 
   /// The search makes only the runs of this shard. Without virtual time, it then throws CannotRun.
   std::optional<Shard> shard = {};
@@ -43,7 +44,7 @@ struct TryPlan {
 /// What it takes to examine the first run with a signature. The record has its example.
 struct Counterexample {
   Test test;  ///< as it ran, but without a budget, unless it has a flood that is too dear to shrink
-  record::CoverageItem bug = {};
+  record::CoverageItem bug = {};        ///< Once it is examined, a symptom also has its kinds of fault.
   bool names_a_symptom = false;         ///< so other bugs may have its signature
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
   std::uint64_t work = 0;               ///< of the run that failed
@@ -57,17 +58,13 @@ struct Counterexample {
   triage::ShrinkNotes notes = {};
   std::uint64_t work_left = 0;  ///< What shrinking has left of its budget for the report.
   metrics::Finding finding = {};
-  std::uint64_t run = 0;  ///< The failures of one run have the same number.
-  /// A fixed test has shown a signature that has an example already. This one is recorded only if it needs
-  /// other steps.
-  std::optional<record::Reproducer> further = {};
-  std::set<std::string> symptoms = {};  ///< The other signatures for which this failure stands.
-  bool is_joined = false;               ///< An earlier failure stands for this one.
+  std::uint64_t run = 0;                           ///< The failures of one run have the same number.
+  std::optional<checks::FaultKinds> mildest = {};  ///< See mildest_faults.hpp.
+  bool is_joined = false;                          ///< An earlier failure stands for this one.
 
-  record::CoverageItem key_of_reproducer() const {
-    return further
-               ? record::CoverageItem{record::CoverageItem::Category::evidence, bug.name + " / " + test.name}
-               : bug;
+  /// Returns the signature that a single run has.
+  std::string symptom() const {
+    return names_a_symptom ? std::string(checks::without_kinds(bug.name)) : bug.name;
   }
   bool is_new() const { return bug.of == record::CoverageItem::Category::failure; }
 };
@@ -93,6 +90,9 @@ class TryListener : public runner::Listener {
   /// A new failure has got its thresholds and its smallest run, as far as there are any.
   virtual void examined(const Counterexample& /*failure*/, record::Reproducer& /*example*/) {}
 
+  /// The signature of this example has got its kinds of fault.
+  virtual void renamed(record::Reproducer& /*example*/) {}
+
   /// A signature has turned out to be a further symptom of a failure that was examined.
   virtual void joined(record::Reproducer& /*symptom*/, const record::Reproducer& /*failure*/) {}
 
@@ -117,10 +117,10 @@ struct LocalSearchState {
   Counterexample* first_new();
 };
 
-/// Runs the program on each fixed row, and searches in between, until a new failure comes or the budget is
-/// spent. It adds each run to the record as a whole, or not at all. The record may have the part of this
-/// shard from an earlier start, and no other part. Throws what the run of a fixed row threw, and InputError
-/// if `only` names no test of this program.
+/// Runs the program on each fixed row, and searches in between, until the budget is spent, or a new failure
+/// needs no fault. It adds each run to the record as a whole, or not at all. The record may have the part of
+/// this shard from an earlier start, and no other part. Throws what the run of a fixed row threw, and
+/// InputError if `only` names no test of this program.
 LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record::SearchRecord& record,
                              TryListener& listener);
 

@@ -73,17 +73,19 @@ class Turns final : private runner::RunWatcher {
     while (search_ && search_->goes_on()) run_all(search_->draw(kAtATime));
   }
 
-  /// If the search keeps going, a failure is shrunk at once, unless shrinking has had more work than the
-  /// tests.
+  /// The smallest run of a failure decides its signature, or the runs after it. Any other failure waits while
+  /// shrinking has had more work than the tests.
   bool is_time_to_shrink() {
-    return tester_.plan.keeps_going && tester_.work_of_shrinking <= work_ &&
-           next_to_examine(tester_) != nullptr;
+    const Counterexample* const next = next_to_examine(tester_);
+    return next != nullptr &&
+           (!tester_.plan.keeps_going || next->names_a_symptom || tester_.work_of_shrinking <= work_);
   }
 
   void run_all(std::vector<Turn> turns) {
     turns_ = std::move(turns);
     for (;;) {
       while (is_time_to_shrink()) examine_next_failure(tester_);
+      std::erase_if(turns_, [this](const Turn& turn) { return tester_.leaves_out(turn.test); });
       if (turns_.empty() || tester_.has_stopped_here() || tester_.runner.interrupted()) return;
       const std::size_t taken = run_until_a_pause();
       turns_.erase(turns_.begin(), turns_.begin() + static_cast<std::ptrdiff_t>(taken));

@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "checks/judging/fault_kinds.hpp"
+#include "checks/judging/signature.hpp"
 #include "report/markdown.hpp"
 #include "scenario/written.hpp"
 #include "triage/bug_report.hpp"
@@ -24,7 +26,7 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
 }
 
 /// Returns the last section of a report. It has an entry for the signature, unless that is empty, and one for
-/// each other new bug of its run.
+/// each other new bug of its run. A symptom gets the same kinds of fault.
 std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run) {
   std::vector<std::string> entries;
   const auto add = [&](const std::string& each) {
@@ -34,7 +36,10 @@ std::string how_to_accept(const std::string& signature, const std::vector<verdic
   };
   if (!signature.empty()) add(signature);
   for (const verdict::Failure& other : of_run)
-    if (other.is_new()) add(other.signature());
+    if (other.is_new())
+      add(checks::with_kinds(other.signature(), checks::names_only_a_symptom(other.finding)
+                                                    ? checks::kinds_named_by(signature)
+                                                    : checks::FaultKinds()));
   if (entries.empty()) return "";
   return fmt::format(
       "\n## Accept this failure for now\n\nAdd {} to the description. `try` then reports the failure as "
@@ -71,7 +76,10 @@ std::string report_of_run(runner::Runner& runner, const report::Result& judged, 
                                  .command = judged.command,
                                  .program = context.describe_programs(bug->finding.node)};
   return report_on(result, *bug, examined, context.release) +
-         how_to_accept(bug->warns() ? "" : bug->signature(), verdict::bugs_of(scenario, run));
+         how_to_accept(bug->warns()                                                   ? ""
+                       : checks::is_signature(reproducer.signature, bug->signature()) ? reproducer.signature
+                                                                                      : bug->signature(),
+                       verdict::bugs_of(scenario, run));
 }
 
 }  // namespace hearsay::triage

@@ -9,12 +9,12 @@
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
+#include "checks/judging/fault_kinds.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
 #include "harness/questions.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
-#include "scenario/secrets.hpp"
 #include "triage/failure_timeline.hpp"
 #include "triage/target.hpp"
 
@@ -273,7 +273,7 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   const metrics::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
   if (outcome.interrupted || (runner.interrupted() && !plan.undisturbed)) return {};
   const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
-  if (!target || (!plan.signature.empty() && !scenario::is_masked_form(plan.signature, target->signature())))
+  if (!target || (!plan.signature.empty() && !checks::is_signature(plan.signature, target->signature())))
     return {};
   if (target->finding.needs_a_fault == false) {
     if (scenario.programs.server && !test.steps.empty())

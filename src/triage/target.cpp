@@ -3,9 +3,9 @@
 #include <ranges>
 
 #include "base/units.hpp"
+#include "checks/judging/fault_kinds.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/kinds.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::triage {
 namespace {
@@ -38,7 +38,7 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
   const std::vector<verdict::Failure> failures = verdict::failures_in(judgement, scenario, outcome);
   const std::vector<verdict::Failure> bugs = verdict::bugs_among(failures, scenario, outcome);
   for (const verdict::Failure& bug : bugs)
-    if (scenario::is_masked_form(signature, bug.signature())) return bug;
+    if (checks::is_signature(signature, bug.signature())) return bug;
   if (!bugs.empty() && bugs.front().is_mistake() && bugs.front().spec != nullptr) return bugs.front();
   std::vector<Expectation> candidates;
   for (const verdict::Failure& failure : failures) add_as_per_run_bounds(failure.expectation, candidates);

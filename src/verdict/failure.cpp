@@ -9,10 +9,10 @@
 #include <tuple>
 
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/fault_kinds.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
-#include "scenario/secrets.hpp"
 #include "verdict/during.hpp"
 
 namespace hearsay::verdict {
@@ -140,7 +140,7 @@ std::optional<Failure> failure_with(const std::string& signature, const scenario
   const std::vector<Failure> failures = failures_of(scenario, outcome);
   for (const std::vector<Failure>& all : {bugs_among(failures, scenario, outcome), failures})
     for (const Failure& each : all)
-      if (scenario::is_masked_form(signature, each.signature())) return each;
+      if (checks::is_signature(signature, each.signature())) return each;
   const metrics::Finding* const finding = outcome.programs && !signature.empty()
                                               ? checks::finding_with(signature, outcome.programs->findings)
                                               : nullptr;

@@ -260,15 +260,14 @@ Outcome with_two_bugs(const Scenario& scenario) {
   for (const char* kind : {"pause", "skew"})
     if (std::ranges::contains(scenario.faults, kind, &scenario::Fault::kind) &&
         outcome.programs->findings.empty())
-      add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash", ""}, .mark = kind});
+      add_finding(outcome, "crashes",
+                  {.text = "it crashed", .kind = {"crash", ""}, .mark = kind, .frame = ""});
   return outcome;
 }
 
 TEST_F(Try, KeepsGoingAndShrinksEachSignatureOnce) {
-  EXPECT_EQ(tried(with_two_bugs).failures.size(), 1U);
   plan_.keeps_going = true;
-  Searched trial = tried(with_two_bugs);
-  std::erase_if(trial.failures, [](const Counterexample& each) { return each.further && each.is_joined; });
+  const Searched trial = tried(with_two_bugs);
   EXPECT_EQ(trial.rounds(), 33U);
   ASSERT_EQ(trial.failures.size(), 2U);
   EXPECT_EQ(trial.failures[0].bug.name, "crash: pause");
@@ -293,6 +292,53 @@ ProgramUnderTest a_server() {
   return program_of(runner::load_text(
       "[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = 'put {version}' }\nread = { log = 'got (.+)' }",
       "it", {}));
+}
+
+/// A server that loses a write in each run with one of these kinds of fault.
+ScriptedRunner::Script losing_by(std::vector<std::string> kinds) {
+  return [kinds = std::move(kinds)](const Scenario& scenario) {
+    const auto is_cause = [&](const scenario::Fault& each) {
+      return std::ranges::contains(kinds, each.kind);
+    };
+    return outcome_with(scenario, std::ranges::any_of(scenario.faults, is_cause) ? 1 : 0);
+  };
+}
+
+/// Returns the kinds of fault of each different failure.
+std::vector<std::string> kinds_of_bugs(const Searched& trial) {
+  std::vector<std::string> all;
+  for (const record::Bug& bug : trial.summary.bugs)
+    if (bug.is_distinct())
+      all.push_back(bug.reproducer.signature.substr(checks::without_kinds(bug.reproducer.signature).size()));
+  return all;
+}
+
+TEST_F(Try, GoesOnWithoutTheFaultsOfAFailure_AndTellsThreeBugsWithOneSymptomApart) {
+  plan_ = {.program = a_server(), .rounds = 8};
+  const Searched trial = tried(losing_by({"power-off", "pause", "duplicate"}));
+  EXPECT_THAT(kinds_of_bugs(trial), ElementsAre(" (with power-off)", " (with pause)", " (with duplicate)"));
+  for (const record::Bug& bug : trial.summary.bugs) EXPECT_EQ(bug.runs, 1U) << bug.reproducer.signature;
+  EXPECT_TRUE(trial.summary.has_stopped);
+}
+
+TEST_F(Try, ALossAfterAnyOutageIsOneBug) {
+  plan_ = {.program = a_server(), .rounds = 0};
+  for (const bool keeps_going : {false, true}) {
+    plan_.keeps_going = keeps_going;
+    EXPECT_THAT(kinds_of_bugs(tried(losing_by({"partition", "drop", "kill", "stop", "power-off", "pause"}))),
+                ElementsAre(" (with partition)"));
+  }
+}
+
+TEST_F(Try, AnEntryWithKindsAcceptsNoOtherBug_AndOneWithoutGetsItsNewSignature) {
+  plan_ = {.program = a_server(), .rounds = 0};
+  const std::string named = tried(losing_by({"pause"})).first_new()->bug.name;
+  plan_.program.file.search.known = {{named, "reported"}};
+  EXPECT_EQ(tried(losing_by({"pause"})).summary.verdict, verdict::Verdict::pass);
+  EXPECT_THAT(kinds_of_bugs(tried(losing_by({"pause", "duplicate"}))), ElementsAre(" (with duplicate)"));
+  plan_.program.file.search.known = {{std::string(checks::without_kinds(named)), "reported"}};
+  tried(losing_by({"pause"}));
+  EXPECT_THAT(lines_, Contains(HasSubstr("a narrower one is: signature = \"" + named + '"')));
 }
 
 TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {

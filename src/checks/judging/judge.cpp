@@ -7,6 +7,7 @@
 
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/excusing.hpp"
+#include "checks/judging/fault_kinds.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
@@ -22,7 +23,7 @@ void apply_bounds(const std::vector<JudgedFinding*>& judged_findings, const scen
   metrics::FindingCount all;
   metrics::FindingCount unknown;
   for (JudgedFinding* judged_finding : judged_findings) {
-    judged_finding->entry = entry_for(judged_finding->finding, scenario.search);
+    judged_finding->entry = entry_for(judged_finding->finding, scenario.search, scenario.faults);
     all.add(judged_finding->finding);
     if (judged_finding->entry.empty()) unknown.add(judged_finding->finding);
   }
@@ -135,11 +136,16 @@ std::vector<Finding> mistakes_in(const metrics::ProgramResult& found) {
   return judge(scenario::Scenario(), found.findings).failures();
 }
 
-std::string entry_for(const Finding& finding, const scenario::SearchConfig& search) {
+std::string entry_for(const Finding& finding, const scenario::SearchConfig& search,
+                      std::span<const scenario::Fault> faults) {
   if (search.known.empty()) return "";
   if (std::string own = signature_of(finding); search.known.contains(own)) return own;
   for (const auto& [signature, why] : search.known)
-    if (has_signature(finding, signature) || finding.accepted_by.contains(signature)) return signature;
+    if (finding.accepted_by.contains(signature) ||
+        (has_signature(finding, signature) &&
+         (!names_only_a_symptom(finding) ||
+          std::ranges::includes(kinds_in(faults), kinds_named_by(signature)))))
+      return signature;
   return "";
 }
 

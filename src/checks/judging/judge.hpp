@@ -63,6 +63,8 @@ JudgedFindings judge(const scenario::Scenario& scenario, const metrics::Outcome&
 std::vector<metrics::Finding> mistakes_in(const metrics::ProgramResult& found);
 
 /// The signature of the entry of [[known]] that accepts a finding; empty: none does.
-std::string entry_for(const metrics::Finding& finding, const scenario::SearchConfig& search);
+/// An entry that names kinds of fault needs all of them among the `faults` of the run.
+std::string entry_for(const metrics::Finding& finding, const scenario::SearchConfig& search,
+                      std::span<const scenario::Fault> faults = {});
 
 }  // namespace hearsay::checks

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/fault_kinds.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -30,15 +30,14 @@ bool is_same_event(const metrics::Finding& one, const metrics::Finding& other) {
 
 bool has_signature(const metrics::Finding& finding, std::string_view signature) {
   const std::string own = signature_of(finding);
-  return scenario::is_masked_form(signature, own) ||
+  return is_signature(signature, own) ||
          (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
 }
 
 const metrics::Finding* finding_with(std::string_view signature, std::span<const metrics::Finding> findings,
                                      std::optional<std::size_t> run) {
   for (const metrics::Finding& each : findings)
-    if (run.value_or(each.run) == each.run && scenario::is_masked_form(signature, signature_of(each)))
-      return &each;
+    if (run.value_or(each.run) == each.run && is_signature(signature, signature_of(each))) return &each;
   return nullptr;
 }
 

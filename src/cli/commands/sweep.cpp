@@ -126,7 +126,7 @@ store::StoredRow masked_row(const scenario::Scenario& scenario, store::StoredRow
   const scenario::SecretMask mask = noted_secrets();
   metrics::ProgramResult& programs = *row.outcome.programs;
   for (metrics::Finding& finding : programs.findings) {
-    if (std::string entry = checks::entry_for(finding, scenario.search); !entry.empty())
+    if (std::string entry = checks::entry_for(finding, scenario.search, scenario.faults); !entry.empty())
       finding.accepted_by = {std::move(entry)};
     finding.text = mask.text(finding.text);
     finding.kind.should = mask.text(finding.kind.should);

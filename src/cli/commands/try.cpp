@@ -188,7 +188,7 @@ void add_try(CLI::App& app, int& exit_code) {
       ->transform(search::test_spelled)
       ->allow_extra_args(false);
   command.add_flag("--keep-going", options->keeps_going,
-                   "Search on after a failure; shrink each signature, and keep a folder for it");
+                   "After a failure, keep the kinds of fault that it needs, so that every test runs");
   command
       .add_option(
           "--warning", options->warning,

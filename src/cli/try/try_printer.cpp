@@ -10,6 +10,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/judging/fault_kinds.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
@@ -76,9 +77,7 @@ void TryPrinter::found(const record::CoverageItem& bug, const search::Test& test
   else
     reproducer.repeat =
         saves_a_part() ? command_to_run(scenario_in(options_.store, bug.name)) : command_to_repeat(test);
-  if ((bug.of == record::CoverageItem::Category::failure ||
-       bug.of == record::CoverageItem::Category::evidence) &&
-      options_.keeps_failure)
+  if (bug.of == record::CoverageItem::Category::failure && options_.keeps_failure)
     heartbeat_.between([&] { outputs_.keep_scenario(reproducer, record_.examples); });
 }
 
@@ -96,15 +95,18 @@ void TryPrinter::print_new(const std::vector<record::TestSummary>& lines) {
     // The counts tell of the tests that a failure has cut off.
     if (line.end == record::TestSummary::End::not_run && part_.has_stopped && !outputs_.style().has_details)
       continue;
-    if (const std::tuple key(line.test, line.signature, line.end); ++all[key] > printed_[key]) {
+    if (const std::tuple key(line.test, std::string(checks::without_kinds(line.signature)), line.end);
+        ++all[key] > printed_[key]) {
       ++printed_[key];
       fresh.push_back(line);
     }
   }
   // The summary of a search that goes on may be hours away, so its failures get their signatures at once.
   if (!fresh.empty())
-    heartbeat_.between(
-        [&] { outputs_.say(report::text_of_lines(fresh, outputs_.style(), options_.keeps_going)); });
+    heartbeat_.between([&] {
+      outputs_.say((std::exchange(has_told_story_, false) ? "\n" : "") +
+                   report::text_of_lines(fresh, outputs_.style(), options_.keeps_going));
+    });
 }
 
 void TryPrinter::progress(const std::string& line) { heartbeat_.progress(line); }
@@ -232,7 +234,12 @@ void TryPrinter::examined(const search::Counterexample& failure, record::Reprodu
         story);
   else
     outputs_.say(story);
-  if (options_.keeps_going) outputs_.say("\n");
+  has_told_story_ = true;
+}
+
+void TryPrinter::renamed(record::Reproducer& reproducer) {
+  if (saves_a_part() && reproducer.folder.empty())
+    reproducer.repeat = command_to_run(scenario_in(options_.store, reproducer.signature));
 }
 
 void TryPrinter::joined(record::Reproducer& symptom, const record::Reproducer& failure) {

@@ -44,6 +44,7 @@ class TryPrinter final : public search::TryListener {
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
   runner::Run playing(const runner::Run& world) override;
+  void renamed(record::Reproducer& reproducer) override;
   void joined(record::Reproducer& symptom, const record::Reproducer& failure) override;
 
   bool saves_a_part() const { return options_.shards.shard && options_.warning.empty(); }
@@ -67,6 +68,7 @@ class TryPrinter final : public search::TryListener {
   double share_done_ = 0;
   Heartbeat& heartbeat_ = heartbeat();
   metrics::SearchEffort effort_of_reports_;
+  bool has_told_story_ = false;  // No line of a test has come since.
   triage::RecordedRun played_;
 };
 

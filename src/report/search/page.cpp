@@ -75,8 +75,8 @@ class PageOfHistory {
   std::string outlook() const {
     constexpr std::uint64_t kManyRuns = 1'000;
     if (last_.has_stopped)
-      return "<b>Fix the failure, or accept it under [[known]].</b> The search stopped there. With "
-             "<code>--keep-going</code> it looks for other failures.";
+      return "<b>Fix the failure, or accept it under [[known]].</b> The search has left out the faults of "
+             "that failure. With <code>--keep-going</code> it keeps them.";
     const std::uint64_t newest =
         trends_.empty() ? 0 : std::ranges::max(trends_, {}, &record::Trend::first_run).first_run;
     const std::uint64_t since = history_.runs_without_news;
@@ -190,7 +190,7 @@ class PageOfHistory {
         fmt::format("<h2>Tested</h2>\n<div class=\"tested\">\n{}{}</div>\n",
                     counts("injected faults", Category::fault), counts("actions", Category::action));
     if (last_.has_stopped)
-      return html + fmt::format("<p class=\"quiet\">The failure ended the search, so it skipped {}.</p>\n",
+      return html + fmt::format("<p class=\"quiet\">After a failure, the search skipped {}.</p>\n",
                                 format_count(last_.tests.skipped, "test"));
     std::string open;
     for (const Note& note : conclusion_.notes)

@@ -139,9 +139,10 @@ std::string counts_of_tests(const record::Summary& summary) {
     if (count > 0) parts.push_back(fmt::format("{} {}", count, word));
   const bool has_rest = summary.has_stopped &&
                         std::ranges::contains(summary.lines, LineEnd::not_run, &record::TestSummary::end);
-  return parts.empty() ? ""
-                       : fmt::format("Tests: {}.{}\n", fmt::join(parts, ", "),
-                                     has_rest ? " --keep-going goes on after a failure." : "");
+  return parts.empty()
+             ? ""
+             : fmt::format("Tests: {}.{}\n", fmt::join(parts, ", "),
+                           has_rest ? " --keep-going also runs those that a failure has left out." : "");
 }
 
 std::string text_of_line(const record::TestSummary& line, const TextStyle& style) {

@@ -143,6 +143,20 @@ RunCounts SearchRecord::total() const {
   return all;
 }
 
+void SearchRecord::rename_failure(const std::string& from, const std::string& to) {
+  const CoverageItem before = {CoverageItem::Category::failure, from};
+  const CoverageItem after = {CoverageItem::Category::failure, to};
+  const auto rename_in = [&](RunCounts& counts) {
+    if (auto found = counts.bugs.extract(before)) add(counts, {.bugs = {{after, std::move(found.mapped())}}});
+  };
+  for (auto& [name, test] : tests) rename_in(test.counts);
+  for (auto& [shard, part] : parts) rename_in(part.generated);
+  if (auto example = examples.extract(before)) {
+    example.mapped().signature = to;
+    examples.try_emplace(after, std::move(example.mapped()));
+  }
+}
+
 void SearchRecord::count_own_runs() {
   const RunCounts all = total();
   ShardRecord& part = parts.begin()->second;

@@ -54,9 +54,9 @@ struct CoverageItem {
     assertion,  ///< It is an assertion that should hold in some run.
     survived,   ///< It is a kind of fault that hit in a run without a new failure.
     pair,       ///< The name is the number of a pair of steps.
-    evidence,  ///< A further example of a signature, with other kinds of step. The name has the signature and
-               ///< the test.
-    caveat,    ///< The name is a sentence that stands beside the verdict.
+    evidence,   ///< Only parts of 0.13 and earlier have this: a further example of a signature, with other
+                ///< kinds of step.
+    caveat,     ///< The name is a sentence that stands beside the verdict.
   };
 
   Category of = Category::failure;
@@ -167,7 +167,7 @@ struct Reproducer {
 /// What one shard has done besides the fixed tests.
 struct ShardRecord {
   bool is_finished = false;
-  bool has_stopped = false;  ///< It ended at its first failure.
+  bool has_stopped = false;  ///< It has left out runs because of a failure.
   std::uint64_t rounds = 0;  ///< It has drawn this many runs. The next start goes on after them.
   std::uint64_t work = 0;    ///< Those runs have used this much of its budget.
   Duration spent = 0;        ///< It is the time by the wall clock, or 0 if that is not known.
@@ -221,6 +221,9 @@ struct SearchRecord {
 
   /// Returns the run in which a bug first showed, among those of all shards. The counts are those above.
   std::uint64_t first_run(const CoverageItem& bug, const RunCounts& generated, const RunCounts& total) const;
+
+  /// Gives a failure another signature. If the record has that, too, it keeps the example of that one.
+  void rename_failure(const std::string& from, const std::string& to);
 
   /// Sets `all_runs` and `found` of the only part.
   void count_own_runs();

@@ -113,7 +113,7 @@ class Conclusions {
       if (std::ranges::none_of(generated_.bugs,
                                [](const auto& each) { return each.first.of == Category::failure; }))
         add_line({TestSummary::End::not_run, test,
-                  "a failure ended the search after " + format_count(generated_.runs, "run")});
+                  format_count(generated_.runs, "run") + " showed no further failure"});
     } else if (generated_.passed > 0) {
       add_line({TestSummary::End::passed, test,
                 runs + (reach ? text_of_reach(*reach) : " passed") +
@@ -137,7 +137,7 @@ class Conclusions {
   void list_open_tests() {
     const bool has_judged_nothing = summary_.first_new() == nullptr &&
                                     (total_.passed == 0 || counts_of(total_.counts, Category::fault).empty());
-    const char* const why = count_parts(&ShardRecord::has_stopped) > 0 ? "not run: a failure ended the search"
+    const char* const why = count_parts(&ShardRecord::has_stopped) > 0 ? "not run, because of a failure"
                             : is_finished() ? "not run: the search left it out"
                                             : "not run: the search is not finished";
     std::multimap<std::uint64_t, std::string> by_place;
