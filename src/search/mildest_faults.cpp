@@ -5,26 +5,29 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
-#include "checks/judging/same_failure.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::search {
 namespace {
 
-/// Gives each step that takes nodes away for a while another kind. `keys` has a place for these nodes.
-/// Returns whether that has changed the kinds of the test.
-bool replace_outages(testgen::TestCase& test, const std::string& kind, fmt::format_string<std::string> keys,
-                     bool takes_pauses) {
-  const checks::FaultKinds before = checks::kinds_in(test.steps);
-  for (testgen::TestStep& step : test.steps) {
-    const scenario::Table table = step.table();
-    if ((step.effect == scenario::Effect::stops ||
-         (takes_pauses && step.effect == scenario::Effect::pauses)) &&
-        step.length() && table.find("nodes") != nullptr)
-      step = testgen::step_of(step.name, kind, fmt::format(keys, scenario::toml_value(table["nodes"])),
-                              step.at(), step.length());
-  }
-  return checks::kinds_in(test.steps) != before;
+enum class Milder : std::uint8_t { partition, kill };
+
+/// Returns the step that takes the same nodes away for the same time. A partition stands for no death, and a
+/// kill for no pause.
+testgen::TestStep milder_step(const testgen::TestStep& step, Milder milder) {
+  const scenario::Table table = step.table();
+  if (table.find("nodes") == nullptr) return step;
+  const std::string nodes = scenario::toml_value(table["nodes"]);
+  const std::optional<Duration> length = step.traits().gap ? step.length().value_or(kSecond) : step.length();
+  const bool ends_nodes = step.effect == scenario::Effect::stops;
+  if (milder == Milder::partition && length && (ends_nodes || step.effect == scenario::Effect::pauses))
+    return testgen::step_of(step.name, "partition", fmt::format("between = [{}, \"*\"]", nodes), step.at(),
+                            length);
+  if (milder == Milder::kill && ends_nodes)
+    return testgen::step_of(step.name, "kill",
+                            fmt::format("nodes = {}\n{}", nodes, length ? "state = \"keep\"" : ""), step.at(),
+                            length);
+  return step;
 }
 
 bool shows_symptom(Tester& tester, Test test, const std::string& symptom) {
@@ -36,19 +39,15 @@ bool shows_symptom(Tester& tester, Test test, const std::string& symptom) {
 }  // namespace
 
 checks::FaultKinds mildest_kinds(Tester& tester, Test test, const std::string& symptom) {
-  const auto try_with = [&](const std::string& kind, fmt::format_string<std::string> keys,
-                            bool takes_pauses) {
-    try {
-      Test milder = test;
-      if (!replace_outages(milder.test, kind, keys, takes_pauses) || !shows_symptom(tester, milder, symptom))
-        return false;
-      test = std::move(milder);
-      return true;
+  for (const Milder milder : {Milder::partition, Milder::kill}) try {
+      Test other = test;
+      for (testgen::TestStep& step : other.test.steps) step = milder_step(step, milder);
+      if (checks::kinds_in(other.test.steps) != checks::kinds_in(test.test.steps) &&
+          shows_symptom(tester, other, symptom))
+        test = std::move(other);
     } catch (const InputError&) {
-      return false;  // The other kind cannot aim at those nodes.
+      continue;  // That kind cannot aim at those nodes.
     }
-  };
-  if (!try_with("partition", "between = [{}, \"*\"]", true)) try_with("kill", "nodes = {}", false);
   checks::FaultKinds kinds;
   for (const testgen::TestStep& step : test.test.steps)
     if (step.may_drop())

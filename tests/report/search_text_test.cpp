@@ -47,9 +47,11 @@ class TextOfASearch : public ::testing::Test {
 };
 
 TEST_F(TextOfASearch, CountsEachTestOnceAndEndsWithTheVerdict) {
-  EXPECT_THAT(terminal(), ::testing::EndsWith(
-                              "Tests: 1 failed, 1 warned, 1 skipped. --keep-going goes on after a failure.\n"
-                              "1 failure was found in 2 runs.\nVerdict: fail\n"));
+  EXPECT_THAT(
+      terminal(),
+      ::testing::EndsWith(
+          "Tests: 1 failed, 1 warned, 1 skipped. --keep-going also runs those that a failure has left out.\n"
+          "1 failure was found in 2 runs.\nVerdict: fail\n"));
 }
 
 TEST_F(TextOfASearch, ThatGoesOnNamesTheSignatureBelowEachFailure) {

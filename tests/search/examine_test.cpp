@@ -36,7 +36,8 @@ class AfterAFailure : public Searching {
                  .kind = {kind, ""},
                  .node = 1,
                  .scope = {{metrics::Symptom::crash}},
-                 .mark = mark});
+                 .mark = mark,
+                 .frame = ""});
   }
 
   /// A partition crashes a node. So does a cluster of two, which only the minimizer tries.
@@ -61,12 +62,12 @@ class AfterAFailure : public Searching {
   std::vector<double> shares_;
 };
 
-TEST_F(AfterAFailure, NoOtherTestRuns) {
+TEST_F(AfterAFailure, NoOtherTestHasItsFaults) {
   const Searched searched = tried(
       [](const Scenario& scenario) { return outcome_with(scenario, has(scenario, "partition") ? 1 : 0); });
-  const auto failed = std::ranges::find(started_, "partition", &Scenario::name);
-  EXPECT_TRUE(
-      std::all_of(failed, started_.end(), [](const Scenario& each) { return each.name == "partition"; }));
+  for (const Scenario& each : started_)
+    EXPECT_TRUE(each.name == "partition" || !has(each, "partition")) << each.name;
+  EXPECT_TRUE(std::ranges::contains(started_, "loss", &Scenario::name));
   EXPECT_THAT(searched.example().timeline, ::testing::Not(::testing::IsEmpty()));
   EXPECT_FALSE(searched.example().may_shrink);
   EXPECT_THAT(shares_, ::testing::Contains(::testing::Gt(0.5)));
@@ -115,7 +116,6 @@ TEST_F(AfterAFailure, ShrinkingSaysThatItsBudgetRanOut) {
 TEST_F(AfterAFailure, AnotherOneThatTheMinimizerMeetsIsReported) {
   const Searched plain = tried(with_a_hidden_crash);
   EXPECT_THAT(failures_in(plain), ::testing::ElementsAre("crash: split", "crash: pair"));
-  EXPECT_TRUE(plain.example(1).may_shrink);
   plan_.keeps_going = true;
   const Searched all = tried(with_a_hidden_crash);
   EXPECT_EQ(all.example(1).test, kShrinking);
@@ -221,9 +221,9 @@ TEST_F(OneBug, HasBothSidesOfItsSplit) {
     return outcome;
   });
   EXPECT_EQ(leaders_in(searched),
-            (std::map<std::string, std::string>{{"never-merges: left", ""},
-                                                {"never-merges: right", "never-merges: left"}}));
-  EXPECT_TRUE(searched.summary.first_new()->more_evidence.empty());
+            (std::map<std::string, std::string>{
+                {"never-merges: left (with partition)", ""},
+                {"never-merges: right (with partition)", "never-merges: left (with partition)"}}));
 }
 
 TEST_F(OneBug, HasASymptomThatShrinksToTheSameRun_ButNoneThatNeedsLess) {
@@ -240,15 +240,16 @@ TEST_F(OneBug, HasASymptomThatShrinksToTheSameRun_ButNoneThatNeedsLess) {
   }
 }
 
-TEST_F(OneBug, IsNotAssumedIfOtherStepsGiveTheSameSymptom) {
+TEST_F(OneBug, HasAPauseThatAPartitionCanReplace) {
   const Searched searched = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     if (has(scenario, "partition") || has(scenario, "pause")) add_split(outcome, 0, 1, "left");
     return outcome;
   });
-  EXPECT_EQ(leaders_in(searched).size(), 1U);
-  ASSERT_EQ(searched.summary.first_new()->more_evidence.size(), 1U);
-  EXPECT_EQ(searched.summary.first_new()->more_evidence.front().test, "frozen node");
+  EXPECT_EQ(leaders_in(searched),
+            (std::map<std::string, std::string>{
+                {"never-merges: left (with partition)", ""},
+                {"never-merges: left (with pause)", "never-merges: left (with partition)"}}));
 }
 
 TEST_F(OneBug, HasOneBudget_EvenIfTheMinimizerMustBeginAgain) {

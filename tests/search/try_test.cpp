@@ -298,7 +298,8 @@ ProgramUnderTest a_server() {
 ScriptedRunner::Script losing_by(std::vector<std::string> kinds) {
   return [kinds = std::move(kinds)](const Scenario& scenario) {
     const auto is_cause = [&](const scenario::Fault& each) {
-      return std::ranges::contains(kinds, each.kind);
+      return std::ranges::contains(kinds, each.kind) &&
+             (each.effect != scenario::Effect::stops || each.traits().downtime || each.traits().gap);
     };
     return outcome_with(scenario, std::ranges::any_of(scenario.faults, is_cause) ? 1 : 0);
   };
