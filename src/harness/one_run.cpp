@@ -27,8 +27,7 @@ class OneStart : private Phases {
     metrics::ProgramResult& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(limits_.name, {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
     answers_.report(found);
-    if (!made.why_blind.empty())
-      made.why_blind = with_complaint(world_.transport().explained(made.why_blind));
+    if (!made.why_blind.empty()) made.why_blind = with_complaint(made.why_blind);
     if (!is_answer() && (!checks::mistakes_in(found).empty() || !found.description_error.empty() ||
                          has_lost_versions(made.outcome)))
       made.later_date = world_.transport().later_date();

@@ -37,6 +37,7 @@ OneRun Phases::run_all() {
               &Phases::look_for_own_numbers});
   const bool is_whole = goes_on();
   std::string why_blind = is_whole ? world_.client().why_blind() : "";
+  if (!why_blind.empty()) why_blind = world_.transport().explained(why_blind);  // while the nodes still run
 
   metrics::Outcome outcome = world_.conclude(interrupted_, is_whole, std::min(fault_free_since_, now()));
   const metrics::ProgramResult& found = world_.found();

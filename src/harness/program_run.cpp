@@ -16,7 +16,7 @@
 #include "gossip/engine/finish.hpp"
 #include "harness/checker.hpp"
 #include "harness/learnings.hpp"
-#include "harness/stuck_reads.hpp"
+#include "harness/stale_links.hpp"
 #include "harness/time_modes.hpp"
 #include "metrics/loss.hpp"
 #include "scenario/secrets.hpp"
@@ -369,11 +369,11 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken
   checks::note_blackout(scenario_, found_);
   count_writes(outcome);
   if (!checks::mistakes_in(found_).empty()) {
-    const StuckReads stuck = scenario_.programs.server ? stuck_reads_in(cluster_) : StuckReads();
+    const auto links = scenario_.programs.server ? stale_links_in(cluster_) : std::vector<StaleLink>();
     if (why_broken_off.empty() || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
     checks::name_deadlocks(scenario_, silent_, found_);
-    name_stuck_reads(stuck, found_.findings);
+    name_stale_links(links, found_.findings);
     complaints_.add_to(found_.findings);
   }
   checks_.count();

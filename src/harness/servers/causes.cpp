@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "harness/servers/certificates.hpp"
+#include "harness/stale_links.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::harness {
@@ -167,6 +168,14 @@ std::string FailureCauses::foreign_address() const {
   return "";
 }
 
+std::string FailureCauses::refused_connection() const {
+  for (const StaleLink& link : stale_links_in(cluster_))
+    if (link.kind == StaleLink::Kind::given_up || link.kind == StaleLink::Kind::refused)
+      return fmt::format(R"({}. If node {} must be up first, name its group in "after" of node {})",
+                         link.text, link.peer, link.node);
+  return "";
+}
+
 /// A certificate that a node has made itself begins within the run. One in a keystore or an image shows only
 /// in the log.
 std::optional<std::int64_t> FailureCauses::later_date() const {
@@ -193,7 +202,7 @@ std::string FailureCauses::explained(const std::string& error, bool have_talked,
   for (const std::string& cause :
        {have_talked ? "" : lacking(), wrong_date(error), unshared_file(have_talked), foreign_address(),
         other_localhost(has_any_packet), address_of_host().empty() ? missing_name() : address_of_host(),
-        no_private_address(error), busy_mount(error)})
+        no_private_address(error), busy_mount(error), refused_connection()})
     if (!cause.empty()) text += cause + ".\n";
   text = text.empty() ? error : text + "That may be why " + error;
   return have_talked && !lacking().empty() ? fmt::format("{}\nThis may be unrelated: {}.", text, lacking())

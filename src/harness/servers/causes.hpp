@@ -44,6 +44,7 @@ class FailureCauses {
   std::string busy_mount(const std::string& error) const;
   std::string address_of_host() const;
   std::string foreign_address() const;
+  std::string refused_connection() const;
   std::string wrong_date(const std::string& error) const;
 
   const scenario::Server& server_;

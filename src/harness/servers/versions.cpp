@@ -11,6 +11,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
+#include "harness/stale_links.hpp"
 
 namespace hearsay::harness {
 
@@ -305,6 +306,9 @@ std::string Versions::why_nothing() const {
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return "";
+  // FailureCauses names that link. No pattern can find a write that has never arrived.
+  if (std::ranges::contains(stale_links_in(cluster_), StaleLink::Kind::given_up, &StaleLink::kind))
+    return "no read showed any write";
   return "nothing was delivered, or no read showed any write: " +
          watcher_.why_nothing(own_ ? "a name that \"write\" has found" : "a value that was written") +
          "\nIf nodes accept gossip only some time after their start, run.age makes clients wait";

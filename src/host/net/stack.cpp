@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <cerrno>
+
 #include "host/net/connection.hpp"
 
 namespace hearsay::host::net {
@@ -76,13 +78,17 @@ bool Stack::has_unread_input() const {
   });
 }
 
-std::vector<Stack::Reader> Stack::waiting_readers() const {
-  std::vector<Reader> all;
-  for (const auto& [ends, each] : connections_)
-    if (each->waits_since != kNever && each->socket != nullptr && !each->is_of_client && !each->is_over() &&
-        !each->tcp.peer_has_finished() && each->tcp.unread().empty())
-      all.push_back({ends.first, ends.second, each->waits_since,
-                     each->has_sent_last && !had_listener_.contains(ends.first.port)});
+std::vector<Stack::Held> Stack::held_connections() const {
+  std::vector<Held> all;
+  for (const auto& [ends, each] : connections_) {
+    if (each->socket == nullptr || each->is_of_client || each->tcp.state() != Tcp::State::open ||
+        each->tcp.peer_has_finished())
+      continue;
+    const bool has_dialled = !had_listener_.contains(ends.first.port);
+    const bool has_asked = has_dialled && each->has_sent_last && each->tcp.unread().empty();
+    all.push_back(
+        {ends.first, ends.second, each->tcp.heard(), has_dialled, has_asked ? each->waits_since : kNever});
+  }
   return all;
 }
 
@@ -247,6 +253,9 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
     Duration& kept = round_trips_[ends.second.with_port(0)];
     kept = std::max(tcp.round_trip(), kept - (kept - tcp.round_trip()) / 8);
   }
+  if (has_changed && tcp.error() == ECONNREFUSED && !connection->is_of_client && !is_own(ends.second) &&
+      refusals_.size() < kMaxSockets)
+    refusals_[ends.second] = {now_};
   if (connection->socket != nullptr)
     connection->socket->wake(has_changed || before.unread < tcp.unread().size(),
                              has_changed || (!before.is_writable && connection->is_writable()));
@@ -295,7 +304,17 @@ void Stack::send(Packet packet) {
   if (!is_on_) return;
   if (!leaves(packet)) return looping_.push_back(std::move(packet));
   if (packet.protocol == Protocol::udp) leaving_bytes_ += packet.bytes.size();
+  note_contact(packet);
   leaving_.push_back(std::move(packet));
+}
+
+/// A refusal is over once a program dials that address again.
+void Stack::note_contact(const Packet& packet) {
+  if (refusals_.empty() || packet.is_of_client || packet.rst || packet.is_refusal) return;
+  if (packet.syn) refusals_.erase(packet.to);
+  for (auto each = refusals_.lower_bound(packet.to.with_port(0));
+       each != refusals_.end() && each->first.ip == packet.to.ip; ++each)
+    each->second.has_sent_since = true;
 }
 
 /// No switch is between the machines, so each of them gets the packet.

@@ -95,17 +95,33 @@ class Stack {
   /// An address at which a client on this machine reaches the TCP listener of a port; nothing: none listens.
   std::optional<Address> listener_at(std::uint16_t port) const;
 
+  /// Whether a connection from another machine to this address would find a listener.
+  bool accepts_at(const Address& address) const {
+    return is_on_ && !directory_.is_old(address) && find(Protocol::tcp, address, {}) != nullptr;
+  }
+
   /// Whether a connection or a datagram waits for a program to take it.
   bool has_unread_input() const;
 
-  /// An open connection from which a program wants to read.
-  struct Reader {
+  /// A connection that a program holds, and whose end it has not been told.
+  struct Held {
     Address local;
     Address remote;
-    Tick since;
-    bool awaits_answer;  ///< The program has opened it, and has sent last.
+    Tick heard;        ///< when its last packet came
+    bool has_dialled;  ///< The program has opened it.
+
+    /// Since then the program waits for an answer to what it has sent, without a timeout. kNever: it does
+    /// not.
+    Tick awaits_answer;
   };
-  std::vector<Reader> waiting_readers() const;
+  std::vector<Held> held_connections() const;
+
+  /// Another machine has refused the last connection that programs have tried to an address.
+  struct Refusal {
+    Tick at;
+    bool has_sent_since = false;  ///< anything else to that machine
+  };
+  const std::map<Address, Refusal>& refusals() const { return refusals_; }
 
   /// The machine has all bytes of this packet's stream that come before the returned sequence number.
   std::uint64_t received_of(const Packet& packet) const;
@@ -179,6 +195,7 @@ class Stack {
   void settle(const std::shared_ptr<Connection>& connection);
   bool leaves(const Packet& packet) const;
   void send(Packet packet);
+  void note_contact(const Packet& packet);
   void loop_back();
   void take_in(const Packet& packet);
   void take_datagram(const Packet& packet);
@@ -195,6 +212,7 @@ class Stack {
   std::map<Ends, std::shared_ptr<Connection>> connections_;
   std::map<PortClaim, Tick> time_waits_;     // when TIME_WAIT ends, for the connections that are not kept
   std::map<Address, Duration> round_trips_;  // of the connections that have ended, by machine
+  std::map<Address, Refusal> refusals_;
   std::set<std::pair<Tick, Ends>> timers_;
   std::uint64_t connections_made_ = 0;
   std::uint32_t ports_given_ = 0;

@@ -43,6 +43,47 @@ while True:
     return "cluster.nodes = 2\nclients.quiet = '40s'\n[nodes]\nport = 8000\nlogs = 'logs'\n"
            "command = 'python3 -S asks.py {peers}'\nmembers = { log = 'up (\\S+)', gone = 'down (\\S+)' }\n";
   }
+
+  /// Node 0 dials once, after `first`, and then only listens. Node 1 starts slowly, and sends it each write.
+  std::string subscriber(const std::string& first) const {
+    folder_.write("feed.py", R"(
+import select, sys, time
+from _socket import *
+door, link = socket(), socket()
+door.bind(("", 8000))
+if sys.argv[1] == "n1":
+    time.sleep(0.5)
+    door.listen()
+    for line in sys.stdin:
+        if select.select([door], [], [], 0)[0]: link = socket(fileno=door._accept()[0])
+        try: link.send(line.encode())
+        except OSError: pass
+        print("ok")
+door.listen()
+)" + first + R"(
+if link.connect_ex(("n1", 8000)): time.sleep(9999)
+while True:
+    if select.select([link], [], [], 20)[0]: print("got", link.recv(99).decode())
+)");
+    return R"(cluster.nodes = 2
+clients = { quiet = '35s', last_writes = false }
+publish.versions = 3
+[nodes]
+port = 8000
+command = 'python3 -S feed.py {name}'
+write = { stdin = "{version}\n", match = '^ok' }
+read = { log = 'got (\d+)' }
+[[nodes.group]]
+name = 'reader'
+nodes = 0
+write = false
+[[nodes.group]]
+name = 'writer'
+nodes = 1
+read = false
+write = { stdin = "{version}\n", match = '^ok' }
+)";
+  }
 };
 
 TEST_F(Findings, AWaitInPollOrSelectIsNamedToo) {
@@ -55,6 +96,20 @@ TEST_F(Findings, AWaitInPollOrSelectIsNamedToo) {
     EXPECT_THAT(result.dump(), ::testing::ContainsRegex("Node 0 still waits .* port 8000 of node 1, since 2"))
         << wait;
   }
+}
+
+TEST_F(Findings, AConnectionThatOnlyOneSideHasIsNamedInAnEventLoop) {
+  const nlohmann::json result = result_of(
+      subscriber("time.sleep(1)") + fault("off", "power-off", "nodes = 1\nat = '2s'\nrestart_after = '1s'"),
+      {"--repeat", "1"});
+  EXPECT_THAT(result.dump(),
+              ::testing::ContainsRegex("Node 0 still holds .* port 8000 of node 1, .*node 1 no longer has"));
+}
+
+TEST_F(Findings, ARefusalWithoutASecondTryIsNamed_AndThePatternIsNot) {
+  EXPECT_THAT(command("run", subscriber("pass")).err,
+              ::testing::AllOf(HasSubstr("node 0 was refused by port 8000 of node 1"), HasSubstr("\"after\""),
+                               Not(HasSubstr("pattern"))));
 }
 
 TEST_F(Findings, ASearchWithoutAnyRunIsNoPass) {
