@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
+#include "base/median.hpp"
 #include "base/rounded.hpp"
 #include "base/units.hpp"
 #include "checks/beliefs.hpp"
@@ -19,6 +21,52 @@ Confirmation with_bound(Confirmation run, const std::string& that) {
   return run;
 }
 
+std::vector<Duration> detections_in(const TestResult& result, Tick /*from*/) {
+  const std::optional<Duration> time = result.longest(checks::kDetection);
+  return time ? std::vector{*time} : std::vector<Duration>();
+}
+
+/// A write that never arrives is the matter of other checks.
+std::vector<Duration> deliveries_in(const TestResult& result, Tick from) {
+  std::vector<Duration> times;
+  for (const metrics::VersionRecord& write : result.outcome.versions)
+    if (const Tick end = std::min(write.committed, write.arrived); write.published >= from && end != kNever)
+      times.push_back(end - write.published);
+  return times;
+}
+
+/// Something that a healed fault may leave slow.
+struct Speed {
+  std::string_view name;
+  std::string_view metric;  // for a bound
+  std::string_view words;
+  Duration slack;  // Short times vary by more than any factor.
+  std::vector<Duration> (*times_in)(const TestResult& result, Tick from);
+
+  Duration allowed(Duration usual) const { return (3 * usual + slack) / kSecond * kSecond; }
+
+  Duration median_in(const TestResult& result, Tick from) const {
+    const std::vector<Duration> times = times_in(result, from);
+    return times.empty() ? 0 : upper_median(times);
+  }
+};
+
+constexpr auto kSpeeds = std::to_array<Speed>(
+    {{"detection", checks::kDetection, "the nodes noticed its death only after", 10 * kSecond, detections_in},
+     {"delivery", "commit_latency.p50", "half of the writes still took at least", 2 * kSecond,
+      deliveries_in}});
+
+/// Moves the last step, and spreads the writes until then.
+Test with_death_at(Test test, Tick at, const MessagePace& pace) {
+  test.test.steps.back().set_at(at);
+  test.test.length = at;
+  if (test.test.versions > 0)
+    test.test.interval = at / static_cast<Duration>(test.test.versions) / kMillisecond * kMillisecond;
+  test.test.expectations.clear();
+  pace.fit(test.test);
+  return test;
+}
+
 }  // namespace
 
 void SlowMembership::plan(const std::vector<Test>& tests) {
@@ -28,11 +76,11 @@ void SlowMembership::plan(const std::vector<Test>& tests) {
 }
 
 void SlowMembership::look_at(Confirmation& run) {
-  if (!tester_.trial.has_virtual_time || !tester_.program.has_members()) return;
-  if (run.test.name == kDeadMachine) {
-    note_dead_machine(run);
-    warn_of_slow_detection(run);
-  }
+  if (!tester_.trial.has_virtual_time) return;
+  if (run.test.name == kDeadMachine) note_dead_machine(run);
+  if (run.test.name == kReturnAndDeath) look_for_damage(run);
+  if (!tester_.program.has_members()) return;
+  if (run.test.name == kDeadMachine) warn_of_slow_detection(run);
   if (run.test.name == kFrozenNode) compare_with_dead_machine(run);
   if (run.test.name == kLateRestart) try_longer_uptime(run);
 }
@@ -40,6 +88,7 @@ void SlowMembership::look_at(Confirmation& run) {
 void SlowMembership::note_dead_machine(const Confirmation& run) {
   dead_machine_.reset();
   detection_ = run.result.longest(checks::kDetection);
+  for (const Speed& speed : kSpeeds) usual_[speed.name] = speed.median_in(run.result, 0);
 }
 
 /// TCP gives up on a dead machine after about 15 minutes, which hides a failure detector that does not work.
@@ -104,6 +153,63 @@ void SlowMembership::try_longer_uptime(Confirmation& restart) {
                              "after an uptime of {}, and {} after {}. Does a counter start at zero again?",
                              rounded_duration(first), rounded_duration(uptime), rounded_duration(second),
                              rounded_duration(longer)));
+}
+
+/// The dead machine of a fresh cluster only raises a suspicion, so most programs need no further run. A node
+/// may rightly back off for a while, so a second run gives it ten minutes. That run is held against two
+/// without the healed faults. They lie half of the slow time apart, so a timer that explains that time makes
+/// one of them wait at least half as long.
+void SlowMembership::look_for_damage(Confirmation& healed) {
+  constexpr Duration kToCalmDown = 10 * kMinute;
+  const std::vector<testgen::TestStep>& steps = healed.test.test.steps;
+  const Tick end_of_faults = steps[steps.size() - 2].end(healed.test.test.nodes);
+  const auto is_slow = [&](const Speed& speed, Duration time) {
+    const scenario::Expectation* const own = scenario::expectation_on(speed.metric, tester_.program.file);
+    return time > speed.allowed(usual_[speed.name]) &&
+           (own == nullptr || !own->condition.holds(static_cast<double>(time)));
+  };
+  // Only a few writes come after the faults, so any of them is a reason to look.
+  const auto is_suspect = [&](const Speed& speed) {
+    return std::ranges::any_of(speed.times_in(healed.result, end_of_faults + 2 * kSecond),
+                               [&](Duration time) { return is_slow(speed, time); });
+  };
+  if (std::ranges::none_of(kSpeeds, is_suspect)) return;
+
+  const Tick death = end_of_faults + kToCalmDown;
+  Test test = with_death_at(healed.test, death, tester_.pace);
+  test.about = "One node is cut off, comes back, and is paused. Ten minutes later it dies for good.";
+  std::optional<Confirmation> late = run_test(test);
+  if (!late) return;
+  if (late->result.fails()) {
+    healed = *std::move(late);
+    return;
+  }
+
+  const Tick from = death - kToCalmDown / 2;
+  test.test.steps = {test.test.steps.back()};
+  for (const Speed& speed : kSpeeds) {
+    const Duration time = speed.median_in(late->result, from);
+    if (!is_slow(speed, time)) continue;
+    Duration usual = 0;
+    const auto is_far_quicker = [&](Duration later) {
+      const std::optional<Confirmation> control = run_test(with_death_at(test, death + later, tester_.pace));
+      const std::vector<Duration> times =
+          control ? speed.times_in(control->result, from) : std::vector<Duration>();
+      if (times.empty()) return false;
+      usual = std::max(usual, std::ranges::max(times));
+      return time > speed.allowed(usual);
+    };
+    if (!is_far_quicker(0) || !is_far_quicker(time / 2 / kMillisecond * kMillisecond)) continue;
+    Confirmation bounded =
+        with_bound(*late, fmt::format("{} <= {}", speed.metric, format_duration(speed.allowed(usual))));
+    bounded.test.test.set_text("run", "bounds", "measured");
+    bounded.test.test.deadline = std::max(bounded.test.test.deadline.value_or(0), speed.allowed(usual));
+    tester_.warn(
+        fmt::format("stays-slow: {}", speed.name), bounded,
+        fmt::format("minutes after a partition and a pause of one node had ended, {} {}. Without these "
+                    "faults, that takes at most {}. Does a timeout grow, and never shrink again?",
+                    speed.words, rounded_duration(time), rounded_duration(usual)));
+  }
 }
 
 }  // namespace hearsay::search

@@ -1,8 +1,10 @@
 #pragma once
 
-// Warnings that need two runs: the membership ends up right in both, but far later in one of them.
+// Warnings that need two runs: the cluster ends up right in both, but far later in one of them.
 
+#include <map>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "search/tester.hpp"
@@ -23,13 +25,15 @@ class SlowMembership {
  private:
   void compare_with_dead_machine(const Confirmation& frozen);
   void try_longer_uptime(Confirmation& restart);
+  void look_for_damage(Confirmation& healed);
   void warn_of_slow_detection(const Confirmation& run);
   void note_dead_machine(const Confirmation& run);
   std::optional<Confirmation> run_test(Test test);
 
   Tester& tester_;
-  std::optional<Test> dead_machine_;   // It has not run yet.
-  std::optional<Duration> detection_;  // of a dead machine
+  std::optional<Test> dead_machine_;            // It has not run yet.
+  std::optional<Duration> detection_;           // of a dead machine
+  std::map<std::string_view, Duration> usual_;  // how quick that run was, by what was timed
 };
 
 }  // namespace hearsay::search

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -108,6 +109,60 @@ TEST_F(TryServers, ResetsWaitForTheRareConnectionsOfABusyServer) {
     return outcome;
   });
   EXPECT_THAT(lines_, Contains(StartsWith("+ resets")));
+}
+
+class HealedFaults : public TryServers {
+ protected:
+  /// Both scripts get the time of the death, and whether a pause came before it. Returns the warnings.
+  using Time = std::function<Duration(Tick death, bool was_paused)>;
+  std::vector<std::string> warnings_with(const Time& detection, const Time& delivery = quick) {
+    plan_.only = {"dead machine", "return and death"};
+    const Searched trial = tried([&](const Scenario& scenario) {
+      Outcome outcome = server_outcome(scenario);
+      if (scenario.faults.empty()) return outcome;
+      const Tick death = scenario.faults.back().window.at;
+      const bool was_paused = longest_of(scenario, "pause") > 0;
+      outcome.programs.value().measure("detection").add(detection(death, was_paused));
+      for (metrics::VersionRecord& write : outcome.versions) {
+        write.published = (write.version - 1) * scenario.publish.interval;
+        write.committed = write.published + delivery(death, was_paused);
+      }
+      return outcome;
+    });
+    std::vector<std::string> names;
+    for (const auto& [bug, example] : trial.record.examples) names.push_back(bug.name);
+    return names;
+  }
+
+  static Duration quick(Tick /*death*/, bool /*was_paused*/) { return kSecond; }
+};
+
+TEST_F(HealedFaults, ThatLeaveTheClusterSlowWarn) {
+  const auto damaged = [](Tick, bool was_paused) { return was_paused ? 20 * kSecond : kSecond; };
+  EXPECT_THAT(warnings_with(damaged), ::testing::ElementsAre("stays-slow: detection"));
+  EXPECT_THAT(warnings_with(quick, [](Tick, bool was_paused) { return was_paused ? 8 * kSecond : kSecond; }),
+              ::testing::ElementsAre("stays-slow: delivery"));
+}
+
+TEST_F(HealedFaults, CostAQuickClusterNoFurtherRun) {
+  EXPECT_THAT(warnings_with(quick), IsEmpty());
+  EXPECT_EQ(std::ranges::count(started_, "return and death", &Scenario::name), 1);
+}
+
+TEST_F(HealedFaults, MayMakeADetectorBackOffForAWhile) {
+  EXPECT_THAT(warnings_with([](Tick death, bool was_paused) {
+                return was_paused && death < 8 * kMinute ? kMinute : kSecond;
+              }),
+              IsEmpty());
+}
+
+TEST_F(HealedFaults, MayShiftThePhaseOfATimer) {
+  for (Duration phase = 0; phase < kMinute; phase += 10 * kSecond)
+    EXPECT_THAT(warnings_with([phase](Tick death, bool was_paused) {
+                  if (death < kMinute) return kSecond;
+                  return was_paused ? kMinute : kMinute - (death + phase) % kMinute;
+                }),
+                IsEmpty());
 }
 
 TEST_F(TryServers, ASecondStepComesHalfwayToTheDetection) {

@@ -1,6 +1,6 @@
 // Tests in which one mechanism of gossip has to work, since the others cannot make up for it. A server that
-// lacks the mechanism may still be correct. So a plain `try` runs only `power blip`, which needs no more
-// than any restart does.
+// lacks the mechanism may still be correct. So a plain `try` runs only `power blip` and `return and death`,
+// which need no more than any restart or death does.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -57,13 +57,17 @@ class MechanismTests {
   }
 
   void add_tests_of_news() {
-    add("return and death",
-        "One node is cut off, comes back, and then dies for good. The others must notice that as soon as "
-        "ever.",
+    const std::string victim = fmt::format("nodes = {}", mortal_.back());
+    add(kReturnAndDeath,
+        "One node is cut off, comes back, is paused, and later dies for good. Writes and the news of its "
+        "death "
+        "must be as quick as ever.",
         2,
         {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", mortal_.back()), kSecond,
                           4 * kDetect),
-         testgen::step_of("death", "power-off", fmt::format("nodes = {}", mortal_.back()), 7 * kDetect)});
+         testgen::step_of("freeze", "pause", victim, 5 * kDetect + 2 * kSecond, 3 * kDetect),
+         testgen::step_of("death", "power-off", victim, 11 * kDetect)})
+        .may_not_apply = true;
     // Even a correct node would revive the dead one if old packets of it came late. A pause would keep those
     // in a socket, and the machine of a killed process would retransmit them.
     add("missed death", "A machine dies while another node is cut off. That one must catch up afterwards.", 4,

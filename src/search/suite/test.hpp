@@ -26,6 +26,7 @@ inline constexpr std::string_view kDeadNode =
 inline constexpr std::string_view kDeadMachine = "dead machine";
 inline constexpr std::string_view kFrozenNode = "frozen node";
 inline constexpr std::string_view kLateRestart = "late restart";
+inline constexpr std::string_view kReturnAndDeath = "return and death";  ///< The death is its last step.
 
 /// The times in the tests of servers suit a cluster that detects a dead machine within this time.
 inline constexpr Duration kUsualDetection = 8 * kSecond;
