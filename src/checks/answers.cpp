@@ -71,11 +71,10 @@ class Answers final : public Check {
     const Operation& first = std::ranges::find_if(open_, is_unanswered)->second;
     const history::Hint* stray = writes ? history_.hint(first.node, history::Hint::About::answers) : nullptr;
     const metrics::FindingKind& kind = writes ? kWriteUnanswered : kReadUnanswered;
-    found.add(metric, {.text = fmt::format("{} never got an answer. {} went to node {} at {}{}{}",
+    found.add(metric, {.text = fmt::format("{} never got an answer. {} went to node {} at {}{}",
                                            format_count(count, writes ? "write" : "read"),
                                            count == 1 ? "It" : "The first", first.node,
-                                           format_time(first.invoked), stray == nullptr ? "" : stray->text,
-                                           history_.logged(first.node, first.invoked, first.invoked)),
+                                           format_time(first.invoked), stray == nullptr ? "" : stray->text),
                        .kind = stray == nullptr ? kind : stray->kind,
                        .node = first.node,
                        .at = first.invoked});

@@ -29,9 +29,8 @@ class Changes final : public Check {
     const Tick asked = asked_.at(change->node);
     context_.found.add(
         kOverdue,
-        {.text = fmt::format("node {} was asked to leave at {}, and still ran {} later, so it was killed{}",
-                             change->node, format_time(asked), format_time(change->at - asked),
-                             context_.history.logged(change->node, asked, change->at)),
+        {.text = fmt::format("node {} was asked to leave at {}, and still ran {} later, so it was killed",
+                             change->node, format_time(asked), format_time(change->at - asked)),
          .kind = {"overdue", "a node should exit when it is asked to leave"},
          .node = change->node,
          .at = asked});

@@ -3,18 +3,27 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
+#include <ranges>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "base/formatting.hpp"
-#include "checks/finding_kinds.hpp"
+#include "base/text.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/traces/printed.hpp"
 #include "scenario/pattern.hpp"
+#include "scenario/secret_mask.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
 namespace {
+
+using metrics::Finding;
+
+constexpr std::size_t kMaxBytes = 1'000;  // of a quoted line
 
 /// Python begins a trace with a heading. Others print the reason, and then the stack.
 bool begins_traceback(std::string_view line) { return line.contains("Traceback (most recent"); }
@@ -38,83 +47,262 @@ bool is_error(std::string_view line) {
   return error.is_in(line) && error.is_in(none.replaced(line, " "));
 }
 
-}  // namespace
+bool has_frames(const Logged::Printed& trace) { return std::ranges::any_of(trace.lines, is_frame); }
 
-bool Complaints::Printed::has_frames() const { return std::ranges::any_of(lines, is_frame); }
+/// Turns each word with a digit into "0". Each line of each run needs that, and `masked` would be too dear.
+void make_form(std::string_view line, std::string& form) {
+  form.clear();
+  std::size_t word = 0;
+  bool is_number = false;
+  for (const char letter : line.substr(0, kMaxBytes)) {
+    const auto byte = static_cast<unsigned char>(letter);
+    if (std::isalnum(byte) == 0) {
+      form += letter;
+      word = form.size();
+      is_number = false;
+    } else if (!is_number && std::isdigit(byte) != 0) {
+      form.replace(word, std::string::npos, "0");
+      is_number = true;
+    } else if (!is_number) {
+      form += letter;
+    }
+  }
+}
+
+/// The messages of one run and of its controls.
+class Contrast {
+ public:
+  /// `failing` has the nodes that any failure is about.
+  Contrast(const Logged& logged, std::span<const LoggedControl* const> controls, std::set<NodeId> failing)
+      : logged_(logged), controls_(controls), failing_(std::move(failing)) {}
+
+  /// It prefers an uncaught exception of any node, then what the node of the failure has logged, then the
+  /// others that fail with it, and the writer of its version.
+  void quote(Finding& failure) {
+    const Tick seen = failure.scope.until == kNever ? failure.at : failure.scope.until;
+    std::vector<NodeId> nodes = nodes_of(failure, logged_.nodes);
+    if (failure.version > 0 && failure.version <= std::ssize(logged_.writers))
+      nodes.push_back(logged_.writers[failure.version - 1]);
+    std::vector<std::pair<Tick, NodeId>> uncaught;
+    for (const auto& [node, traces] : logged_.traces)
+      if (has_frames(traces.uncaught) && traces.uncaught.at <= seen)
+        uncaught.emplace_back(traces.uncaught.at, node);
+    if (!uncaught.empty()) {
+      const NodeId node = std::ranges::min(uncaught).second;
+      return quote_trace(node, logged_.traces.at(node).uncaught, failure);
+    }
+    for (std::set<NodeId> asked; const NodeId node : nodes) {
+      if (!asked.insert(node).second) continue;
+      const auto is_telling = [&](const std::string& line) { return tells(line, node, failure); };
+      if (const auto own = logged_.traces.find(node);
+          own != logged_.traces.end() && has_frames(own->second.caught) && own->second.caught.at <= seen &&
+          std::ranges::any_of(until_end_of_trace(own->second.caught.lines), is_telling))
+        return quote_trace(node, own->second.caught, failure);
+      if (quote_messages(node, seen, failure)) return;
+    }
+  }
+
+  /// The nodes that a failure is about, with its own first.
+  static std::vector<NodeId> nodes_of(const Finding& failure, NodeId count) {
+    std::vector<NodeId> nodes = {failure.node};
+    if (!failure.scope.sides.empty()) nodes.append_range(failure.scope.sides.back());
+    std::erase(nodes, kInitiator);
+    if (nodes.empty()) nodes.append_range(std::views::iota(NodeId{0}, count));
+    return nodes;
+  }
+
+ private:
+  using Printers = std::map<std::string, std::set<NodeId>>;  // by the message
+
+  const std::string& message_of(std::string_view line) {
+    std::string form;
+    make_form(line, form);
+    const auto [known, is_new] = messages_.try_emplace(form);
+    if (is_new) known->second = masked(form);
+    return known->second;
+  }
+
+  const Printers& printers_in(const Logged& run) {
+    const auto [known, is_new] = printers_.try_emplace(&run);
+    if (is_new)
+      for (const auto& [form, nodes] : run.messages)
+        known->second[message_of(form)].insert_range(nodes | std::views::keys);
+    return known->second;
+  }
+
+  /// Whether the message of a line comes with the failure: each control run that has the failure has it, too,
+  /// and no other control run does, nor any other node that is well.
+  bool tells(const std::string& line, NodeId node, const Finding& failure) {
+    const std::string& message = message_of(line);
+    const Printers& printers = printers_in(logged_);
+    if (const auto all = printers.find(message);
+        all != printers.end() && std::ranges::any_of(all->second, [&](NodeId each) {
+          return each != node && !failing_.contains(each);
+        }))
+      return false;
+    return std::ranges::all_of(controls_, [&](const LoggedControl* each) {
+      const ControlResult& result = each->result;
+      const bool fails = result.counterpart_of(failure) != nullptr;
+      return !result.has_run || printers_in(each->logged).contains(message) == fails;
+    });
+  }
+
+  /// Whether a control run lacks the failure, and could have logged a message at this time.
+  bool has_passed(const Finding& failure, Tick at) const {
+    return std::ranges::any_of(controls_, [&](const LoggedControl* each) {
+      return each->result.answer_on(failure) == ControlResult::Answer::failure_gone &&
+             at <= each->logged.until;
+    });
+  }
+
+  static void quote_trace(NodeId node, const Logged::Printed& trace, Finding& failure) {
+    failure.heading_of_log =
+        fmt::format("Node {} logged this {}", node,
+                    trace.at == kEver ? "while it started" : "at " + format_time(trace.at));
+    failure.log = until_end_of_trace(trace.lines);
+  }
+
+  /// Errors come first, and then what is nearest to the moment that matters. Without any contrast, only an
+  /// error that repeats is worth a quote.
+  bool quote_messages(NodeId node, Tick seen, Finding& failure) {
+    constexpr std::int64_t kRepeats = 3;
+    constexpr std::size_t kMaxMessages = 3;
+    const std::int64_t min = failing_.size() < logged_.nodes ? 1 : kRepeats;
+    std::map<std::tuple<bool, Duration, std::size_t>, const Logged::Message*> ranked;
+    for (const auto& nodes : logged_.messages | std::views::values) {
+      const auto own = nodes.find(node);
+      if (own == nodes.end() || own->second.count == 0 || own->second.first > seen) continue;
+      const Logged::Message& message = own->second;
+      const bool is_trouble = is_error(message.lines.front());
+      if (!has_passed(failure, message.first) && !(is_trouble && message.count >= min)) continue;
+      if (!tells(message.lines.front(), node, failure)) continue;
+      const Tick at = std::min(failure.at, logged_.until);
+      const Duration distance = std::abs(at - std::clamp(at, message.first, message.last));
+      ranked.emplace(std::tuple(!is_trouble, distance, message.order), &message);
+    }
+    if (ranked.empty()) return false;
+
+    std::set<std::string> shown;
+    std::map<std::size_t, std::vector<std::string>> quoted;  // in the order of the log
+    for (const Logged::Message* message : ranked | std::views::values) {
+      if (quoted.size() == kMaxMessages || shown.contains(message_of(message->lines.front()))) continue;
+      for (const std::string& line : message->lines)
+        if (!trimmed(line).empty() && (continues_log_line(line) || tells(line, node, failure)) &&
+            shown.insert(message_of(line)).second)
+          quoted[message->order].push_back(line);
+    }
+    const Logged::Message& best = *ranked.begin()->second;
+    failure.log = quoted | std::views::values | std::views::join | std::ranges::to<std::vector>();
+    failure.heading_of_log =
+        has_passed(failure, best.first)
+            ? fmt::format("Node {} logged this, which a passing run with fewer faults lacks", node)
+        : quoted.size() > 1 ? fmt::format("Node {} logged errors such as these", node)
+        : best.count > 1    ? fmt::format("Node {} logged {} lines such as this", node, best.count)
+                            : fmt::format("Node {} logged this at {}", node, format_time(best.first));
+    return true;
+  }
+
+  const Logged& logged_;
+  std::span<const LoggedControl* const> controls_;
+  std::set<NodeId> failing_;
+  std::map<std::string, std::string> messages_;  // by the form
+  std::map<const Logged*, Printers> printers_;
+};
+
+/// A line is cut only once it is masked, so that no part of a secret stays.
+void hide_secrets(const scenario::Scenario& scenario, std::span<Finding> findings) {
+  if (std::ranges::all_of(findings, [](const Finding& each) { return each.log.empty(); })) return;
+  const scenario::SecretMask mask(scenario::secrets_of(scenario));
+  for (Finding& finding : findings)
+    for (std::string& line : finding.log)
+      line = mask.text(line).substr(0, finding.heading_of_log.empty() ? std::string::npos : kMaxBytes);
+}
+
+}  // namespace
 
 void Complaints::observe(const history::HistoryEvent& record) {
   constexpr std::size_t kMaxLines = 100;
-  constexpr std::size_t kMaxBytes = 1'000;
+  constexpr std::size_t kMaxKept = 8 * kMaxBytes;
   static const scenario::Pattern stack(R"(^\s+at \S|^goroutine \d+ \[)");
-  const auto* const line = std::get_if<history::LogLine>(&record);
-  if (line == nullptr) return;
-  const std::string_view text = line->text.substr(0, kMaxBytes);
-  const Tick at = history_.has_begun() ? line->at : kEver;
-  Said& said = said_[line->node];
-  if (said.open != nullptr && (said.open->at == kEver) == (at == kEver) &&
-      std::abs(line->at - said.opened) < 100 * kMillisecond) {
-    if (said.open->lines.size() < kMaxLines) said.open->lines.emplace_back(text);
-    return;
+  const auto* const whole = std::get_if<history::LogLine>(&record);
+  if (whole == nullptr) return;
+  history::LogLine line = *whole;
+  line.text = line.text.substr(0, kMaxKept);
+  const Tick at = history_.has_begun() ? line.at : kEver;
+  Writing& writing = writing_[line.node];
+  if (writing.trace != nullptr && (writing.trace->at == kEver) == (at == kEver) &&
+      std::abs(line.at - writing.opened) < 100 * kMillisecond) {
+    if (writing.trace->lines.size() < kMaxLines) writing.trace->lines.emplace_back(line.text);
+    return count(line, true, writing);
   }
-  said.open = nullptr;
+  writing.trace = nullptr;
+  const std::string_view text = line.text.substr(0, kMaxBytes);
   const bool is_uncaught = begins_panic(text);
   const bool follows_reason = stack.is_in(text);
+  Logged::Traces& traces = logged_.traces[line.node];
   // What a program catches while it starts is seldom the cause of a later failure.
-  if (Printed& trace = is_uncaught ? said.uncaught : said.caught;
-      (is_uncaught || (at != kEver && (follows_reason || begins_traceback(text)))) && !trace.has_frames()) {
-    trace = {at, {std::string(text)}};
-    if (follows_reason) trace.lines.insert(trace.lines.begin(), said.last_line);
-    said.open = &trace;
-    said.opened = line->at;
-  } else if (at != kEver && is_error(text)) {
-    const std::string kind = masked(std::string(text));
-    if (said.errors.size() < kMaxLines || said.errors.contains(kind))
-      if (Error& error = said.errors[kind]; ++error.count == kRepeats)
-        error = {kRepeats, at, std::string(text)};
+  if (Logged::Printed& trace = is_uncaught ? traces.uncaught : traces.caught;
+      (is_uncaught || (at != kEver && (follows_reason || begins_traceback(text)))) && !has_frames(trace)) {
+    trace = {at, {std::string(line.text)}};
+    if (follows_reason) trace.lines.insert(trace.lines.begin(), writing.last_line);
+    writing.trace = &trace;
+    writing.opened = line.at;
   }
-  said.last_line = text;
+  count(line, writing.trace != nullptr, writing);
+  writing.last_line = line.text;
 }
 
-std::optional<Complaints::Quote> Complaints::until(Tick end, NodeId node) const {
-  std::optional<Quote> quote;
-  std::tuple<int, Tick> best = {3, 0};
-  const auto offer = [&](std::tuple<int, Tick> rank, const Quote& each) {
-    if (rank >= best) return;
-    best = rank;
-    quote = each;
-  };
-  for (const auto& [each, said] : said_) {
-    const bool is_failing = node == kInitiator || node == each;
-    for (const Printed* const trace : {&said.uncaught, &said.caught})
-      if (trace->has_frames() && trace->at <= end && (is_failing || trace == &said.uncaught))
-        offer({trace == &said.caught, trace->at},
-              {fmt::format("Node {} logged this {}", each,
-                           trace->at == kEver ? "while it started" : "at " + format_time(trace->at)),
-               until_end_of_trace(trace->lines)});
-    for (const auto& [kind, error] : said.errors)
-      if (is_failing && error.count >= kRepeats && error.at <= end)
-        offer({2, -error.count},
-              {fmt::format("Node {} logged {} lines such as this", each, error.count), {error.line}});
+/// A heading such as "=ERROR REPORT====" says nothing without the lines that are written with it.
+void Complaints::count(const history::LogLine& line, bool is_in_trace, Writing& writing) {
+  constexpr std::size_t kMaxForms = 2'000;
+  constexpr std::size_t kMaxLines = 5;
+  std::erase_if(writing.new_messages, [&](const Logged::Message* each) {
+    return line.at > each->first + kMillisecond || each->lines.size() == kMaxLines;
+  });
+  for (Logged::Message* const each : writing.new_messages) each->lines.emplace_back(line.text);
+  make_form(line.text, form_);
+  if (logged_.messages.size() == kMaxForms && !logged_.messages.contains(form_)) {
+    logged_.until = std::min(logged_.until, history_.has_begun() ? line.at : 0);
+    return;
   }
-  return quote;
+  Logged::Message& message = logged_.messages[form_][line.node];
+  if (!history_.has_begun() || is_in_trace || line.is_about_reads || continues_log_line(line.text)) return;
+  message.last = line.at;
+  if (++message.count > 1) return;
+  message = {1, lines_++, line.at, line.at, {std::string(line.text)}};
+  writing.new_messages.push_back(&message);
 }
 
-void Complaints::add_to(std::vector<metrics::Finding>& findings) const {
-  std::set<std::string> failing;
-  for (const metrics::Finding& failure : judge(scenario::Scenario(), findings).failures()) {
-    if (!failure.log.empty()) return;
-    failing.insert(failure.metric);
+Logged Complaints::take(Tick now) {
+  const history::ObservedVersions& observed = history_.observed_versions();
+  for (VersionIndex index = 0; index < observed.versions(); ++index)
+    logged_.writers.push_back(observed.write(index).node);
+  logged_.nodes = history_.nodes();
+  logged_.until = std::min(logged_.until, now);
+  writing_.clear();
+  return std::exchange(logged_, {});
+}
+
+void add_quotes(const scenario::Scenario& scenario, const Logged& logged,
+                std::span<const LoggedControl* const> controls, std::vector<Finding>& findings) {
+  std::set<std::string> metrics;
+  std::set<NodeId> failing;
+  bool has_log = false;
+  for (const Finding& failure : judge(scenario::Scenario(), findings).failures()) {
+    has_log |= !failure.log.empty();
+    metrics.insert(failure.metric);
+    failing.insert_range(Contrast::nodes_of(failure, logged.nodes));
   }
-  for (metrics::Finding& finding : findings) {
-    if (failing.erase(finding.metric) == 0) continue;
-    const Tick seen = finding.scope.until == kNever ? finding.at : finding.scope.until;
-    std::optional<Quote> quote = until(seen, finding.node);
-    // A write that nobody has is the failure of all nodes.
-    if (!quote && finding.metric == kGone) quote = until(seen, kInitiator);
-    if (!quote) continue;
-    finding.heading_of_log = std::move(quote->heading);
-    finding.log = std::move(quote->lines);
-  }
+  Contrast contrast(logged, controls, std::move(failing));
+  for (Finding& finding : findings)
+    if (!has_log && metrics.erase(finding.metric) > 0) contrast.quote(finding);
+  hide_secrets(scenario, findings);
+}
+
+void add_quote(const scenario::Scenario& scenario, const Logged& logged, Finding& failure) {
+  Contrast(logged, {}, Contrast::nodes_of(failure, logged.nodes) | std::ranges::to<std::set>())
+      .quote(failure);
+  hide_secrets(scenario, {&failure, 1});
 }
 
 std::vector<std::string> gist_of(std::vector<std::string> lines, bool is_quote) {

@@ -152,8 +152,7 @@ class Sums final : public Check {
       finding.kind = suspicion->kind;
     } else if (sum.fell != kNever && sum.value < sum.before) {
       finding.text += fmt::format(". Its sum had been {}, but a read at {} showed less", sum.before,
-                                  format_time(sum.fell)) +
-                      history_.logged(node, sum.fell, sum.fell);
+                                  format_time(sum.fell));
       finding.kind = kSumFalls;
       finding.at = sum.fell;
     } else if (holder.killed != kNever) {

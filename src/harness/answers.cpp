@@ -44,8 +44,14 @@ std::string identity_of(Scenario fault_free) {
 
 void Answers::report(metrics::ProgramResult& found) const {
   found.effort += effort_;
-  for (const checks::ControlResult& result : controls_ | std::views::values)
-    found.waits.of_controls = std::max(found.waits.of_controls, result.quiet);
+  for (const checks::LoggedControl* const each : controls())
+    found.waits.of_controls = std::max(found.waits.of_controls, each->result.quiet);
+}
+
+std::vector<const checks::LoggedControl*> Answers::controls() const {
+  std::vector<const checks::LoggedControl*> all;
+  for (const checks::LoggedControl& each : controls_ | std::views::values) all.push_back(&each);
+  return all;
 }
 
 OneRun Answers::attempt(const Scenario& question) const try {
@@ -81,7 +87,7 @@ OneRun Answers::shared(const Scenario& yardstick) {
 const checks::ControlResult& Answers::control(const Scenario& asking, const Changes& changes,
                                               const Scenario& question) {
   const auto [answer, is_new] = controls_.try_emplace(changes);
-  checks::ControlResult& result = answer->second;
+  checks::ControlResult& result = answer->second.result;
   if (!is_new || asking.programs.limits.asks == scenario::Asks::least) return result;
   OneRun made = to(question);
   metrics::ProgramResult& found = made.found();
@@ -89,6 +95,7 @@ const checks::ControlResult& Answers::control(const Scenario& asking, const Chan
             .quiet = found.waits.needed ? found.waits.needed->quiet : 0,
             .findings = std::move(found.findings),
             .is_interrupted = made.outcome.interrupted};
+  answer->second.logged = std::move(made.logged);
 
   std::vector<FaultId> our_ids;  // by the id that a fault has in the other run
   for (std::size_t id = kNoFault; id <= asking.faults.size(); ++id)

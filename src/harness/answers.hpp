@@ -6,7 +6,9 @@
 #include <set>
 #include <span>
 #include <utility>
+#include <vector>
 
+#include "checks/complaints.hpp"
 #include "checks/judging/same_failure.hpp"
 #include "harness/one_run.hpp"
 #include "history/excuses.hpp"
@@ -28,6 +30,9 @@ class Answers {
   const checks::ControlResult& without_faults(const scenario::Scenario& asking,
                                               const std::set<FaultId>& gone);
 
+  /// The control runs that these two have made.
+  std::vector<const checks::LoggedControl*> controls() const;
+
   /// Adds the work and the waits that the answers have needed.
   void report(metrics::ProgramResult& found) const;
 
@@ -41,7 +46,7 @@ class Answers {
                                        const scenario::Scenario& question);
 
   RunOnce run_;
-  std::map<Changes, checks::ControlResult> controls_;
+  std::map<Changes, checks::LoggedControl> controls_;
   metrics::SearchEffort effort_;
 };
 

@@ -27,7 +27,8 @@ class OneStart : private Phases {
     metrics::ProgramResult& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(limits_.name, {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
     answers_.report(found);
-    if (!made.why_blind.empty()) made.why_blind = with_complaint(made.why_blind);
+    made.logged = world_.take_logged();
+    if (!made.why_blind.empty()) made.why_blind = with_complaint(made.why_blind, made.logged);
     if (!is_answer() && (!checks::mistakes_in(found).empty() || !found.description_error.empty() ||
                          has_lost_versions(made.outcome)))
       made.later_date = world_.transport().later_date();
@@ -46,11 +47,12 @@ class OneStart : private Phases {
 
  private:
   /// The program's own error is a likelier cause than the description, so it comes first.
-  std::string with_complaint(const std::string& why) const {
-    const std::optional<checks::Complaints::Quote> quote = world_.complaints().until(kNever, kInitiator);
-    if (!quote) return why;
-    std::string text = lower_case(quote->heading) + ':';
-    for (const std::string& line : checks::gist_of(quote->lines, true)) text += quoted_line(line);
+  std::string with_complaint(const std::string& why, const checks::Logged& logged) const {
+    metrics::Finding failure;
+    checks::add_quote(scenario_, logged, failure);
+    if (failure.log.empty()) return why;
+    std::string text = lower_case(failure.heading_of_log) + ':';
+    for (const std::string& line : checks::gist_of(failure.log, true)) text += quoted_line(line);
     return text + "\nIn that run, " + why;
   }
 

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "checks/complaints.hpp"
 #include "gossip/engine/observer.hpp"
 #include "harness/transcript.hpp"
 #include "history/history_event.hpp"
@@ -45,6 +46,7 @@ struct OneRun {
   std::string refusal = {};  ///< An answer has this in place of a result if its cluster did not form.
   Measurements measured = {};
   Transcript transcript = {};  ///< It is empty in real time.
+  checks::Logged logged = {};
 
   metrics::ProgramResult& found() {
     return outcome.programs ? *outcome.programs : outcome.programs.emplace();

@@ -16,6 +16,7 @@
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
 #include "base/units.hpp"
+#include "checks/complaints.hpp"
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/judge.hpp"
@@ -119,6 +120,7 @@ class OneSeed {
     found.effort = effort_;
     answers_.report(found);
     found.measure(metrics::kSentMessages).add(static_cast<std::int64_t>(reported.outcome.messages.sent));
+    checks::add_quotes(reported.scenario, reported.logged, answers_.controls(), found.findings);
     checks::hide_secrets_in_signatures(reported.scenario, found.findings);
     reported.release();
     return std::move(reported.outcome);

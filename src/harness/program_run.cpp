@@ -374,7 +374,6 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
     checks::name_deadlocks(scenario_, silent_, found_);
     name_stale_links(links, found_.findings);
-    complaints_.add_to(found_.findings);
   }
   checks_.count();
   transport_->conclude(found_);

@@ -99,7 +99,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   /// Since when all has been well; kNever: it is not.
   Tick right_since() const { return std::max(checks_.right_since(), last_absence_); }
   const checks::Checks& checks() const { return checks_; }
-  const checks::Complaints& complaints() const { return complaints_; }
+  checks::Logged take_logged() { return complaints_.take(now()); }
 
   history::History& history() { return history_; }
   Transport& transport() { return *transport_; }

@@ -95,14 +95,10 @@ TEST(Sets, TellANodeThatForgetsAllFromOneThatAnswersEarly) {
 TEST(Sets, BlameTheSenderOfTheOnlyMessageThatWasDropped) {
   OneLacks run;
   run.cluster.send(0, 1, {{"value", 0}}, 1);
-  run.cluster.history.add(history::LogLine{20 * kMillisecond, 0, "cannot send"});
-  run.cluster.history.add(history::LogLine{20 * kMillisecond, 0, "all is well"});
-  run.cluster.history.add(history::LogLine{kSecond, 0, "another error"});
   const metrics::Finding finding = run.finding();
   EXPECT_EQ(finding.kind.name, "not-retried");
   EXPECT_EQ(finding.node, 1U);
-  EXPECT_THAT(finding.text, AllOf(HasSubstr("\"loss\" dropped the only message"),
-                                  HasSubstr("Node 0 logged then: \"cannot send\"")));
+  EXPECT_THAT(finding.text, HasSubstr("\"loss\" dropped the only message"));
 }
 
 TEST(Sets, BlameANodeThatSentNothing) { EXPECT_EQ(OneLacks().finding().kind.name, "not-sent"); }

@@ -49,7 +49,7 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
   if (has_initiator_ && !has_spread(index) && observed_.trail(index, write.node).seen == kNever)
     return finding(fmt::format("the program made {} at {}, and it reached no node", name_of(index),
                                format_time(write.asked)),
-                   {"", kNotReached, write.node, write.asked, write.asked}, index, write.node);
+                   {"", kNotReached, write.asked}, index, write.node);
   // Nobody reads a gateway, so a node that should have got the write tells more.
   const std::vector<NodeId> witnesses = history_.witnesses();
   const NodeId node = history_.duties(write.node).holds_versions || witnesses.empty()
@@ -88,11 +88,11 @@ metrics::Finding Blame::why_missing(VersionIndex index, const std::vector<NodeId
 metrics::Finding Blame::finding(const std::string& text, const Seen& seen, VersionIndex index,
                                 NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
-  return {.text = text + history_.logged(seen.witness, seen.from, seen.to),
+  return {.text = text,
           .kind = seen.kind,
           .version = Version{index} + 1,
           .node = node,
-          .at = seen.to,
+          .at = seen.at,
           .blamed = seen.blamed,
           .mark = own.lacked != kNever   ? "a node that stays up forgets it"
                   : own.killed != kNever ? "a restart takes it"
@@ -129,16 +129,15 @@ Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
   if (own.lacked != kNever)
     return {fmt::format("it still served the write at {}, and no longer at {}", format_time(own.kept),
                         format_time(own.lacked)),
-            kNotKept, node, own.kept, own.lacked};
+            kNotKept, own.lacked};
   if (own.killed != kNever) return forgotten(index, node);
   const ObservedVersions::Write& write = observed_.write(index);
   if (const history::Hint* suspicion = history_.hint(node, history::Hint::About::versions))
-    return {suspicion->text, suspicion->kind, write.node, write.asked, write.acknowledged};
+    return {suspicion->text, suspicion->kind, write.acknowledged};
   if (has_initiator_) return unexplained(index, node);
-  if (node == write.node && !history_.is_up(node))
-    return {"that node is down", kCrash, node, write.asked, write.acknowledged};
+  if (node == write.node && !history_.is_up(node)) return {"that node is down", kCrash, write.acknowledged};
   if (node == write.node)
-    return {"it took the write and was not killed, but no read showed it there", kNotKept, node, write.asked,
+    return {"it took the write and was not killed, but no read showed it there", kNotKept,
             write.acknowledged};
   if (hints_fit_ && own.told != kNever) return told_in_vain(index, node);
   if (hints_fit_ && own.missed != kNever) return never_told(index, node);
@@ -150,7 +149,7 @@ Blame::Seen Blame::forgotten(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const bool took_write = node == observed_.write(index).node;
   const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
-  Seen seen = {"", kNotRecovered, node, own.had, own.killed};
+  Seen seen = {"", kNotRecovered, own.killed};
   seen.text = fmt::format("{} {} at {}, {} after that node {} the write",
                           outages_.name_of(down.by, seen.blamed), down.deed(fmt::format("node {}", node)),
                           format_time(own.killed), format_time(own.killed - own.had),
@@ -181,7 +180,7 @@ Blame::Seen Blame::told_in_vain(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const ObservedVersions::Holder& holder = observed_.holder(node);
   Seen seen = {fmt::format("a message with that value reached it at {}", format_time(own.told)), kNotReached,
-               node, own.told, own.told};
+               own.told};
   if (holder.killed != kNever && holder.killed >= own.told) {
     seen.text += ", and " + outages_.text_of(*outages_.absence(node, holder.killed - 1), "it", seen.blamed);
     seen.kind = kNotRecovered;
@@ -205,14 +204,14 @@ Blame::Seen Blame::never_told(VersionIndex index, NodeId node) const {
                                            : fmt::format("{}{} dropped {} that carried that value to it",
                                                          outages_.name_of(own.by, blamed),
                                                          own.by_several ? " and other faults" : "", messages);
-  return {fate + ", and nobody sent it again", kNotRetried, own.sender, own.missed, own.missed, blamed};
+  return {fate + ", and nobody sent it again", kNotRetried, own.missed, blamed};
 }
 
 /// Where no message is known to have had the version, a loss shows only what may have happened.
 Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
   Seen seen = {fmt::format("{} it at {}", who_took(write), format_time(write.acknowledged)), kNotReached,
-               write.node, write.asked, write.acknowledged};
+               write.acknowledged};
   const Outages::Absence* writer = has_spread(index) ? nullptr : outages_.absence(write.node, write.asked);
   const Outages::Absence* absent = outages_.absence(node, write.asked, true);
   std::set<FaultId> takers;

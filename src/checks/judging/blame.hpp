@@ -24,13 +24,11 @@ class Blame {
   metrics::Finding why_missing(VersionIndex index, const std::vector<NodeId>& lacking) const;
 
  private:
-  /// What was seen, as a clause. The log of `witness` from `from` to `to` may say more.
+  /// What was seen, as a clause, and the moment that matters.
   struct Seen {
     std::string text;
     metrics::FindingKind kind;
-    NodeId witness;
-    Tick from;
-    Tick to;
+    Tick at;
     std::set<FaultId> blamed = {};
   };
 
