@@ -9,6 +9,7 @@
 #include <string>
 
 #include "checks/complaints.hpp"
+#include "checks/forgetting.hpp"
 #include "gossip/engine/observer.hpp"
 #include "harness/transcript.hpp"
 #include "history/history_event.hpp"
@@ -39,7 +40,7 @@ struct OneRun {
   /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
   std::string why_blind = {};
   bool do_writes_fail = false;
-  bool has_ends = false;  ///< Some node went down.
+  checks::Forgetting forgetting = checks::Forgetting::none;
   std::optional<std::int64_t> later_date =
       {};  ///< The run does not pass, and a certificate is valid only then.
 

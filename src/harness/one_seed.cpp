@@ -80,7 +80,9 @@ bool is_cheap_to_repeat(HeldRun& failed) {
 
 /// Returns a failure that may come only from the lack of durable = false, if the run has one.
 Finding* loss_by_restart(HeldRun& run) {
-  if (!run.scenario.programs.is_durable_by_default || !is_whole(run) || !run.has_ends) return nullptr;
+  if (!run.scenario.programs.is_durable_by_default || !is_whole(run) ||
+      run.forgetting == checks::Forgetting::none)
+    return nullptr;
   for (const checks::JudgedFinding& each : checks::judge(run.scenario, run.outcome).all)
     if (each.status == FindingStatus::fails && may_need_a_disk(*each.spec))
       for (Finding& finding : run.found().findings)
@@ -217,14 +219,16 @@ class OneSeed {
     return true;
   }
 
-  /// What still fails with durable = false needs no disk. If nothing does, only the user knows what the
-  /// program promises.
+  /// Nodes that store nothing have forgotten what they had, even if peers have given it back. What still
+  /// fails with durable = false needs no disk. If nothing does, only the user knows what the program
+  /// promises.
   void check_durability(HeldRun& run, Rows earlier) {
     Finding* const loss = loss_by_restart(run);
     if (loss == nullptr) return;
     const std::optional<bool> stores = stores_writes(run);
     if (stores == true) {
-      loss->text += ". If the nodes keep their data only in memory, set durable = false in [nodes]";
+      if (run.forgetting == checks::Forgetting::seen)
+        loss->text += ". If the nodes keep their data only in memory, set durable = false in [nodes]";
       return;
     }
     const std::string text = checks::judge(run.scenario, run.outcome).failures().front().text;

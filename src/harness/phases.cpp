@@ -55,7 +55,7 @@ OneRun Phases::run_all() {
 
   outcome.interrupted |= interrupted_ || observer_.interrupted();
   return {std::move(outcome), is_explained ? "" : std::move(why_blind), world_.client().do_writes_fail(),
-          world_.history().has_any_gone_down()};
+          checks::forgetting_in(scenario_, world_.history())};
 }
 
 void Phases::run_phases(std::initializer_list<void (Phases::*)()> phases) try {
