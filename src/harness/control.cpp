@@ -11,6 +11,7 @@
 #include "checks/finding_kinds.hpp"
 #include "faults/kinds.hpp"
 #include "faults/selection.hpp"
+#include "harness/servers/names.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::harness {
@@ -25,6 +26,16 @@ std::string first_command(const scenario::Scenario& scenario, NodeId node) {
     if (faults::NodeSelection(group.nodes, context, "nodes").matches(node, 0)) return group.command;
   }
   return scenario.programs.command;
+}
+
+/// Whether others name the first node as they start, and it names none of them. Peers that all list each
+/// other have no order.
+bool is_first_only_joined(const Cluster& cluster) {
+  const NodeId first = cluster.first();
+  if (first >= cluster.directory().size() || !seeds_of(cluster, first).empty()) return false;
+  for (NodeId node = 0; node < cluster.directory().size(); ++node)
+    if (std::ranges::contains(seeds_of(cluster, node), first)) return true;
+  return false;
 }
 
 }  // namespace
@@ -64,10 +75,11 @@ void Control::start_all(Duration within) {
   const auto has = [this](std::string_view word) {
     return scenario::starts_with_placeholder(scenario_.programs, word);
   };
-  const Duration head_start =
-      has("first") || has(scenario::kFounder) || has(scenario::kJoiner) ? within / 2 : 0;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node) set_command(node, "");
+  const bool has_bootstrap_node = has("first") || has(scenario::kFounder) || has(scenario::kJoiner) ||
+                                  (scenario_.programs.server && is_first_only_joined(cluster_));
+  const Duration head_start = has_bootstrap_node ? within / 2 : 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node) {
-    set_command(node, "");
     const auto drawn = static_cast<Duration>(
         scaled(static_cast<std::uint64_t>(within - head_start), offsets.block(node, 0, 0, 0)[0]));
     if (is_replaced_by_setup(node))
