@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -154,6 +156,44 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
     EXPECT_EQ(findings[0].blamed.empty(), shows_without);
     EXPECT_EQ(!findings[0].text.contains("nap"), shows_without);
   }
+}
+
+metrics::Finding loss_by(FaultId fault, std::string_view metric = kMissing) {
+  return {.text = fmt::format("fault {} took it", fault),
+          .version = 1,
+          .node = 0,
+          .metric = std::string(metric),
+          .blamed = {fault}};
+}
+
+/// Only fault 1 of three loses writes. The findings of each run name the faults that it has, the last first.
+std::vector<Finding> verified(std::vector<Finding> findings, bool controls_end = true) {
+  scenario::Scenario scenario = five_servers({"missing == 0"});
+  scenario.faults.resize(3);
+  metrics::ProgramResult found;
+  found.findings = std::move(findings);
+  std::map<std::set<FaultId>, ControlResult> controls;
+  const auto run_without = [&](const std::set<FaultId>& gone) -> const ControlResult& {
+    const auto [control, is_new] = controls.try_emplace(gone, ControlResult{.has_run = controls_end});
+    for (FaultId fault = 3; is_new && fault > 0 && !gone.contains(1); --fault)
+      if (!gone.contains(fault)) control->second.findings.push_back(loss_by(fault));
+    return control->second;
+  };
+  verify_causes(scenario, run_without, found);
+  return found.findings;
+}
+
+TEST(Causes, NoFaultIsBlamedForARunThatAlsoLacksOthers) {
+  EXPECT_THAT(verified({loss_by(3)}).at(0).blamed, ElementsAre(1));
+}
+
+TEST(Causes, TheStoryOfEachMetricIsTested) {
+  for (const Finding& each : verified({loss_by(1, kGone), loss_by(3)}))
+    EXPECT_THAT(each.blamed, ElementsAre(1));
+}
+
+TEST(Causes, AControlRunThatDoesNotEndShowsNoCause) {
+  EXPECT_FALSE(verified({loss_by(1)}, false).at(0).text.contains("took it"));
 }
 
 TEST(Judge, AWarningKeepsItsCauseUnlessTheControlRunLosesTheSameVersion) {

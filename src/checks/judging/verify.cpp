@@ -63,24 +63,29 @@ void leave_untested(const Finding& first, std::vector<Finding>& findings) {
     }
 }
 
-/// Verifies one failure. The findings of the run with fewer faults may name other faults. Those are tested
-/// next, all in one run, if the run `tests_blame`.
+/// Verifies one failure, if the run `tests_blame`. The findings of the run with fewer faults may name other
+/// faults, which are tested next. One run can clear all of them, but only a run of its own convicts one.
 void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tests_blame,
                   const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
   const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
   if (without != nullptr && without->mark != failure.mark) without = nullptr;
   std::set<FaultId> innocent = without == nullptr ? std::set<FaultId>() : all;
   if (!tests_blame && without == nullptr) return leave_untested(failure, findings);
-  for (std::set<FaultId> named = failure.blamed; !std::ranges::includes(innocent, named);) {
+  std::set<FaultId> suspects;
+  while (!std::ranges::includes(innocent, (without == nullptr ? failure : *without).blamed)) {
+    std::set<FaultId> named = (without == nullptr ? failure : *without).blamed;
     named.insert_range(innocent);
+    suspects.insert_range(named);
+    if (run_without(suspects).counterpart_of(failure) != nullptr) named = suspects;
     const ControlResult& control = run_without(named);
-    if (control.is_interrupted) return leave_untested(failure, findings);
     const Finding* const alike = control.counterpart_of(failure);
+    if (alike == nullptr && !control.has_run) return leave_untested(failure, findings);
     if (alike == nullptr) break;
     without = alike;
-    innocent = std::exchange(named, alike->blamed);
+    innocent = std::move(named);
+    suspects.clear();
     for (const Finding& other : control.findings)
-      if (!alike->blamed.empty() && is_same_symptom(failure, other)) named.insert_range(other.blamed);
+      if (is_same_symptom(failure, other)) suspects.insert_range(other.blamed);
   }
   if (without == nullptr) return;
   for (Finding& finding : findings) {
@@ -112,8 +117,8 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
     const bool is_failure = judged_finding.status <= FindingStatus::known;
     const bool tests_blame = !judged_finding.spec->is_loss ||
                              limits.asks >= (is_failure ? scenario::Asks::causes : scenario::Asks::all);
-    if (is_failure) {
-      if (!limits.seen.contains(signature_of(finding)) && verified.insert(stem).second)
+    if (is_failure) {  // A result tells the first one of each metric.
+      if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
         verify_cause(finding, all, tests_blame, run_without, found.findings);
     } else if (judged_finding.status == FindingStatus::warns && !finding.excused && !finding.blamed.empty() &&
                verified.insert(stem).second) {
