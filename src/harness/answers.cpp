@@ -93,8 +93,7 @@ const checks::ControlResult& Answers::control(const Scenario& asking, const Chan
   metrics::ProgramResult& found = made.found();
   result = {.has_run = made.refusal.empty() && !found.cut_short && !made.outcome.interrupted,
             .quiet = found.waits.needed ? found.waits.needed->quiet : 0,
-            .findings = std::move(found.findings),
-            .is_interrupted = made.outcome.interrupted};
+            .findings = std::move(found.findings)};
   answer->second.logged = std::move(made.logged);
 
   std::vector<FaultId> our_ids;  // by the id that a fault has in the other run

@@ -1,11 +1,8 @@
 #include "history/history.hpp"
 
-#include <fmt/format.h>
-
 #include <functional>
 #include <variant>
 
-#include "base/formatting.hpp"
 #include "history/views.hpp"
 
 namespace hearsay::history {
@@ -17,8 +14,7 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       observed_(nodes()),
       outages_(nodes(), scenario::names(scenario.faults)),
       lifecycles_(scenario, observed_, arrivals_, outages_, std::bind_front(&History::believes_alive, this)),
-      excuses_(scenario, lifecycles_, outages_),
-      quotes_(nodes()) {
+      excuses_(scenario, lifecycles_, outages_) {
   for (NodeId node = 0; node < nodes(); ++node)
     duties_.push_back(scenario::duties_of(scenario.programs, node));
   for (const scenario::RequestSpecs::value_type* action : scenario::requested_actions(scenario))
@@ -39,10 +35,7 @@ bool History::has_any_gone_down() const {
 }
 
 void History::add(const HistoryEvent& record) {
-  if (const auto* line = std::get_if<LogLine>(&record)) {
-    last_lines_[line->node].add(line->at, line->text);
-    if (has_begun()) quotes_.add(*line);
-  }
+  if (const auto* line = std::get_if<LogLine>(&record)) last_lines_[line->node].add(line->at, line->text);
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) phase_ = *change;
   if (const auto* ambiguity = std::get_if<Ambiguity>(&record); ambiguity != nullptr && ambiguity_.empty())
@@ -109,12 +102,6 @@ std::vector<NodeId> History::islands_since(Tick since) const {
   for (NodeId node = 0; node < nodes(); ++node)
     if (apart[node] && duties_[node].is_member) members.push_back(node);
   return members;
-}
-
-std::string History::logged(NodeId node, Tick from, Tick to) const {
-  const Duration late = is_virtual_ ? 0 : 20 * kMillisecond;  // real work takes time
-  const std::string line = quotes_.line(node, from, to + late);
-  return line.empty() ? "" : fmt::format(". Node {} logged then: {}", node, quoted_output(line));
 }
 
 const Hint* History::hint(NodeId node, Hint::About about) const {

@@ -18,7 +18,6 @@
 #include "history/node_lifecycles.hpp"
 #include "history/observed_versions.hpp"
 #include "history/outages.hpp"
-#include "history/quotes.hpp"
 #include "history/required_writes.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/scenario.hpp"
@@ -116,10 +115,6 @@ class History {
 
   // ---- For the sentences of findings.
 
-  /// Quotes the last line about some trouble that the node logged from `from` to `to`, as a further sentence;
-  /// or returns "".
-  std::string logged(NodeId node, Tick from, Tick to) const;
-
   /// Null if there is none.
   const Hint* hint(NodeId node, Hint::About about) const;
 
@@ -148,7 +143,6 @@ class History {
   Outages outages_;
   NodeLifecycles lifecycles_;
   Excuses excuses_;
-  QuotedLines quotes_;
   std::vector<LastLines> last_lines_{states_.size()};
   std::vector<Hint> hints_;
   Disturbances disturbances_;

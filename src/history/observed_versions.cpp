@@ -120,7 +120,6 @@ void ObservedVersions::take(const Message& message) {
       own.told_last = message.at;
       continue;
     }
-    own.sender = message.from;
     own.missed = message.at;
     if (message.what == Message::Type::refused) {
       ++own.refused;

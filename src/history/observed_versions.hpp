@@ -47,14 +47,13 @@ class ObservedVersions {
     // Hints:
     bool by_several = false;  ///< other faults than `by` dropped some, too
     bool is_told_again = false;
-    FaultId by = kNoFault;       ///< the fault that dropped the last message
-    NodeId from = kInitiator;    ///< who told it first
-    Tick told = kNever;          ///< when a message first told it
-    Tick told_last = kNever;     ///< when one last did
-    Tick missed = kNever;        ///< when a message to the node was last dropped or refused
-    NodeId sender = kInitiator;  ///< who sent that
-    std::uint32_t dropped = 0;   ///< messages to the node that faults dropped
-    std::uint32_t refused = 0;   ///< messages that came while the node was down
+    FaultId by = kNoFault;      ///< the fault that dropped the last message
+    NodeId from = kInitiator;   ///< who told it first
+    Tick told = kNever;         ///< when a message first told it
+    Tick told_last = kNever;    ///< when one last did
+    Tick missed = kNever;       ///< when a message to the node was last dropped or refused
+    std::uint32_t dropped = 0;  ///< messages to the node that faults dropped
+    std::uint32_t refused = 0;  ///< messages that came while the node was down
   };
 
   /// One node.

@@ -35,7 +35,6 @@ struct ControlResult {
   bool has_run = false;  ///< It is false if the cluster did not form, or if the run spent its budget.
   Duration quiet = 0;    ///< The run needed this quiet time, if it waited longer.
   std::vector<metrics::Finding> findings = {};
-  bool is_interrupted = false;
 
   /// Returns the finding with the same symptom, or null. It prefers one with the same mark.
   const metrics::Finding* counterpart_of(const metrics::Finding& finding) const;
