@@ -81,6 +81,7 @@ class Contrast {
   void quote(Finding& failure) {
     const Tick seen = failure.scope.until == kNever ? failure.at : failure.scope.until;
     std::vector<NodeId> nodes = nodes_of(failure, logged_.nodes);
+    if (failure.node != kInitiator) nodes.push_back(failure.node);
     if (failure.version > 0 && failure.version <= std::ssize(logged_.writers))
       nodes.push_back(logged_.writers[failure.version - 1]);
     std::vector<std::pair<Tick, NodeId>> uncaught;
@@ -102,9 +103,9 @@ class Contrast {
     }
   }
 
-  /// The nodes that a failure is about, with its own first.
+  /// The nodes that a failure is about, with its own first, or that of the failure that it accompanies.
   static std::vector<NodeId> nodes_of(const Finding& failure, NodeId count) {
-    std::vector<NodeId> nodes = {failure.node};
+    std::vector<NodeId> nodes = {failure.part_of ? failure.part_of->second : failure.node};
     if (!failure.scope.sides.empty()) nodes.append_range(failure.scope.sides.back());
     std::erase(nodes, kInitiator);
     if (nodes.empty()) nodes.append_range(std::views::iota(NodeId{0}, count));

@@ -113,6 +113,7 @@ class OneSeed {
         {Asks::signatures, true,    &OneSeed::stop_for_debugger},
         {Asks::signatures, true,    &OneSeed::add_stacks},
         {Asks::signatures, true,    &OneSeed::verify_causes},
+        {Asks::causes,     true,    &OneSeed::contrast_logs},
     });
     // clang-format on
     if (stop_ && !is_virtual_)
@@ -312,6 +313,20 @@ class OneSeed {
     checks::verify_causes(run.scenario,
                           std::bind_front(&Answers::without_faults, &answers_, std::cref(run.scenario)),
                           run.found());
+  }
+
+  /// A quote needs the logs of the run without faults. For most symptoms, that run is made by now.
+  void contrast_logs(HeldRun& run, Rows /*earlier*/) {
+    const std::vector<Finding> failures = checks::judge(run.scenario, run.outcome).failures();
+    const auto needs_quote = [](const Finding& each) {
+      return each.log.empty() && checks::names_only_a_symptom(each);
+    };
+    if (run.scenario.faults.empty() || run.logged.messages.empty() || failures.empty() ||
+        !std::ranges::all_of(failures, needs_quote))
+      return;
+    std::set<FaultId> all;
+    for (std::size_t id = 1; id <= run.scenario.faults.size(); ++id) all.insert(static_cast<FaultId>(id));
+    answers_.without_faults(run.scenario, all);
   }
 
   Scenario scenario_;

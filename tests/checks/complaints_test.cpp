@@ -74,6 +74,16 @@ TEST(Quotes, AHeadingComesWithItsMessage) {
       ElementsAre("=ERROR REPORT==== 1-Jan-2030::00:00:01 ===", "** Table gone"));
 }
 
+TEST(Quotes, AreOfTheNodeThatGetsNoNewWrites) {
+  metrics::Finding finding = {.node = 0, .metric = std::string(kUndelivered)};
+  finding.part_of.emplace(kMissing, 1);
+  std::vector findings = {finding};
+  const LoggedControl control = passing({});
+  add_quotes(written_scenario(), logged_of({{0, "n1 is back"}, {1, "era reset"}}), std::vector{&control},
+             findings);
+  EXPECT_THAT(findings.front().log, ElementsAre("era reset"));
+}
+
 TEST(Quotes, HaveNoSecret) {
   EXPECT_THAT(quoted({{1, "invalid token made-up-kq81"}}).log, ElementsAre("invalid token ***"));
 }
