@@ -289,7 +289,7 @@ void add_quotes(const scenario::Scenario& scenario, const Logged& logged,
   std::set<std::string> metrics;
   std::set<NodeId> failing;
   bool has_log = false;
-  for (const Finding& failure : judge(scenario::Scenario(), findings).failures()) {
+  for (const Finding& failure : judge(scenario, findings).failures()) {
     has_log |= !failure.log.empty();
     metrics.insert(failure.metric);
     failing.insert_range(Contrast::nodes_of(failure, logged.nodes));

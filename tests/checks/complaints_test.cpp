@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -79,8 +80,9 @@ TEST(Quotes, AreOfTheNodeThatGetsNoNewWrites) {
   finding.part_of.emplace(kMissing, 1);
   std::vector findings = {finding};
   const LoggedControl control = passing({});
-  add_quotes(written_scenario(), logged_of({{0, "n1 is back"}, {1, "era reset"}}), std::vector{&control},
-             findings);
+  scenario::Scenario scenario = written_server();
+  scenario.expectations = {scenario::expectation_that("undelivered == 0", {}, {}, metric_specs())};
+  add_quotes(scenario, logged_of({{0, "n1 is back"}, {1, "era reset"}}), std::vector{&control}, findings);
   EXPECT_THAT(findings.front().log, ElementsAre("era reset"));
 }
 

@@ -84,7 +84,8 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
 /// The log of a crash says more than a hint does.
 std::string what_the_program_said(const Result& result, const TextStyle& style) {
   if (!result.outcome.programs) return "";
-  const std::vector<metrics::Finding> failures = checks::mistakes_in(*result.outcome.programs);
+  std::vector<metrics::Finding> failures = checks::judge(result.scenario, result.outcome).failures();
+  failures.append_range(checks::mistakes_in(*result.outcome.programs));
   const auto best = std::ranges::min_element(failures, {}, [](const metrics::Finding& each) {
     return std::pair(each.log.empty(), !each.heading_of_log.empty());
   });
