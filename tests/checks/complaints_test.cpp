@@ -20,10 +20,10 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-using Lines = std::vector<std::pair<NodeId, std::string>>;
+using LogEntries = std::vector<std::pair<NodeId, std::string>>;
 
 /// Each second has one entry, which may have several lines.
-Logged logged_of(const Lines& entries) {
+Logged logged_of(const LogEntries& entries) {
   history::History history(written_scenario(), true);
   Complaints complaints(history);
   history.add(history::PhaseChange{0, history::Phase::load});
@@ -37,13 +37,13 @@ Logged logged_of(const Lines& entries) {
 
 metrics::Finding lack_of_node_1() { return {.node = 1, .at = kMinute, .metric = std::string(kMissing)}; }
 
-LoggedControl passing(const Lines& entries) { return {{.has_run = true}, logged_of(entries)}; }
+LoggedControl passing(const LogEntries& entries) { return {{.has_run = true}, logged_of(entries)}; }
 
-LoggedControl failing(const Lines& entries) {
+LoggedControl failing(const LogEntries& entries) {
   return {{.has_run = true, .findings = {lack_of_node_1()}}, logged_of(entries)};
 }
 
-metrics::Finding quoted(const Lines& entries, const LoggedControl& control = {}) {
+metrics::Finding quoted(const LogEntries& entries, const LoggedControl& control = {}) {
   scenario::Scenario scenario = written_scenario();
   scenario.programs.environment = {"API_TOKEN=made-up-kq81"};
   std::vector findings = {lack_of_node_1()};
@@ -63,8 +63,8 @@ TEST(Quotes, WhatANodeThatIsWellLogsTooSaysNothing) {
 }
 
 TEST(Quotes, IfNoRunPasses_OnlyAnErrorThatEachFailingRunHasIsQuoted) {
-  const Lines both = {{1, "I follow n0"}, {1, "cannot decode write 11"}};
-  Lines with_fault = both;
+  const LogEntries both = {{1, "I follow n0"}, {1, "cannot decode write 11"}};
+  LogEntries with_fault = both;
   with_fault.emplace_back(1, "probe of n2 failed");
   EXPECT_THAT(quoted(with_fault, failing(both)).log, ElementsAre("cannot decode write 11"));
 }
