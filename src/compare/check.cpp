@@ -146,7 +146,19 @@ class SuiteCheck {
           begin(next++, std::move(made));
           return next < all_.size() && scouts_as_planned(next);
         });
+      if (std::exchange(has_dear_runs_, false)) decide_at_once(next - 1);
     }
+  }
+
+  /// The other scenarios would be as dear, so they run only if this one has not regressed.
+  void decide_at_once(std::size_t i) {
+    const std::size_t parts = std::exchange(parts_, regression::kPartsOfProgram * all_.size());
+    for (judge(i); begun_.contains(i) && is_open(i) && !runner_.interrupted();) extend(i, {});
+    parts_ = parts;
+    if (is_red())
+      storming_.insert(program_of(i));
+    else
+      storming_.erase(program_of(i));
   }
 
   /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
@@ -164,6 +176,8 @@ class SuiteCheck {
       else
         runs.begin();
       if (!runs.has_both_sides()) return plan_.finish(i);
+      has_dear_runs_ = all_[i].stops_early &&
+                       (runs.has_storm() || (runs.has_become_costly() && !costly_.contains(program)));
       if (runs.has_storm()) storming_.insert(program);
       if (runs.has_become_costly()) costly_.insert(program);
       lasting_[program].insert_range(runs.lasting());
@@ -227,6 +241,9 @@ class SuiteCheck {
 
   /// Judges a scenario again if all scenarios of its program together prove a new failure.
   void pool_failures() {
+    if (!std::ranges::all_of(begun_,
+                             [this](const auto& each) { return checked_[each.first].check.has_value(); }))
+      return;
     for (const auto& [i, runs] : begun_) {
       if (!has_change(i, [](const Change& each) { return each.reason == regression::Reason::new_failure; }))
         continue;
@@ -241,7 +258,7 @@ class SuiteCheck {
 
   bool is_red() const {
     return std::ranges::any_of(begun_, [&](const auto& each) {
-      return !is_open(each.first) && has_change(each.first, &Change::is_worse);
+      return checked_[each.first].check && !is_open(each.first) && has_change(each.first, &Change::is_worse);
     });
   }
 
@@ -317,8 +334,9 @@ class SuiteCheck {
   std::set<std::string> costly_;    // Their later scenarios begin with one run.
   std::map<std::string, LastingFindings> lasting_;
   std::map<std::size_t, std::set<std::string>> new_in_suite_;
-  std::size_t parts_ = 0;  // They share the chance of a false alarm.
-  int suspects_left_ = 2;  // So many suspicious scenarios still get their first runs in a red job.
+  bool has_dear_runs_ = false;  // The last scenario that has begun is the first with a storm, or costly.
+  std::size_t parts_ = 0;       // They share the chance of a false alarm.
+  int suspects_left_ = 2;       // So many suspicious scenarios still get their first runs in a red job.
 };
 
 }  // namespace

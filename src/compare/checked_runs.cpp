@@ -86,10 +86,13 @@ bool CheckedRuns::extend_to(std::uint32_t runs) {
 }
 
 void CheckedRuns::go_on(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min) {
-  if (older_may_fail_alike(check))
-    run_older(regression::kFirstRuns);
-  else
+  if (!older_may_fail_alike(check)) {
     extend_to(std::max(next_look(check, scenarios), min));
+    return;
+  }
+  run_older(regression::kFirstRuns);
+  if (has_storm() && !runner_.interrupted())
+    extend_to(std::exchange(now_, {}).runs());  // The limit for a storm may have risen.
 }
 
 void CheckedRuns::add_older(std::vector<runner::Runs> runs) {
@@ -128,13 +131,16 @@ void CheckedRuns::run_programs(std::uint32_t runs) {
   run_older(1);
   if (!older_.merged) return;
   if (older_.merged->lag) return run_in_turns({{*work_.older, &older_}, {work_.scenario, &now_}}, runs);
-  run_older(borrowed_ != nullptr ? runs : std::max(runs, work_.runs));
+  run_older(borrowed_ != nullptr ? runs : std::max({runs, work_.runs, older_runs_as_dear_as(runs)}));
   run_newer(runs);
-  if (!has_storm() || !work_.adds_runs || older_.runs() >= regression::kFirstRuns) return;
-  run_older(regression::kFirstRuns);  // It may have such storms, too.
-  if (runner_.interrupted()) return;
-  now_ = {};
-  run_newer(runs);
+}
+
+/// If the newer build has become dear, old runs are the cheaper evidence.
+std::uint32_t CheckedRuns::older_runs_as_dear_as(std::uint32_t runs) const {
+  if (!work_.stops_early || !now_.merged) return 0;
+  const std::uint64_t times =
+      outcome().programs.value().work / now_.runs() / (older_work() / older_runs() + 1);
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(times * runs, regression::kFirstRuns));
 }
 
 /// Two runs with the full wait come first, so that the others need not wait for the same findings. Scouting
@@ -234,8 +240,7 @@ bool CheckedRuns::older_may_fail_alike(const report::CheckResult& check) const {
     return each.is_worse() && each.statistics.loss == regression::Strength::significant;
   };
   return check.verdict == verdict::Verdict::fail && work_.older && work_.adds_runs &&
-         older_.runs() < regression::kFirstRuns && !has_storm() &&
-         std::ranges::none_of(check.changes, is_by_statistics);
+         older_.runs() < regression::kFirstRuns && std::ranges::none_of(check.changes, is_by_statistics);
 }
 
 /// Whether each old run has measured something, and no new one has.

@@ -84,6 +84,7 @@ class CheckedRuns {
 
   bool older_may_fail_alike(const report::CheckResult& check) const;
   bool lacks_a_metric(const report::CheckResult& check) const;
+  std::uint32_t older_runs_as_dear_as(std::uint32_t runs) const;
   void run_older(std::uint32_t runs);
   void note_older_runs();
   void run_programs(std::uint32_t runs);

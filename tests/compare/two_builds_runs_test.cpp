@@ -52,7 +52,7 @@ class RunsOfTwoBuilds : public ::testing::Test {
                      .fills_cache = fills_cache});
     Verdict worst = Verdict::pass;
     for (const CheckJobResult& each : check(runner, all, {}))
-      worst = std::min(worst, each.check.value().verdict);
+      if (each.check) worst = std::min(worst, each.check->verdict);
     started_ = std::move(runner.started);
     return worst;
   }
@@ -107,18 +107,31 @@ TEST_F(RunsOfTwoBuilds, OnlyTheScenarioWithAHintGoesOnToTheProof) {
 }
 
 TEST_F(RunsOfTwoBuilds, AMereHintEndsSoonerWhereRunsAreDear) {
-  const auto with_work_in_b = [](std::uint64_t work) {
-    return [work](const scenario::Scenario& each, metrics::Outcome& run) {
+  const auto with_work_in_b = [this](std::uint64_t work) {
+    const auto older = [work](const scenario::Scenario& each, metrics::Outcome& run) {
       run.programs.value().work = each.name == "b" ? work : 1;
     };
+    const auto sometimes_slow = [&](const scenario::Scenario& each, metrics::Outcome& run) {
+      older(each, run);
+      differ(each, run);
+      if (each.name == "b" && each.seed % 5 == 1) slow_down(run);
+    };
+    return checked(sometimes_slow, older);
   };
-  const auto sometimes_slow_in_b = [](const scenario::Scenario& each, metrics::Outcome& run) {
-    differ(each, run);
-    if (each.name == "b" && each.seed % 5 == 1) slow_down(run);
-  };
-  EXPECT_EQ(checked(sometimes_slow_in_b, with_work_in_b(100)), Verdict::pass);
+  EXPECT_EQ(with_work_in_b(100), Verdict::pass);
   EXPECT_EQ(runs_of("new"), Counts({2, 13, 2}));
-  EXPECT_NE(checked(sometimes_slow_in_b, with_work_in_b(1)), Verdict::pass);
+  EXPECT_NE(with_work_in_b(1), Verdict::pass);
+}
+
+TEST_F(RunsOfTwoBuilds, ADearBuildIsDecidedByOldRunsOfItsFirstScenario) {
+  const auto ten_times_as_busy = [](const scenario::Scenario& each, metrics::Outcome& run) {
+    differ(each, run);
+    run.messages.sent *= 10;
+    run.programs.value().work *= 11;
+  };
+  EXPECT_EQ(checked(ten_times_as_busy), Verdict::fail);
+  EXPECT_EQ(runs_of("old"), Counts({50, 2, 2}));
+  EXPECT_EQ(runs_of("new"), Counts({6, 0, 0}));
 }
 
 TEST_F(RunsOfTwoBuilds, ACrashIsNewOnlyIfFiftyOldRunsLackIt) {
