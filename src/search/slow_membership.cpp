@@ -205,7 +205,7 @@ void SlowMembership::look_for_damage(Confirmation& healed) {
     bounded.test.test.set_text("run", "bounds", "measured");
     bounded.test.test.deadline = std::max(bounded.test.test.deadline.value_or(0), speed.allowed(usual));
     tester_.warn(
-        fmt::format("stays-slow: {}", speed.name), bounded,
+        fmt::format("{}: {}", "stays-slow", speed.name), bounded,
         fmt::format("minutes after a partition and a pause of one node had ended, {} {}. Without these "
                     "faults, that takes at most {}. Does a timeout grow, and never shrink again?",
                     speed.words, rounded_duration(time), rounded_duration(usual)));

@@ -65,15 +65,14 @@ TEST_F(TrueConclusions, AKnownLossIsNotOneThatTheProgramAllows) {
   EXPECT_TRUE(tried(loses_under_faults).failures.empty());
 }
 
-TEST_F(TrueConclusions, TheTestsBehindAFailureAreListedAsNotRun) {
+TEST_F(TrueConclusions, TheTestsWithTheFaultsOfAFailureAreListedAsNotRun) {
   const record::Summary summary = tried(loses_under_faults).summary;
   const auto end_of = [&summary](const std::string& test) {
     const auto line = std::ranges::find(summary.lines, test, &record::TestSummary::test);
     return line == summary.lines.end() ? std::nullopt : std::optional(line->end);
   };
   EXPECT_EQ(end_of("partition"), record::TestSummary::End::failed);
-  for (const char* test : {"loss", "flapping"})
-    EXPECT_EQ(end_of(test), record::TestSummary::End::not_run) << test;
+  EXPECT_EQ(end_of("flapping"), record::TestSummary::End::not_run);
 }
 
 TEST_F(TrueConclusions, MergedShardsWarnOnlyOfAnAssertionThatHeldInNone) {

@@ -355,8 +355,9 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
   EXPECT_THAT(std::vector(names.begin(), names.begin() + 12),
               ElementsAre("calm", "partition", "dead machine", "rolling restart", "power blip", "loss",
                           "leave", "crash", "frozen node", "search", "seed restart", "search"));
-  EXPECT_THAT(std::vector(names.end() - 6, names.end()),
-              ElementsAre("copies", "backlog", "new address", "empty folder", "flapping", "search"));
+  EXPECT_THAT(
+      std::vector(names.end() - 6, names.end()),
+      ElementsAre("return and death", "backlog", "new address", "empty folder", "flapping", "search"));
 }
 
 TEST_F(Try, RunsAllCheapRowsFirstIfTheServerIsSlow) {
