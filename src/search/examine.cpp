@@ -97,7 +97,7 @@ void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
 const testgen::TestCase* needed_steps(const Counterexample& failure) {
   if (failure.smallest && (!failure.smallest->may_shrink || failure.test.is_fixed()))
     return &failure.smallest->test;
-  return failure.test.is_fixed() ? &failure.test.test : nullptr;
+  return failure.test.is_fixed() || failure.test.name == kShrinking ? &failure.test.test : nullptr;
 }
 
 /// Gives a symptom the kinds of fault that it needs, and leaves those out of later runs. Returns its example.
@@ -122,7 +122,7 @@ record::Reproducer& note_kinds(Tester& tester, Counterexample& failure, const te
 void find_mildest_kinds(Tester& tester, Counterexample& failure) {
   const auto is_other_symptom = [&](const Counterexample& each) {
     return &each != &failure && each.is_new() && each.names_a_symptom && each.is_examined &&
-           !each.is_joined && (failure.is_examined || each.symptom() == failure.symptom());
+           !each.is_joined && (failure.is_examined || looks_alike(each.finding, failure.finding));
   };
   if (!failure.names_a_symptom || !tester.trial.has_virtual_time ||
       std::ranges::none_of(tester.trial.failures, is_other_symptom))
@@ -132,7 +132,7 @@ void find_mildest_kinds(Tester& tester, Counterexample& failure) {
     if (each.mildest || needed == nullptr || (&each != &failure && !is_other_symptom(each))) continue;
     Test test = each.test;
     test.test = *needed;
-    each.mildest = mildest_kinds(tester, std::move(test), each.symptom());
+    each.mildest = mildest_kinds(tester, std::move(test), each.finding);
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/errors.hpp"
 #include "scenario/written.hpp"
+#include "search/one_bug.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -30,15 +31,17 @@ testgen::TestStep milder_step(const testgen::TestStep& step, Milder milder) {
   return step;
 }
 
-bool shows_symptom(Tester& tester, Test test, const std::string& symptom) {
+bool shows_symptom(Tester& tester, Test test, const metrics::Finding& symptom) {
   test.test.budget = tester.program.server() ? std::optional(tester.budget_by_time(test)) : test.test.budget;
   const std::optional<TestResult> result = tester.confirmer.run(test, tester.confirmer.scenario_for(test));
-  return result && std::ranges::contains(result->bugs, symptom, &verdict::Failure::signature);
+  return result && std::ranges::any_of(result->bugs, [&](const verdict::Failure& bug) {
+           return looks_alike(bug.finding, symptom);
+         });
 }
 
 }  // namespace
 
-checks::FaultKinds mildest_kinds(Tester& tester, Test test, const std::string& symptom) {
+checks::FaultKinds mildest_kinds(Tester& tester, Test test, const metrics::Finding& symptom) {
   for (const Milder milder : {Milder::partition, Milder::kill}) try {
       Test other = test;
       for (testgen::TestStep& step : other.test.steps) step = milder_step(step, milder);

@@ -10,6 +10,6 @@ namespace hearsay::search {
 /// Returns the mildest kinds of fault with which `test` still shows the symptom. It cuts off the nodes that
 /// the test ends or pauses, and else kills those that it stops or switches off. That takes up to two runs.
 /// All ways to lose messages count as one kind.
-checks::FaultKinds mildest_kinds(Tester& tester, Test test, const std::string& symptom);
+checks::FaultKinds mildest_kinds(Tester& tester, Test test, const metrics::Finding& symptom);
 
 }  // namespace hearsay::search

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/signature.hpp"
 
 namespace hearsay::search {
 namespace {
@@ -37,11 +38,16 @@ bool shows(const Counterexample& shrunk, const std::string& signature) {
          std::ranges::contains(shrunk.smallest->bugs, signature, &verdict::Failure::signature);
 }
 
+bool looks_alike(const metrics::Finding& one, const metrics::Finding& other) {
+  return checks::signature_of(one) == checks::signature_of(other) || (is_split(one) && is_split(other));
+}
+
 bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk) {
   if (!shrunk.names_a_symptom || !other.names_a_symptom || !other.is_new()) return false;
   if (may_shrink(shrunk) || may_shrink(other)) return false;
   const bool needs_the_same = other.mildest && other.mildest == shrunk.mildest;
-  if (other.symptom() == shrunk.symptom()) return needs_the_same;
+  if (needs_the_same && looks_alike(other.finding, shrunk.finding)) return true;
+  if (other.symptom() == shrunk.symptom()) return false;
   if (other.run == shrunk.run && are_two_sides(other.finding, shrunk.finding)) return true;
   if (!shrunk.smallest) return false;
   const bool are_splits = is_split(other.finding) && is_split(shrunk.finding);

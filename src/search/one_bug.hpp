@@ -7,6 +7,10 @@
 
 namespace hearsay::search {
 
+/// Whether two findings have the same signature, or both are splits. The mark of a split only tells its
+/// fault.
+bool looks_alike(const metrics::Finding& one, const metrics::Finding& other);
+
 /// Whether `other` is a further symptom of `shrunk`: the other side of its split, a symptom that shrinks
 /// to the same run, or the same symptom with the same mildest faults. If `other` is not shrunk yet, the
 /// candidates of `shrunk` must show that.
