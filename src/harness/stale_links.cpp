@@ -54,6 +54,8 @@ void add_refusals(const Cluster& cluster, NodeId node, const std::set<NodeId>& c
   for (const auto& [address, refusal] : cluster.stack(node).refusals()) {
     const auto peer = static_cast<NodeId>(cluster.directory().machine_at(address).value_or(node));
     if (peer == node || connected.contains(peer) || !cluster.stack(peer).accepts_at(address)) continue;
+    if (refusal.has_sent_since && refusal.at < cluster.began())
+      continue;  // The cluster has formed without it.
     links.push_back(
         {refusal.has_sent_since ? StaleLink::Kind::refused : StaleLink::Kind::given_up, node, peer,
          fmt::format("node {} was refused by port {} of node {} {}, and has not dialled again, although "

@@ -16,7 +16,7 @@ struct StaleLink {
   enum class Kind : std::uint8_t {
     unanswered,
     lost_by_listener,
-    given_up,  ///< Since its refusal, the node has sent that peer nothing at all.
+    given_up,  ///< Since its refusal, the node has sent nothing to any other machine.
     refused,
     lost_by_caller,
     to_dead_machine,

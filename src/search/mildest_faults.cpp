@@ -13,15 +13,16 @@ namespace {
 
 enum class Milder : std::uint8_t { partition, kill };
 
-/// Returns the step that takes the same nodes away for the same time. A partition stands for no death, and a
-/// kill for no pause.
-testgen::TestStep milder_step(const testgen::TestStep& step, Milder milder) {
+/// Returns the step that takes the same nodes away for the same time. A partition stands for no death. It
+/// loses the writes that a pause only holds back, so it stands for that only in a split.
+testgen::TestStep milder_step(const testgen::TestStep& step, Milder milder, bool is_split) {
   const scenario::Table table = step.table();
   if (table.find("nodes") == nullptr) return step;
   const std::string nodes = scenario::toml_value(table["nodes"]);
   const std::optional<Duration> length = step.traits().gap ? step.length().value_or(kSecond) : step.length();
   const bool ends_nodes = step.effect == scenario::Effect::stops;
-  if (milder == Milder::partition && length && (ends_nodes || step.effect == scenario::Effect::pauses))
+  if (milder == Milder::partition && length &&
+      (ends_nodes || (is_split && step.effect == scenario::Effect::pauses)))
     return testgen::step_of(step.name, "partition", fmt::format("between = [{}, \"*\"]", nodes), step.at(),
                             length);
   if (milder == Milder::kill && ends_nodes)
@@ -44,7 +45,7 @@ bool shows_symptom(Tester& tester, Test test, const metrics::Finding& symptom) {
 checks::FaultKinds mildest_kinds(Tester& tester, Test test, const metrics::Finding& symptom) {
   for (const Milder milder : {Milder::partition, Milder::kill}) try {
       Test other = test;
-      for (testgen::TestStep& step : other.test.steps) step = milder_step(step, milder);
+      for (testgen::TestStep& step : other.test.steps) step = milder_step(step, milder, is_split(symptom));
       if (checks::kinds_in(other.test.steps) != checks::kinds_in(test.test.steps) &&
           shows_symptom(tester, other, symptom))
         test = std::move(other);

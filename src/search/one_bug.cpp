@@ -15,14 +15,6 @@ checks::FaultKinds kinds_of_step(const Counterexample& failure) {
 /// A run that is not fully shrunk may still have the steps of several bugs.
 bool may_shrink(const Counterexample& failure) { return failure.smallest && failure.smallest->may_shrink; }
 
-/// Whether running nodes miss each other.
-bool is_split(const metrics::Finding& finding) {
-  const std::string& kind = finding.kind.name;
-  return (kind == checks::kNeverMerges.name || kind == checks::kStaysDead.name ||
-          kind == checks::kNeverJoins.name) &&
-         finding.scope.sides.size() == 2;
-}
-
 /// The first side of a split has the node that is missed, and the second has those that miss it.
 bool are_two_sides(const metrics::Finding& one, const metrics::Finding& other) {
   const auto misses = [](const metrics::Finding& by, const metrics::Finding& of) {
@@ -32,6 +24,13 @@ bool are_two_sides(const metrics::Finding& one, const metrics::Finding& other) {
 }
 
 }  // namespace
+
+bool is_split(const metrics::Finding& finding) {
+  const std::string& kind = finding.kind.name;
+  return (kind == checks::kNeverMerges.name || kind == checks::kStaysDead.name ||
+          kind == checks::kNeverJoins.name) &&
+         finding.scope.sides.size() == 2;
+}
 
 bool shows(const Counterexample& shrunk, const std::string& signature) {
   return shrunk.smallest &&

@@ -7,6 +7,9 @@
 
 namespace hearsay::search {
 
+/// Whether running nodes miss each other.
+bool is_split(const metrics::Finding& finding);
+
 /// Whether two findings have the same signature, or both are splits. The mark of a split only tells its
 /// fault.
 bool looks_alike(const metrics::Finding& one, const metrics::Finding& other);

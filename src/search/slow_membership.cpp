@@ -6,7 +6,6 @@
 #include <array>
 #include <utility>
 
-#include "base/median.hpp"
 #include "base/rounded.hpp"
 #include "base/units.hpp"
 #include "checks/beliefs.hpp"
@@ -45,16 +44,17 @@ struct Speed {
 
   Duration allowed(Duration usual) const { return (3 * usual + slack) / kSecond * kSecond; }
 
-  Duration median_in(const TestResult& result, Tick from) const {
-    const std::vector<Duration> times = times_in(result, from);
-    return times.empty() ? 0 : upper_median(times);
+  /// The damage may be that of one node, and so of few writes.
+  Duration p90_in(const TestResult& result, Tick from) const {
+    std::vector<Duration> times = times_in(result, from);
+    std::ranges::sort(times);
+    return times.empty() ? 0 : metrics::quantile(times, 0.9);
   }
 };
 
 constexpr auto kSpeeds = std::to_array<Speed>(
     {{"detection", checks::kDetection, "the nodes noticed its death only after", 10 * kSecond, detections_in},
-     {"delivery", "commit_latency.p50", "half of the writes still took at least", 2 * kSecond,
-      deliveries_in}});
+     {"delivery", "commit_latency.p99", "one write in ten still took at least", 2 * kSecond, deliveries_in}});
 
 /// Moves the last step, and spreads the writes until then.
 Test with_death_at(Test test, Tick at, const MessagePace& pace) {
@@ -88,7 +88,7 @@ void SlowMembership::look_at(Confirmation& run) {
 void SlowMembership::note_dead_machine(const Confirmation& run) {
   dead_machine_.reset();
   detection_ = run.result.longest(checks::kDetection);
-  for (const Speed& speed : kSpeeds) usual_[speed.name] = speed.median_in(run.result, 0);
+  for (const Speed& speed : kSpeeds) usual_[speed.name] = speed.p90_in(run.result, 0);
 }
 
 /// TCP gives up on a dead machine after about 15 minutes, which hides a failure detector that does not work.
@@ -188,7 +188,7 @@ void SlowMembership::look_for_damage(Confirmation& healed) {
   const Tick from = death - kToCalmDown / 2;
   test.test.steps = {test.test.steps.back()};
   for (const Speed& speed : kSpeeds) {
-    const Duration time = speed.median_in(late->result, from);
+    const Duration time = speed.p90_in(late->result, from);
     if (!is_slow(speed, time)) continue;
     Duration usual = 0;
     const auto is_far_quicker = [&](Duration later) {

@@ -76,9 +76,12 @@ class Turns final : private runner::RunWatcher {
   /// The smallest run of a failure decides its signature, or the runs after it. Any other failure waits while
   /// shrinking has had more work than the tests.
   bool is_time_to_shrink() {
-    const Counterexample* const next = next_to_examine(tester_);
-    return next != nullptr &&
-           (!tester_.plan.keeps_going || next->names_a_symptom || tester_.work_of_shrinking <= work_);
+    const auto lacks_kinds = [](const Counterexample& each) {
+      return each.is_new() && each.names_a_symptom && !each.is_examined;
+    };
+    return next_to_examine(tester_) != nullptr &&
+           (!tester_.plan.keeps_going || tester_.work_of_shrinking <= work_ ||
+            std::ranges::any_of(tester_.trial.failures, lacks_kinds));
   }
 
   void run_all(std::vector<Turn> turns) {

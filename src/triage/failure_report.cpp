@@ -42,8 +42,8 @@ std::string how_to_accept(const std::string& signature, const std::vector<verdic
                                                     : checks::FaultKinds()));
   if (entries.empty()) return "";
   return fmt::format(
-      "\n## Accept this failure for now\n\nAdd {} to the description. `try` then reports the failure as "
-      "known, and goes on.\n{}",
+      "\n## Accept this failure for now\n\nAdd {} to the description, and one more for each further "
+      "signature that `try` labels \"Also\". It then reports the failure as known.\n{}",
       entries.size() == 1 ? "this entry" : "these entries",
       report::markdown_block(fmt::format("{}", fmt::join(entries, "\n"))));
 }

@@ -322,12 +322,12 @@ TEST_F(Try, GoesOnWithoutTheFaultsOfAFailure_AndTellsThreeBugsWithOneSymptomApar
   EXPECT_TRUE(trial.summary.has_stopped);
 }
 
-TEST_F(Try, ALossAfterAnyOutageIsOneBug) {
+TEST_F(Try, ALossAfterAnyOutageIsOneBug_ButAPauseLosesNoMessage) {
   plan_ = {.program = a_server(), .rounds = 0};
   for (const bool keeps_going : {false, true}) {
     plan_.keeps_going = keeps_going;
     EXPECT_THAT(kinds_of_bugs(tried(losing_by({"partition", "drop", "kill", "stop", "power-off", "pause"}))),
-                ElementsAre(" (with partition)"));
+                ElementsAre(" (with partition)", " (with pause)"));
   }
 }
 

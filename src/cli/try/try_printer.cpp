@@ -59,6 +59,7 @@ report::SearchResult TryPrinter::result() const {
 /// A disk that is full now may have room in the end, so the search goes on.
 void TryPrinter::save_part() try {
   constexpr Duration kBetweenSaves = 10 * kSecond;
+  if (!unnamed_.empty()) return;
   next_save_ = stopwatch_.passed() + kBetweenSaves;
   saved_signatures_ = part_.found.size();
   record_.identity.build.insert_range(host::build_so_far());
@@ -69,6 +70,8 @@ void TryPrinter::save_part() try {
 
 void TryPrinter::found(const record::CoverageItem& bug, const search::Test& test,
                        record::Reproducer& reproducer) {
+  if (bug.of == record::CoverageItem::Category::failure && reproducer.names_a_symptom)
+    unnamed_.insert(bug.name);
   if (reproducer.scenario.empty()) return;
   if (bug.of == record::CoverageItem::Category::warning && test.name == search::kShrinking)
     reproducer.repeat = command_to_repeat(test);  // A search for a warning shrinks nothing.
@@ -222,6 +225,7 @@ runner::Run TryPrinter::playing(const runner::Run& world) {
 void TryPrinter::examined(const search::Counterexample& failure, record::Reproducer& reproducer) {
   progress("");
   heartbeat_.advance_aside({});
+  unnamed_.erase(failure.symptom());
   save_part();
   const std::string story = report::text_of_failure(reproducer, outputs_.style());
   triage::RecordedRun played = std::exchange(played_, {});
@@ -238,12 +242,14 @@ void TryPrinter::examined(const search::Counterexample& failure, record::Reprodu
 }
 
 void TryPrinter::renamed(record::Reproducer& reproducer) {
+  unnamed_.erase(std::string(checks::without_kinds(reproducer.signature)));
   if (saves_a_part() && reproducer.folder.empty())
     reproducer.repeat = command_to_run(scenario_in(options_.store, reproducer.signature));
 }
 
 void TryPrinter::joined(record::Reproducer& symptom, const record::Reproducer& failure) {
   heartbeat_.advance_aside({});
+  unnamed_.erase(symptom.signature);
   if (symptom.folder.empty() || failure.folder.empty() || symptom.folder == failure.folder) return;
   remove_own_folder(symptom.folder);
   symptom.folder = failure.folder;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -68,6 +69,8 @@ class TryPrinter final : public search::TryListener {
   double share_done_ = 0;
   Heartbeat& heartbeat_ = heartbeat();
   metrics::SearchEffort effort_of_reports_;
+  std::set<std::string>
+      unnamed_;  // These symptoms await their kinds of fault. A saved part would keep them as they are.
   bool has_told_story_ = false;  // No line of a test has come since.
   triage::RecordedRun played_;
 };

@@ -170,9 +170,10 @@ std::string FailureCauses::foreign_address() const {
 
 std::string FailureCauses::refused_connection() const {
   for (const StaleLink& link : stale_links_in(cluster_))
-    if (link.kind == StaleLink::Kind::given_up || link.kind == StaleLink::Kind::refused)
-      return fmt::format(R"({}. If node {} must be up first, name its group in "after" of node {})",
-                         link.text, link.peer, link.node);
+    if (link.kind == StaleLink::Kind::given_up)
+      return fmt::format(
+          R"({}. If node {} must be up first, put it into a group, and name that in "after" of a group with node {})",
+          link.text, link.peer, link.node);
   return "";
 }
 

@@ -312,9 +312,7 @@ void Stack::send(Packet packet) {
 void Stack::note_contact(const Packet& packet) {
   if (refusals_.empty() || packet.is_of_client || packet.rst || packet.is_refusal) return;
   if (packet.syn) refusals_.erase(packet.to);
-  for (auto each = refusals_.lower_bound(packet.to.with_port(0));
-       each != refusals_.end() && each->first.ip == packet.to.ip; ++each)
-    each->second.has_sent_since = true;
+  for (auto& [address, refusal] : refusals_) refusal.has_sent_since |= !packet.syn;
 }
 
 /// No switch is between the machines, so each of them gets the packet.

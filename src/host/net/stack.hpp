@@ -119,7 +119,7 @@ class Stack {
   /// Another machine has refused the last connection that programs have tried to an address.
   struct Refusal {
     Tick at;
-    bool has_sent_since = false;  ///< anything else to that machine
+    bool has_sent_since = false;  ///< anything but a dial, to any machine
   };
   const std::map<Address, Refusal>& refusals() const { return refusals_; }
 

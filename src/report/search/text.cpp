@@ -124,8 +124,8 @@ std::string steps_for_bugs(const record::Summary& summary, const TextStyle& styl
   if (const record::Bug* const first = summary.first_new())
     text += next_step("Accept",
                       first->reproducer.folder.empty()
-                          ? "list the signature under [[known]]"
-                          : "list the signature under [[known]]; report.md shows how",
+                          ? "list each signature under [[known]]"
+                          : "list each signature under [[known]]; report.md shows how",
                       {});
   return text;
 }
