@@ -22,8 +22,9 @@ std::size_t count_above(const std::vector<double>& ascending, double threshold) 
   return static_cast<std::size_t>(ascending.end() - std::ranges::upper_bound(ascending, threshold));
 }
 
-std::size_t count_outliers(const RunValues& before, const RunValues& now, double margin) {
-  const double far = std::max<double>(kSeveralTimes, margin) * std::ranges::max(before);
+std::size_t count_outliers(const RunValues& before, const RunValues& now, double margin,
+                           double times = kSeveralTimes) {
+  const double far = std::max(times, margin) * std::ranges::max(before);
   return static_cast<std::size_t>(std::ranges::count_if(now, [far](double each) { return each > far; }));
 }
 
@@ -130,10 +131,13 @@ Strength UnpairedTest::loss_in(const RunValues& before, const RunValues& now, do
   if (score <= fails_) return Strength::significant;
   if (score <= doubts_ || p_value(0, before.size(), outliers, now.size()) <= doubts_outliers_)
     return Strength::likely;
-  // Beside a few old runs, an outlier is no surprise. So it holds a scenario only for its first runs.
-  const std::size_t runs_per_outlier =
-      stops_before_ == 0 ? kRunsPerOutlier : std::min(kRunsPerOutlier, stops_before_);
-  return score <= limit_of_hint({before.size(), now.size()}) || outliers * runs_per_outlier >= now.size()
+  if (score <= limit_of_hint({before.size(), now.size()})) return Strength::hint;
+  if (stops_before_ == 0) return outliers * kRunsPerOutlier >= now.size() ? Strength::hint : Strength::none;
+  // A few runs show a loss of half the runs only once, so a smaller outlier counts. But it is no surprise
+  // beside a few old runs, so it holds a scenario only for its first runs.
+  constexpr double kTimesInFewRuns = 1.5;
+  return count_outliers(before, now, margin, kTimesInFewRuns) * std::min(kRunsPerOutlier, stops_before_) >=
+                 now.size()
              ? Strength::hint
              : Strength::none;
 }
