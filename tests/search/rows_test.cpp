@@ -50,7 +50,7 @@ TEST(StandardRows, HaveLossOnTheOnlyLink_ManyWritesBeforeARestart_AndFewKeysOnAL
       "}\n");
   const std::vector<search::Test> rows = standard_tests(map, 1);
 
-  const search::Test links = test_among(rows, "dead links");
+  const search::Test links = test_among(rows, "lossy link");
   ASSERT_EQ(links.test.steps.size(), 2U);
   EXPECT_EQ(links.test.steps[1].kind, "drop");
   EXPECT_EQ(links.test.steps[1].at(), links.test.steps[0].at());

@@ -36,14 +36,20 @@ class MechanismTests {
         "suspicion.",
         2, {pauses(6)})
         .precedes_detection = true;
-    // In a full mesh, other paths make up for a lost packet, and so hide a timeout that is too tight.
-    add("dead links",
-        "The last node reaches only the first one, over a link that loses packets. Probes and writes must go "
-        "through that one.",
+    const auto dead_links = [this](Duration length) {
+      return testgen::step_of("dead links", "partition",
+                              fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kSecond,
+                              length);
+    };
+    add("dead links", "The last node reaches only the first one. Probes and writes must go through that one.",
+        3, {dead_links(6 * kDetect)});
+    // In a full mesh, other paths hide a timeout that is too tight. But the false deaths of this test hide
+    // those of the one before.
+    add("lossy link",
+        "The last node reaches only the first one, over a link that loses packets. It must not count as dead "
+        "more often.",
         3,
-        {testgen::step_of("dead links", "partition",
-                          fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kSecond,
-                          5 * kDetect),
+        {dead_links(5 * kDetect),
          testgen::step_of("loss", "drop",
                           fmt::format("probability = \"20%\"\nfrom = [{0}, {1}]\nto = [{0}, {1}]", last_,
                                       members_.front()),

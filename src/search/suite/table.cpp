@@ -72,6 +72,7 @@ std::span<const TestEntry> all_tests() {
       {"short pauses", on_request},
       {"large join", standard},
       {"dead links", standard},
+      {"lossy link", standard},
       {"no datagrams", standard},
       {"missed death", standard},
       {"stale news", standard},

@@ -55,7 +55,7 @@ TEST_F(StandardJob, AWriteFallsIntoThePowerBlip) {
 }
 
 TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
-  EXPECT_THAT(init().out, AllOf(HasSubstr("created 18 scenarios"),
+  EXPECT_THAT(init().out, AllOf(HasSubstr("created 19 scenarios"),
                                 ContainsRegex("A check of a refactoring takes about .* of processor time"),
                                 Not(HasSubstr("Polling")), HasSubstr("left out: it needs at least 4 members"),
                                 HasSubstr(" check suite --against ../base\n")));
