@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <vector>
@@ -129,9 +130,8 @@ class HealedFaults : public TryServers {
       }
       return outcome;
     });
-    std::vector<std::string> names;
-    for (const auto& [bug, example] : trial.record.examples) names.push_back(bug.name);
-    return names;
+    return trial.record.examples | std::views::keys | std::views::transform(&record::CoverageItem::name) |
+           std::ranges::to<std::vector>();
   }
 
   static Duration quick(Tick /*death*/, bool /*was_paused*/) { return kSecond; }
