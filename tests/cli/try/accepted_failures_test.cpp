@@ -106,7 +106,7 @@ TEST_F(Accepted, TwoNullPointersHaveTwoSignatures_AndAnEntryMustNameTheFunction)
   const std::string merge = fmt::format("{} in merge_state", kSegfault);
   const std::string load = fmt::format("{} in load_snapshot", kSegfault);
   EXPECT_THAT(new_failures("nothing merge load", merge), ElementsAre(load));
-  EXPECT_THAT(new_failures("nothing merge load", kSegfault), ElementsAre(load));
+  EXPECT_THAT(new_failures("nothing merge load", kSegfault), ElementsAre(load, merge));
 }
 
 TEST_F(Accepted, AHangIsNamedByTheFunctionOfItsLoop) {
