@@ -209,6 +209,8 @@ Scenario confirm_hang(Scenario asking, NodeId node) {
   return named(std::move(asking), "confirm_hang");
 }
 
+Scenario milder_faults(Scenario asking) { return named(std::move(asking), "milder_faults"); }
+
 Scenario longer_wait(Scenario asking) {
   take_back_early_ends(asking.programs.limits);
   asking.programs.limits.is_patient = false;

@@ -79,6 +79,9 @@ Scenario confirm_hang(Scenario asking, NodeId node);
 /// Does time mend it? The scenario has the longer quiet time already.
 Scenario longer_wait(Scenario asking);
 
+/// Is it an earlier bug? The scenario has milder faults already (search/mildest_faults.cpp).
+Scenario milder_faults(Scenario asking);
+
 // ---- The minimizer and the report vary a failing scenario (triage/shrink.cpp, passing_run.cpp).
 
 /// Which failure is to be shrunk?

@@ -10,7 +10,7 @@
 #include "base/units.hpp"
 #include "runner/progress.hpp"
 #include "scenario/fault_writer.hpp"
-#include "search/mildest_faults.hpp"
+#include "search/name_failure.hpp"
 #include "search/one_bug.hpp"
 #include "search/suite/profile.hpp"
 #include "search/test_text.hpp"
@@ -91,77 +91,6 @@ void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
     other.test.test.budget.reset();
     other.outcome = smallest.outcome;
   }
-}
-
-/// Returns the steps that the failure is known to need. It is null if a drawn run may have many more.
-const testgen::TestCase* needed_steps(const Counterexample& failure) {
-  if (failure.smallest && (!failure.smallest->may_shrink || failure.test.is_fixed()))
-    return &failure.smallest->test;
-  return failure.test.is_fixed() || failure.test.name == kShrinking ? &failure.test.test : nullptr;
-}
-
-/// Gives a symptom the kinds of fault that it needs, and leaves those out of later runs. Returns its example.
-record::Reproducer& note_kinds(Tester& tester, Counterexample& failure, const testgen::TestCase* needed) {
-  const checks::FaultKinds kinds = checks::kinds_in((needed != nullptr  ? *needed
-                                                     : failure.smallest ? failure.smallest->test
-                                                                        : failure.test.test)
-                                                        .steps);
-  tester.is_of_no_use |= kinds.empty();
-  if (!tester.plan.keeps_going && !kinds.empty()) tester.left_out.push_back(kinds);
-  if (needed != nullptr && failure.names_a_symptom && !kinds.empty() &&
-      failure.bug.name == failure.symptom()) {
-    const std::string symptom = std::exchange(failure.bug.name, checks::with_kinds(failure.bug.name, kinds));
-    tester.recorder.rename(symptom, failure.bug.name);
-    tester.confirmer.remember_kinds(failure.bug.name);
-    tester.listener.renamed(*tester.recorder.reproducer_of(failure.bug));
-  }
-  return *tester.recorder.reproducer_of(failure.bug);
-}
-
-/// It only runs if there is another symptom to compare with.
-void find_mildest_kinds(Tester& tester, Counterexample& failure) {
-  const auto is_other_symptom = [&](const Counterexample& each) {
-    return &each != &failure && each.is_new() && each.names_a_symptom && each.is_examined &&
-           !each.is_joined && (failure.is_examined || looks_alike(each.finding, failure.finding));
-  };
-  if (!failure.names_a_symptom || !tester.trial.has_virtual_time ||
-      std::ranges::none_of(tester.trial.failures, is_other_symptom))
-    return;
-  for (Counterexample& each : tester.trial.failures) {
-    const testgen::TestCase* const needed = needed_steps(each);
-    if (each.mildest || needed == nullptr || (&each != &failure && !is_other_symptom(each))) continue;
-    Test test = each.test;
-    test.test = *needed;
-    each.mildest = mildest_kinds(tester, std::move(test), each.finding);
-  }
-}
-
-/// If an earlier failure stands for this one, this notes that, and returns true.
-bool join_earlier_failure(Tester& tester, Counterexample& failure) {
-  for (const Counterexample& earlier : tester.trial.failures) {
-    if (&earlier == &failure) break;
-    if (!earlier.is_examined || earlier.is_joined || !earlier.is_new() || !is_symptom_of(failure, earlier))
-      continue;
-    failure.is_examined = failure.is_joined = true;
-    failure.outcome.reset();
-    const bool shares_run = failure.symptom() != earlier.symptom() && shows(earlier, failure.symptom()) &&
-                            std::ranges::includes(checks::kinds_in(failure.test.test.steps),
-                                                  checks::kinds_in(earlier.smallest.value().test.steps));
-    record::Reproducer& symptom = note_kinds(tester, failure, needed_steps(shares_run ? earlier : failure));
-    if (failure.bug == earlier.bug) return true;
-    const record::Reproducer& first = *tester.recorder.reproducer_of(earlier.bug);
-    symptom.same_as = first.same_as.empty() ? first.signature : first.same_as;
-    symptom.may_shrink = false;
-    if (shares_run) {
-      const triage::ShrinkResult& shared = earlier.smallest.value();
-      symptom.text = std::ranges::find(shared.bugs, failure.symptom(), &verdict::Failure::signature)->text();
-      symptom.timeline = shared.timeline;
-      symptom.scenario = shared.toml;
-    }
-    tester.listener.joined(symptom, first);
-    return true;
-  }
-  return false;
 }
 
 /// Whether a program may fail this candidate by design: it has fewer nodes than the program may need, or too
@@ -294,7 +223,7 @@ bool examine_next_failure(Tester& tester) {
     failure->mildest.reset();  // Its steps have changed.
     find_mildest_kinds(tester, *failure);
     if (!join_earlier_failure(tester, *failure))
-      tester.listener.examined(*failure, note_kinds(tester, *failure, needed_steps(*failure)));
+      tester.listener.examined(*failure, name_failure(tester, *failure));
   }
   tester.trial.spent[failure->test.name] += stopwatch.passed();
   const Counterexample shrunk = *failure;

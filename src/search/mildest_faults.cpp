@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
+#include "harness/questions.hpp"
 #include "scenario/written.hpp"
 #include "search/one_bug.hpp"
 
@@ -34,7 +35,8 @@ testgen::TestStep milder_step(const testgen::TestStep& step, Milder milder, bool
 
 bool shows_symptom(Tester& tester, Test test, const metrics::Finding& symptom) {
   test.test.budget = tester.program.server() ? std::optional(tester.budget_by_time(test)) : test.test.budget;
-  const std::optional<TestResult> result = tester.confirmer.run(test, tester.confirmer.scenario_for(test));
+  const std::optional<TestResult> result =
+      tester.confirmer.run(test, harness::questions::milder_faults(tester.confirmer.scenario_for(test)));
   return result && std::ranges::any_of(result->bugs, [&](const verdict::Failure& bug) {
            return looks_alike(bug.finding, symptom);
          });
