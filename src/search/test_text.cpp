@@ -76,9 +76,12 @@ std::string of_versions(const Test& test, const metrics::Outcome& outcome) {
     if (std::string gaps = checks::gaps_in_words(*checks::metric_named(metric), programs, false);
         !gaps.empty())
       return gaps;
+  const bool has_death = std::ranges::any_of(
+      test.test.steps, [](const testgen::TestStep& step) { return step.is_death() && !step.traits().gap; });
+  const std::string_view nodes = has_death ? "survivors" : "nodes";
   std::string text = programs.stats_of(checks::kDiverged)
-                         ? fmt::format("all nodes serve the same values after {} writes", writes)
-                         : fmt::format("all {} writes reached all nodes", writes);
+                         ? fmt::format("all {} serve the same values after {} writes", nodes, writes)
+                         : fmt::format("all {} writes reached all {}", writes, nodes);
   const auto median = metrics::latency(summary, 0.5);
   if (!test.test.is_timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
