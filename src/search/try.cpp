@@ -18,8 +18,10 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
   runner::CountingRunner counting(runner, trial.effort);
   Tester tester = {counting, plan, listener, recorder, trial};
   for (const record::CoverageItem& bug : recorder.bugs())  // of an earlier start
-    if (bug.of == record::CoverageItem::Category::failure && !checks::kinds_named_by(bug.name).empty())
+    if (bug.of == record::CoverageItem::Category::failure && !checks::kinds_named_by(bug.name).empty()) {
       tester.confirmer.remember_kinds(bug.name);
+      if (!plan.keeps_going) tester.left_out.push_back(checks::kinds_named_by(bug.name));
+    }
   take_turns(tester);
   listener.advanced(1);
   const bool is_out_of_time = runner.is_out_of_time() && !tester.must_stop();

@@ -28,11 +28,9 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
 /// Returns the last section of a report. It has an entry for the signature, unless that is empty, and one for
 /// each other new bug of its run. A symptom gets the same kinds of fault.
 std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run) {
-  std::vector<std::string> entries;
+  std::string entries;
   const auto add = [&](const std::string& each) {
-    std::string entry = fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
-                                    scenario::toml_string(each));
-    if (!std::ranges::contains(entries, entry)) entries.push_back(std::move(entry));
+    if (const std::string entry = entry_to_accept(each); !entries.contains(entry)) entries += entry;
   };
   if (!signature.empty()) add(signature);
   for (const verdict::Failure& other : of_run)
@@ -41,14 +39,17 @@ std::string how_to_accept(const std::string& signature, const std::vector<verdic
                                                     ? checks::kinds_named_by(signature)
                                                     : checks::FaultKinds()));
   if (entries.empty()) return "";
-  return fmt::format(
-      "\n## Accept this failure for now\n\nAdd {} to the description, and one more for each further "
-      "signature that `try` labels \"Also\". It then reports the failure as known.\n{}",
-      entries.size() == 1 ? "this entry" : "these entries",
-      report::markdown_block(fmt::format("{}", fmt::join(entries, "\n"))));
+  return "\n## Accept this failure for now\n\nAdd each entry below to the description. `try` then reports "
+         "the failure as known.\n" +
+         entries;
 }
 
 }  // namespace
+
+std::string entry_to_accept(const std::string& signature) {
+  return report::markdown_block(fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
+                                            scenario::toml_string(signature)));
+}
 
 bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcome& run,
                        const record::Reproducer& reproducer, const ShrinkReport& shrinking) {

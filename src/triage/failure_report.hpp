@@ -34,6 +34,9 @@ inline constexpr const char* kNotReproduced =
     "The saved scenario did not show this failure when it ran again, so the logs and the page are those of "
     "another run. `run --check-determinism` tests whether the program repeats.";
 
+/// Returns an entry of [[known]] in Markdown. A report ends with those of its bug, so more may follow.
+std::string entry_to_accept(const std::string& signature);
+
 /// Whether the replay of a failure lacks that failure.
 bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcome& run,
                        const record::Reproducer& reproducer, const ShrinkReport& shrinking);

@@ -223,6 +223,22 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
   }
 }
 
+void add_to_own_file(const std::string& path, const std::string& name, const std::string& text) {
+  const std::filesystem::path folder = path;
+  const host::Descriptor lock = locked(path);
+  std::error_code error;
+  std::string list = read_file(folder / kListOfFiles, error);
+  std::string whole = read_file(folder / name, error);
+  const std::string hash = hash_of_text(whole);
+  const std::size_t place = list.find(fmt::format("{} {}\n", hash, name));
+  if (place == std::string::npos || whole.contains(text)) return;
+  whole += report::masked_file(name.substr(name.rfind('.') + 1), text, noted_secrets());
+  list.replace(place, hash.size(), hash_of_text(whole));
+  for (const auto& [file, bytes] : {std::pair(folder / name, &whole), {folder / kListOfFiles, &list}})
+    if (const std::string why = replace_file(file, *bytes); !why.empty())
+      throw CannotRun(fmt::format("cannot write {}: {}", file.string(), why));
+}
+
 void remove_own_folder(const std::string& path) {
   std::error_code error;
   remove_own_files(path);

@@ -36,6 +36,10 @@ std::string folder_for_run_of(const std::string& file, const std::string& path);
 void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
                      Subfolders subfolders = Subfolders::keep);
 
+/// Adds a text to the end of a file of such a folder, unless that has it already, is missing, or the user has
+/// changed it. Throws CannotRun.
+void add_to_own_file(const std::string& path, const std::string& name, const std::string& text);
+
 /// Deletes what Hearsay has written into a folder, and then the folder, if the user has nothing in it.
 void remove_own_folder(const std::string& path);
 

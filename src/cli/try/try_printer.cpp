@@ -28,6 +28,7 @@
 #include "search/list.hpp"
 #include "search/suite/profile.hpp"
 #include "testgen/generate.hpp"
+#include "triage/failure_report.hpp"
 
 namespace hearsay::cli {
 
@@ -254,6 +255,11 @@ void TryPrinter::joined(record::Reproducer& symptom, const record::Reproducer& f
   remove_own_folder(symptom.folder);
   symptom.folder = failure.folder;
   symptom.repeat = failure.repeat;
+  try {
+    add_to_own_file(failure.folder, "report.md", triage::entry_to_accept(symptom.signature));
+  } catch (const CannotRun& error) {
+    complain(fmt::format("{}\n", error.what()));
+  }
 }
 
 int TryPrinter::conclude(const search::LocalSearchState& trial) {
