@@ -120,6 +120,7 @@ std::string name_in_build(const std::filesystem::path& file) {
 
 std::string hash_in_build(const std::string& name) {
   if (name.starts_with('$')) return hash_of_variable(name.substr(1));
+  if (name.starts_with(kMarkOfServer)) return hash_in_build(name.substr(1));
   if (std::error_code error; name.starts_with('?'))
     return hash_of_text(
         fmt::to_string(std::to_underlying(std::filesystem::status(name.substr(1), error).type())));

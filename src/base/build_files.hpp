@@ -14,6 +14,9 @@ namespace hearsay {
 /// "./plugins/" the names in a folder, and "?/etc/it" the type of a file, or its lack.
 using BuildFiles = std::map<std::string, std::string>;
 
+/// Before a path, it says that this program has bound a port.
+inline constexpr char kMarkOfServer = '@';
+
 /// Returns 16 digits, or an empty text if the file cannot be read.
 std::string content_hash(const std::filesystem::path& file);
 

@@ -51,9 +51,9 @@ bool has_stack_trace(const std::string& errors) {
 /// The checker belongs to no node. So if each node has its own "dir", it runs in the current folder.
 std::string folder_of_checker(const scenario::ProgramConfig& programs) {
   scenario::Values values = programs.values;
-  values.try_emplace("here", scenario::value_of_here(programs));
+  values.try_emplace("here", std::filesystem::current_path().string());
   const std::string folder = scenario::filled(programs.folder, {values});
-  return programs.in_checkout(scenario::words_in_braces(folder, false).empty() ? folder : "");
+  return scenario::words_in_braces(folder, false).empty() ? folder : "";
 }
 
 /// Returns its status. Nothing that it started is left.

@@ -274,6 +274,12 @@ BuildFiles files_found_during(const std::function<void()>& work) {
 
 bool notes_all_files() { return used_files().notes_all; }
 
+void note_server(const NodeFolder& folder, pid_t process) {
+  std::error_code error;
+  const fs::path program = fs::read_symlink(fmt::format("/proc/{}/exe", process), error);
+  if (!error && !folder.is_in_image()) note_found(folder, program, kMarkOfServer + program.native());
+}
+
 void note_look(const NodeFolder& folder, const fs::path& seen) {
   if (!seen.is_absolute() || folder.is_in_image() || seen.native().contains("__pycache__")) return;
   const fs::path path = without_dots(seen);

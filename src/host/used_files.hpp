@@ -35,6 +35,9 @@ void refuse_changed_build();
 BuildFiles files_found_during(const std::function<void()>& work);
 bool notes_all_files();
 
+/// Call this meanwhile, when a process of a server binds a port.
+void note_server(const NodeFolder& folder, pid_t process);
+
 /// Call this meanwhile, before a node reads the status of an absolute path.
 void note_look(const NodeFolder& folder, const std::filesystem::path& seen);
 

@@ -13,6 +13,7 @@
 #include "base/unicode.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/input/started_program.hpp"
 #include "cli/output/secrets.hpp"
 #include "host/node_folder.hpp"
 #include "host/used_files.hpp"
@@ -29,7 +30,7 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Gives `tree` the keys of the program that a file had in its `older` form, wherever it has those of the
-/// `newer` form.
+/// `newer` form. The keys of checks, such as `forbid`, judge both builds alike.
 void take_program(const scenario::Table& older, const scenario::Table& newer, scenario::Table& tree,
                   const std::string& section = "") {
   const auto text_in = [](const scenario::Table& table, const std::string& key) {
@@ -39,7 +40,9 @@ void take_program(const scenario::Table& older, const scenario::Table& newer, sc
   for (const scenario::Table* table : {&older, &newer})
     for (const scenario::Member& each : table->members) keys.insert(each.key);
   for (const std::string& key : keys) {
-    const bool is_of_program = scenario::is_of_program(section + key);
+    const bool judges = section == "nodes." &&
+                        std::ranges::contains(known_with_servers().keys_of_checks, key, &Parameter::name);
+    const bool is_of_program = scenario::is_of_program(section + key) && !judges;
     if (is_of_program && text_in(tree, key) == text_in(newer, key)) {
       tree.erase(key);
       if (const scenario::Member* const member = older.find(key)) tree.put(*member);
@@ -148,12 +151,13 @@ void need_own_build(const std::string& checkout, const BuildFiles& found) {
                                 file.string(), checkout)));
   }
   if (strangers.empty()) return;
-  if (!uses_checkout)
-    throw CannotRun(
-        printable(fmt::format("its nodes use {}, and no file of {}. So both sides would run the same "
-                              "program. Put the program into each "
-                              "checkout, and name it by a relative path, or by {{here}}",
-                              strangers.begin()->second.string(), checkout)));
+  for (const fs::path& file : strangers | std::views::values)
+    if (!uses_checkout || (found.contains(kMarkOfServer + file.native()) && !is_interpreter(file)))
+      throw CannotRun(
+          printable(fmt::format("its nodes use {}, which is not in {}. So both sides would run the same "
+                                "program. Put the program into each "
+                                "checkout, and name it by a relative path, or by {{here}}",
+                                file.string(), checkout)));
   refuse_installed_copies(tops, strangers);
 }
 

@@ -44,6 +44,19 @@ std::set<NodeId> unchanged_nodes(const scenario::Scenario& newer, const scenario
   return nodes;
 }
 
+bool runs_the_same(const scenario::Scenario& older, const scenario::Scenario& newer,
+                   const std::string& against) {
+  if (older.programs.command == newer.programs.command) return true;
+  const ProgramInCommand given = program_in(checked_command(against, newer.programs.folder));
+  const StartedProgram own = program_started_by(newer.programs.command, newer.programs.folder, {});
+  const std::filesystem::path file = std::filesystem::path(newer.programs.folder) / given.program;
+  const auto is_it = [&](const NamedFile& each) {
+    return !each.path.empty() && std::filesystem::absolute(each.path).lexically_normal() ==
+                                     std::filesystem::absolute(file).lexically_normal();
+  };
+  return trimmed(given.before + given.after).empty() && (is_it(own.program) || is_it(own.script));
+}
+
 std::string lines_on_commands(const scenario::Scenario& older, const scenario::Scenario& newer) {
   const auto line = [](const std::string& text) { return printable(noted_secrets().text(text)) + '\n'; };
   const std::string& checkout = older.programs.checkout;

@@ -33,7 +33,7 @@ std::filesystem::path executable_file(const std::string& program, const std::fil
 /// Whether `program` is an interpreter, and may take `file` for its script. It goes only by their names.
 bool interprets(const std::filesystem::path& program, const std::filesystem::path& file) {
   static const Pattern interpreter(
-      R"(^(?:env|python|pypy|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
+      R"(^(?:env|python|pypy|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|beam\.smp|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
   // Many servers are called "node", too, and their first file is a configuration.
   static const Pattern node(R"(^node[\d.]*$)");
   static const Pattern of_javascript(R"(^(?:\.[cm]?[jt]sx?)?$)");
@@ -192,6 +192,8 @@ std::filesystem::path installed_file(const std::string& program) {
   return executable_file(program, "", path == nullptr ? kUsualPath : path);
 }
 
+bool is_interpreter(const std::filesystem::path& program) { return interprets(program, "script"); }
+
 StartedProgram program_started_by(const std::string& command, const std::string& folder,
                                   const std::vector<std::string>& variables) {
   ProgramFinder finder(folder);
@@ -222,7 +224,7 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
   };
   std::vector<ShellWord> words;
   add_nested_words(command, 0, words);
-  const auto is_interpreter = [&](const ShellWord& each) {
+  const auto names_interpreter = [&](const ShellWord& each) {
     return each.text == own.program.name || started_by(each.text).program.name == own.program.name;
   };
   std::size_t changed_from = std::string::npos;
@@ -233,7 +235,7 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
     if (end > changed_from || !is_own(words[i].text) ||
         (started_by(before.substr(before.find_last_of(";&|()\n") + 1) + shell_word(path)).*part).name != path)
       continue;
-    while (runs_alone && !is_interpreter(words[i]))
+    while (runs_alone && !names_interpreter(words[i]))
       if (i-- == 0) return shell_word(path);
     changed_from = words[i].begin;
     command.replace(changed_from, end - changed_from, shell_word(path));

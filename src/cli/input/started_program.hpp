@@ -11,6 +11,9 @@ namespace hearsay::cli {
 /// The file of a program, as the shell finds it. Empty if there is none.
 std::filesystem::path installed_file(const std::string& program);
 
+/// Whether a program runs scripts or archives, such as python3 or java. It goes only by the name.
+bool is_interpreter(const std::filesystem::path& program);
+
 struct NamedFile {
   std::string name = {};            ///< The command calls it so.
   std::filesystem::path path = {};  ///< This is empty if there is no such file.

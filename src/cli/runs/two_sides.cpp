@@ -42,6 +42,9 @@ bool add_older_checkout(const CheckOptions& options, CheckJob& work) {
 void add_older_command(const CheckOptions& options, CheckJob& work) {
   work.unchanged_nodes =
       unchanged_nodes(work.scenario, work.older.emplace(with_older_program(work.scenario, options.against)));
+  if (runs_the_same(*work.older, work.scenario, options.against))
+    throw InputError(fmt::format("--against {}: is the program of {} itself; give an older one",
+                                 options.against, work.scenario.file));
   if (!work.unchanged_nodes.empty())
     work.gaps.push_back("not compared, since --against does not change the command of their group: " +
                         scenario::nodes_in_words(work.scenario.programs, work.unchanged_nodes));

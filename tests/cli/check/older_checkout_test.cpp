@@ -21,8 +21,7 @@ class OlderCheckout : public ::testing::Test {
   OlderCheckout() {
     for (const std::string side : {"new", "base"}) {
       fs::create_directory(folder_.path(side));
-      fs::create_symlink(fs::path(HEARSAY_PROGRAM).replace_filename("beacon"),
-                         folder_.path(side + "/beacon"));
+      fs::copy_file(fs::path(HEARSAY_PROGRAM).replace_filename("beacon"), folder_.path(side + "/beacon"));
       folder_.write(side + "/timeout", "2000\n");
       describe(side, "./beacon 0 $t");
     }
@@ -119,6 +118,11 @@ TEST_F(OlderCheckout, AFileThatNodesOnlyLookAtIsPartOfTheBuild) {
   EXPECT_EQ(check().exit_code, 1);
 }
 
+TEST_F(OlderCheckout, ANewCheckJudgesBothBuilds) {
+  folder_.write("new/it.toml", text_of(folder_.path("new/it.toml")) + "\nnodes.forbid = '^down'");
+  EXPECT_EQ(check().exit_code, 0);
+}
+
 TEST_F(OlderCheckout, ShowsNoChangedSecret) {
   describe("base", "env API_TOKEN=h3Kd9TtQ5wYc1RzB ./beacon 0 $t");
   describe("new", "env API_TOKEN=q8Zr4LmN2xVb7KpW ./beacon 1 $t");
@@ -136,11 +140,13 @@ TEST_F(OlderCheckout, MustRunItsOwnBuild) {
   describe("base", "./beacon 0 $t", folder_.write("timeout", "4000\n"));
   EXPECT_THAT(check().err, HasSubstr("timeout, a copy of"));
 
-  describe("base", folder_.path("new/beacon") + " 0 2000", "/dev/null");
+  fs::copy_file(folder_.path("new/beacon"), folder_.path("installed"));
+  describe("base", folder_.path("installed") + " 0 $t");
   const Ended outside = check();
   EXPECT_EQ(outside.exit_code, 69);
   EXPECT_THAT(outside.err, HasSubstr("both sides would run the same program"));
   EXPECT_EQ(check(".").exit_code, 64);
+  EXPECT_THAT(check("./beacon").err, HasSubstr("is the program of it.toml itself"));
 }
 
 TEST_F(OlderCheckout, OneWordKeepsTheArguments_AlsoWithoutPlaceholders) {

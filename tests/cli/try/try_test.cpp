@@ -110,7 +110,7 @@ TEST_P(AHungProgram, EndsWithEveryCommand) {
       {"limit", file},
       {"compare", file, "--loss", "0,10%"},
       {"sweep", file, "--loss", "0,10%", "--store", folder.path("it.db")},
-      {"check", file, "--against", node}};
+      {"check", file, "--against", node + " older"}};
   const std::string mark = fmt::format("LC_HEARSAY_HUNG={}", getpid());  // Nodes inherit the locale.
   for (const std::vector<std::string>& command : commands) {
     SCOPED_TRACE(command[0]);

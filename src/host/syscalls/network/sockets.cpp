@@ -10,9 +10,11 @@
 #include <cstring>
 #include <utility>
 
+#include "host/disk.hpp"
 #include "host/net/stack.hpp"
 #include "host/syscalls/network/netlink.hpp"
 #include "host/syscalls/network/network.hpp"
+#include "host/used_files.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -58,6 +60,8 @@ SyscallResult on_new_socket(Syscall& call) {
 }
 
 SyscallResult bind_socket(Syscall& call, File& file) {
+  if (call.machine.disk != nullptr && notes_all_files())
+    note_server(call.machine.disk->folder(), call.process.id());
   net::Address address;
   const int error = read_address(call, *file.socket, call.argument(1), call.argument(2), address);
   return SyscallResult::give(error != 0 ? error : file.socket->bind(address));
