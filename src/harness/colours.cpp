@@ -9,15 +9,10 @@
 namespace hearsay::harness {
 
 std::string without_colours(std::string_view line) {
-  constexpr std::string_view kBegin = "\x1b[";
-  std::string plain;
-  for (std::size_t at = line.find(kBegin); at != std::string_view::npos; at = line.find(kBegin)) {
-    const std::size_t last = line.find_first_not_of("0123456789;:", at + kBegin.size());
-    const bool is_colour = last != std::string_view::npos && line[last] == 'm';
-    plain += line.substr(0, is_colour ? at : at + 1);
-    line.remove_prefix((is_colour ? last : at) + 1);
-  }
-  return plain.append(line);
+  // The three forms of ECMA-48: a control sequence, a command such as a link, and any other escape sequence.
+  static const scenario::Pattern code(
+      R"(\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[ -/]*[0-Z\\^-~]))");
+  return code.replaced(line, "");
 }
 
 ColourNeeds::ColourNeeds(const scenario::ProgramConfig& programs) {

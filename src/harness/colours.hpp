@@ -12,7 +12,7 @@
 
 namespace hearsay::harness {
 
-/// The line without the codes that set a terminal's colour or style.
+/// The line without the codes for a terminal: colours, styles, links, and those that erase or move.
 std::string without_colours(std::string_view line);
 
 /// Whether some pattern of the scenario asks for such codes.
