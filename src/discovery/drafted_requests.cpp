@@ -38,8 +38,7 @@ std::string request_line(std::string_view key, const scenario::RequestSpec& requ
   std::vector<std::string> parts;
   const auto add = [&](std::string_view name, const std::string& text) {
     const bool needs_escapes = text.find_first_of("\\\"") != std::string::npos;
-    const bool may_be_literal =
-        std::ranges::none_of(text, [](char letter) { return letter == '\'' || letter < ' '; });
+    const bool may_be_literal = !text.contains('\'') && is_printable(text);
     if (!text.empty())
       parts.push_back(
           fmt::format("{} = {}", name,

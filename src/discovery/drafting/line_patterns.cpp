@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "history/json_log.hpp"
+#include "scenario/decode.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::drafting {
@@ -46,9 +47,14 @@ std::set<Paths> fields_to_show(const history::LogFields& fields,
 std::string pattern_for(std::string_view text) {
   static const scenario::Pattern number(R"([\w.:-]*\d[\w.:-]*)");
   std::string pattern;
-  for (const char letter : number.replaced(text, "0")) {
+  const std::string plain = number.replaced(text, "0");
+  // A pattern matches bytes in a line that is not UTF-8, and so a dot stands for any byte of such a line.
+  const bool has_characters = scenario::is_utf8(plain);
+  for (const char letter : plain) {
+    const auto byte = static_cast<unsigned char>(letter);
+    const bool is_written = byte >= 0x80 ? has_characters : byte >= ' ' && letter != '\'';
     if (std::string_view(R"(\^$.|?*+()[]{})").contains(letter)) pattern += '\\';
-    pattern += letter == '0' ? R"(\S+)" : letter == '\'' || letter < ' ' ? "." : std::string(1, letter);
+    pattern += letter == '0' ? R"(\S+)" : is_written ? std::string(1, letter) : ".";
   }
   return pattern;
 }
