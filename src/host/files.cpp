@@ -25,8 +25,7 @@ std::shared_ptr<File> look_up_file(pid_t process, int number) {
     file->kind = File::Kind::random;
   if (!S_ISFIFO(is.st_mode) && !S_ISSOCK(is.st_mode) && (is.st_mode & S_IFMT) != 0) return file;
   file->kind = S_ISSOCK(is.st_mode) ? File::Kind::socket : File::Kind::pollable;
-  const Descriptor handle(syscall(SYS_pidfd_open, process, 0));
-  file->ours = Descriptor(syscall(SYS_pidfd_getfd, handle.number(), number, 0));
+  file->ours = duplicate_of(process, number);
   if (!file->ours && S_ISFIFO(is.st_mode)) {
     const auto access = static_cast<int>(file_info(process, number, "flags:", 8) & O_ACCMODE);
     file->ours = Descriptor(open(path.c_str(), access | O_NONBLOCK | O_CLOEXEC));
@@ -88,6 +87,11 @@ std::string path_of_file(pid_t process, int number) { return fmt::format("/proc/
 bool is_open(pid_t process, int number) {
   struct stat link = {};
   return lstat(path_of_file(process, number).c_str(), &link) == 0;
+}
+
+Descriptor duplicate_of(pid_t process, int number) {
+  const Descriptor handle(syscall(SYS_pidfd_open, process, 0));
+  return Descriptor(syscall(SYS_pidfd_getfd, handle.number(), number, 0));
 }
 
 long file_info(pid_t process, int number, const char* key, int base) {

@@ -106,6 +106,10 @@ std::string path_of_file(pid_t process, int number);
 /// Whether the process has a descriptor with this number.
 bool is_open(pid_t process, int number);
 
+/// Our own descriptor for the same open file, with its position and flags. None where that is forbidden, as
+/// in Docker.
+Descriptor duplicate_of(pid_t process, int number);
+
 /// A value in /proc/PROCESS/fdinfo/NUMBER, which is written in `base`. 0 if there is none.
 long file_info(pid_t process, int number, const char* key, int base);
 

@@ -1,9 +1,11 @@
 // Less common uses of system calls give the results that Linux gives.
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <string>
 
+#include "host/files.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 
@@ -67,6 +69,19 @@ for file in tempfile.TemporaryFile(), tempfile.NamedTemporaryFile():
     for _ in range(2): os.sendfile(sender.fileno(), file.fileno(), None, 3)
     print(receiver.recv(6, socket.MSG_WAITALL).decode()))py";
   EXPECT_EQ(printed_on_one_machine(program), "abcdef\nabcdef\n");
+}
+
+TEST(RareCalls, SendfileMovesThePositionOfADuplicate) {
+  if (!duplicate_of(getpid(), STDERR_FILENO)) GTEST_SKIP() << "this machine forbids pidfd_getfd";
+  const std::string program = R"py(import os, socket, tempfile
+door = socket.create_server(("127.0.0.1", 0))
+sender = socket.create_connection(door.getsockname())
+file = tempfile.TemporaryFile()
+os.pwrite(file.fileno(), b"abcdef", 0)
+duplicate = os.dup(file.fileno())
+os.sendfile(sender.fileno(), file.fileno(), None, 4)
+print(os.read(duplicate, 9).decode()))py";
+  EXPECT_EQ(printed_on_one_machine(program), "ef\n");
 }
 
 TEST(RareCalls, AProgramOwnsAUnixSocketByItsId) {

@@ -203,9 +203,13 @@ SyscallResult on_receive_bytes(Syscall& call, File& file) {
                         (flags_of_transfer(call) & (MSG_DONTWAIT | MSG_ERRQUEUE)) == 0);
 }
 
-/// We cannot move the position of the process's file. So the process gets another descriptor in its place.
-/// With O_NOFOLLOW or O_TMPFILE, the link in /proc would not open.
+/// Where we may not share the open file, the process gets another descriptor in its place, and its duplicates
+/// keep the old position. With O_NOFOLLOW or O_TMPFILE, the link in /proc would not open.
 void move_position(Syscall& call, const std::string& path, off_t position) {
+  if (const Descriptor shared = duplicate_of(call.process.id(), call.integer(1))) {
+    lseek(shared.number(), position, SEEK_SET);
+    return;
+  }
   const int flags = static_cast<int>(file_info(call.process.id(), call.integer(1), "flags:", 8));
   Descriptor anew(open(path.c_str(), (flags & ~(O_NOFOLLOW | O_TMPFILE)) | O_CLOEXEC));
   lseek(anew.number(), position, SEEK_SET);
