@@ -8,7 +8,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <numeric>
 #include <set>
 #include <sstream>
 #include <system_error>
@@ -16,6 +15,21 @@
 #include "base/read_file.hpp"
 
 namespace hearsay::host {
+namespace {
+
+/// The sum of some fields of /proc/PROCESS/stat, by their numbers in proc(5). 0 if the process is gone.
+/// The second field is the name of the program, which may have blanks, brackets and line ends.
+std::uint64_t sum_in_stat(pid_t process, int first, int last) {
+  const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
+  std::istringstream fields(text.substr(text.rfind(')') + 1));
+  std::uint64_t sum = 0;
+  std::string field;
+  for (int number = 3; number <= last && fields >> field; ++number)
+    if (number >= first) sum += std::strtoull(field.c_str(), nullptr, 10);
+  return sum;
+}
+
+}  // namespace
 
 std::string read_small_file(const std::string& path) {
   std::error_code gone;
@@ -45,20 +59,9 @@ ProcessStatus status_of(pid_t thread) {
           .is_traced = number("TracerPid:", 10) != 0};
 }
 
-int wait_status_of(pid_t process) {
-  const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
-  return static_cast<int>(std::strtol(text.c_str() + (text.rfind(' ') + 1), nullptr, 10));
-}
+int wait_status_of(pid_t process) { return static_cast<int>(sum_in_stat(process, 52, 52)); }
 
-/// The name of the program is the second field, and may have blanks.
-std::uint64_t start_of_stack(pid_t process) {
-  constexpr int kField = 28;
-  const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
-  std::istringstream fields(text.substr(text.rfind(')') + 1));
-  std::string field;
-  for (int number = 3; number <= kField; ++number) fields >> field;
-  return std::strtoull(field.c_str(), nullptr, 10);
-}
+std::uint64_t start_of_stack(pid_t process) { return sum_in_stat(process, 28, 28); }
 
 /// The file ends with the stack pointer and the program counter.
 std::uint64_t stack_pointer_of(pid_t thread) {
@@ -78,19 +81,9 @@ std::vector<pid_t> children_of(pid_t process) {
   return all;
 }
 
+/// The fields are utime, stime, cutime and cstime.
 Duration processor_time_of(pid_t process) {
-  std::ifstream file(fmt::format("/proc/{}/stat", process));
-  std::string text;
-  std::getline(file, text);
-  const std::size_t name_end = text.rfind(')');  // a name may contain ')'
-  if (name_end == std::string::npos) return 0;
-  std::istringstream fields(text.substr(name_end + 1));
-  constexpr int kBefore = 11;  // fields between the name and utime, stime, cutime and cstime
-  std::string skipped;
-  for (int i = 0; i < kBefore; ++i) fields >> skipped;
-  Duration ticks[4] = {};
-  for (Duration& each : ticks) fields >> each;
-  return std::accumulate(std::begin(ticks), std::end(ticks), Duration{0}) * kSecond / sysconf(_SC_CLK_TCK);
+  return static_cast<Duration>(sum_in_stat(process, 14, 17)) * kSecond / sysconf(_SC_CLK_TCK);
 }
 
 std::size_t descriptors_of(pid_t process) {
