@@ -20,6 +20,8 @@ constexpr std::string_view kSlowData = "slow_data";
 
 class DataRecovery final : public Check {
  public:
+  static constexpr Duration kLong = 20 * kSecond;
+
   using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
@@ -210,7 +212,6 @@ class DataRecovery final : public Check {
 
   /// Only the time after the faults counts, and only as far as reads have shown the gap.
   void note_gap(VersionIndex index, Tick lacked, const history::Sample& sample) {
-    constexpr Duration kLong = 20 * kSecond;
     if (fault_free_since() == kNever) return;
     const Duration of_members = std::max<Duration>(last_belief_ - fault_free_since(), 0);
     const Duration gap = sample.unchanged_until - std::max(lacked, fault_free_since());
@@ -250,11 +251,14 @@ class DataRecovery final : public Check {
 
 Kind data_recovery() {
   constexpr std::string_view kNone = "this needs a server with writes, and faults";
+  static const std::string meaning = fmt::format(
+      "1 for each of three cases after the faults, if \"read\" has \"every\". A node lacks a write that it "
+      "had served, for {} plus twice the time that membership took to converge, and for at least three times "
+      "the latency without faults. A deleted value comes back for {}. A node shows none of a peer's new "
+      "writes for a minute plus three times their latency without faults",
+      format_time(DataRecovery::kLong), format_time(history::Entries::kToTakeIn));
   MetricSpec slow =
-      wished(kSlowData,
-             "1 for a write that a node lost for far longer than membership took to converge, 1 for a "
-             "deleted one that came back for a while, and 1 for new writes that arrive slowly",
-             "data recovers promptly", "The data of node {node} recovers slowly", kNone);
+      wished(kSlowData, meaning, "data recovers promptly", "The data of node {node} recovers slowly", kNone);
   slow.is_optional = true;
   return {
       .name = "data recovery",

@@ -48,6 +48,8 @@ constexpr std::array<Resource, 6> kResources = {
 
 class Growth final : public Check {
  public:
+  static constexpr std::size_t kMinRepeats = 12;
+
   explicit Growth(const Context& context)
       : Check(context), usage_(context.history.nodes()), last_hits_(context.scenario.faults.size() + 1) {}
 
@@ -129,7 +131,6 @@ class Growth final : public Check {
 
   /// Looks at the first fault that has repeated often enough.
   void find_growth() {
-    constexpr std::size_t kMinRepeats = 12;
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     for (std::size_t i = 0; i < faults.size() && fault_ == nullptr; ++i) {
       const scenario::Window& window = faults[i].window;
@@ -210,17 +211,23 @@ class Growth final : public Check {
 }  // namespace
 
 Kind growth() {
+  const auto& [sockets, files, threads, memory, largest, packets] = kResources;
+  static const std::string leaks = fmt::format(
+      "resources of a node that grow steadily while a fault repeats at least {} times, and not without "
+      "faults. For each repeat, its sockets must grow by {}, its open files by {}, its threads by {}, or its "
+      "memory by {} KiB. Memory must also grow by {} MiB in all, and by a factor of {}",
+      Growth::kMinRepeats, sockets.min_step, files.min_step, threads.min_step, memory.min_step / 1024,
+      memory.min / kMebibyte, memory.min_factor);
+  static const std::string bloat = fmt::format(
+      "whether the packets of a node grow steadily while a fault repeats at least {} times, in a run without "
+      "writes. The largest one must grow by {} bytes for each repeat, or their number by a factor of {} in "
+      "all",
+      Growth::kMinRepeats, largest.min_step, packets.min_factor);
   return {
       .name = "growth",
-      .metrics = {of_usage(wished(kLeaks,
-                                  "resources (sockets, open files, threads, memory) that grow with each of "
-                                  "at least 12 repeats of a fault",
-                                  "no node leaks resources", "Node {node} leaks", kNoRepeats)),
-                  of_usage(wished(kBloat,
-                                  "whether the size or the number of packets grows with each repeat of a "
-                                  "fault, in a run without writes",
-                                  "traffic does not keep growing", "The packets of node {node} grow",
-                                  kNoRepeatsWithoutWrites))},
+      .metrics = {of_usage(wished(kLeaks, leaks, "no node leaks resources", "Node {node} leaks", kNoRepeats)),
+                  of_usage(wished(kBloat, bloat, "traffic does not keep growing",
+                                  "The packets of node {node} grow", kNoRepeatsWithoutWrites))},
       .applies = scenario::repeats_faults_on_servers,
       .make = make<Growth>,
       .subject = "leaks"};

@@ -18,6 +18,9 @@ constexpr std::string_view kIslands = "islands";
 
 class Islands final : public Check {
  public:
+  static constexpr Duration kLastStretch = 30 * kSecond;
+  static constexpr Duration kToMerge = 5 * kMinute;
+
   using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
@@ -57,9 +60,6 @@ class Islands final : public Check {
   }
 
  private:
-  static constexpr Duration kLastStretch = 30 * kSecond;
-  static constexpr Duration kToMerge = 5 * kMinute;
-
   void look(Tick now) {
     now_ = now;
     apart_ = history_.islands_since(since_);
@@ -86,10 +86,12 @@ class Islands final : public Check {
 }  // namespace
 
 Kind islands() {
-  MetricSpec metric = wished(
-      kIslands, "1 if packets no longer connect all servers after the faults, though they do without faults",
-      "traffic connects all nodes again", "The cluster stays split",
-      "this needs faults, and several servers with their own processes");
+  static const std::string meaning = fmt::format(
+      "1 if no packet passes between two parts of the cluster for {} after the faults, though without faults "
+      "packets connect all servers within {}",
+      format_time(Islands::kToMerge), format_time(Islands::kLastStretch));
+  MetricSpec metric = wished(kIslands, meaning, "traffic connects all nodes again", "The cluster stays split",
+                             "this needs faults, and several servers with their own processes");
   metric.is_optional = true;
   return {.name = "islands",
           .metrics = {metric},

@@ -7,10 +7,12 @@
 #include <map>
 #include <optional>
 #include <ranges>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
@@ -307,6 +309,12 @@ class Maps final : public Check {
 }  // namespace
 
 Kind maps() {
+  static const std::string undone = fmt::format(
+      "resurrected values: keys that end with an overwritten or deleted value, lose their value, or go back "
+      "to an overwritten one on some node. A value counts as overwritten if a node showed it, and at least "
+      "{} later took another write to that key. With \"owned\", each later write that the owner acknowledges "
+      "overwrites it",
+      format_time(history::Entries::kToTakeIn));
   return {.name = "maps",
           .metrics = {{.name = kDiverged,
                        .meaning =
@@ -322,8 +330,7 @@ Kind maps() {
                        .is_symptom = true,
                        .state = MetricSpec::State::seen},
                       {.name = kUndone,
-                       .meaning = "resurrected values: keys that end with an overwritten or deleted value, "
-                                  "lose their value, or go back to an overwritten one on some node",
+                       .meaning = undone,
                        .plain = "no write or delete is undone",
                        .gravity = 2,
                        .may_mend = true,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -19,6 +20,8 @@ constexpr std::string_view kStalled = "stalled";
 
 class Progress final : public Check {
  public:
+  static constexpr Duration kLong = 15 * kSecond;
+
   using Check::Check;
 
   void observe(const history::HistoryEvent& record) override {
@@ -62,8 +65,6 @@ class Progress final : public Check {
   }
 
  private:
-  static constexpr Duration kLong = 15 * kSecond;
-
   struct Pause {
     NodeId node;
     Tick from;
@@ -120,9 +121,13 @@ bool only_pauses(const scenario::Scenario& scenario) {
 }  // namespace
 
 Kind progress() {
+  static const std::string meaning = fmt::format(
+      "1 if a healthy server gets no new write for {} while another one is paused, and for at least twice "
+      "the latency without faults",
+      format_time(Progress::kLong));
   return {.name = "progress",
-          .metrics = {wished(kStalled, "1 if a healthy server gets no updates while another one is paused",
-                             "a paused node blocks no other", "Node {node} waits for a paused node",
+          .metrics = {wished(kStalled, meaning, "a paused node blocks no other",
+                             "Node {node} waits for a paused node",
                              "this needs a server with writes, and pauses as its only faults")},
           .applies = only_pauses,
           .make = make<Progress>,
