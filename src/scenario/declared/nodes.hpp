@@ -71,7 +71,8 @@ struct NodesKeys : KeysWithRoles {
       "values", KeyRole::setting,
       "a table of strings and numbers, such as { timeout = \"60s\" } for {timeout}; { file = \"look.lua\" } "
       "stands for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8",
-      {.meaning = "named values for placeholders; --set nodes.values.NAME=VALUE changes one",
+      {.meaning = "named values for placeholders; --set nodes.values.NAME=VALUE changes one. With one_line = "
+                  "true beside \"file\", spaces join the lines of that file",
        .fallback = "none",
        .may_differ = true});
   TypedKey<std::string> speaks =

@@ -84,7 +84,7 @@ struct RequestKeys : KeysOfTable {
       {"\"match\" sees only this part of a JSON answer, with each element as a line", "the whole answer"});
   TypedKey<std::string> jq = add("jq", jq_filter(),
                                  {"a jq filter for the answer, or for each line of JSON in a log; the "
-                                  "patterns see each result as a line",
+                                  "patterns see each result as a line. Its time zone is UTC",
                                   "none"});
   TypedKey<std::string> until =
       add("until", regular_expression(),
