@@ -49,12 +49,14 @@ bool expired(const WriteFacts& facts, NodeId /*node*/) { return facts.has_expire
 
 bool no_keeper(const WriteFacts& facts, NodeId /*node*/) { return !facts.has_keeper(); }
 
+/// The node has dropped a write that it had shown since its own start. No restart explains that.
 bool showed_it(const WriteFacts& facts, NodeId node) {
   const ObservedVersions::Trail& trail = facts.observed.trail(facts.index, node);
   return facts.predates_end() && !trail.held && trail.kept != kNever &&
          trail.kept >= facts.lifecycles.of(node).started;
 }
 
+/// The write has an owner, and the node has lost its disk since.
 bool lost_its_copy(const WriteFacts& facts, NodeId node) {
   return facts.lifecycles.are_owners() && facts.write().asked < facts.lifecycles.of(node).entered &&
          can_refill(facts, node);
@@ -79,12 +81,14 @@ bool joined_later(const WriteFacts& facts, NodeId node) {
                                       newcomers_in(facts).is_new_reader(facts.index, node)));
 }
 
+/// A new or emptied node has not rejoined, and its log or subscription began too late to show the write.
 bool not_followed_yet(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
   return is_hidden(facts, node) && lifecycle.lacks_past && lifecycle.entered >= lifecycle.started &&
          !must_get_past(lifecycle);
 }
 
+/// The node that went down may have had to pass the write on. A run in which none goes down decides.
 bool may_need_a_relay(const WriteFacts& facts, NodeId /*node*/) { return facts.predates_end(); }
 
 bool member(const WriteFacts& /*facts*/, NodeId /*node*/) { return true; }
@@ -128,8 +132,6 @@ bool WriteFacts::has_keeper() const {
   };
   return keeps(write().node) || is_any_node(*this, keeps);
 }
-
-std::span<const WriteRule> write_rules() { return kWriteRules; }
 
 const WriteRule& rule_for(const WriteFacts& facts, NodeId node) {
   return *std::ranges::find_if(kWriteRules, [&](const WriteRule& rule) { return rule.fits(facts, node); });

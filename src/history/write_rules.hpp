@@ -1,11 +1,10 @@
 #pragma once
 
 // Which node must have which write: one ordered list of named rules. The first rule that fits a write and a
-// node decides. Sets, maps, rates and the wait for recovery all read that answer. docs/rules/checks.md shows
-// the list.
+// node decides. Sets, maps, rates and the wait for recovery all read that answer. docs/rules/checks.md says
+// what they mean for users.
 
 #include <cstdint>
-#include <span>
 #include <string_view>
 
 #include "history/node_lifecycles.hpp"
@@ -62,8 +61,6 @@ struct WriteRule {
   /// What came after the write. It decides which excuses may explain a lack.
   metrics::FindingScope::Predates predates = metrics::FindingScope::Predates::nothing;
 };
-
-std::span<const WriteRule> write_rules();
 
 /// Returns the first rule that fits. The last one always does.
 const WriteRule& rule_for(const WriteFacts& facts, NodeId node);

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -11,18 +9,6 @@
 
 namespace hearsay::history {
 namespace {
-
-TEST(WriteRules, AreThoseOfTheManual_InTheSameOrder) {
-  std::ifstream page(HEARSAY_SOURCE_DIR "/docs/rules/checks.md");
-  std::string line;
-  while (std::getline(page, line) && !line.starts_with("| rule |")) continue;
-  std::vector<std::string> shown;
-  while (std::getline(page, line) && !line.empty())
-    if (line.starts_with("| `")) shown.push_back(line.substr(3, line.find('`', 3) - 3));
-  std::vector<std::string> names;
-  for (const WriteRule& rule : write_rules()) names.emplace_back(rule.name);
-  EXPECT_EQ(shown, names);
-}
 
 /// Node 2 goes down at 3 s, and is back at 4 s.
 class WritesAndARestart : public ::testing::Test {
