@@ -72,7 +72,8 @@ struct NodesKeys : KeysWithRoles {
       "a table of strings and numbers, such as { timeout = \"60s\" } for {timeout}; { file = \"look.lua\" } "
       "stands for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8",
       {.meaning = "named values for placeholders; --set nodes.values.NAME=VALUE changes one. With one_line = "
-                  "true beside \"file\", spaces join the lines of that file",
+                  "true beside \"file\", spaces join the lines of that file. Its path is relative to the "
+                  "description, and it may have 1 MiB",
        .fallback = "none",
        .may_differ = true});
   TypedKey<std::string> speaks =
@@ -92,7 +93,7 @@ struct NodesKeys : KeysWithRoles {
           {"virtual: the clock jumps when all nodes wait; real: the clock of the machine",
            "virtual if the program allows it, else real"});
   TypedKey<std::string> logs = add("logs", KeyRole::neutral, plain_text("logs"),
-                                   {"the folder that keeps the log of each node", "none"});
+                                   {"the folder that keeps the log of each node, up to 64 MiB", "none"});
   TypedKey<bool> durable = add("durable", KeyRole::question, yes_or_no(),
                                {"false: a node may lose its writes when it goes down", "true"});
   TypedKey<bool> build = add("build", KeyRole::operation, yes_or_no(),
@@ -111,10 +112,12 @@ struct NodesKeys : KeysWithRoles {
            .fallback = "none",
            .is_of_servers = true,
            .may_differ = true});
-  TypedKey<bool> one_process = add("one_process", KeyRole::start, yes_or_no(),
-                                   {.meaning = "one server holds all nodes; node i has the port plus i",
-                                    .fallback = "false",
-                                    .is_of_servers = true});
+  TypedKey<bool> one_process =
+      add("one_process", KeyRole::start, yes_or_no(),
+          {.meaning = "one server holds all nodes; node i has the port plus i. Hearsay then refuses what "
+                      "needs single nodes, such as \"members\", a partition and a kill",
+           .fallback = "false",
+           .is_of_servers = true});
   DeclaredKey ready = add("ready", KeyRole::operation,
                           "a table with run, http, send, stdin or log, such as { log = 'agent running' }",
                           {.meaning = "how to see that a server is ready",
@@ -125,7 +128,8 @@ struct NodesKeys : KeysWithRoles {
                            .may_differ = true});
   DeclaredKey setup = add("setup", KeyRole::operation,
                           "a table with run, http, send or stdin, such as { run = \"serf join {first}\" }",
-                          {.meaning = "what to do when all servers are ready",
+                          {.meaning = "what to do when all servers are ready. Hearsay repeats it after a "
+                                      "restart, unless it has on = \"first\"",
                            .fallback = "nothing",
                            .holds = "request",
                            .variant = "setup",
@@ -152,7 +156,8 @@ struct NodesKeys : KeysWithRoles {
   DeclaredKey read =
       add("read", KeyRole::question,
           "a table with run, http, send, stdin, log or wire, such as { log = 'event: v(\\d+)' }",
-          {.meaning = "how to see which writes a server has",
+          {.meaning = "how to see which writes a server has. With {key}, the status 404 or 410, or the exit "
+                      "code 1, means that the key has no value",
            .fallback = "GET /versions; nothing if there is only \"members\"",
            .holds = "request",
            .variant = "read",
@@ -203,15 +208,15 @@ struct NodesKeys : KeysWithRoles {
        .variant = "agree",
        .is_of_servers = true,
        .may_differ = true});
-  DeclaredKey files = add(
-      "files", KeyRole::start,
-      "a table of texts, such as { \"node.conf\" = \"port {port}\" }; { file = \"node.conf\" } stands "
-      "for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8",
-      {.meaning =
-           "files that each server finds in its data directory or below a private path, with placeholders",
-       .fallback = "none",
-       .is_of_servers = true,
-       .may_differ = true});
+  DeclaredKey files =
+      add("files", KeyRole::start,
+          "a table of texts, such as { \"node.conf\" = \"port {port}\" }; { file = \"node.conf\" } stands "
+          "for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8",
+          {.meaning = "files that each server finds in its data directory or below a private path, with "
+                      "placeholders. They can include a file as \"values\" can",
+           .fallback = "none",
+           .is_of_servers = true,
+           .may_differ = true});
   DeclaredKey join =
       add("join", KeyRole::operation,
           "a table with run, http, send or stdin, such as { run = \"serf join {first}\" }",
@@ -251,20 +256,23 @@ struct NodesKeys : KeysWithRoles {
            .is_by_name = true,
            .is_of_servers = true,
            .may_differ = true});
-  TypedKey<bool> one_host = add("one_host", KeyRole::start, yes_or_no(),
-                                {.meaning = "all servers share one localhost; node i has the port plus i",
-                                 .fallback = "false",
-                                 .is_of_servers = true});
-  DeclaredKey roles = add(
-      "roles", KeyRole::operation,
-      "a table of requests, such as { primary = { send = \"ROLE\\r\\n\", match = '^master' } }",
-      {.meaning = "how to see that a server has a role; a group in \"match\" names the node whose role it is",
-       .fallback = "none",
-       .holds = "request",
-       .variant = "roles",
-       .is_by_name = true,
-       .is_of_servers = true,
-       .may_differ = true});
+  TypedKey<bool> one_host =
+      add("one_host", KeyRole::start, yes_or_no(),
+          {.meaning = "all servers share one localhost; node i has the port plus i. {peers} then includes "
+                      "the ports, and no node can get a new address",
+           .fallback = "false",
+           .is_of_servers = true});
+  DeclaredKey roles =
+      add("roles", KeyRole::operation,
+          "a table of requests, such as { primary = { send = \"ROLE\\r\\n\", match = '^master' } }",
+          {.meaning = "how to see that a server has a role; a group in \"match\" names the node whose role "
+                      "it is. A node has the role while the request succeeds within a second",
+           .fallback = "none",
+           .holds = "request",
+           .variant = "roles",
+           .is_by_name = true,
+           .is_of_servers = true,
+           .may_differ = true});
   DeclaredKey invariants = add(
       "invariants", KeyRole::operation,
       "a table of requests, such as { slots = { run = \"./check-slots {address}\" } }",
@@ -296,7 +304,9 @@ struct NodesKeys : KeysWithRoles {
            .may_differ = true});
   TypedKey<std::string> restart =
       add("restart", KeyRole::start, restart_policy(),
-          {.meaning = "a supervisor starts a server again that has exited; a fatal signal still fails",
+          {.meaning = "a supervisor starts a server again that has exited. An exit then only warns. A panic, "
+                      "a fatal signal, or a node that keeps exiting after the faults still fails. For a job "
+                      "that runs once, set \"on-failure\" and exit with 0",
            .fallback = "no",
            .is_of_servers = true,
            .may_differ = true});

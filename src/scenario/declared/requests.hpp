@@ -55,7 +55,8 @@ struct RequestKeys : KeysOfTable {
                     [](std::string_view text) { return !text.empty() && is_printable(text, "\n\t"); }),
           {"a shell command that runs on the machine of the node; its output is the answer", "none"});
   TypedKey<std::string> http =
-      add("http", request_line(), {"an HTTP request to the node; its body is the answer", "none"});
+      add("http", request_line(),
+          {"an HTTP request to the node; its body is the answer, and must not be compressed", "none"});
   TypedKey<std::string> send =
       add("send", any_text(R"("PING\r\n")"), {"a text for a TCP port of the node", "none"});
   TypedKey<std::string> input =
@@ -74,7 +75,8 @@ struct RequestKeys : KeysOfTable {
   TypedKey<std::string> match = add(
       "match", regular_expression(),
       {"a pattern for each line of the answer; its group is the number of the write, the name or the text "
-       "that counts",
+       "that counts. A line of more than 16 MiB fails the request, and so does a whole answer of that size "
+       "with \"json\" or \"jq\"",
        "the whole line with jq, and for agree and identity; else any number for read, and none for others"});
   DeclaredKey headers =
       add("headers", "a table of names and texts of one line, such as { Authorization = \"Bearer 123\" }",
@@ -84,7 +86,9 @@ struct RequestKeys : KeysOfTable {
       {"\"match\" sees only this part of a JSON answer, with each element as a line", "the whole answer"});
   TypedKey<std::string> jq = add("jq", jq_filter(),
                                  {"a jq filter for the answer, or for each line of JSON in a log; the "
-                                  "patterns see each result as a line. Its time zone is UTC",
+                                  "patterns see each result as a line. Its time zone is UTC, and it cannot "
+                                  "read files, variables or the clock. It may use 2s of processor time and 1 "
+                                  "GiB, and give 16 MiB. An answer may nest 256 levels deep",
                                   "none"});
   TypedKey<std::string> until =
       add("until", regular_expression(),
@@ -151,16 +155,19 @@ struct RequestKeys : KeysOfTable {
            "the invariant must hold only if most of these nodes are up, with their data and their addresses",
        .fallback = "none",
        .only_in = {"invariants"}});
-  TypedKey<Bound> within = add("within", bound_with({}, {}),
-                               {.meaning = "an action must succeed in this time, and so must its effect; an "
-                                           "invariant must hold again within this time after the faults",
-                                .fallback = "none",
-                                .only_in = {"actions", "remove", "invariants"}});
-  TypedKey<Duration> calm = add("calm", duration(0, "3s"),
-                                {.meaning = "the time of an action is checked only if the cluster has been "
-                                            "converged for this long, with no other step; needs \"within\"",
-                                 .fallback = "30s",
-                                 .only_in = {"actions", "remove"}});
+  TypedKey<Bound> within =
+      add("within", bound_with({}, {}),
+          {.meaning = "an action must succeed in this time, and so must its effect; an "
+                      "invariant must hold again within this time after the faults, counted from the end of "
+                      "the last step of each round. A restart ends when the node is ready",
+           .fallback = "none",
+           .only_in = {"actions", "remove", "invariants"}});
+  TypedKey<Duration> calm =
+      add("calm", duration(0, "3s"),
+          {.meaning = "the time of an action is checked only if the cluster has been "
+                      "converged for this long, with no other step; needs \"within\". No fault may be active",
+           .fallback = "30s",
+           .only_in = {"actions", "remove"}});
   TypedKey<std::string> severity =
       add("severity", choice({"fail", "warn"}),
           {.meaning = "warn: the action or the invariant never fails a run; needs "

@@ -209,7 +209,8 @@ struct ClientsKeys : KeysOfTable {
                                     "by \"every\"; a round needs 3s"});
   TypedKey<Duration> watch =
       add("watch", duration(0, "30s"),
-          {"servers run at least this long after the load, so that their traffic is counted",
+          {"servers run at least this long after the load, so that their traffic is counted. If \"quiet\" is "
+           "shorter than a minute, packets_after needs 30s here",
            "none; 30s in check and with compare --gate"});
   TypedKey<bool> last_writes =
       add("last_writes", yes_or_no(),
@@ -224,7 +225,8 @@ struct ClientsKeys : KeysOfTable {
       {"the least time between two of those reads of a node", "up to 1ms in small runs, more in large ones"});
   TypedKey<std::string> deltas =
       add("deltas", choice({"small", "distinct"}),
-          {"what clients add to a counter: small numbers that repeat, or distinct powers of two",
+          {"what clients add to a counter: small numbers that repeat, or distinct powers of two. Those last "
+           "for up to 52 writes, or 30 if the sum has 32 bits",
            "small, but distinct in the timed run"});
   TypedKey<std::int64_t> budget =
       add("budget", whole_number(1, 1'000'000'000'000, 100'000),
