@@ -24,6 +24,9 @@ namespace {
 
 class Forbid final : public Check {
  public:
+  static constexpr std::size_t kMaxMebibytes = 16;  // of one node
+  static constexpr std::size_t kMaxMessages = 100;  // of one node
+
   explicit Forbid(const Context& context)
       : Check(context), pattern_(context.scenario.programs.checks.get<std::string>("forbid")) {}
 
@@ -57,7 +60,6 @@ class Forbid final : public Check {
   };
 
   void keep(NodeId node, std::string_view line, std::optional<Tick> at) {
-    constexpr std::size_t kMaxMebibytes = 16;  // of one node
     Log& log = logs_[node];
     if (log.text.size() > kMaxMebibytes << 20U)
       return note_unseen(
@@ -81,7 +83,6 @@ class Forbid final : public Check {
 
   /// A match ends in this line.
   void report(NodeId node, std::string_view line, std::optional<Tick> at) const {
-    constexpr std::size_t kMaxMessages = 100;  // of one node
     std::set<std::string>& marks = have_logged_[node];
     const std::string mark = masked(line);
     if (marks.contains(mark)) return;
@@ -126,6 +127,10 @@ class Forbid final : public Check {
 }  // namespace
 
 Kind forbid() {
+  static const std::string meaning = fmt::format(
+      "a pattern that no log line may match. Hearsay keeps {} different messages of each node, and searches "
+      "{} MiB of its log for a pattern that spans lines; more is no pass",
+      Forbid::kMaxMessages, Forbid::kMaxMebibytes);
   return {
       .name = "forbid",
       .metrics = {{.name = kForbidden,
@@ -133,7 +138,7 @@ Kind forbid() {
                    .plain = "no forbidden line is logged",
                    .gravity = 5,
                    .title = "Node {node} logs a forbidden line"}},
-      .keys = {{"forbid", ParameterType::pattern, "none", "a pattern that no log line may match"}},
+      .keys = {{"forbid", ParameterType::pattern, "none", meaning}},
       .applies = [](const scenario::Scenario& scenario) { return scenario.programs.checks.has("forbid"); },
       .needs = "no line is forbidden; this needs \"forbid\" in [nodes]",
       .make = make<Forbid>,

@@ -27,14 +27,16 @@ struct NodesKeys : KeysWithRoles {
           {.meaning = "the shell command that starts your program, once for each node",
            .fallback = "",
            .may_differ = true});
-  TypedKey<std::string> image =
-      add("image", KeyRole::start, plain_text("redis:7"),
-          {.meaning =
-               "the container image in which each server runs: its name, or a file from `docker save`. Then "
-               "\"command\" and \"port\" are optional, and a command goes to the entry point",
-           .fallback = "none",
-           .is_of_servers = true,
-           .may_differ = true});
+  TypedKey<std::string> image = add(
+      "image", KeyRole::start, plain_text("redis:7"),
+      {.meaning =
+           "the container image in which each server runs: its name, or a file from `docker save`. Then "
+           "\"command\" and \"port\" are optional, and a command goes to the entry point. A name is a file "
+           "if it begins with `.`, `/`, `docker-archive:` or `oci-archive:`, or ends like an archive. An "
+           "image may unpack to 10 GiB and a million entries, and must be built for your processor",
+       .fallback = "none",
+       .is_of_servers = true,
+       .may_differ = true});
   DeclaredKey container = add("container", KeyRole::start, "a table, such as { user = \"1000\" }",
                               {.meaning = "what differs from the settings of the image",
                                .fallback = "none",

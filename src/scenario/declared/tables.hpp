@@ -111,7 +111,8 @@ struct PublishKeys : KeysWithRoles {
   TypedKey<std::int64_t> versions =
       add("versions", KeyRole::scale, whole_number(1, kMaxVersions, 20),
           {"how many versions a run publishes; for a program, how many writes. A server with \"members\", "
-           "\"agree\", invariants or an image may have 0",
+           "\"agree\", invariants or an image may have 0. The default makes at most about 200 writes, unless "
+           "you set \"interval\"",
            fmt::to_string(plain().publish.versions) + "; for a program, as many more as reach the end of its "
                                                       "last fault; 0 for a server without \"write\""});
   TypedKey<Duration> interval =
