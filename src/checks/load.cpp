@@ -1,5 +1,8 @@
 // Counts what servers send under load. The scenario decides for how long, so the counts do not depend on how
 // soon a run could end. If a program makes its own messages, the load lasts until it has made them.
+// The cost of the writes also has what follows the load, since loss postpones their traffic.
+
+#include "checks/load.hpp"
 
 #include <algorithm>
 #include <string_view>
@@ -41,6 +44,7 @@ class TrafficOfLoad final : public Check {
     if (end_ == kNever && history::enters(record, history::Phase::wait))
       end_ = std::max(std::get<history::PhaseChange>(record).at, last_write_ + kAfterLastWrite);
     count_.observe(record, kEver, end_);
+    count_until_delivery(record);
   }
 
   void conclude(metrics::ProgramResult& found) const override {
@@ -48,12 +52,31 @@ class TrafficOfLoad final : public Check {
     found.measure(kBytesOfLoad).add(count_.bytes);
     found.measure(kConnectionsOfLoad).add(count_.connections);
     found.measure(kTimeOfLoad).add(end_);
+    if (scenario_.publish.versions > 0) found.measure(kBytesUntilDelivery).add(bytes_until_delivery_);
   }
 
  private:
+  void count_until_delivery(const history::HistoryEvent& record) {
+    all_.observe(record, kEver, kNever);
+    if (const auto* sample = std::get_if<history::Sample>(&record);
+        sample != nullptr && std::ranges::any_of(sample->versions, [&](VersionIndex index) {
+          return index < observed_.versions() && observed_.trail(index, sample->node).seen == sample->at;
+        })) {
+      last_arrival_ = sample->at;
+      bytes_until_delivery_ = all_.bytes;
+    }
+    if (const auto* message = std::get_if<history::Message>(&record);
+        message != nullptr && message->what == history::Message::Type::sent &&
+        message->at < std::max(end_, last_arrival_ + kAfterLastWrite))
+      bytes_until_delivery_ = all_.bytes;
+  }
+
   Tick end_;
   Tick last_write_ = 0;
+  Tick last_arrival_ = 0;
   TrafficCount count_;
+  TrafficCount all_;
+  std::int64_t bytes_until_delivery_ = 0;
 };
 
 MetricSpec metric_of_load(std::string_view name, std::string_view meaning, std::string_view plain, int rank) {

@@ -223,8 +223,8 @@ class ChartMaker {
       if (title != panel.title) bar.text += fmt::format(" {}", cost->unit);
       if (!choice.rows.empty() && choice.rows[row].is_cheapest) bar.text += ", cheapest";
     }
-    if (rows_.front().result.scenario.programs.server)
-      panel.caption = "What nodes send under load, without later repairs. ";
+    if (panel.title.ends_with(kBytesPerWrite))
+      panel.caption = "All that nodes send until 5 s after the last delivery. ";
     if (std::ranges::any_of(choice.rows, &RowChoice::is_cheapest))
       panel.caption += "Only settings that meet the bounds can be the cheapest.";
     if (!panel.title.empty()) chart_.panels.push_back(std::move(panel));

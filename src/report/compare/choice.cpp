@@ -12,6 +12,7 @@
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
+#include "checks/load.hpp"
 #include "regression/scenario_keys.hpp"
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"
@@ -60,22 +61,6 @@ BoundsFit fit_of(const Result& result) {
   return lacks_runs(result) ? std::min(fit, BoundsFit::likely_met) : fit;
 }
 
-/// The bytes count only under load, so the writes do, too.
-std::optional<RowCost> cost_of_bytes(const metrics::MetricStats& bytes, const Result& result) {
-  const auto sum = static_cast<double>(bytes.sum);
-  if (result.scenario.publish.versions == 0)
-    return RowCost{std::round(sum / static_cast<double>(bytes.count)), "bytes per run"};
-  const std::optional<metrics::MetricStats> load =
-      result.outcome.programs.value().stats_of(checks::metric_named(kCostOfServers)->per);
-  const auto writes = std::ranges::count_if(result.outcome.versions,
-                                            [&load](const metrics::VersionRecord& each) {
-                                              return !load || each.published <= load->max;
-                                            }) +
-                      static_cast<std::int64_t>(unchecked_writes(result.outcome));
-  if (writes == 0) return {};
-  return RowCost{std::round(sum / static_cast<double>(writes)), "bytes per write"};
-}
-
 std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) {
   std::vector<Setting> values = row.settings;
   std::erase_if(values,
@@ -122,9 +107,13 @@ class Chooser {
                                  values_of_row(rows_[row], true)));
   }
 
-  /// Returns the rows with this fit that cost least, the cheapest first.
+  /// Returns the rows with this fit that cost least, the cheapest first. Costs in two units have no order.
   Rivals cheapest_with(BoundsFit wanted, Rivals rows) const {
-    std::erase_if(rows, [&](std::size_t row) { return fit(row) != wanted || !costs_[row]; });
+    std::erase_if(rows, [&](std::size_t row) { return !costs_[row]; });
+    if (std::ranges::any_of(rows,
+                            [&](std::size_t row) { return costs_[row]->unit != costs_[rows.front()]->unit; }))
+      return {};
+    std::erase_if(rows, [&](std::size_t row) { return fit(row) != wanted; });
     std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return costs_[row]->amount; });
     if (rows.empty()) return rows;
     const double limit = kEqualCost * costs_[rows.front()]->amount;
@@ -280,10 +269,19 @@ std::string_view to_string(BoundsFit fit) {
 
 std::optional<RowCost> cost_of(const VariantResult& row) {
   const metrics::Outcome& outcome = row.result.outcome;
-  if (outcome.programs)
+  if (outcome.programs) {
+    if (const std::optional<metrics::MetricStats> bytes =
+            outcome.programs->stats_of(checks::kBytesUntilDelivery)) {
+      const std::uint64_t writes = outcome.versions.size() + unchecked_writes(outcome);
+      if (writes == 0) return {};
+      return RowCost{std::round(static_cast<double>(bytes->sum) / static_cast<double>(writes)),
+                     kBytesPerWrite};
+    }
     if (const std::optional<metrics::MetricStats> bytes = outcome.programs->stats_of(kCostOfServers);
         bytes && bytes->count > 0)
-      return cost_of_bytes(*bytes, row.result);
+      return RowCost{std::round(static_cast<double>(bytes->sum) / static_cast<double>(bytes->count)),
+                     "bytes per run"};
+  }
   if (outcome.versions.empty() || row.result.scenario.programs.server) return {};
   return RowCost{metrics::summarize(outcome).per_version,
                  outcome.programs ? "messages per write" : "messages per version"};

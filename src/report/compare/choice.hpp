@@ -34,8 +34,9 @@ struct Choice {
 
 Choice choice_of(const ComparisonResult& comparison);
 
-/// What a row costs: the bytes of servers per acknowledged write, or per run if they take no writes. For
-/// other nodes, it is the messages per version.
+/// What a row costs. For servers, it is the bytes until the writes are delivered, per acknowledged write. If
+/// the row lacks that count, it is the bytes under load of a run. For other nodes, it is the messages per
+/// version.
 struct RowCost {
   double amount;
   std::string_view unit;
@@ -44,7 +45,9 @@ struct RowCost {
 /// Returns nothing if the row has neither.
 std::optional<RowCost> cost_of(const VariantResult& row);
 
-/// The metric that has the cost of servers.
+inline constexpr std::string_view kBytesPerWrite = "bytes per write";
+
+/// The metric that has the cost of servers without writes.
 inline constexpr std::string_view kCostOfServers = "bytes";
 
 }  // namespace hearsay::report

@@ -181,12 +181,15 @@ class ColumnList {
   /// The cost takes the place of the bytes of a run.
   void add_bytes_per_write() {
     const auto bytes = std::ranges::find(all_, kCostOfServers, &ComparisonColumn::metric);
-    if (bytes == all_.end()) return;
-    bytes->head.rank = kRankOfDetails;
-    add({"bytes/write", Align::right}, [](const VariantResult& row) {
+    const auto cell_of = [](const VariantResult& row) {
       const std::optional<RowCost> cost = cost_of(row);
-      return cost ? rounded_number(cost->amount) : "-";
-    });
+      return cost && cost->unit == kBytesPerWrite ? rounded_number(cost->amount) : "-";
+    };
+    if (bytes == all_.end() ||
+        std::ranges::all_of(comparison_.rows, [&](const VariantResult& row) { return cell_of(row) == "-"; }))
+      return;
+    bytes->head.rank = kRankOfDetails;
+    add({"bytes/write", Align::right}, cell_of);
   }
 
   /// Compares the median latency of the two builds. Without writes, the first time of the servers does.
@@ -285,7 +288,7 @@ std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, con
       list.add(
           {heading_of_metric(*spec), Align::right, spec->rank},
           [spec](const VariantResult& row) { return metric_cell(*spec, row); }, spec->name);
-  if (has_versions(comparison)) list.add_bytes_per_write();
+  list.add_bytes_per_write();
   for (const BoundedMetric& metric : bounded_metrics(comparison)) list.show_bounded(metric);
   for (const std::string& metric : deciding_metrics(comparison)) list.show_deciding(metric);
   if (has_failing_runs(comparison))

@@ -116,7 +116,8 @@ std::string legend_of_table(const ComparisonResult& comparison, bool has_details
               : "") +
          (has_metrics ? legend_of_servers() +
                             "Counts are the mean of a run. Packets, bytes and connections count the time\n"
-                            "under load. Times other than latencies are the longest of all runs.\n"
+                            "under load, and bytes/write the time until 5 s after the last delivery.\n"
+                            "Times other than latencies are the longest of all runs.\n"
                       : "");
 }
 
