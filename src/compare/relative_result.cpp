@@ -64,6 +64,20 @@ report::RelativeResult relative_result_of(const report::VariantResult& row,
   return relative;
 }
 
+/// One metric that is worse decides a row. So this returns the runs that its largest loss needs, or 0 if the
+/// row has no open question that runs can answer.
+std::uint64_t runs_to_decide(const std::vector<regression::Change>& changes) {
+  std::uint64_t at_most = 0;
+  std::optional<std::uint64_t> enough;
+  for (const regression::Change& change : changes) {
+    const regression::TestStatistics& statistics = change.statistics;
+    at_most = std::max(at_most, statistics.runs_to_decide);
+    if (statistics.runs_to_prove > 0 && change.wants_more_runs())
+      enough = std::min(enough.value_or(statistics.runs_to_prove), statistics.runs_to_prove);
+  }
+  return std::min(at_most, enough.value_or(at_most));
+}
+
 bool is_interrupted(const report::VariantResult& row) { return row.result.outcome.interrupted; }
 
 }  // namespace
@@ -126,11 +140,10 @@ OpenComparisons find_undecided(const report::ComparisonResult& comparison) {
                          static_cast<double>(regression::parts_of_error(samples_of_row(*reference), outcome));
     if (outcome.runs < regression::min_runs(error))
       open.runs = std::max(open.runs, regression::min_runs(error));
-    for (const regression::Change& change : row.relative->changes) {
-      if (change.reason == regression::Reason::inexact)
-        open.obstacle = verdict::why_unsure(row.result.scenario, outcome);
-      open.runs = std::max(open.runs, change.statistics.runs_to_decide);
-    }
+    open.runs = std::max(open.runs, runs_to_decide(row.relative->changes));
+    if (std::ranges::contains(row.relative->changes, regression::Reason::inexact,
+                              &regression::Change::reason))
+      open.obstacle = verdict::why_unsure(row.result.scenario, outcome);
     open.visible_share =
         std::max(open.visible_share, regression::visible_share(outcome, before, before, outcome.runs, error));
   }

@@ -93,6 +93,9 @@ struct TestStatistics {
   std::optional<verdict::Interval> interval = {};  ///< For the difference of two fractions.
   std::uint64_t pairs = 0;                         ///< The runs with the same seed on both sides.
   std::uint64_t worse_pairs = 0;
+  /// About so many runs of both sides would make a loss of the measured size significant. It is
+  /// 0 if the test has no estimate.
+  std::uint64_t runs_to_prove = 0;
 };
 
 /// One kind of traffic in one time of the runs.

@@ -53,7 +53,11 @@ std::optional<verdict::Interval> Differences::interval() const {
   const auto count = static_cast<double>(count_);
   const double variance = std::max(0.0, squares_ - sum_ * sum_ / count) / (count - 1);
   const double margin = student(count - 1) * std::sqrt(variance / count);
-  return verdict::Interval{mean() - margin, mean() + margin};
+  return interval_of_difference(mean(), margin);
+}
+
+verdict::Interval interval_of_difference(double difference, double margin) {
+  return {std::max(difference - margin, -1.0), std::min(difference + margin, 1.0)};
 }
 
 std::uint64_t Differences::min_count(double error) {

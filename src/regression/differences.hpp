@@ -44,4 +44,7 @@ class Differences {
   std::map<double, std::uint64_t> sizes_;  // how often each nonzero size of difference came
 };
 
+/// Two fractions differ by at most 1, so the interval ends there.
+verdict::Interval interval_of_difference(double difference, double margin);
+
 }  // namespace hearsay::regression

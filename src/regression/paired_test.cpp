@@ -104,6 +104,7 @@ class PairedTest {
                                      ? differences.count_to_show(error_)
                                      : 2 * Differences::min_count(error_) * statistics_.pairs /
                                            std::max<std::uint64_t>(statistics_.worse_pairs, 1);
+    if (statistics_.loss == Strength::likely) statistics_.runs_to_prove = statistics_.runs_to_decide;
     return differences;
   }
 

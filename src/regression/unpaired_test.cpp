@@ -4,6 +4,7 @@
 
 #include "base/median.hpp"
 #include "regression/amounts.hpp"
+#include "regression/differences.hpp"
 #include "verdict/intervals.hpp"
 
 namespace hearsay::regression {
@@ -77,6 +78,11 @@ double score_of_gain(const ComparedMetric& metric, const RunValues& before, cons
   return has_improved ? score_of(now, before, metric.margin) : 1;
 }
 
+/// The logarithm of a true loss's score grows with this weight of the runs.
+double weight(std::size_t one, std::size_t other) {
+  return static_cast<double>(one * other) / static_cast<double>(one + other);
+}
+
 }  // namespace
 
 double p_value(std::size_t bad_before, std::size_t before, std::size_t bad_now, std::size_t now) {
@@ -113,21 +119,25 @@ UnpairedTest::UnpairedTest(double error, std::size_t runs, std::size_t stops_bef
   suspects_ = std::max(0.2 * share, kScoreOfHint);
 }
 
-/// The logarithm of a true loss's score grows with the weight of the runs. So a hint is a loss that is on its
-/// way to be one after all first runs, beside a whole baseline.
+/// A hint is a loss that is on its way to be one after all first runs, beside a whole baseline.
 double UnpairedTest::limit_of_hint(Runs runs) const {
-  const auto weight = [](std::size_t one, std::size_t other) {
-    return static_cast<double>(one * other) / static_cast<double>(one + other);
-  };
   if (stops_before_ == 0) return suspects_;
   return std::max(
       suspects_, std::pow(kScoreOfHint, weight(runs.first, runs.second) / weight(kFirstRuns, stops_before_)));
 }
 
-Strength UnpairedTest::loss_in(const RunValues& before, const RunValues& now, double margin) const {
+/// A loss that few runs have shown is often smaller in more, so this adds a quarter.
+std::uint64_t UnpairedTest::runs_to_prove(double score, Runs runs) const {
+  constexpr double kReserve = 1.25;
+  if (score >= 1 || score <= fails_) return 0;
+  return static_cast<std::uint64_t>(
+      std::ceil(kReserve * 2 * weight(runs.first, runs.second) * std::log(fails_) / std::log(score)));
+}
+
+Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunValues& now,
+                               double margin) const {
   constexpr std::size_t kRunsPerOutlier = 25;
   const std::size_t outliers = count_outliers(before, now, margin);
-  const double score = score_of(before, now, margin);
   if (score <= fails_) return Strength::significant;
   if (score <= doubts_ || p_value(0, before.size(), outliers, now.size()) <= doubts_outliers_)
     return Strength::likely;
@@ -178,7 +188,11 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
   }
   const RunValues before = measured(metric.old_runs);
   const RunValues now = measured(metric.new_runs);
-  if (!is_no_worse && exceeds_margin(metric, before, now)) statistics.loss = loss_in(before, now, margin);
+  if (!is_no_worse && exceeds_margin(metric, before, now)) {
+    const double score = score_of(before, now, margin);
+    statistics.loss = loss_in(score, before, now, margin);
+    statistics.runs_to_prove = runs_to_prove(score, {before.size(), now.size()});
+  }
   if (metric.is_traffic() && statistics.loss > Strength::hint)
     statistics.loss = std::min(statistics.loss, growth_of_mean(before, now));
   if (statistics.loss != Strength::significant && (statistics.loss > Strength::none || metric.alarm))
@@ -192,7 +206,7 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
   if (const double spread =
           metric.is_fraction() ? 1.96 * std::sqrt(variance_of_mean(before) + variance_of_mean(now)) : 0;
       spread > 0)
-    statistics.interval = {metric.now - metric.before - spread, metric.now - metric.before + spread};
+    statistics.interval = interval_of_difference(metric.now - metric.before, spread);
   return statistics;
 }
 
