@@ -4,15 +4,18 @@
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include "checks/after_load.hpp"
 #include "checks/kinds.hpp"
+#include "regression/samples.hpp"
 #include "report/check/change_notes.hpp"
 #include "report/check/check.hpp"
 #include "report/compare/cells.hpp"
 #include "report/compare/comparison.hpp"
 #include "report/compare/limit.hpp"
 #include "scenario/pattern.hpp"
+#include "verdict/per_run_bounds.hpp"
 #include "verdict/unchecked.hpp"
 
 namespace hearsay::report {
@@ -68,6 +71,24 @@ bool lacks_traffic_after_load(const Result& result) {
   return time && time->max < checks::kTimeAfterLoad;
 }
 
+/// Gives the gravest failure of a row the command that repeats it: its worst run, or all runs for a rate.
+void add_command(const VariantResult& row, Notes& notes) {
+  const auto gravest = std::ranges::min_element(notes, {}, [](const Note& note) {
+    return std::tuple(note.command.empty(), note.level, note.metrics.empty(), -note.gravity);
+  });
+  if (row.run.empty() || gravest == notes.end() || !gravest->command.empty() ||
+      gravest->level != Level::failure)
+    return;
+  const Result& result = row.result;
+  for (std::size_t i = 0; i < result.scenario.expectations.size(); ++i) {
+    const scenario::Expectation& each = result.scenario.expectations[i];
+    if (!std::ranges::contains(gravest->metrics, regression::text_of(each.that, each.during))) continue;
+    const std::optional<std::size_t> run = verdict::worst_run(result.scenario, i, result.outcome);
+    gravest->command = fmt::format("{} --repeat {} --seed {}", row.run, run ? 1 : result.outcome.runs,
+                                   result.outcome.seed + run.value_or(0));
+  }
+}
+
 /// Rows are meant to differ. So without a gate, only a new failure makes a worse row worth a note.
 Notes notes_of_row(const VariantResult& row, bool has_gate) {
   Notes notes;
@@ -76,9 +97,10 @@ Notes notes_of_row(const VariantResult& row, bool has_gate) {
   if (!has_gate)
     std::erase_if(changes,
                   [](const regression::Change& each) { return each.reason != regression::Reason::new_bug; });
-  add_changes(changes, "the reference row", has_gate ? row.show : "", notes);
+  add_changes(changes, "the reference row", row.run.empty() ? "" : row.run + " --repeat 1", notes);
   std::ranges::copy_if(notes_of_compared(row.result), std::back_inserter(notes),
                        [](const Note& note) { return note.topic != kTopicOfModel; });
+  add_command(row, notes);
   if (has_gate)
     for (const std::string& why : unjudged_in(row)) notes.push_back({Level::inconclusive, why});
   if (has_gate && lacks_traffic_after_load(row.result))

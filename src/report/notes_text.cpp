@@ -26,7 +26,8 @@ std::string text_of_notes(const Notes& notes, const TextStyle& style) {
 
 std::string steps_for_notes(const Notes& notes, const TextStyle& style) {
   std::string text;
-  for (const Note& note : notes) text += next_step("Worst run", note.command, style);
+  for (const Note& note : notes)
+    text += next_step(note.is_in_table ? "Worst run" : "Reproduce", note.command, style);
   return text;
 }
 

@@ -317,6 +317,13 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
   return held;
 }
 
+std::optional<std::size_t> worst_run(const Scenario& scenario, std::size_t expectation,
+                                     const Outcome& outcome) {
+  const Condition& condition = scenario.expectations.at(expectation).condition;
+  if (condition.is_rate() || !knows_each_run(outcome)) return {};
+  return worst_of(condition, by_run(scenario, expectation, outcome)).run;
+}
+
 std::string why_no_version(const Outcome& outcome) {
   if (outcome.programs && outcome.programs->cut_short) return checks::why_cut_short(*outcome.programs);
   if (outcome.programs && !outcome.programs->description_error.empty())

@@ -30,7 +30,6 @@
 #include "runner/repeat.hpp"
 #include "runner/worlds.hpp"
 #include "scenario/groups.hpp"
-#include "scenario/written.hpp"
 #include "sim/theory/commit_chance.hpp"
 
 namespace hearsay::cli {
@@ -60,23 +59,6 @@ std::string command_of(const CompareOptions& options) {
   for (const std::string& path : options.paths) command += " " + shell_file(path);
   if (!options.against.empty()) command += " --against " + shell_word(options.against);
   return command + options.rows.judging() + options.measuring();
-}
-
-/// Returns the command that runs one seed of a row, without that seed. It is empty if none does.
-std::string command_to_show(const Variant& variant, const std::vector<std::string>& added,
-                            const CompareOptions& options) {
-  Overrides alone = options.overrides;
-  for (const Setting& setting : variant.settings)
-    if (setting.key != report::kBuildKey) alone.set.push_back(setting.key + '=' + setting.value);
-  if (report::build_in(variant.settings) == report::kOldBuild) {
-    scenario::Scenario older = variant.scenario;
-    const auto is_further = [&older](const std::string* command) {
-      return command != &older.programs.command && !command->empty();
-    };
-    if (std::ranges::any_of(scenario::commands_in(older), is_further)) return "";
-    alone.set.push_back("nodes.command=" + scenario::toml_string(older.programs.command));
-  }
-  return command_of_one_seed(variant.scenario, std::move(alone), added);
 }
 
 /// Whether runs are added until the rows are decided. Simulations are cheap, and use their whole budget at
@@ -151,7 +133,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
       }
       comparison.rows.push_back(
           row_of(variant, *std::move(outcome), theory::commit_chance(variant.scenario), command_of(options)));
-      comparison.rows.back().show = command_to_show(variant, added[i], options);
+      comparison.rows.back().run = command_of_row(variant, options.overrides, added[i]);
       if (spent > 0) comparison.rows.back().result.spent = spent;
       if (i == reference) reference_row = comparison.rows.size() - 1;
     } catch (...) {

@@ -127,12 +127,11 @@ std::string in_common(const std::vector<Variant>& variants, std::uint32_t repeat
   return all;
 }
 
-std::string command_of_one_seed(const Scenario& scenario, Overrides alone,
-                                const std::vector<std::string>& added) {
+std::string command_to_run(const Scenario& scenario, Overrides alone, const std::vector<std::string>& added) {
   alone.world = scenario.programs.command.empty() ? std::optional(scenario.world) : std::nullopt;
   alone.seed.reset();
   alone.set.append_range(added);
-  return program_name() + " run " + shell_file(scenario.file) + alone.options(true) + " --repeat 1";
+  return program_name() + " run " + shell_file(scenario.file) + alone.options(true);
 }
 
 }  // namespace hearsay::cli

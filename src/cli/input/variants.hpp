@@ -60,8 +60,8 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths, cons
 /// the number of variants. `variants` must not be empty.
 std::string in_common(const std::vector<Variant>& variants, std::uint32_t repeat);
 
-/// Returns the command that runs one seed of a scenario, without that seed. `added` are further settings.
-std::string command_of_one_seed(const scenario::Scenario& scenario, Overrides alone,
-                                const std::vector<std::string>& added);
+/// Returns the command that runs a scenario, without --repeat and --seed. `added` are further settings.
+std::string command_to_run(const scenario::Scenario& scenario, Overrides alone,
+                           const std::vector<std::string>& added);
 
 }  // namespace hearsay::cli

@@ -129,6 +129,24 @@ std::string name_and_version(const scenario::Scenario& scenario, const std::stri
   return version.empty() ? "" : fmt::format("{} ({})", program.name, version);
 }
 
+std::string short_name_of_programs(const scenario::Scenario& scenario) {
+  if (scenario.programs.command.empty()) return "";
+  std::set<std::string> names;
+  for (NodeId node = 0; node < scenario.cluster.nodes; ++node) {
+    if (scenario.programs.server && scenario::server_of(scenario.programs, node).container) {
+      const std::string& image = scenario::server_of(scenario.programs, node).container.value().image;
+      names.insert(image.substr(0, image.rfind('#')));
+      continue;
+    }
+    for (const std::string& command : commands_of_node(scenario, node)) {
+      const auto [program, script] = started_on(scenario, node, command);
+      const std::string& name = script.name.empty() ? program.name : script.name;
+      if (!name.empty()) names.insert(name.substr(name.rfind('/') + 1));
+    }
+  }
+  return shortened(fmt::format("{}", fmt::join(names, ", ")));
+}
+
 std::string programs_in_words(const scenario::Scenario& scenario, NodeId first) {
   const NodeId nodes = scenario.cluster.nodes;
   std::vector<StartedProgram> seen;

@@ -41,7 +41,7 @@ int add_to_report(const CheckJob& work, compare::CheckJobResult checked, const C
   const std::string command = command_of(options) + (options.update ? " --update" : "");
   if (checked.check) {
     checked.check->result.command = command;
-    checked.check->show = command_of_one_seed(work.scenario, options.overrides, work.set);
+    checked.check->show = command_to_run(work.scenario, options.overrides, work.set) + " --repeat 1";
     if (const metrics::Outcome& outcome = checked.check->result.outcome; checks::storm_in(outcome) != nullptr)
       checked.check->show +=  // It must end, too.
           fmt::format(" --set clients.traffic_limit={}", checks::size_of_storm(outcome.programs.value()) - 1);

@@ -10,8 +10,11 @@
 #include "base/text.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
+#include "cli/output/program_version.hpp"
 #include "compare/relative_result.hpp"
 #include "report/notes_text.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/written.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -77,6 +80,20 @@ std::size_t reference_of(const std::vector<Variant>& variants, const std::vector
       listed({allowed.begin(), allowed.end()}, "and")));
 }
 
+std::string command_of_row(const Variant& variant, Overrides alone, const std::vector<std::string>& added) {
+  for (const Setting& setting : variant.settings)
+    if (setting.key != report::kBuildKey) alone.set.push_back(setting.key + '=' + setting.value);
+  if (report::build_in(variant.settings) == report::kOldBuild) {
+    scenario::Scenario older = variant.scenario;
+    const auto is_further = [&older](const std::string* command) {
+      return command != &older.programs.command && !command->empty();
+    };
+    if (std::ranges::any_of(scenario::commands_in(older), is_further)) return "";
+    alone.set.push_back("nodes.command=" + scenario::toml_string(older.programs.command));
+  }
+  return command_to_run(variant.scenario, std::move(alone), added);
+}
+
 report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
                              const std::string& command) {
   scenario::Scenario scenario = variant.scenario;
@@ -86,7 +103,8 @@ report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, s
   verdict::ScenarioResult judgement = verdict::judge(scenario, outcome);
   return {.settings = variant.settings,
           .result = {std::move(scenario), std::move(outcome), std::move(judgement), command},
-          .theory = theory};
+          .theory = theory,
+          .program = short_name_of_programs(variant.scenario)};
 }
 
 int show_comparison(report::ComparisonResult comparison, std::optional<std::size_t> reference,

@@ -50,6 +50,11 @@ struct ComparisonOptions {
 /// `asked` is empty. Throws InputError unless exactly one row matches.
 std::size_t reference_of(const std::vector<Variant>& variants, const std::vector<std::string>& asked);
 
+/// Returns the command that runs a row, without --repeat and --seed. It is empty if none does. `added` are
+/// further settings.
+std::string command_of_row(const Variant& variant, Overrides alone,
+                           const std::vector<std::string>& added = {});
+
 /// A row that has not been compared with the reference yet. `command` repeats it.
 report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
                              const std::string& command);

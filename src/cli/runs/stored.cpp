@@ -6,9 +6,11 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <span>
 #include <utility>
 
+#include "base/shell.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
@@ -53,12 +55,31 @@ std::string command_from_here(const store::SweepPlan& plan) {
   return scenario::concealed_options(plan.command.substr(plan.command.starts_with(here) ? here.size() : 0));
 }
 
+/// Returns the command that runs a row from here, with the --world and --set of the sweep. It is empty if
+/// this release does not take them.
+std::string command_of_stored(const store::SweepPlan& plan, const Variant& variant) try {
+  const std::string sweep = command_from_here(plan);
+  const std::vector<SimpleCommand> commands = simple_commands_in(sweep);
+  if (commands.empty()) return "";
+  const std::vector<ShellWord>& words = commands.back().words;
+  CLI::App reader;
+  Overrides overrides;
+  overrides.add_simulated_to(*reader.allow_extras());
+  reader.parse(words | std::views::reverse | std::views::transform(&ShellWord::text) |
+               std::ranges::to<std::vector>());
+  const std::string run = command_of_row(variant, overrides);
+  return sweep.substr(0, words.front().begin) + scenario::concealed_options(run);
+} catch (const CLI::ParseError&) {
+  return "";
+}
+
 /// Makes a row of a stored result. Removes line numbers, since they belong to the text in the store, not to
 /// the user's file.
 report::VariantResult row_of_stored(store::StoredRow measured, const store::SweepPlan& plan,
                                     const Variant& variant) {
   report::VariantResult row =
       row_of(variant, std::move(measured.outcome), measured.theory, command_from_here(plan));
+  row.run = command_of_stored(plan, variant);
   row.method = measured.origin.method;
   row.has_signatures = measured.has_details;
   if (measured.has_details) row.result.scenario.caveats = std::move(measured.caveats);

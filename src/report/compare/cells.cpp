@@ -132,6 +132,12 @@ const regression::Change* commits_of(const VariantResult& row) {
   return is_compared ? &row.relative->changes.front() : nullptr;
 }
 
+bool RelativeResult::looks_worse() const {
+  return is == Status::alike && std::ranges::any_of(changes, [](const regression::Change& each) {
+           return each.is_undecided() && each.statistics.runs_to_decide > 0;
+         });
+}
+
 std::string_view to_string(RelativeResult::Status is) {
   switch (is) {
     case RelativeResult::Status::better:
@@ -219,7 +225,7 @@ LossLegend loss_legend(const ComparisonResult& comparison) {
   return legend;
 }
 
-std::uint64_t count_failing_runs(const Result& result) {
+std::set<std::size_t> failing_runs(const Result& result) {
   std::set<std::size_t> failing;
   for (std::size_t i = 0; i < result.scenario.expectations.size(); ++i) {
     if (result.scenario.expectations[i].severity == scenario::Severity::warn) continue;
@@ -228,12 +234,12 @@ std::uint64_t count_failing_runs(const Result& result) {
     for (std::size_t run = 0; held && run < held->size(); ++run)
       if ((*held)[run] == 0) failing.insert(run);
   }
-  return failing.size();
+  return failing;
 }
 
 bool has_failing_runs(const ComparisonResult& comparison) {
   return std::ranges::any_of(comparison.rows,
-                             [](const VariantResult& row) { return count_failing_runs(row.result) > 0; });
+                             [](const VariantResult& row) { return !failing_runs(row.result).empty(); });
 }
 
 bool is_grid_of_losses(const ComparisonResult& comparison) {

@@ -3,6 +3,7 @@
 // Names and values of the rows of a comparison, which all formats share.
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,8 +24,8 @@ std::optional<double> number_of(const std::string& value);
 /// The name of the row's scenario; its file if another file has a scenario of the same name.
 std::string scenario_of(const ComparisonResult& comparison, const VariantResult& row);
 
-/// The number of runs in which an expectation fails. Warnings and expectations on rates do not count.
-std::uint64_t count_failing_runs(const Result& result);
+/// The runs in which an expectation fails. Warnings and expectations on rates do not count.
+std::set<std::size_t> failing_runs(const Result& result);
 bool has_failing_runs(const ComparisonResult& comparison);
 
 /// Explains the columns that need it, one sentence per line.

@@ -9,6 +9,7 @@
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "checks/beliefs.hpp"
 #include "report/check/change_text.hpp"
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"
@@ -52,7 +53,8 @@ std::string short_name_of(const std::string& metric) {
 
 /// "worse: p50"
 std::string remark(const std::optional<RelativeResult>& relative) {
-  if (!relative || relative->is == RelativeResult::Status::alike) return "";
+  if (!relative) return "";
+  if (relative->is == RelativeResult::Status::alike) return relative->looks_worse() ? "looks worse" : "";
   if (std::ranges::contains(relative->changes, regression::Reason::new_bug, &regression::Change::reason))
     return "worse: a new failure";
   if (!relative->gain.empty()) return "trade: " + short_name_of(relative->gain);
@@ -286,7 +288,8 @@ std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, con
   for (const checks::MetricSpec* spec : metrics_in(comparison))
     if (!is_blank(*spec, comparison))
       list.add(
-          {heading_of_metric(*spec), Align::right, spec->rank},
+          {heading_of_metric(*spec), Align::right,
+           !has_versions(comparison) && spec->name == checks::kDetection ? 0 : spec->rank},
           [spec](const VariantResult& row) { return metric_cell(*spec, row); }, spec->name);
   list.add_bytes_per_write();
   for (const BoundedMetric& metric : bounded_metrics(comparison)) list.show_bounded(metric);
@@ -294,7 +297,7 @@ std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, con
   if (has_failing_runs(comparison))
     list.add({"passing runs", Align::right}, [](const VariantResult& row) {
       const std::uint32_t runs = row.result.outcome.runs;
-      return fmt::format("{}/{}", runs - count_failing_runs(row.result), runs);
+      return fmt::format("{}/{}", runs - failing_runs(row.result).size(), runs);
     });
   if (!choice.rows.empty())
     list.add({"bounds", Align::left}, [&](const VariantResult& row) {

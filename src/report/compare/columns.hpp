@@ -21,7 +21,8 @@ struct ComparisonColumn {
 inline constexpr int kRankOfDetails = 6;
 
 /// No width leaves out the commit rate, the median latency, the cost, a bounded metric, or a metric that has
-/// decided a row. The last column compares the rows with the reference.
+/// decided a row. Without writes, the time of detection stays, too. The last column compares the rows with
+/// the reference.
 std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, const LossLegend& loss,
                                          const Choice& choice);
 

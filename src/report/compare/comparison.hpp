@@ -21,6 +21,9 @@ struct RelativeResult {
   enum class Status { better, worse, alike } is = Status::alike;  ///< alike: no sure difference
   std::string in = {};    ///< the subject of the first change that decides it
   std::string gain = {};  ///< If only the traffic is worse, this metric may be better in return.
+
+  /// Whether the runs show a loss that only more runs can prove.
+  bool looks_worse() const;
 };
 
 std::string_view to_string(RelativeResult::Status is);
@@ -34,10 +37,11 @@ struct VariantResult {
       {};                         ///< nothing if this is the reference, or that was not measured
   bool winner = false;            ///< it is better than every other row
   int method = metrics::kMethod;  ///< A row from a store may have another one.
-  std::string show = {};  ///< This command runs it with the seed that is appended. It is empty if none does.
+  std::string run = {};  ///< This command runs it, and lacks --repeat and --seed. It is empty if none does.
   bool has_signatures = true;  ///< A row from a store of release 0.8 or earlier lacks them.
   /// In a grid: how it compares with the settings of the reference at its own loss.
   std::optional<RelativeResult> at_equal_loss = {};
+  std::string program = {};  ///< The short name of what its nodes run. It is empty for built-in nodes.
 };
 
 /// With --against, each row has one of these settings first. No scenario has such a key.
@@ -86,7 +90,7 @@ LossLegend loss_legend(const ComparisonResult& comparison);
 /// standing, and versions. If the pairs of runs give no limits, they come from the limits of the two rates.
 verdict::Interval difference_limits(const ComparisonResult& comparison, const VariantResult& row);
 
-/// Returns "3 rows of 440 runs each. Compared with row 1: 2 worse, 0 better, 0 undecided".
+/// Returns "3 rows of 440 runs each. Compared with row 1: 2 worse, 0 better, 0 without a clear difference".
 std::string counts_in_words(const ComparisonResult& comparison);
 
 /// A table with a small plot, an explanation, and the notes.

@@ -86,7 +86,7 @@ std::vector<std::string> values(const ComparisonResult& comparison,
   for (const LossName& unit : kLossNames) all.push_back(or_empty(loss_rate(losses_of(row.result), unit)));
   all.push_back(fmt::format("{}", fmt::join(dropping_faults(row.result), "; ")));
   all.push_back(or_empty(losses_without_cuts(row.result).begin()->second.rate()));
-  all.push_back(fmt::to_string(count_failing_runs(row.result)));
+  all.push_back(fmt::to_string(failing_runs(row.result).size()));
   all.push_back(in_ms(outcome.waited()));
   return all;
 }

@@ -146,6 +146,12 @@ std::string counts_in_words(const ComparisonResult& comparison) {
     return std::ranges::count_if(
         comparison.rows, [is](const VariantResult& row) { return row.relative && row.relative->is == is; });
   };
+  const auto unproven = std::ranges::count_if(
+      comparison.rows, [](const VariantResult& row) { return row.relative && row.relative->looks_worse(); });
+  const std::string worse =
+      unproven == 0 ? fmt::format("{} worse", count(RelativeResult::Status::worse))
+                    : fmt::format("{} {} worse, {} proven worse", unproven, unproven == 1 ? "looks" : "look",
+                                  count(RelativeResult::Status::worse));
   std::string text = format_count(comparison.rows.size(), "row");
   const auto runs_of = [](const VariantResult& row) { return row.result.outcome.runs; };
   if (!comparison.rows.empty()) {
@@ -155,18 +161,17 @@ std::string counts_in_words(const ComparisonResult& comparison) {
   }
   if (const auto reference = std::ranges::find_if(comparison.rows, &VariantResult::reference);
       reference != comparison.rows.end())
-    text +=
-        fmt::format(". Compared with {}: {} worse, {} better, {} without a clear difference",
-                    has_builds(comparison) ? "the old build"
-                                           : fmt::format("row {}", reference - comparison.rows.begin() + 1),
-                    count(RelativeResult::Status::worse), count(RelativeResult::Status::better),
-                    count(RelativeResult::Status::alike));
+    text += fmt::format(
+        ". Compared with {}: {}, {} better, {} without a clear difference",
+        has_builds(comparison) ? "the old build"
+                               : fmt::format("row {}", reference - comparison.rows.begin() + 1),
+        worse, count(RelativeResult::Status::better), count(RelativeResult::Status::alike) - unproven);
   const auto only_fails = [](const VariantResult& row) {
     return verdict_on(row) == verdict::Verdict::fail &&
            !(row.relative && row.relative->is == RelativeResult::Status::worse);
   };
   if (const auto failing = static_cast<std::uint64_t>(std::ranges::count_if(comparison.rows, only_fails));
-      comparison.has_gate && failing > 0)
+      failing > 0)
     text +=
         fmt::format(". {} {} an expectation", format_count(failing, "row"), failing == 1 ? "fails" : "fail");
   return text;
