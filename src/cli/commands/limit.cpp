@@ -100,8 +100,9 @@ int search(const LimitOptions& options) {
   options.outputs.say(runner::real_time_notice({&rows.front().scenario},
                                                search.few_runs ? compare::kRunsOfASearch : kAboutRuns));
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
-  const report::LimitResult limit =
+  report::LimitResult limit =
       compare::search_limit(local, axis.key, rows, search, progress_line(options.quiet));
+  limit.program = short_name_of_programs(rows.front().scenario);
   const report::Conclusion conclusion = report::conclude(limit);
   options.outputs.say(report::to_text(limit, {conclusion, options.outputs.style()}));
   if (!limit.interrupted && !limit.of_runs)

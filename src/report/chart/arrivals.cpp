@@ -6,7 +6,6 @@
 
 #include "base/rounded.hpp"
 #include "base/units.hpp"
-#include "report/characters.hpp"
 #include "report/chart/drawing.hpp"
 #include "report/xml_text.hpp"
 
@@ -22,7 +21,7 @@ double share_of(std::size_t writes, const Curve& curve) {
 class ArrivalPainter {
  public:
   ArrivalPainter(const Chart& chart, const ArrivalPanel& panel, double width)
-      : panel_(panel), drawing_{width}, right_(width - std::clamp(0.33 * width, 160.0, 200.0)) {
+      : panel_(panel), drawing_{width}, right_(width - std::clamp(0.33 * width, 150.0, 200.0)) {
     for (const ArrivalPanel& each : chart.arrivals) {
       for (const DashedLine& line : each.lines) cover(line.value);
       for (const Curve& curve : each.curves) {
@@ -37,13 +36,16 @@ class ArrivalPainter {
   }
 
   Drawing draw() && {
-    drawing_.add_paragraph(panel_.title, R"(class="name")");
+    drawing_.add_name(panel_.title);
+    drawing_.add_labels(panel_.lines);
     double labels = 0;
     for (const Curve& curve : panel_.curves) labels += label_of(curve, 0).height;
-    top_ = drawing_.height + 10 + kLineHeight * static_cast<double>(panel_.lines.size());
+    top_ = drawing_.height + 18;
     bottom_ = top_ + std::max({labels, 220.0, 0.3 * drawing_.width});
     draw_axes();
-    for (std::size_t line = 0; line < panel_.lines.size(); ++line) draw_line(line);
+    for (const DashedLine& line : panel_.lines)
+      drawing_.svg += fmt::format("<path class=\"bound\" d=\"M{:.1f} {:.1f}V{:.1f}\"/>\n", x_of(line.value),
+                                  top_ - 10, bottom_);
     for (std::size_t curve = 0; curve < panel_.curves.size(); ++curve) draw_curve(curve);
     draw_labels(labels);
     drawing_.height = bottom_ + 2 * kLineHeight + 6;
@@ -88,20 +90,6 @@ class ArrivalPainter {
     drawing_.add_text(kLeft, bottom_ + 2 * kLineHeight, "time since the write, logarithmic");
   }
 
-  /// Each line is taller than those on its left, so that it crosses no label.
-  void draw_line(std::size_t index) {
-    const DashedLine& line = panel_.lines[index];
-    const auto is_before = [&](const DashedLine& other) {
-      return std::pair(other.value, &other) < std::pair(line.value, &line);
-    };
-    const double y =
-        top_ - 8 - kLineHeight * static_cast<double>(std::ranges::count_if(panel_.lines, is_before));
-    const double x = x_of(line.value);
-    drawing_.svg += fmt::format("<path class=\"bound\" d=\"M{:.1f} {:.1f}V{:.1f}\"/>\n", x, y + 4, bottom_);
-    drawing_.add_text(std::max(x, 9 * static_cast<double>(width(line.label))), y, line.label,
-                      R"(text-anchor="end")");
-  }
-
   /// The curve has at most one step for each unit of its width.
   void draw_curve(std::size_t index) {
     const Curve& curve = panel_.curves[index];
@@ -131,7 +119,7 @@ class ArrivalPainter {
 
   Drawing label_of(const Curve& curve, std::size_t index) const {
     Drawing label = {drawing_.width - right_ - kToLabel};
-    label.add_paragraph(curve.name, fmt::format(R"(class="name" style="fill: {}")", colour_of(index)));
+    label.add_name(curve.name, fmt::format(R"( style="fill: {}")", colour_of(index)));
     for (const std::string& fact : curve.facts) label.add_paragraph(fact);
     label.height += 6;
     return label;

@@ -20,12 +20,12 @@ struct DashedLine {
   friend bool operator==(const DashedLine&, const DashedLine&) = default;
 };
 
-/// The share of the writes that have reached all nodes, against the time since the write.
+/// The share of the attempted writes that have reached all nodes, against the time since the write.
 struct ArrivalPanel {
   struct Curve {
     std::string name;
     std::vector<Duration> times;          ///< One for each write that arrived, in ascending order.
-    std::uint64_t writes;                 ///< This count includes the lost and the unchecked ones.
+    std::uint64_t writes;                 ///< It counts all that were attempted.
     std::size_t in_time = 0;              ///< The first so many have met their deadline.
     std::vector<std::string> facts = {};  ///< These short lines stand below the name.
 
@@ -41,12 +41,25 @@ struct ArrivalPanel {
 /// The curves have a point at each of these shares.
 inline constexpr double kSharesWithPoint[] = {0.5, 0.9, 0.99, 1};
 
-/// One bar for each row.
+/// A time in each run of a row.
+struct RunTimes {
+  std::vector<double> measured = {};
+  std::vector<double> lower_bounds = {};  ///< The measurement was broken off after these times.
+  std::uint64_t never = 0;                ///< In so many runs, the wait did not end.
+
+  bool empty() const { return measured.empty() && lower_bounds.empty() && never == 0; }
+};
+
+/// One bar for each row, or one mark for each of its runs.
 struct BarPanel {
   struct Bar {
     std::string name;
-    std::vector<double> parts;  ///< It is empty if the row has no finite value.
+    std::vector<double> parts;
     std::string text;
+    RunTimes times = {};
+    std::string alert = {};  ///< It says why the row does not pass.
+
+    bool has_value() const { return !parts.empty() || !times.empty(); }
   };
 
   std::string title;
@@ -63,8 +76,11 @@ struct Chart {
   std::string of_arrivals = {};             ///< This sentence says what the curves show.
   std::vector<ArrivalPanel> arrivals = {};  ///< These small multiples share their axes.
   std::vector<BarPanel> panels = {};
-  std::vector<std::string> marks = {};  ///< Each one says why a row has a mark, or has no result.
+  std::vector<std::string> warnings = {};  ///< They concern no bar, such as a row without a result.
 };
+
+/// Returns "Program: serf." An empty name stands for the built-in nodes.
+std::string sentence_on_programs(std::vector<std::string> names);
 
 Chart chart_of(const ComparisonResult& comparison);
 Chart chart_of(const LimitResult& limit);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
@@ -22,23 +23,73 @@
 namespace hearsay::report {
 namespace {
 
-/// What became of the acknowledged writes of a row.
+/// What became of the writes of a row. A planned write of which the runs know nothing counts as unchecked.
 struct Fates {
-  explicit Fates(const metrics::Outcome& outcome)
-      : summary(metrics::summarize(outcome)),
+  explicit Fates(const Result& result)
+      : summary(metrics::summarize(result.outcome)),
         late(summary.late.size()),
         lost(summary.lost - late),
-        unchecked(unchecked_writes(outcome) + summary.open),
-        all(summary.committed + summary.lost + unchecked) {}
+        unacknowledged(result.outcome.programs ? result.outcome.programs->unanswered : 0),
+        all(std::max(summary.committed + summary.lost + summary.open + unchecked_writes(result.outcome) +
+                         unacknowledged,
+                     result.outcome.programs ? result.scenario.publish.versions * result.outcome.runs : 0)),
+        unchecked(all - summary.committed - summary.lost - unacknowledged) {}
+
+  /// Whether the commit rate is a share of all these writes.
+  bool are_all_rated() const { return unchecked + unacknowledged == 0; }
 
   double share(std::uint64_t writes) const { return static_cast<double>(writes) / static_cast<double>(all); }
 
   metrics::Summary summary;
   std::uint64_t late;
   std::uint64_t lost;
-  std::uint64_t unchecked;
+  std::uint64_t unacknowledged;
   std::uint64_t all;
+  std::uint64_t unchecked;
 };
+
+std::set<std::size_t> crashed_runs(const metrics::Outcome& outcome) {
+  std::set<std::size_t> runs;
+  if (outcome.programs)
+    for (const metrics::Finding& crash : outcome.programs->findings_of(checks::kCrashes))
+      runs.insert(crash.run);
+  return runs;
+}
+
+/// Returns the longest time of each run that has measured the metric.
+RunTimes times_of(const checks::MetricSpec& metric, const metrics::Outcome& outcome) {
+  RunTimes times;
+  if (!outcome.programs) return times;
+  for (const metrics::StatsByMetric& run : outcome.programs->stats) {
+    const auto found = run.find(metric.name);
+    if (found == run.end()) continue;
+    const metrics::MetricStats& stats = found->second;
+    if (stats.max == kNever)
+      ++times.never;
+    else if (stats.max_censored > stats.max)
+      times.lower_bounds.push_back(static_cast<double>(stats.max_censored));
+    else if (stats.count > 0)
+      times.measured.push_back(static_cast<double>(stats.max));
+  }
+  return times;
+}
+
+/// Returns "3.1s to 7.9s; never in 1 of 4 runs".
+std::string times_in_words(const RunTimes& times, std::uint32_t runs) {
+  const auto words = [](double time) { return rounded_duration(static_cast<Duration>(time)); };
+  std::vector<std::string> parts;
+  const auto add = [&](const std::string& text, std::uint64_t count) {
+    parts.push_back(count == runs ? text : fmt::format("{} in {} of {} runs", text, count, runs));
+  };
+  if (!times.measured.empty()) {
+    const auto [min, max] = std::ranges::minmax(times.measured);
+    add(words(min) == words(max) ? words(max) : words(min) + " to " + words(max), times.measured.size());
+  }
+  if (!times.lower_bounds.empty())
+    add("over " + words(std::ranges::min(times.lower_bounds)), times.lower_bounds.size());
+  if (times.never > 0) add("never", times.never);
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
 
 class ChartMaker {
  public:
@@ -48,13 +99,14 @@ class ChartMaker {
         loss_(loss_legend(comparison)),
         names_(names_of_rows(comparison, loss_)),
         noun_(rows_.front().result.outcome.programs ? "write" : "version") {
-    for (const VariantResult& row : rows_) fates_.emplace_back(row.result.outcome);
+    for (const VariantResult& row : rows_) fates_.emplace_back(row.result);
   }
 
   Chart make() && {
     chart_.title = title();
     chart_.subtitle = subtitle();
-    if (std::ranges::any_of(fates_, [](const Fates& each) { return each.all > 0; })) {
+    add_runs();
+    if (std::ranges::any_of(fates_, &Fates::all)) {
       add_arrivals();
       add_fates();
     }
@@ -62,12 +114,20 @@ class ChartMaker {
     for (const std::string_view name :
          {checks::kAgreementTime, checks::kInvariantTime, checks::kDetection, checks::kFalseDeaths})
       add_metric(*checks::metric_named(name));
-    for (const RowName& name : names_)
-      if (!name.mark.empty()) chart_.marks.push_back(name.whole() + ": " + name.why);
+    if (chart_.panels.empty()) add_panel({"The rows"}, [](std::size_t, BarPanel::Bar&) {});
+    for (std::size_t row = 0; row < rows_.size(); ++row)
+      chart_.panels.front().bars[row].alert = names_[row].why;
     return std::move(chart_);
   }
 
  private:
+  /// Adds a panel with one bar for each row, which `fill` completes.
+  BarPanel& add_panel(BarPanel panel, const auto& fill) {
+    for (std::size_t row = 0; row < rows_.size(); ++row)
+      fill(row, panel.bars.emplace_back(BarPanel::Bar{names_[row].whole(), {}, "not measured"}));
+    return chart_.panels.emplace_back(std::move(panel));
+  }
+
   /// Returns "serf, 5 nodes: packet loss".
   std::string title() const {
     const Result& first = rows_.front().result;
@@ -91,8 +151,11 @@ class ChartMaker {
   std::string subtitle() const {
     const auto [min, max] = std::ranges::minmax(
         rows_ | std::views::transform([](const auto& row) { return row.result.outcome.runs; }));
-    std::string text = fmt::format("{}{} for each row.", min == max ? "" : fmt::format("{} to ", min),
-                                   format_count(max, "run"));
+    std::string text =
+        fmt::format("{} {}{} for each row.",
+                    sentence_on_programs(rows_ | std::views::transform(&VariantResult::program) |
+                                         std::ranges::to<std::vector>()),
+                    min == max ? "" : fmt::format("{} to ", min), format_count(max, "run"));
     constexpr std::size_t kMaxFaults = 6;
     std::vector<std::string> faults;
     for (const VariantResult& row : rows_)
@@ -132,6 +195,8 @@ class ChartMaker {
     if (fates.late > 0) curve.facts.push_back(rounded_share(fates.share(fates.late)) + " late");
     if (fates.unchecked > 0)
       curve.facts.push_back(rounded_share(fates.share(fates.unchecked)) + " unchecked");
+    if (fates.unacknowledged > 0)
+      curve.facts.push_back(rounded_share(fates.share(fates.unacknowledged)) + " not acknowledged");
     return curve;
   }
 
@@ -157,7 +222,7 @@ class ChartMaker {
         precision = std::max(precision, result.outcome.lag.value().max);
     }
     chart_.of_arrivals = fmt::format("The share of all {}s that have reached all nodes.",
-                                     noun_ == "write" ? "acknowledged write" : noun_);
+                                     noun_ == "write" ? "attempted write" : noun_);
     if (noun_ == "write" && std::ranges::any_of(fates_, &Fates::late))
       chart_.of_arrivals +=
           " Late ones are dotted. They may have needed the end of the faults, which comes after the last "
@@ -173,40 +238,62 @@ class ChartMaker {
     const std::uint64_t in_time = fates.summary.committed;
     std::string text =
         fmt::format("{} of {} in time: {}", in_time, fates.all, rounded_share(fates.share(in_time)));
-    if (fates.unchecked == 0)
+    if (fates.are_all_rated())
       text += fmt::format(" ({})", interval_cell(verdict::CommitRate(outcome).interval()));
-    for (const auto& [count, fate] :
-         {std::pair(fates.late, "late"),
-          {fates.lost, "lost"},
-          {fates.unchecked, "not checked"},
-          {outcome.programs ? outcome.programs->unanswered : 0, "more were not acknowledged"}})
+    for (const auto& [count, fate] : {std::pair(fates.late, "late"),
+                                      {fates.lost, "lost"},
+                                      {fates.unchecked, "not checked"},
+                                      {fates.unacknowledged, "not acknowledged"}})
       if (count > 0) text += fmt::format("; {} {}", count, fate);
     if (const std::uint64_t count = count_lost_to_down_nodes(outcome); count > 0)
       text += fmt::format("; {} missed only nodes that were down", count);
     return text;
   }
 
+  void add_runs() {
+    const auto has_crashes = [](const VariantResult& row) {
+      return !crashed_runs(row.result.outcome).empty();
+    };
+    if (!has_failing_runs(comparison_) && std::ranges::none_of(rows_, has_crashes)) return;
+    add_panel({.title = "What became of the runs",
+               .legend = {"no failure", "", "failed", "", "a node crashed"},
+               .max = 1},
+              [this](std::size_t row, BarPanel::Bar& bar) {
+                const Result& result = rows_[row].result;
+                const std::set<std::size_t> crashed = crashed_runs(result.outcome);
+                std::set<std::size_t> bad = failing_runs(result);
+                bad.insert_range(crashed);
+                const std::size_t runs = result.outcome.runs;
+                const std::size_t failed = bad.size() - crashed.size();
+                for (const std::size_t count : {runs - bad.size(), 0UZ, failed, 0UZ, crashed.size()})
+                  bar.parts.push_back(static_cast<double>(count) / static_cast<double>(runs));
+                bar.text = fmt::format("{} of {} without a failure", runs - bad.size(), runs);
+                if (failed > 0) bar.text += fmt::format("; {} failed", failed);
+                if (!crashed.empty()) bar.text += fmt::format("; {} with a crash", crashed.size());
+              });
+  }
+
   void add_fates() {
-    BarPanel& panel = chart_.panels.emplace_back(
-        BarPanel{"What became of the " + noun_ + 's',
-                 "Lost: some node lacked it when the run ended. In parentheses: the 95% confidence interval.",
-                 {"in time", "late", "lost", "not checked"},
-                 1});
-    for (std::size_t row = 0; row < rows_.size(); ++row) {
-      const Fates& fates = fates_[row];
-      BarPanel::Bar& bar =
-          panel.bars.emplace_back(BarPanel::Bar{names_[row].whole(), {}, fates_in_words(row)});
-      if (fates.all > 0)
-        for (const std::uint64_t writes : {fates.summary.committed, fates.late, fates.lost, fates.unchecked})
-          bar.parts.push_back(fates.share(writes));
-      add_bounds(rows_[row], panel.lines, [](const scenario::Condition& condition) {
+    BarPanel& panel = add_panel(
+        {"What became of the " + noun_ + 's',
+         "Lost: some node lacked it when the run ended. In parentheses: the 95% confidence interval.",
+         {"in time", "late", "lost", "not checked", "not acknowledged"},
+         1},
+        [this](std::size_t row, BarPanel::Bar& bar) {
+          const Fates& fates = fates_[row];
+          bar.text = fates_in_words(row);
+          if (fates.all == 0) return;
+          for (const std::uint64_t writes :
+               {fates.summary.committed, fates.late, fates.lost, fates.unchecked, fates.unacknowledged})
+            bar.parts.push_back(fates.share(writes));
+        });
+    if (!std::ranges::all_of(fates_, &Fates::are_all_rated)) return;
+    for (const VariantResult& row : rows_)
+      add_bounds(row, panel.lines, [](const scenario::Condition& condition) {
         return condition.metric == scenario::MetricId::commit_rate && !condition.within
                    ? std::optional(condition.bound)
                    : std::nullopt;
       });
-    }
-    // A bound on the commit rate is not about the writes that were not checked.
-    if (std::ranges::any_of(fates_, &Fates::unchecked)) panel.lines.clear();
   }
 
   void add_cost() {
@@ -230,32 +317,31 @@ class ChartMaker {
     if (!panel.title.empty()) chart_.panels.push_back(std::move(panel));
   }
 
-  /// Adds the longest time of all runs, or the mean count of a run.
+  /// Adds the time of each run, or the mean count of a run.
   void add_metric(const checks::MetricSpec& metric) {
     const bool is_time = metric.unit == checks::MetricSpec::Unit::time;
-    BarPanel panel = {capitalized(std::string(metric.plain)),
-                      !is_time ? "The mean of a run."
-                      : metric.name == checks::kDetection
-                          ? "After a death, in the slowest run."
-                          : "From the end of the faults, in the slowest run. A steady loss ends last."};
-    bool has_data = false;
-    for (std::size_t row = 0; row < rows_.size(); ++row) {
-      BarPanel::Bar& bar =
-          panel.bars.emplace_back(BarPanel::Bar{names_[row].whole(), {}, metric_cell(metric, rows_[row])});
-      const std::optional<metrics::MetricStats> stats = stats_of(metric, rows_[row]);
-      if (!stats || stats->count + stats->censored == 0) {
-        bar.text = "not measured";
-        continue;
-      }
-      has_data = true;
-      if (!is_time) bar.parts = {static_cast<double>(stats->sum) / rows_[row].result.outcome.runs};
-      if (is_time && stats->max != kNever)
-        bar.parts = {static_cast<double>(std::max(stats->max, stats->max_censored))};
-      add_bounds(rows_[row], panel.lines, [&](const scenario::Condition& condition) {
+    BarPanel& panel =
+        add_panel({capitalized(std::string(metric.plain)),
+                   !is_time ? "The mean of a run."
+                   : metric.name == checks::kDetection
+                       ? "A dot for each run: its longest time after a death."
+                       : "A dot for each run, from the end of the faults. A steady loss ends last."},
+                  [&](std::size_t row, BarPanel::Bar& bar) {
+                    const metrics::Outcome& outcome = rows_[row].result.outcome;
+                    if (is_time) {
+                      bar.times = times_of(metric, outcome);
+                      if (!bar.times.empty()) bar.text = times_in_words(bar.times, outcome.runs);
+                    } else if (const std::optional<metrics::MetricStats> stats = stats_of(metric, rows_[row]);
+                               stats && stats->count > 0) {
+                      bar.parts = {static_cast<double>(stats->sum) / outcome.runs};
+                      bar.text = metric_cell(metric, rows_[row]);
+                    }
+                  });
+    for (const VariantResult& row : rows_)
+      add_bounds(row, panel.lines, [&](const scenario::Condition& condition) {
         return condition.spec == &metric ? std::optional(condition.bound) : std::nullopt;
       });
-    }
-    if (has_data) chart_.panels.push_back(std::move(panel));
+    if (std::ranges::none_of(panel.bars, &BarPanel::Bar::has_value)) chart_.panels.pop_back();
   }
 
   const ComparisonResult& comparison_;
@@ -269,10 +355,17 @@ class ChartMaker {
 
 }  // namespace
 
+std::string sentence_on_programs(std::vector<std::string> names) {
+  std::vector<std::string> distinct;
+  for (std::string& name : names)
+    add_once(distinct, name.empty() ? "the built-in nodes of Hearsay" : std::move(name));
+  return fmt::format("{}: {}.", distinct.size() == 1 ? "Program" : "Programs", fmt::join(distinct, "; "));
+}
+
 Chart chart_of(const ComparisonResult& comparison) {
   Chart chart = comparison.rows.empty() ? Chart{"Nothing was measured", ""} : ChartMaker(comparison).make();
   for (const MissingResult& row : comparison.missing)
-    chart.marks.push_back(fmt::format("? {}: not measured", printable(row.name)));
+    chart.warnings.push_back(fmt::format("? {}: not measured", printable(row.name)));
   return chart;
 }
 

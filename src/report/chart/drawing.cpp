@@ -1,9 +1,11 @@
 #include "report/chart/drawing.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <sstream>
 
 #include "base/text.hpp"
@@ -42,6 +44,20 @@ void Drawing::add_text(double x, double y, std::string_view text, std::string_vi
 void Drawing::add_paragraph(const std::string& text, std::string_view attributes, double size) {
   for (const std::string& line : lines_within(text, width, size))
     add_text(0, (height += kLineHeight * size / 15) - 4, line, attributes);
+}
+
+void Drawing::add_title(const std::string& text) { add_paragraph(text, R"(class="title")", 19); }
+
+void Drawing::add_name(const std::string& text, std::string_view attributes) {
+  for (const std::string& line : lines_within(text, width, kSizeOfName))
+    add_text(0, (height += kLineHeight) - 4, line, fmt::format(R"(class="name"{})", attributes));
+}
+
+void Drawing::add_labels(std::vector<DashedLine> lines) {
+  if (lines.empty()) return;
+  std::ranges::stable_sort(lines, {}, &DashedLine::value);
+  add_paragraph(fmt::format("{}: {}", lines.size() == 1 ? "Dashed line" : "Dashed lines, from the left",
+                            fmt::join(lines | std::views::transform(&DashedLine::label), "; ")));
 }
 
 void Drawing::add_drawing(const Drawing& other, double x, double y) {

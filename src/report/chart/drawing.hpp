@@ -18,6 +18,9 @@ std::string_view colour_of(std::size_t index);
 /// Breaks a text into lines that fit `room`, also in a wide font. `size` is that of the font.
 std::vector<std::string> lines_within(const std::string& text, double room, double size = 15);
 
+/// A bold letter is as wide as a plain one of this size.
+inline constexpr double kSizeOfName = 17;
+
 struct Drawing {
   double width;
   double height = 0;
@@ -28,6 +31,13 @@ struct Drawing {
 
   /// Adds lines of text at the bottom.
   void add_paragraph(const std::string& text, std::string_view attributes = "", double size = 15);
+
+  /// These two add bold lines.
+  void add_title(const std::string& text);
+  void add_name(const std::string& text, std::string_view attributes = "");
+
+  /// Says what the dashed lines below are. No label stands among the lines, so none is crossed.
+  void add_labels(std::vector<DashedLine> lines);
 
   /// Puts another drawing there, and grows to hold it.
   void add_drawing(const Drawing& other, double x, double y);

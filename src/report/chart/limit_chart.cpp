@@ -17,6 +17,7 @@ BarPanel panel_of_search(const LimitResult& limit, const std::vector<LimitRow>& 
       .title = limit.of_runs ? "Runs in which " + printable(limit.until) + " holds"
                              : fmt::format("{} that commit{}{}", limit.of_programs ? "Writes" : "Versions",
                                            time.empty() ? "" : " ", time),
+      .caption = "✗ marks a value at which the condition fails, and ? one that is too close to tell.",
       .max = 1};
   panel.title += setting;
   if (!limit.of_runs && limit.goal) panel.lines = {{limit.goal->bound, printable(limit.until)}};
@@ -42,15 +43,14 @@ Chart chart_of(const LimitResult& limit) {
                   limit.key == "cluster.nodes" ? "" : ", " + format_count(limit.nodes, "node"),
                   limit.varies_loss && !limit.loss.units.empty() ? std::string(limit.loss.units.back().header)
                                                                  : short_key(limit.key)),
-      fmt::format("{} {}", answer(limit), next_answer(limit))};
+      fmt::format("{} {} {}", sentence_on_programs({limit.program}), answer(limit), next_answer(limit))};
   const auto with_fanout = [](std::uint64_t fanout) { return fmt::format(", with fanout {}", fanout); };
   chart.panels.push_back(
       panel_of_search(limit, limit.rows, limit.next ? with_fanout(limit.next->fanout - 1) : ""));
   if (limit.next)
     chart.panels.push_back(panel_of_search(limit, limit.next->rows, with_fanout(limit.next->fanout)));
-  chart.marks = {"✗ marks a value at which the condition fails, and ? one that is too close to tell."};
   for (const Note& note : conclude(limit).notes)
-    if (note.level <= Level::warning) chart.marks.push_back(note.sentence() + '.');
+    if (note.level <= Level::warning) chart.warnings.push_back(note.sentence() + '.');
   return chart;
 }
 

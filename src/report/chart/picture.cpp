@@ -14,7 +14,7 @@ namespace hearsay::report {
 namespace {
 
 constexpr double kWidePicture = 1140;
-constexpr double kNarrowPicture = 380;
+constexpr double kNarrowPicture = 340;
 
 // Image viewers and converters know no CSS variables, so each rule has its colours.
 constexpr std::string_view kStyle = R"(<style>
@@ -27,6 +27,8 @@ constexpr std::string_view kStyle = R"(<style>
   .chart .grid { stroke: #dce0e7; }
   .chart .bound { stroke: #151922; stroke-width: 1.5; stroke-dasharray: 5 3; }
   .chart .curve { fill: none; stroke-width: 2.5; stroke-linejoin: round; }
+  .chart .spread { stroke: #4d7ea8; stroke-width: 2; }
+  .chart .never { stroke: #d1453b; stroke-width: 2.5; }
   .chart .late { stroke-dasharray: 2 3; }
   @media (prefers-color-scheme: dark) {
     .chart text { fill: #a9b2c0; }
@@ -56,12 +58,12 @@ void add_columns(Drawing& picture, std::size_t count, const auto& draw) {
 std::string picture_of(const Chart& chart, double width) {
   const double margin = width > kNarrowPicture ? 30 : 4;
   Drawing picture = {width};
-  picture.add_paragraph(chart.title, R"(class="headline")", 29);
+  picture.add_paragraph(chart.title, R"(class="headline")", 30);
   picture.height += 4;
   picture.add_paragraph(chart.subtitle);
   if (!chart.arrivals.empty()) {
     picture.height += 20;
-    picture.add_paragraph("Arrival over time", R"(class="title")", 19);
+    picture.add_title("Arrival over time");
     picture.add_paragraph(chart.of_arrivals);
   }
   add_columns(picture, chart.arrivals.size(), [&](std::size_t index, double room) {
@@ -69,8 +71,8 @@ std::string picture_of(const Chart& chart, double width) {
   });
   add_columns(picture, chart.panels.size(),
               [&](std::size_t index, double room) { return draw_bars(chart.panels[index], room); });
-  if (!chart.marks.empty()) picture.height += 20;
-  for (const std::string& mark : chart.marks) picture.add_paragraph(mark, R"(class="alert")");
+  if (!chart.warnings.empty()) picture.height += 20;
+  for (const std::string& warning : chart.warnings) picture.add_paragraph(warning, R"(class="alert")");
   return fmt::format(
       "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"chart\" viewBox=\"0 0 {0} {1:.0f}\" role=\"img\" "
       "font-family=\"Inter, system-ui, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif\">\n"
@@ -105,7 +107,7 @@ std::string to_html(const Chart& chart) {
 <style>
   :root {{ --ground: #ffffff; }}
   body {{ max-width: 75rem; margin: 1rem auto; padding: 0 .5rem; }}
-  table {{ max-width: 40rem; margin: 1.5rem 0; font-size: 14px; }} caption::first-letter {{ text-transform: uppercase; }}
+  table {{ max-width: 40rem; margin: 1.5rem 0; font-size: 14px; }} th, td {{ padding-right: .4rem; }} caption::first-letter {{ text-transform: uppercase; }}
   .narrow {{ display: none; max-width: 30rem; margin: auto; }}
   @media (max-width: 56rem) {{ .wide {{ display: none; }} .narrow {{ display: block; }} }}
   @media (prefers-color-scheme: dark) {{ :root {{ --ground: #0e1117; }} }}

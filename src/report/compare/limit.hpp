@@ -62,6 +62,7 @@ struct LimitResult {
   LossLegend loss = {};
   std::optional<verdict::RateGoal> goal = {};  ///< What a condition on a rate demands.
   bool of_programs = false;
+  std::string program = {};  ///< The short name of what the nodes run. It is empty for built-in nodes.
 };
 
 /// Returns "within 150ms", if only the commits within a time count. Otherwise it is empty.
