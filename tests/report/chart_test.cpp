@@ -64,7 +64,7 @@ TEST(Charts, HaveBarsWhosePartsAddUpToAllVersions) {
   ComparisonResult comparison = with_fanouts(4, 3);
   comparison.rows[1].result.outcome.versions[9].end = metrics::VersionEnd::open;
   const BarPanel::Bar bar = chart_of(comparison).panels.at(0).bars.at(1);
-  EXPECT_THAT(bar.parts, ElementsAre(DoubleEq(0.4), DoubleEq(0.3), DoubleEq(0.2), DoubleEq(0.1)));
+  EXPECT_THAT(bar.parts, ElementsAre(DoubleEq(0.4), DoubleEq(0.3), DoubleEq(0.2), DoubleEq(0.1), 0));
   EXPECT_EQ(bar.text, "4 of 10 in time: 40%; 3 late; 2 lost; 1 not checked");
 }
 
@@ -97,6 +97,25 @@ TEST(Charts, SplitManyRowsAndDrawNoValueThatIsNotFinite) {
   EXPECT_THAT(to_svg(chart_of(comparison)),
               AllOf(HasSubstr("a&lt;b 19&amp;"), Not(HasSubstr("nan")), Not(HasSubstr("inf"))));
   EXPECT_THAT(to_svg(chart_of(ComparisonResult{})), HasSubstr("Nothing was measured"));
+}
+
+TEST(Charts, KeepTheirLegendWithinANarrowPanel) {
+  const auto height_at = [](double width) {
+    return draw_bars({.title = "",
+                      .legend = {"in time", "late", "lost", "not checked", "not acknowledged"},
+                      .bars = {{"a", {1, 1, 1, 1, 1}, ""}}},
+                     width)
+        .height;
+  };
+  EXPECT_GT(height_at(340), height_at(1'000));
+}
+
+TEST(Charts, DrawAMarkForAnEndlessTimeAndNoBarWithoutAValue) {
+  const auto svg_of = [](const RunTimes& times) {
+    return draw_bars({.title = "", .bars = {{"a", {}, "", times}}}, 340).svg;
+  };
+  EXPECT_THAT(svg_of({.never = 1}), HasSubstr("<polygon"));
+  EXPECT_THAT(svg_of({}), Not(HasSubstr("<path")));
 }
 
 TEST(Charts, BreakALongWord) {

@@ -68,7 +68,8 @@ TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
 TEST_F(TwoBuilds, TheChartSaysWhichBuildFails) {
   compare({"--against=./beacon 0 4000 1 200 {address} {peer}", "--repeat=2", "--svg=it.svg", "--gate",
            "--set=expect.that=missing == 0"});
-  EXPECT_THAT(text_of(folder_.path("it.svg")), HasSubstr("✗ old build: fails"));
+  EXPECT_THAT(text_of(folder_.path("it.svg")),
+              AllOf(HasSubstr(">✗ old build<"), HasSubstr(R"(class="alert">fails)")));
 }
 
 TEST_F(TwoBuilds, BuiltInNodesHaveNoOlderBuild) {

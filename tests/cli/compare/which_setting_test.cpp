@@ -44,7 +44,7 @@ TEST_F(WhichSetting, EachFileNamesTheCheapestThatMeetsTheBounds) {
   const std::string cheapest = "gossip.fanout=3 gossip.interval=100ms";
   EXPECT_THAT(file("it.md"), AllOf(HasSubstr(cheapest), HasSubstr("| p99 | msgs/version |"),
                                    HasSubstr("| met, cheapest |")));
-  EXPECT_THAT(file("it.svg"), AllOf(HasSubstr(", cheapest<"), HasSubstr(">commit_latency.p99 &lt;= 700ms<"),
+  EXPECT_THAT(file("it.svg"), AllOf(HasSubstr(", cheapest<"), HasSubstr(": commit_latency.p99 &lt;= 700ms;"),
                                     HasSubstr("Cost: messages per version"), Not(HasSubstr("var("))));
   std::vector<std::string> fits;
   for (const auto& row : nlohmann::json::parse(file("it.json")))
