@@ -117,7 +117,8 @@ TEST_F(SeenAndProven, AChartHasTheCrashesAndTheTimeOfEachRun) {
     return outcome;
   };
   const report::Chart chart = report::chart_of(beside_healthy(mixed, 4));
-  EXPECT_EQ(chart.panels.front().bars.at(1).text, "2 of 4 without a failure; 1 failed; 1 with a crash");
+  EXPECT_EQ(chart.panels.front().bars.at(1).text,
+            "2 of 4 without a failure; 1 failed; 1 with a crash or hang");
   EXPECT_THAT(chart.panels.front().bars.at(1).alert, ::testing::StartsWith("fails"));
   EXPECT_EQ(chart.panels.back().bars.at(1).text, "1s to 3s in 3 of 4 runs; never in 1 of 4 runs");
 }

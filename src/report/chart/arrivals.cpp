@@ -48,13 +48,14 @@ class ArrivalPainter {
                                   top_ - 10, bottom_);
     for (std::size_t curve = 0; curve < panel_.curves.size(); ++curve) draw_curve(curve);
     draw_labels(labels);
-    drawing_.height = bottom_ + 2 * kLineHeight + 6;
+    drawing_.height = bottom_ + kToTicks + kLineHeight + 6;
     return std::move(drawing_);
   }
 
  private:
   static constexpr double kLeft = 48;
   static constexpr double kToLabel = 16;
+  static constexpr double kToTicks = kLineHeight + 5;  // Their labels stand below that of 0%.
 
   void cover(double time) {
     min_ = std::min(min_, std::max(time, 1.0));
@@ -84,10 +85,10 @@ class ArrivalPainter {
                                     bottom_ + 4);
         if (x_of(time) - last < kBetweenTicks - 1) continue;
         last = x_of(time);
-        drawing_.add_text(last, bottom_ + kLineHeight, rounded_duration(factor * power),
+        drawing_.add_text(last, bottom_ + kToTicks, rounded_duration(factor * power),
                           R"(text-anchor="middle")");
       }
-    drawing_.add_text(kLeft, bottom_ + 2 * kLineHeight, "time since the write, logarithmic");
+    drawing_.add_text(kLeft, bottom_ + kToTicks + kLineHeight, "time since the write, logarithmic");
   }
 
   /// The curve has at most one step for each unit of its width.

@@ -101,9 +101,11 @@ Drawing draw_bars(const BarPanel& panel, double width) {
   drawing.add_paragraph(panel.caption);
   add_legend(drawing, panel);
   drawing.add_labels(panel.lines);
+  const bool shares_line = std::ranges::all_of(panel.bars, [width](const BarPanel::Bar& bar) {
+    return lines_within(bar.name + " " + bar.text, width, kSizeOfName).size() == 1;
+  });
   for (const BarPanel::Bar& bar : panel.bars) {
-    drawing.height += 8;
-    const bool shares_line = lines_within(bar.name + " - " + bar.text, width, kSizeOfName).size() == 1;
+    drawing.height += shares_line ? 8 : 12;
     drawing.add_name(bar.name);
     if (shares_line) drawing.add_text(width, drawing.height - 4, bar.text, R"(text-anchor="end")");
     // An empty bar would look like a value of 0.

@@ -256,7 +256,7 @@ class ChartMaker {
     };
     if (!has_failing_runs(comparison_) && std::ranges::none_of(rows_, has_crashes)) return;
     add_panel({.title = "What became of the runs",
-               .legend = {"no failure", "", "failed", "", "a node crashed"},
+               .legend = {"no failure", "", "failed", "", "a node crashed or hung"},
                .max = 1},
               [this](std::size_t row, BarPanel::Bar& bar) {
                 const Result& result = rows_[row].result;
@@ -269,7 +269,7 @@ class ChartMaker {
                   bar.parts.push_back(static_cast<double>(count) / static_cast<double>(runs));
                 bar.text = fmt::format("{} of {} without a failure", runs - bad.size(), runs);
                 if (failed > 0) bar.text += fmt::format("; {} failed", failed);
-                if (!crashed.empty()) bar.text += fmt::format("; {} with a crash", crashed.size());
+                if (!crashed.empty()) bar.text += fmt::format("; {} with a crash or hang", crashed.size());
               });
   }
 
