@@ -84,7 +84,9 @@ std::uint64_t Requests::work() {
     if (request->is_over) timed_out_.erase(request->node);
     if (!request->is_over && request->gives_up() <= cluster_.now()) {
       give_up(*request);
-      if (!request->failure.empty() && !request->says_no) timed_out_.insert(request->node);
+      // A log has no end of an answer, so a server that has read its input may have said no.
+      const bool was_read = request->is_input() && cluster_.program(request->node).standard().has_read_all();
+      if (!request->failure.empty() && !request->says_no && !was_read) timed_out_.insert(request->node);
     }
     if (request->is_over) {
       if (request->is_journaled) add_to_run_log(*request);

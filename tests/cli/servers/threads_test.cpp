@@ -93,6 +93,27 @@ TEST_F(Threads, AStallShowsADeadlockAndTheReportHasTheStacks) {
                               HasSubstr("tick("), Not(HasSubstr("Node 0 runs, but"))));
 }
 
+TEST_F(Threads, AnIdleNodeThatRefusesWritesIsNoDeadlock) {
+  folder_.write("idle.py", R"py(import os, select, socket
+door = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+door.bind(("", 7000))
+print("ready")
+while select.select([0], [], []):
+    version = int(os.read(0, 99))
+    print("no" if version > 2 else f"ok, has {version}"))py");
+  const Ended ran = command("run", R"toml(cluster.nodes = 2
+[nodes]
+command = "python3 -Su idle.py"
+port = 7000
+ready = { log = '^ready' }
+write = { stdin = "{version}\n", match = '^ok' }
+read = { log = 'has (\d+)' }
+)toml",
+                            {"--repeat", "1"});
+  EXPECT_NE(ran.exit_code, 0);
+  EXPECT_THAT(ran.out + ran.err, AllOf(HasSubstr("lack"), Not(HasSubstr("is blocked in"))));
+}
+
 TEST_F(Threads, AStallEndsWithItsFault) {
   const Ended ran =
       command("run",
