@@ -20,6 +20,11 @@ using regression::Change;
 /// How soon a scenario gets more runs.
 enum class Suspicion : std::uint8_t { hint, undecided, lacks_runs, hint_in_few_runs, clearly_worse };
 
+/// Few runs that differ from the older build's are held against all its first runs.
+std::uint32_t older_runs_to_judge(const CheckedRuns& runs) {
+  return runs.equal_traces() < runs.outcome().runs ? runs.work().runs : 0;
+}
+
 /// Gives each scenario a few runs. Then the one that looks worst gets more, until one fails or all are
 /// decided.
 class SuiteCheck {
@@ -42,16 +47,15 @@ class SuiteCheck {
       return runs.work().fills_cache ? runs.work().runs : scouting_runs(runs.work());
     });
     begin();
-    run_older(begun_, [](const CheckedRuns& runs) {
-      return runs.equal_traces() < runs.outcome().runs ? runs.work().runs : 0;
-    });
+    run_older(begun_, older_runs_to_judge);
     suspect_rare_differences();
     for (const auto& [i, runs] : begun_) judge(i);
     pool_failures();
     for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());)
       if (!complete_together(*next)) extend(*next, {});
     for (const auto& [i, runs] : begun_)
-      if (is_open(i) && (looks_worse(check_of(i)) || runs.lacks_first_runs()))
+      if ((is_open(i) && (looks_worse(check_of(i)) || runs.lacks_first_runs())) ||
+          (runner_.interrupted() && all_[i].stops_early && runs.older_runs() < older_runs_to_judge(runs)))
         judge(i, runner_.is_out_of_time() ? "the time of --for ran out"
                  : runner_.interrupted()  ? "the command was interrupted"
                                           : "another scenario has regressed");

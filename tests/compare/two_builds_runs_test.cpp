@@ -37,6 +37,7 @@ class RunsOfTwoBuilds : public ::testing::Test {
       if (const Change& change = each.programs.command == "new" ? of_newer : of_older) change(each, run);
       return run;
     });
+    runner.runs_in_time = runs_in_time_;
     const auto described = [](const std::string& name, const std::string& command) {
       return runner::load_text(fmt::format("cluster.nodes = 2\nnodes.command = '{}'", command), name, {});
     };
@@ -68,6 +69,7 @@ class RunsOfTwoBuilds : public ::testing::Test {
 
   using Counts = std::vector<std::ptrdiff_t>;
   std::vector<scenario::Scenario> started_;
+  std::size_t runs_in_time_ = 1000;
 };
 
 TEST_F(RunsOfTwoBuilds, EqualTracesNeedTwoSeeds) {
@@ -85,6 +87,12 @@ TEST_F(RunsOfTwoBuilds, TheJobOfTheBaseMakesAllFirstRunsOfTheOlderBuild) {
 TEST_F(RunsOfTwoBuilds, OtherRandomNumbersOnlyCostOldRuns) {
   EXPECT_EQ(checked(differ), Verdict::pass);
   EXPECT_EQ(runs_of("old"), Counts({6, 6, 6}));
+  EXPECT_EQ(runs_of("new"), Counts({2, 2, 2}));
+}
+
+TEST_F(RunsOfTwoBuilds, NoPassIfTheTimeEndsBeforeTheOldRuns) {
+  runs_in_time_ = 14;
+  EXPECT_EQ(checked(differ), Verdict::inconclusive);
   EXPECT_EQ(runs_of("new"), Counts({2, 2, 2}));
 }
 
