@@ -67,7 +67,7 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
     case Reason::other_method:
       return {"other_method", "another release of Hearsay measured by other rules"};
     case Reason::lost_before:
-      return {"lost_before", "the baseline lost too much"};
+      return {"lost_before", "too many writes of the baseline were late or lost"};
     case Reason::crashes:
       return {"crashes", "all runs of one side crash, which changes times and traffic"};
     case Reason::other_load:
