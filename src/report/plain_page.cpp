@@ -30,6 +30,13 @@ std::string_view head_of_plain_page() {
   .notes { margin: .3rem 0; padding: 0; list-style: none; } td .notes { font-size: .9em; }
   .tested { display: grid; grid-template-columns: repeat(auto-fit, minmax(15rem, 1fr)); gap: 2rem; align-items: start; }
   svg text { fill: var(--quiet); font-size: 15px; } svg path { fill: none; stroke: var(--grid); } svg .curve { stroke: var(--line); stroke-width: 2.5; }
+  @media (max-width: 40rem) {
+    h1 { font-size: 1.5rem; } th { white-space: normal; overflow-wrap: normal; }
+    table:has(.word) tr { display: flex; flex-wrap: wrap; align-items: end; border-bottom: 1px solid var(--grid); }
+    table:has(.word) :is(th, td) { border: 0; } table:has(.word) td:not(.word, .number) { order: 1; flex: 1 0 100%; padding: 0 0 .5rem; }
+    table:has(.word) .number { width: 5.5rem; padding-right: 0; white-space: normal; } table:has(.word) :nth-child(1 of .number) { margin-left: auto; }
+    .discoveries { overflow: visible; } .discoveries text { font-size: 32px; } .discoveries circle { r: 12px; }
+  }
 </style>
 )";
 }

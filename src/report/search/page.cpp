@@ -116,7 +116,7 @@ class PageOfHistory {
           markup(trend.reproducer.signature));
     }
     return fmt::format(
-        R"(<svg viewBox="0 0 1000 200" role="img" aria-label="How many signatures had come after each run"><path d="M40 20H980M40 170H980"/><path class="curve" d="{}H980"/>{})"
+        R"(<svg viewBox="0 0 1000 200" class="discoveries" role="img" aria-label="How many signatures had come after each run"><path d="M40 20H980M40 170H980"/><path class="curve" d="{}H980"/>{})"
         R"(<text x="30" y="25" text-anchor="end">{}</text><text x="30" y="175" text-anchor="end">0</text><text x="40" y="195">signatures so far, run by run</text><text x="980" y="195" text-anchor="end">{}</text></svg>)",
         steps, marks, trends.size(), format_count(history_.runs, "run"));
   }
