@@ -214,6 +214,13 @@ if(NOT HEARSAY_SANITIZE STREQUAL "thread")
   set_tests_properties(clients/python PROPERTIES TIMEOUT 120 COST 1000)
 endif()
 
+# The sentences of the page, against the traces of real runs.
+find_program(NODE node)
+if(NODE AND NOT HEARSAY_SANITIZE)
+  add_test(NAME page/counts COMMAND ${NODE} --no-warnings ${CMAKE_CURRENT_SOURCE_DIR}/page/counts.test.js)
+  set_tests_properties(page/counts PROPERTIES TIMEOUT 120 LABELS gate ENVIRONMENT HEARSAY=$<TARGET_FILE:hearsay>)
+endif()
+
 # One run of each real server that Debian has, from the description that comes with Hearsay.
 if(NOT HEARSAY_SANITIZE)
   set(servers serf redis sentinel nats alertmanager)

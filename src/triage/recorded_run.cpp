@@ -10,12 +10,27 @@
 #include "verdict/verdict.hpp"
 
 namespace hearsay::triage {
+namespace {
+
+/// What a single run shows, the most telling first. One run seldom decides a rate, but its losses count
+/// against it.
+enum class Showing { failure, undecided_loss, doubt, pass };
+
+Showing showing_of(const scenario::Scenario& scenario, const metrics::Outcome& run) {
+  const verdict::Verdict verdict =
+      run.interrupted ? verdict::Verdict::pass : verdict::judge(scenario, run).verdict;
+  if (verdict != verdict::Verdict::inconclusive)
+    return verdict == verdict::Verdict::fail ? Showing::failure : Showing::pass;
+  return lost_in(run).empty() ? Showing::doubt : Showing::undecided_loss;
+}
+
+}  // namespace
 
 runner::Run recording(runner::Run run, std::uint64_t seed, RecordedRun& recorded) {
   return [run = std::move(run), seed, &recorded](const scenario::Scenario& scenario,
                                                  engine::Observer& observer) {
     if (scenario.seed != seed) return run(scenario, observer);
-    recorded.recorder = std::make_unique<page::Recorder>(observer, scenario.cluster.nodes);
+    recorded.recorder = std::make_unique<page::Recorder>(observer, scenario);
     scenario::Scenario with_run_log = scenario;
     with_run_log.programs.keeps_run_log = true;
     recorded.outcome = run(with_run_log, *recorded.recorder);
@@ -24,7 +39,7 @@ runner::Run recording(runner::Run run, std::uint64_t seed, RecordedRun& recorded
 }
 
 runner::Run recording_worst(runner::Run run, RecordedRun& recorded) {
-  using Rank = std::pair<verdict::Verdict, std::uint64_t>;
+  using Rank = std::pair<Showing, std::uint64_t>;
   struct Worst {
     std::mutex mutex;
     std::optional<Rank> rank;
@@ -32,22 +47,36 @@ runner::Run recording_worst(runner::Run run, RecordedRun& recorded) {
   return [run = std::move(run), &recorded, worst = std::make_shared<Worst>()](
              const scenario::Scenario& scenario, engine::Observer& observer) {
     std::unique_lock lock(worst->mutex);
-    const bool has_failure = worst->rank && worst->rank < Rank(verdict::Verdict::fail, scenario.seed);
+    const bool has_failure = worst->rank && worst->rank < Rank(Showing::failure, scenario.seed);
     lock.unlock();
     if (has_failure) return run(scenario, observer);
     RecordedRun own;
     metrics::Outcome outcome = recording(run, scenario.seed, own)(scenario, observer);
-    const Rank rank = {
-        outcome.interrupted ? verdict::Verdict::pass : verdict::judge(scenario, outcome).verdict,
-        scenario.seed};
+    const Rank rank = {showing_of(scenario, outcome), scenario.seed};
     lock.lock();
     if (!worst->rank || rank < worst->rank) {
       worst->rank = rank;
       recorded = std::move(own);
     }
-    outcome.programs.value().run_log.reset();
+    if (outcome.programs) outcome.programs->run_log.reset();
     return outcome;
   };
+}
+
+std::uint64_t worst_seed(const report::Result& result) {
+  const std::uint64_t first = result.scenario.seed;
+  if (result.judgement.verdict == verdict::Verdict::pass) return first;
+  const std::vector<scenario::Expectation>& expectations = result.scenario.expectations;
+  for (std::size_t i = 0; i < expectations.size(); ++i) {
+    if (expectations[i].severity == scenario::Severity::warn) continue;
+    const auto held =
+        verdict::runs_that_hold(result.scenario, i, result.outcome, verdict::Verdict::inconclusive);
+    if (held && std::ranges::contains(*held, 0U))
+      return first + static_cast<std::uint64_t>(std::ranges::find(*held, 0U) - held->begin());
+  }
+  const auto& versions = result.outcome.versions;
+  const auto lost = std::ranges::find(versions, metrics::VersionEnd::lost, &metrics::VersionRecord::end);
+  return first + (lost == versions.end() ? 0 : lost->run);
 }
 
 RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenario) {

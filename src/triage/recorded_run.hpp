@@ -22,9 +22,13 @@ struct RecordedRun {
 /// Wraps `run` to record the run of this seed in `recorded`, which must outlive the runs.
 runner::Run recording(runner::Run run, std::uint64_t seed, RecordedRun& recorded);
 
-/// The same for the first run with the worst verdict. A run in real time cannot be repeated, so this records
-/// each run until one fails.
+/// The same for the first run with the worst verdict; of undecided runs, it prefers one that lost a version.
+/// A run in real time cannot be repeated, so this records each run until one fails.
 runner::Run recording_worst(runner::Run run, RecordedRun& recorded);
+
+/// Returns the seed of such a run from the merged runs of a simulation, which is far quicker without a
+/// recorder. For a result that passes, it is the first seed.
+std::uint64_t worst_seed(const report::Result& result);
 
 /// Runs the scenario once, and records that run.
 RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenario);

@@ -33,7 +33,8 @@ constexpr int kManyRounds = 10;  // a deadline of fewer rounds may be too short
 struct Changed {
   std::string with;
   Scenario scenario;
-  bool only_if_it_saves = false;  // else it is not worth a line
+  bool only_if_it_saves = false;          // else it is not worth a line
+  std::vector<std::string> without = {};  // the faults that it lacks
 };
 
 /// Whether nodes go on until all have every version.
@@ -51,7 +52,7 @@ bool any_lost(const Outcome& outcome, bool (*how)(const VersionRecord&)) {
 
 /// The scenario without the faults of these names.
 Changed without(const std::vector<std::string_view>& names, const Scenario& scenario) {
-  Changed changed = {"without " + listed(names, "and"), scenario};
+  Changed changed = {"without " + listed(names, "and"), scenario, false, {names.begin(), names.end()}};
   std::erase_if(changed.scenario.faults,
                 [&](const scenario::Fault& fault) { return std::ranges::contains(names, fault.name); });
   return changed;
@@ -145,7 +146,7 @@ std::vector<Changed> other_changes(const Scenario& scenario, const Outcome& befo
 Remedy remedy_of(const Changed& changed, const Outcome& before, const Outcome& after) {
   const std::vector<Version> lost = lost_in(before);
   const std::vector<Version> still = lost_in(after);
-  Remedy remedy = {.with = changed.with};
+  Remedy remedy = {.with = changed.with, .without = changed.without};
   std::ranges::set_difference(lost, still, std::back_inserter(remedy.saves));
   std::ranges::set_difference(still, lost, std::back_inserter(remedy.loses));
   remedy.messages = static_cast<double>(after.messages.sent) /

@@ -12,6 +12,16 @@ export const QUIET = [
   ...['--set', 'gossip.interval=50ms', '--set', 'cluster.commit=alive'],
 ];
 
+/** A version waits for all nodes, and hardly ever gives up. */
+export const PATIENT = [
+  '--set',
+  'cluster.commit=all',
+  '--set',
+  'publish.deadline=1h',
+  '--set',
+  'gossip.rounds=1000',
+];
+
 /**
  * Starts the program, which must end well when the test is over.
  * @param {import('node:test').TestContext} test
@@ -36,10 +46,21 @@ export async function startCluster(test, command = QUIET) {
   return { address, read, port };
 }
 
-/** Runs the program in the root of the project, to a verdict. @param {string[]} words */
-export function hearsay(words) {
+/** Asks the cluster as a script would. @param {string} address @param {string} method @param {string} path @param {object} [body] */
+export async function control(address, method, path, body) {
+  const headers = { Authorization: `Bearer ${address.split('token=')[1]}` };
+  const response = await fetch(new URL(path, address), {
+    method,
+    headers,
+    body: body && JSON.stringify(body),
+  });
+  assert.ok(response.ok, await response.text());
+}
+
+/** Runs the program in the root of the project, to a verdict. @param {string[]} words @param {number[]} codes that it may end with */
+export function hearsay(words, codes = [0, 1]) {
   const { status, stderr } = spawnSync(PROGRAM, words, { cwd: new URL('../..', import.meta.url) });
-  assert.ok(status === 0 || status === 1, `${words.join(' ')} ended with ${status}: ${stderr}`);
+  assert.ok(codes.includes(status ?? -1), `${words.join(' ')} ended with ${status}: ${stderr}`);
 }
 
 /** Runs a scenario of this folder once, and writes its page. @param {string} name @param {string} page */

@@ -4,18 +4,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { barriers, open, says } from './browser.js';
-import { QUIET, startCluster, until } from './cluster.js';
+import { control, PATIENT, QUIET, startCluster, until } from './cluster.js';
 
 /** @typedef {import('playwright-core').Page} Page */
-
-const PATIENT = [
-  '--set',
-  'cluster.commit=all',
-  '--set',
-  'publish.deadline=1h',
-  '--set',
-  'gossip.rounds=1000',
-];
 
 /** @param {string} address */
 async function openLive(address) {
@@ -177,17 +168,6 @@ test('a committed version is not on its way, although nodes still forward it', a
 
 const HASTY = ['up', '--start-port', '0', '--interval', '1h', '--set', 'publish.deadline=1s'];
 
-/** Asks the cluster as a script would. @param {string} address @param {string} method @param {string} path @param {object} [body] */
-async function control(address, method, path, body) {
-  const headers = { Authorization: `Bearer ${address.split('token=')[1]}` };
-  const response = await fetch(new URL(path, address), {
-    method,
-    headers,
-    body: body && JSON.stringify(body),
-  });
-  assert.ok(response.ok, await response.text());
-}
-
 /** How many versions the headline counts as committed, and as lost. @param {Page} page */
 async function countsOn(page) {
   const text = `${await page.locator('h1').textContent()} ${await page.locator('#summary').textContent()}`;
@@ -218,14 +198,47 @@ test('a paused node loses versions, says why, and a new page has the same histor
   await control(address, 'POST', '/faults', { name: 'nap', kind: 'pause', nodes: '1..2' });
   for (let i = 0; i < 3; ++i) await press(page, 'Publish now');
   await says(page, 'h1', 'None of the last 3 versions reached all 6 nodes');
-  await says(page, '#story', 'Before the deadline, two nodes were paused.');
+  await says(page, '#story', 'All of them were paused to the end.');
   await page.getByRole('spinbutton', { name: 'Node' }).fill('2');
   await press(page, 'Resume node 2');
   await page.getByRole('button', { name: 'Kill node 2' }).waitFor();
   assert.deepEqual(JSON.parse(await read('/status')).nodes.paused, [1]);
   await page.reload();
   await says(page, 'h1', 'None of the last 3 versions reached all 6 nodes');
-  await says(page, '#story', 'Before the deadline, two nodes were paused.');
+  await says(page, '#story', 'All of them were paused to the end.');
+});
+
+test('the controls stay in place while the texts around them change', async (t) => {
+  const { address, port } = await startCluster(t, [...QUIET.slice(0, -2), ...PATIENT]);
+  const pages = await Promise.all(
+    [360, 800, 1200].map((width) => open(address, { viewport: { width, height: 900 } })),
+  );
+  for (const page of pages) await says(page, 'h1', 'No version yet');
+  const places = () =>
+    Promise.all(pages.flatMap((page) => ['#publish', '#disc'].map((id) => page.locator(id).boundingBox())));
+  const before = await places();
+  await fetch(`http://127.0.0.1:${await port(3)}/kv/timeout`, { method: 'PUT', body: '5s' });
+  await fetch(`http://127.0.0.1:${await port(3)}/gossip`, { method: 'PUT', body: '777' });
+  for (const page of pages) await says(page, 'h1', /^Both versions reached all 12 nodes$/);
+  await control(address, 'POST', '/nodes/2/pause');
+  for (let i = 0; i < 2; ++i) await control(address, 'POST', '/publish');
+  for (const page of pages) await says(page, 'h1', 'Two versions wait for node 2, which is paused');
+  assert.deepEqual(await places(), before);
+});
+
+test('the row of a fault has its target and its value, and says when it begins', async (t) => {
+  const { address } = await startCluster(t);
+  const page = await openLive(address);
+  await control(address, 'POST', '/faults', {
+    name: 'lag',
+    kind: 'delay',
+    delay: '1s',
+    to: [1, 2],
+    at: '1h',
+  });
+  await says(page, '#faults', /delay = 1s, to = \[1, 2\].*begins at 3600/);
+  await control(address, 'POST', '/faults', { name: 'crash', kind: 'kill', nodes: { count: 1 } });
+  await says(page, '#faults', /nodes = \{ count = 1 \}acted at .*; hit node \d+/);
 });
 
 test('a click right after typing a node is not lost', async (t) => {

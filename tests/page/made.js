@@ -30,7 +30,7 @@ export function made(changes = {}) {
 
 /** @param {string} name @param {string} kind @returns {Fault} */
 export function fault(name, kind) {
-  const seen = { on_nodes: kind === 'kill', hit: 1 };
+  const seen = { on_nodes: kind === 'kill', hit: 1, victims: [], lasts: kind !== 'kill', next_us: null };
   return { name, kind, ...seen, parameters: {}, windows: [[0, null]], in_force: true };
 }
 
@@ -58,6 +58,8 @@ export function version(id, learned, changes = {}) {
     again: [],
     losses: losses(),
     unshown: [],
+    late: [],
+    fates: [],
     ...changes,
   };
 }

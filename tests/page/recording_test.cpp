@@ -39,7 +39,7 @@ scenario::Scenario read(const std::string& text) {
 struct Shown {
   explicit Shown(const std::string& text) : scenario(read(text)) {
     engine::Observer nobody;
-    Recorder recorder(nobody, scenario.cluster.nodes);
+    Recorder recorder(nobody, scenario);
     outcome = sim::run(scenario, recorder);
     const report::Result result = {scenario, outcome, verdict::judge(scenario, outcome, 1)};
     recording = Json::parse(recording_of(result, outcome, recorder, {}));
@@ -196,7 +196,7 @@ entries = 1
 keys = 60
 )");
   engine::Observer nobody;
-  Recorder recorder(nobody, 5);
+  Recorder recorder(nobody, scenario);
   const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   std::map<std::string, Version> last;
@@ -226,7 +226,7 @@ at = "1500ms"
 restart_after = "100ms"
 )");
   engine::Observer nobody;
-  Recorder recorder(nobody, 5);
+  Recorder recorder(nobody, scenario);
   const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   EXPECT_TRUE(feed.have_nodes_news());
@@ -241,7 +241,7 @@ TEST(Feed, ShowsAVersionBeforeItSettles) {
   const scenario::Scenario scenario =
       read("cluster.nodes = 5\npublish = { versions = 5, interval = \"1s\" }\n");
   engine::Observer nobody;
-  Recorder recorder(nobody, 5);
+  Recorder recorder(nobody, scenario);
   const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   const Json open = Json::parse(feed.status({}))["open"];
@@ -256,12 +256,24 @@ TEST(Feed, ShowsAVersionBeforeItSettles) {
   EXPECT_TRUE(Json::parse(feed.status({}))["open"].is_null());
 }
 
+TEST(Feed, WatchesTheVersionThatCameLastWhateverClientsHaveWritten) {
+  const scenario::Scenario scenario = read("cluster.nodes = 5\n");
+  engine::Observer nobody;
+  Recorder recorder(nobody, scenario);
+  Feed feed(scenario, recorder, true);
+  Tick now = 0;
+  for (const Version version : {777, 1, 9})
+    recorder.events()->happened({.at = ++now, .kind = metrics::Event::Kind::publish, .version = version});
+  feed.has_news({.version = 9, .write = std::make_shared<Write>()}, false, now);
+  EXPECT_EQ(Json::parse(feed.status({}))["open"]["version"], 1);
+}
+
 /// Clients may write more at once than the page keeps, and in any order of stamps.
 TEST(Feed, HasNoNewsOfWhatItForgot) {
   const scenario::Scenario scenario =
       read("cluster.nodes = 5\npublish = { versions = 400, entries = 1, keys = 1 }\n");
   engine::Observer nobody;
-  Recorder recorder(nobody, 5);
+  Recorder recorder(nobody, scenario);
   const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   for (auto record = outcome.versions.rbegin(); record != outcome.versions.rend(); ++record)
@@ -277,8 +289,8 @@ TEST(Recording, ShowsANodeAsDownOnlyWhileItsProgramDoesNotRun) {
   shown.outcome.programs.emplace().run_log = std::make_shared<metrics::RunLog>(metrics::RunLog{
       .processes = {{0, -9, -5}, {1, -9, -5, 10}, {2, -9, -5, 20}, {2, 20, 20}, {1, 30, 70}, {3, 40, 40}}});
   engine::Observer nobody;
-  const Json recording =
-      Json::parse(recording_of({shown.scenario, shown.outcome, {}}, shown.outcome, Recorder(nobody, 4), {}));
+  const Json recording = Json::parse(
+      recording_of({shown.scenario, shown.outcome, {}}, shown.outcome, Recorder(nobody, shown.scenario), {}));
   EXPECT_EQ(recording["node_events"],
             Json::parse(R"([[0, 3, "down"], [10, 1, "down"], [20, 2, "down"], [20, 2, "up"],
                                                       [30, 1, "up"], [40, 3, "up"]])"));
@@ -290,7 +302,7 @@ Json traffic_with(const std::string& scenario, metrics::RunLog journal) {
   Shown shown(scenario);
   shown.outcome.programs.emplace().run_log = std::make_shared<metrics::RunLog>(std::move(journal));
   engine::Observer nobody;
-  return Json::parse(traffic_of(shown.scenario, shown.outcome, Recorder(nobody, 5)).dump());
+  return Json::parse(traffic_of(shown.scenario, shown.outcome, Recorder(nobody, shown.scenario)).dump());
 }
 
 TEST(Traffic, HasALineOfJsonWithoutItsTime) {
@@ -324,7 +336,8 @@ TEST(Traffic, MasksASecretThatABodyWrapsOverTwoLines) {
       metrics::RunLog{.messages = {{.from = "n0", .to = "n1", .body = "is Zk3mQ9xT\n  b7LwP2vRc8Nd."}}});
   engine::Observer nobody;
   const report::Result result = {shown.scenario, shown.outcome, {}};
-  const Json recording = Json::parse(recording_of(result, shown.outcome, Recorder(nobody, 2), {}));
+  const Json recording =
+      Json::parse(recording_of(result, shown.outcome, Recorder(nobody, shown.scenario), {}));
   EXPECT_EQ(recording["traffic"]["messages"][0][9], "is ***.");
 }
 

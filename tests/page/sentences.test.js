@@ -7,7 +7,9 @@ import {
   gossipSentence,
   headline,
   interruptionSentence,
+  keysSentence,
   momentSentence,
+  progressSentence,
   summary,
   verdictSentence,
 } from '../../src/report/page/sentences.js';
@@ -157,39 +159,40 @@ test('an interrupted run says when, and what was on its way', () => {
   assert.equal(interruptionSentence(run({ versions: [open] })), '');
 });
 
-test('a lost version names the node that missed it, and what dropped its messages', () => {
-  const three = losses([1, 0, 3, 0], [2, 1, 3, 0], [3, 2, 3, 1]);
+test('a lost version names the nodes that missed it, and what became of their messages', () => {
+  /** @type {Fates} */
+  const fates = [
+    [0, [0, 0, 0, 2]],
+    [1, [0, 0, 0, 1]],
+    ['rejected', [0, 0, 1, 0]],
+    ['refused', [2, 0, 0, 0]],
+  ];
   assert.equal(
-    story({ versions: [version(1, THREE, { losses: three })] }),
-    'Node 3 never received version 1. Three messages were sent to it: wifi dropped two and split dropped one. One would have been enough.',
+    story({ versions: [version(1, THREE, { fates })] }),
+    'Node 3 never received version 1. Three messages were sent to it: wifi dropped two and split dropped one.',
   );
   assert.equal(
-    story({ versions: [version(1, THREE, { losses: losses([1, 0, 3, 0]) })] }),
-    'Node 3 never received version 1. One message was sent to it: wifi dropped it.',
+    story({ versions: [version(1, [1, 2, -1, 4], { fates })] }),
+    'Node 2 never received version 1. One message was sent to it: it was damaged.',
   );
   assert.equal(
-    story({ versions: [version(1, THREE)] }),
-    'Node 3 never received version 1. No message with it was dropped on its way there.',
+    story({ versions: [version(1, [1, 2, -1, -1], { fates })] }),
+    'Nodes 2 and 3 never received version 1. Four messages were sent to them: wifi dropped two, split dropped one and one was damaged.',
   );
   assert.equal(
-    story({ versions: [version(1, [1, 2, -1, -1], { losses: three })] }),
-    'Nodes 2 and 3 never received version 1. Three messages were sent to them: wifi dropped two and split dropped one.',
-  );
-  assert.equal(
-    story({ versions: [version(1, NONE, { losses: losses([0, -1, 1, 0], [0, -1, 2, 0], [0, -1, 3, -1]) })] }),
-    'Version 1 reached no node. The initiator sent three messages: wifi dropped two and one came while its receiver was down.',
+    story({ versions: [version(1, NONE, { fates })] }),
+    'Version 1 reached no node. The initiator sent six messages: wifi dropped two, two came while their receivers were down, split dropped one and one was damaged.',
   );
 });
 
 test('dropped messages count though there are too many to draw each', () => {
   const unshown = /** @type {Unshown} */ ([
-    [-1, [0, 0, 2, 0]],
+    [-1, [0, 0, 0, 2]],
     [0, [9, 9, 1, 3]],
   ]);
-  const many = version(1, [1, 2, -1, -1], { losses: losses([1, 0, 3, 0]), unshown });
   assert.equal(
-    story({ versions: [many] }),
-    'Nodes 2 and 3 never received version 1. Seven messages were sent to them: wifi dropped five and two came while their receivers were down.',
+    story({ versions: [version(1, ALL, { losses: losses([1, 0, 3, 0]), unshown })] }, 3),
+    'Node 3 received version 1 after 40 ms. Six earlier messages to it never came: wifi dropped four and two came while the node was down.',
   );
 });
 
@@ -198,19 +201,43 @@ test('dead nodes count as missing only where all nodes must hold a version', () 
     node_events: /** @type {Recording['node_events']} */ ([[50_000, 3, 'down']]),
     faults: [fault('crash', 'kill')],
   };
-  const one = losses([1, 0, 3, -1]);
   assert.equal(
-    story({ ...dead, versions: [version(1, THREE, { losses: one })] }),
+    story({ ...dead, versions: [version(1, THREE, { fates: [['refused', [0, 0, 0, 1]]] })] }),
     'Node 3 never received version 1. One message was sent to it: it came while the node was down. It was down to the end.',
   );
-  const alive = version(1, THREE, { losses: one, end: 'committed', committed_us: 130_000 });
+  const alive = version(1, THREE, { end: 'committed', committed_us: 130_000 });
   assert.equal(
     story({ ...dead, commit: 'alive', versions: [alive] }),
     'Version 1 reached all that were up in 30 ms. 12 messages, 3 a node.',
   );
   assert.equal(
     story({ ...dead, commit: 'alive', versions: [version(1, [1, 2, -1, -1])] }),
-    'Node 2 never received version 1. No message with it was dropped on its way there.',
+    'Node 2 never received version 1. No message was sent to it.',
+  );
+});
+
+test('a running cluster says which versions wait, whatever their numbers', () => {
+  /** @param {Backlog} backlog */
+  const shown = (backlog) => ({
+    ...run({ backlog, node_events: [[0, 2, 'paused']], versions: [version(1, ALL), version(777, ALL)] }),
+    live: true,
+  });
+  assert.equal(headline(shown({ versions: 1, stuck: 0, awaited: [] })), 'Both versions reached all 4 nodes');
+  assert.match(headline(shown({ versions: 5, stuck: 0, awaited: [] })), /; five are on the way$/);
+  const stuck = shown({ versions: 2, stuck: 2, awaited: [2] });
+  assert.equal(headline(stuck), 'Two versions wait for node 2, which is paused');
+  assert.match(summary(stuck), /^Both versions reached/);
+});
+
+test('a fault says its target, its values, and whether it has begun', () => {
+  const lag = { ...fault('lag', 'delay'), parameters: { delay: '100ms', at: '9s' } };
+  assert.equal(keysSentence(lag), 'all nodes, delay = 100ms');
+  assert.equal(keysSentence({ ...lag, parameters: { to: '[1, 2]' } }), 'to = [1, 2]');
+  assert.equal(progressSentence({ ...lag, windows: [], next_us: 9e6 }), 'begins at 9.00 s');
+  assert.equal(progressSentence({ ...lag, windows: [[9e6, null]] }), 'since 9.00 s');
+  assert.equal(
+    progressSentence({ ...fault('crash', 'kill'), windows: [[1e6, null]], next_us: 2e6, victims: [3] }),
+    'acted at 1.00 s, again at 2.00 s; hit node 3',
   );
 });
 

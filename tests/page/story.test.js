@@ -39,24 +39,52 @@ test('a version that reached less than one share has reached some nodes', () => 
 test('no message brings a version to its writer', () => {
   const shown = run({ versions: [version(1, [0, 2, 3, 4], { write: WRITE })] });
   assert.doesNotMatch(storyIn(shown, 0).text.join(''), /message/);
-  assert.match(storyIn(shown, 1).text.join(''), /The first message to it arrived/);
 });
 
-test('a lost version names the pause, the delay and the damage that held it up', () => {
-  const faults = [fault('lag', 'delay'), fault('noise', 'corrupt'), fault('copy', 'duplicate')];
-  const shown = run({ faults, node_events: [[0, 3, 'paused']], versions: [version(1, [1, 2, 3, -1])] });
-  const text = storyIn(shown).text.map((part) => (typeof part === 'string' ? part : part.name));
-  assert.match(
-    text.join(''),
-    /Before the deadline, node 3 was paused, lag delayed messages,? and noise damaged messages\.$/,
+/** @param {Story} story */
+const plain = ({ title, text }) =>
+  `${title}. ${text.map((part) => (typeof part === 'string' ? part : part.name)).join('')}`;
+
+/** @param {string[]} without @param {number[]} saves @returns {Remedy} */
+const remedy = (without, saves) => ({ with: '', without, saves, loses: [], messages: 1 });
+
+test('a late node is named, with all messages to it', () => {
+  /** @type {Fates} */
+  const fates = [
+    [0, [0, 4, 0, 0]],
+    ['under_way', [0, 5, 0, 0]],
+  ];
+  const lost = { end: /** @type {const} */ ('lost'), committed_us: null, late: [1], fates };
+  assert.equal(
+    plain(storyIn(run({ versions: [version(1, [1, 150, 3, 4], lost)] }))),
+    'Version 1 came too late to node 1. It took 1.50 s. The deadline is 1.00 s. Nine messages were sent to it: five missed the deadline and wifi dropped four.',
+  );
+  assert.equal(
+    plain(storyIn(run({ versions: [version(1, [1, 150, 3, -1], lost)] }))),
+    'Node 3 never received version 1. No message was sent to it. Node 1 received it after the deadline.',
   );
 });
 
-test('a fault on another node is no reason, and the pause of a server is one', () => {
-  const faults = [{ ...fault('lag', 'delay'), parameters: { to: 1 } }, fault('frozen', 'pause')];
-  const text = storyIn(run({ faults, versions: [version(1, [1, 2, 3, -1])] })).text;
-  assert.match(
-    text.map((part) => (typeof part === 'string' ? part : part.name)).join(''),
-    /Before the deadline, frozen paused nodes\.$/,
+test('a fault is a cause only if the run without it keeps the version', () => {
+  const shown = (/** @type {Remedy[]} */ remedies) =>
+    run({
+      faults: [fault('crash', 'kill'), fault('nap', 'pause'), fault('lag', 'delay')],
+      node_events: [
+        [110_000, 0, 'paused'],
+        [160_000, 0, 'resumed'],
+      ],
+      versions: [version(1, [1, 2, 3, -1])],
+      remedies,
+    });
+  const sentence = (/** @type {Remedy[]} */ ...remedies) =>
+    plain(storyIn(shown(remedies))).split('to it.')[1];
+  assert.equal(sentence(), '');
+  assert.equal(
+    sentence(remedy(['crash'], [1]), remedy(['nap'], [2]), remedy([], [1])),
+    ' Without crash, the same run does not lose it.',
+  );
+  assert.equal(
+    sentence(remedy(['crash', 'lag'], [1])),
+    ' Without crash and lag, the same run does not lose it.',
   );
 });

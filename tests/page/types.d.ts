@@ -27,6 +27,7 @@ interface Recording {
   node_events: [at_us: number, node: number, what: NodeEvent][];
   remedies: Remedy[];
   controls: boolean;
+  backlog?: Backlog; // only live
   versions: Version[];
 }
 type NodeEvent = 'down' | 'up' | 'wiped' | 'paused' | 'resumed'; // wiped: it went down, or came back, without its memory
@@ -36,13 +37,18 @@ interface Recipe {
   steps: [at_us: number, text: string][];
   repeat: string;
 }
-interface Remedy { with: string; saves: number[]; loses: number[]; messages: number }
+/** The versions that are neither committed nor lost. Some are stuck: they await nodes that are down or paused. */
+interface Backlog { versions: number; stuck: number; awaited: number[] }
+interface Remedy { with: string; without: string[]; saves: number[]; loses: number[]; messages: number }
 interface Fault {
   name: string;
   kind: string;
   on_nodes: boolean;
   hit: number;
-  parameters: Record<string, string | number>;
+  victims: number[]; // the first five nodes that it hit
+  lasts: boolean; // false: it acts at the moment at which a window opens
+  next_us: number | null; // when it opens next
+  parameters: Record<string, string>;
   windows: [from_us: number, to_us: number | null][];
   in_force: boolean;
   sides?: number[][][];
@@ -62,8 +68,14 @@ interface Version {
   again: number[];
   losses: [times: number[], senders: string, receivers: string, faults: number[]];
   unshown: Unshown; // dropped messages that are not in `losses`
+  late: number[]; // nodes that lacked it at the deadline, and learned it afterwards
+  fates: Fates; // of all messages to the nodes that lack it, or lacked it at the deadline
   write?: Write | null;
 }
+/** What became of a message by the deadline. A number is the fault that dropped it. */
+type Fate = number | 'arrived' | 'refused' | 'rejected' | 'under_way';
+/** How many messages to each node had a fate. */
+type Fates = [fate: Fate, counts: number[]][];
 /** How many messages to each node a fault dropped. */
 type Unshown = [fault: number, counts: number[]][];
 /** What a version carries. Of two writes to one key, the one with the later time, count and version wins. */
@@ -72,6 +84,7 @@ interface Status {
   commit_latency_us: Recording['commit_latency_us'];
   now_us: number;
   down: number[];
+  backlog: Backlog;
   open?: Version | null; // a recent version that has not settled
   faults: Fault[];
 }
@@ -100,6 +113,8 @@ interface Life {
   from: number[];
   losses: Loss[];
   unshown: Unshown;
+  fates: Fates;
+  late: number[]; // only of a lost version
   again: [node: number, time: number][]; // nodes that had lost their memory heard it again
   write: Write | null;
   overtaken: number; // nodes that need it no more: they hold something newer

@@ -337,7 +337,7 @@ void up(const UpOptions& options) {
     complain(fmt::format("{}: up does not check the expectations of this scenario\n", scenario.file));
   runner::catch_interrupts();
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
-  page::Recorder recorder(printer, scenario.cluster.nodes);
+  page::Recorder recorder(printer, scenario);
   http_nodes::Cluster cluster(scenario, recorder, http_nodes::ClockMode::wall);
   printer.name_faults_by([&cluster](FaultId id) { return cluster.fault(id); });
   open_to_control(cluster, options, token, recorder, printer);

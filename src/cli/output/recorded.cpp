@@ -15,7 +15,7 @@ namespace hearsay::cli {
 
 /// The token is secret, so nobody can change a run that will be judged.
 metrics::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer) {
-  page::Recorder recorder(observer, scenario.cluster.nodes);
+  page::Recorder recorder(observer, scenario);
   http_nodes::Cluster cluster(scenario, recorder);
   const std::uint16_t port = cluster.open_to_control(
       {.token = control::make_token(), .known = runner::known(), .recorder = &recorder, .watch_only = true});

@@ -9,6 +9,8 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/output/own_folder.hpp"
 #include "report/layout.hpp"
+#include "runner/local.hpp"
+#include "runner/worlds.hpp"
 #include "scenario/fault_defaults.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
@@ -17,6 +19,10 @@ namespace hearsay::cli {
 namespace {
 
 bool runs_programs(const scenario::Scenario& scenario) { return !scenario.programs.command.empty(); }
+
+bool is_simulated(const scenario::Scenario& scenario) {
+  return !runs_programs(scenario) && runner::world_named(scenario.world).deterministic;
+}
 
 /// Returns the result of one of the runs, whose scenario makes only that run.
 report::Result result_of_one(const report::Result& all, const metrics::Outcome& run) {
@@ -28,6 +34,18 @@ report::Result result_of_one(const report::Result& all, const metrics::Outcome& 
   one.scenario.written = std::make_shared<const scenario::Table>(std::move(tree));
   one.judgement = verdict::judge(one.scenario, run);
   return one;
+}
+
+/// Replaces the recording of the first run, unless that is the worst one, or the user interrupts.
+void record_worst_run(const report::Result& result, triage::RecordedRun& recorded) {
+  const std::uint64_t seed = triage::worst_seed(result);
+  if (seed == recorded.outcome->seed) return;
+  scenario::Scenario scenario = result.scenario;
+  scenario::set_seed(scenario, seed);
+  runner::LocalRunner local;
+  if (triage::RecordedRun worst = triage::record_run(local, scenario);
+      worst.outcome && !worst.outcome->interrupted)
+    recorded = std::move(worst);
 }
 
 }  // namespace
@@ -54,9 +72,9 @@ runner::Run SuiteEvidence::recording(runner::Run run, const scenario::Scenario& 
   recorded_ = {};
   logs_of_error_.clear();
   if (runs_programs(scenario) && !options_.keep.empty()) run = keeping_logs_of_error(std::move(run));
-  if (runs_programs(scenario) && (options_.wants_page() || !options_.keep.empty()))
-    return triage::recording_worst(std::move(run), recorded_);
-  return options_.wants_page() ? triage::recording(std::move(run), scenario.seed, recorded_) : run;
+  if (!options_.wants_page() && (!runs_programs(scenario) || options_.keep.empty())) return run;
+  return is_simulated(scenario) ? triage::recording(std::move(run), scenario.seed, recorded_)
+                                : triage::recording_worst(std::move(run), recorded_);
 }
 
 /// A run that throws has no result. So it comes again, and writes its logs to files.
@@ -89,8 +107,9 @@ std::string SuiteEvidence::folder_of_pages() const {
 }
 
 void SuiteEvidence::add(std::size_t index, const report::Result& result) {
-  const triage::RecordedRun recorded = std::exchange(recorded_, {});
+  triage::RecordedRun recorded = std::exchange(recorded_, {});
   if (!recorded.outcome) return;
+  if (is_simulated(result.scenario)) record_worst_run(result, recorded);
   const std::string name = unique_name(result.scenario);
   if (options_.wants_page()) {
     report::Result shown = result;

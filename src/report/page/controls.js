@@ -4,6 +4,7 @@ import { byId, make, refill } from './dom.js';
 import { freeName, halves, showForm } from './form.js';
 import { ask } from './live.js';
 import { END, nodesOff } from './recording.js';
+import { keysSentence, progressSentence } from './sentences.js';
 import { chooseNode, stage } from './stage.js';
 import { capital } from './text.js';
 import { faultName } from './words.js';
@@ -21,6 +22,15 @@ export function showControls() {
   byId('controls').hidden = !run.live || !run.controls;
   if (!run.live || !run.controls) return;
   showNode(run);
+  showRules(run);
+  run.faults.forEach((fault, place) => {
+    const progress = document.getElementById(`progress-${place}`);
+    if (progress) progress.textContent = progressSentence(fault);
+  });
+}
+
+/** @param {Run} run */
+function showRules(run) {
   const rules = run.faults.filter((fault) => fault.in_force);
   const state = JSON.stringify(rules.map(({ name, parameters }) => [name, parameters]));
   // A slider that is replaced loses the drag or the key that it is taking.
@@ -44,16 +54,19 @@ function ruleRow(run, fault) {
   };
   const end = button(`end-${place}`, verb, remove, `${verb} ${fault.name}`);
   const name = make('span', {}, faultName(run, fault), ` ${fault.kind === fault.name ? '' : fault.kind}`);
-  if (fault.kind === 'partition' && String(fault.parameters.between) === String(halves(run.nodes)))
-    return make('div', { class: 'control' }, name, end, initiatorNote());
-  if (fault.parameters.probability === undefined) return make('div', { class: 'control' }, name, end);
+  const about = [
+    make('small', {}, keysSentence(fault)),
+    make('small', { id: `progress-${place}`, class: 'progress' }),
+  ];
+  if (fault.parameters.probability === undefined)
+    return make('div', { class: 'control' }, name, end, ...about);
   const [output, slider] = chanceSlider(
     place,
     fault.name,
     percentOf(fault.parameters.probability),
     (probability) => ask('PATCH', path, { probability }),
   );
-  return make('div', { class: 'control' }, name, output, end, slider);
+  return make('div', { class: 'control' }, name, output, end, slider, ...about);
 }
 
 /** While nothing drops messages, the slider adds such a fault. @param {Run} run */
@@ -109,9 +122,8 @@ function chanceSlider(place, name, percent, set) {
   return [output, slider];
 }
 
-/** "30%" or 0.3 → 30. @param {string | number} share */
-const percentOf = (share) =>
-  Number((String(share).endsWith('%') ? parseFloat(String(share)) : Number(share) * 100).toFixed(1));
+/** "30%" or 0.3 → 30. @param {string} share */
+const percentOf = (share) => Number((parseFloat(share) * (share.endsWith('%') ? 1 : 100)).toFixed(1));
 
 /** @param {string} id @param {string} text @param {() => void} act @param {string} [label] */
 const button = (id, text, act, label = text) =>
@@ -121,10 +133,15 @@ const button = (id, text, act, label = text) =>
 function cutRow(run) {
   const rule = { name: freeName(run, 'split'), kind: 'partition', between: halves(run.nodes) };
   const cut = () => ask('POST', '/faults', rule);
-  return make('div', { class: 'control' }, 'No partition', button('cut', 'Cut in two', cut), initiatorNote());
+  const note = make('small', {}, 'The initiator stays connected to both sides.');
+  return make(
+    'div',
+    { class: 'control' },
+    make('span', {}, 'No partition'),
+    button('cut', 'Cut in two', cut),
+    note,
+  );
 }
-
-const initiatorNote = () => make('small', {}, 'The initiator stays connected to both sides.');
 
 const nodeField = () => /** @type {HTMLInputElement} */ (byId('node'));
 

@@ -23,6 +23,10 @@ Json quantiles_in_us(const metrics::CommitLatencies* latencies) {
   return all;
 }
 
+Json backlog_object(const Feed::Backlog& backlog) {
+  return {{"versions", backlog.versions}, {"stuck", backlog.stuck}, {"awaited", backlog.awaited}};
+}
+
 }  // namespace
 
 Feed::Feed(const scenario::Scenario& scenario, Recorder& recorder, bool controls)
@@ -125,17 +129,20 @@ std::string Feed::version(const VersionRecord& record) const {
   return text_of(version_object(record, spread, {kTick}));
 }
 
-/// Stays with one version, so that the page can watch it spread, and then takes the newest.
+/// Stays with one version, so that the page can watch it spread, and then takes the one that came last.
 const VersionSpread* Feed::watch(Tick now) {
   constexpr Duration kLongestWatch = 6 * kSecond;
-  const std::map<Version, VersionSpread>& open = recorder_.spreads();
-  if (open.empty() || !written_.empty()) return nullptr;  // versions with entries are sent at once
-  auto watched = open.find(watched_);
-  if (watched == open.end() || now - watched->second.published > kLongestWatch ||
-      decided_.contains({watched->second.published, watched_}))
-    watched = std::prev(open.end());
-  watched_ = watched->first;
-  return watched->second.version == 0 ? nullptr : &watched->second;  // shares have no time of publishing
+  const VersionSpread* last = nullptr;
+  for (const auto& [version, spread] : recorder_.spreads()) {
+    const bool is_sent =
+        decided_.contains({spread.published, version}) ||
+        std::ranges::contains(written_, version, [](const Written& each) { return each.record.version; });
+    if (is_sent || spread.version == 0) continue;  // shares have no time of publishing
+    if (version == watched_ && now - spread.published <= kLongestWatch) return &spread;
+    if (last == nullptr || spread.published >= last->published) last = &spread;
+  }
+  if (last != nullptr) watched_ = last->version;
+  return last;
 }
 
 std::string Feed::status(const Now& now) {
@@ -146,6 +153,7 @@ std::string Feed::status(const Now& now) {
       {{"now_us", now.at},
        {"commit_latency_us", quantiles_in_us(now.latencies)},
        {"down", now.down},
+       {"backlog", backlog_object(now.backlog)},
        {"open", std::move(open)},
        {"faults", fault_objects(faults_, now.hits, scenario_.seed, scenario_.cluster.nodes, now.at)}});
 }
@@ -158,6 +166,7 @@ std::string Feed::recording(const Now& now) const {
   recording["node_events"] = report::array_of(node_events_, node_event_row);
   recording["faults"] = fault_objects(faults_, now.hits, scenario_.seed, scenario_.cluster.nodes, now.at);
   recording["commit_latency_us"] = quantiles_in_us(now.latencies);
+  recording["backlog"] = backlog_object(now.backlog);
   recording["controls"] = controls_;
   recording["versions"] = Json::array();
   for (const auto& [order, decided] : decided_)

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,12 +22,20 @@ class Feed {
   /// `scenario` and `recorder` must outlive the feed. `controls`: the page may change the cluster.
   Feed(const scenario::Scenario& scenario, Recorder& recorder, bool controls);
 
+  /// The versions that are neither committed nor lost.
+  struct Backlog {
+    std::uint64_t versions = 0;
+    std::uint64_t stuck = 0;        ///< those that a node lacks which must have them, and is down or paused
+    std::set<NodeId> awaited = {};  ///< these nodes
+  };
+
   /// The status of the cluster at one moment.
   struct Now {
     Tick at = 0;
     std::vector<NodeId> down = {};
     std::vector<metrics::FaultHits> hits = {};  ///< also of faults that are gone
     const metrics::CommitLatencies* latencies = nullptr;
+    Backlog backlog = {};
   };
 
   /// These faults are in force from `now` on.

@@ -42,19 +42,11 @@ export function lifeOfKey(run, key) {
   const stretch = stretchOf(run);
   const span = run.live ? Math.min(stretch, Math.max(SHORTEST, run.duration_us / 1000)) : stretch;
   const published = run.live ? run.duration_us / 1000 - span : 0;
-  const nothing = {
-    flight: [],
-    from: [],
-    losses: [],
-    unshown: [],
-    again: [],
-    missing: [],
-    forgot: new Map(),
-    write: null,
-    heard: 0,
-  };
+  const messages = { flight: [], from: [], losses: [], unshown: [], fates: [] };
+  const holders = { again: [], missing: [], late: [], forgot: new Map(), write: null, heard: 0 };
   return {
-    ...nothing,
+    ...messages,
+    ...holders,
     ...{ id: -1, published, span, committed: Infinity, end: 'open' },
     ...{ learned: never, times: never, order, rank: order, reached: 0, missed: 0, sent: 0, overtaken: 0 },
     history: { key, writes, served: servedOf(run, writes) },

@@ -73,6 +73,7 @@ function update(run, status) {
   const before = stateOf(run);
   run.duration_us = status.now_us;
   run.faults = status.faults;
+  run.backlog = status.backlog;
   run.commit_latency_us = status.commit_latency_us;
   run.open = status.open ? lifeOf(run, status.open) : undefined;
   // A huge cluster records no events of nodes.
@@ -86,7 +87,7 @@ function update(run, status) {
 const stateOf = (run) =>
   JSON.stringify([
     [...nodesOff(run, END)],
-    run.faults.map((fault) => [fault.name, fault.parameters, fault.windows, fault.in_force]),
+    run.faults.map((fault) => [fault.name, fault.parameters, fault.windows, fault.in_force, fault.victims]),
     headline(run),
     latencySentence(run),
   ]);

@@ -35,6 +35,7 @@ function showWords() {
   const playing = stage.playing || isPresent();
   const page = byId('page');
   page.classList.toggle('alone', run.lives.length < 2 && !run.live);
+  page.classList.toggle('live', run.live && run.controls);
   page.classList.toggle('share', run.weight > 1);
   page.classList.toggle('keyed', stage.life?.history !== undefined);
   page.classList.toggle('empty', !run.lives.length && !run.live);
@@ -117,6 +118,10 @@ function frame(now) {
   say();
 }
 
+/** Whether the run may have ended just before the missing nodes got the version. @param {Life} life */
+const isCutShort = ({ fates, missing }) =>
+  fates.some(([fate, counts]) => fate === 'under_way' && missing.every((node) => counts[node] > 0));
+
 /**
  * The most interesting version: in a live run the newest, else a lost one that entered, else the slowest.
  * @param {Run} run
@@ -126,7 +131,7 @@ function mostTelling({ lives, live }) {
   const lost = lives.filter((life) => life.end === 'lost');
   const entered = lost.filter((life) => life.reached);
   return (
-    entered.find((life) => life.missed) ??
+    entered.find((life) => life.missed && !isCutShort(life)) ??
     entered[0] ??
     lost[0] ??
     [...lives].sort((a, b) => b.span - a.span)[0]

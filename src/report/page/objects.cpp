@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <variant>
@@ -11,6 +12,7 @@
 #include "faults/kinds.hpp"
 #include "faults/window.hpp"
 #include "report/metric_cells.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -38,9 +40,8 @@ Json parameters_of(const scenario::Fault& fault) {
   Json parameters = Json::object();
   for (const scenario::Member& member : fault.written.members) {
     if (member.key == "name" || member.key == "kind") continue;
-    if (const auto text = member.node.as<scenario::Text>()) parameters[member.key] = text->text;
-    if (const auto count = member.node.as<std::int64_t>()) parameters[member.key] = *count;
-    if (const auto number = member.node.as<double>()) parameters[member.key] = *number;
+    const auto text = member.node.as<scenario::Text>();
+    parameters[member.key] = text ? text->text : scenario::toml_value(member.node);
   }
   return parameters;
 }
@@ -113,6 +114,30 @@ void add_losses(Json& version, const VersionSpread& spread, std::uint64_t every,
   for (const auto& [fate, counts] : unshown) version["unshown"].push_back({fate - 1, counts});
 }
 
+/// What became of the messages to each node that lacks the version, or lacked it at the deadline.
+Json fates_of(const VersionSpread& spread) {
+  constexpr std::array kNames = {"arrived", "dropped", "refused", "rejected", "under_way"};
+  Json all = Json::array();
+  for (auto [fate, counts] : spread.fates) {
+    for (std::size_t node = 0; node < counts.size(); ++node)
+      if (spread.has_in_time[node]) counts[node] = 0;
+    if (std::ranges::max(counts) == 0) continue;
+    all.push_back(Json::array({fate.dropped_by == kNoFault ? Json(kNames.at(std::to_underlying(fate.end)))
+                                                           : Json(fate.dropped_by - 1),
+                               counts}));
+  }
+  return all;
+}
+
+/// The first few nodes that a fault has hit.
+std::set<NodeId> first_victims(const metrics::FaultHits& hits) {
+  constexpr std::size_t kMax = 5;
+  std::set<NodeId> victims;
+  for (const NodeId node : hits.victims)
+    if (victims.size() < kMax) victims.insert(node);
+  return victims;
+}
+
 }  // namespace
 
 Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metrics::FaultHits>& hits,
@@ -120,9 +145,13 @@ Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metr
   Json all = Json::array();
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const auto& [fault, removed] = faults[i];
+    const faults::Window window(fault.window);
     all.push_back({{"name", fault.name},
                    {"kind", fault.kind},
                    {"on_nodes", hits[i].on_nodes},
+                   {"victims", first_victims(hits[i])},
+                   {"next_us", or_null(window.begin(window.first_from(now + 1)))},
+                   {"lasts", faults::is_lasting(fault)},
                    {"hit", hits[i].hit},
                    {"parameters", parameters_of(fault)},
                    {"windows", windows_of(fault, now, removed)},
@@ -163,7 +192,9 @@ Json version_object(const metrics::VersionRecord& record, const VersionSpread& s
                   {"flight", std::move(flight)},
                   {"from", from},
                   {"write", write_object(record.write.get())},
-                  {"again", std::move(again)}};
+                  {"again", std::move(again)},
+                  {"late", spread.late},
+                  {"fates", fates_of(spread)}};
   add_losses(version, spread, scale.every, ticks);
   return version;
 }

@@ -14,7 +14,7 @@ function noVersion(run) {
   const learned = Array(Math.round(run.nodes / run.weight)).fill(-1);
   const times = { published_us: 0, committed_us: null };
   const counts = { version: 0, required: 0, holding: 0, sent: 0 };
-  const none = { flight: [], from: '', again: [], unshown: [] };
+  const none = { flight: [], from: '', again: [], unshown: [], fates: [], late: [] };
   return lifeOf(run, { ...times, ...counts, ...none, learned, end: 'open', losses: [[], '', '', []] });
 }
 

@@ -55,15 +55,23 @@ void Recorder::note(const Event& event, Version version) {
   if (event.kind == Event::Kind::publish) {
     spreads_[version] = {.version = version, .published = event.at};
     spreads_[version].learnings.resize(nodes_);
+    spreads_[version].has_in_time.resize(nodes_);
+    while (!deadlines_.empty() && deadlines_.front().first < event.at) deadlines_.pop_front();
+    deadlines_.emplace_back(event.at + deadline_, version);
     return;
   }
   const auto found = spreads_.find(version);
   if (found == spreads_.end()) return;
   VersionSpread& spread = found->second;
   const auto lacks = [&] { return spread.learnings[event.to].at == kNever; };
+  note_fate(event, spread);
   switch (event.kind) {
     case Event::Kind::learn:
       ++spread.learned;
+      if (event.at <= spread.published + deadline_)
+        spread.has_in_time[event.to] = true;
+      else if (!spread.has_in_time[event.to])
+        spread.late.insert(event.to);
       if (lacks()) {
         spread.learnings[event.to] = {event.at, event.left, event.from};
         return;
@@ -84,12 +92,34 @@ void Recorder::note(const Event& event, Version version) {
   }
 }
 
+/// A message that no fault drops is under way, unless it ends before the deadline.
+void Recorder::note_fate(const Event& event, VersionSpread& spread) const {
+  using End = VersionSpread::Fate::End;
+  if (event.to >= nodes_) return;
+  const auto count = [&](End end, FaultId by = kNoFault) -> std::uint32_t& {
+    return spread.fates.try_emplace({end, by}, nodes_).first->second[event.to];
+  };
+  if (event.kind == Event::Kind::send)
+    ++count(event.fault == kNoFault ? End::under_way : End::dropped, event.fault);
+  if (event.kind != Event::Kind::deliver && event.kind != Event::Kind::fail) return;
+  // Over sockets, a message may arrive with a version that it did not leave with.
+  if (event.at > spread.published + deadline_ || count(End::under_way) == 0) return;
+  --count(End::under_way);
+  ++count(event.kind == Event::Kind::fail   ? End::refused
+          : (event.marks & kCorrupted) != 0 ? End::rejected
+                                            : End::arrived);
+}
+
 /// A new incarnation means that the node was wiped.
 void Recorder::note_node(const Event& event) {
   using Type = NodeEvent::Type;
   const bool wiped = std::exchange(incarnations_[event.to], event.incarnation) != event.incarnation;
   node_events_.push_back({event.kind == Event::Kind::up ? Type::up : Type::down, event.at, event.to});
-  if (wiped) node_events_.push_back({Type::wiped, event.at, event.to});
+  if (!wiped) return;
+  node_events_.push_back({Type::wiped, event.at, event.to});
+  for (const auto& [deadline, version] : deadlines_)
+    if (const auto found = spreads_.find(version); found != spreads_.end() && event.at <= deadline)
+      found->second.has_in_time[event.to] = false;
 }
 
 }  // namespace hearsay::page

@@ -1,10 +1,12 @@
 #pragma once
 
-// Records what the page shows of a run: which node learned each version from which other node, and which
-// dropped messages would have told it sooner.
+// Records what the page shows of a run: which node learned each version from which other node, and what
+// became of the messages that carried it.
 
 #include <cstdint>
+#include <deque>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -12,6 +14,7 @@
 #include "base/time.hpp"
 #include "gossip/engine/observer.hpp"
 #include "metrics/event.hpp"
+#include "scenario/scenario.hpp"
 
 namespace hearsay::page {
 
@@ -31,6 +34,14 @@ struct VersionSpread {
         dropped_by;  ///< the fault that dropped it; kNoFault: its receiver was down, or its connection broke
   };
 
+  /// What became of a message by the deadline.
+  struct Fate {
+    enum class End : std::uint8_t { arrived, dropped, refused, rejected, under_way } end;
+    FaultId dropped_by = kNoFault;
+
+    friend auto operator<=>(const Fate&, const Fate&) = default;
+  };
+
   Version version = 0;
   Tick published = 0;
   std::uint64_t sent = 0;                ///< messages that tell it
@@ -39,6 +50,9 @@ struct VersionSpread {
       {};                     ///< nodes that forgot the version and learned it once more: the last 10,000
   std::uint64_t learned = 0;  ///< how often a node learned it, for the first time or again
   std::vector<Loss> losses = {};
+  std::map<Fate, std::vector<std::uint32_t>> fates = {};  ///< how many messages to each node ended so
+  std::vector<bool> has_in_time = {};  ///< by node: it holds the version, or held it at the deadline
+  std::set<NodeId> late = {};          ///< the other nodes that learned it after the deadline
 };
 
 struct NodeEvent {
@@ -64,7 +78,8 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   static constexpr NodeId kShares = 1'000;
 
   /// `observer` must outlive it.
-  Recorder(engine::Observer& observer, NodeId nodes) : observer_(observer), nodes_(nodes) {}
+  Recorder(engine::Observer& observer, const scenario::Scenario& scenario)
+      : observer_(observer), nodes_(scenario.cluster.nodes), deadline_(scenario.publish.deadline) {}
 
   const std::map<Version, VersionSpread>& spreads() const { return spreads_; }
   const std::vector<NodeEvent>& node_events() const { return node_events_; }
@@ -91,11 +106,14 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   void happened(const metrics::Event& event) override;
   void reached(Tick now) override;
   void note(const metrics::Event& event, Version version);
+  void note_fate(const metrics::Event& event, VersionSpread& spread) const;
   void note_node(const metrics::Event& event);
 
   engine::Observer& observer_;
   metrics::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
   NodeId nodes_;
+  Duration deadline_;
+  std::deque<std::pair<Tick, Version>> deadlines_;  // of the last versions, in the order of publishing
   std::map<Version, VersionSpread> spreads_;
   std::vector<NodeEvent> node_events_;
   std::vector<Belief> beliefs_;

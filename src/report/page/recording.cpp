@@ -82,8 +82,11 @@ Json judged_object(const verdict::ExpectationResult& judged) {
 }
 
 Json remedy_object(const Remedy& remedy) {
-  return {
-      {"with", remedy.with}, {"saves", remedy.saves}, {"loses", remedy.loses}, {"messages", remedy.messages}};
+  return {{"with", remedy.with},
+          {"without", remedy.without},
+          {"saves", remedy.saves},
+          {"loses", remedy.loses},
+          {"messages", remedy.messages}};
 }
 
 /// Rounds and cues move the faults of programs, so the run log has their windows.

@@ -20,6 +20,7 @@ struct Remedy {
   double messages = 1;              ///< messages sent, as a multiple of those before
   std::optional<double> usual =
       {};  ///< the share of versions that commit with this change under other seeds, if known
+  std::vector<std::string> without = {};  ///< the names of the faults that the change leaves out
 };
 
 struct Remedies {

@@ -46,23 +46,24 @@ export function lifeOf(run, version) {
   // The division comes last, so that a tick and the commit of the same instant are equal.
   const ms = (/** @type {number} */ ticks) => (ticks * run.tick_us) / 1000;
   const { published_us: published, committed_us: committed } = version;
+  const from = nodesOf(version.from);
+  const learned = version.learned.map((ticks) => (ticks < 0 ? Infinity : ms(ticks)));
   const life = {
     id: version.version,
     published: published / 1000,
     committed: committed === null ? Infinity : (committed - published) / 1000,
     end: version.end,
     sent: version.sent,
-    from: nodesOf(version.from),
+    from,
     flight: version.flight.map(ms),
     losses: lossesOf(version, ms),
     unshown: version.unshown,
+    fates: version.fates,
+    late: version.late,
     again: againOf(version, ms),
     write: version.write ?? null,
     overtaken: version.overtaken ?? 0,
-    ...orderOf(
-      version.learned.map((ticks) => (ticks < 0 ? Infinity : ms(ticks))),
-      nodesOf(version.from),
-    ),
+    ...orderOf(learned, from),
     ...{ forgot: new Map(), missing: /** @type {number[]} */ ([]), missed: 0, heard: 0, span: 1 },
   };
   return withHolders(run, version, life);
@@ -72,6 +73,7 @@ export function lifeOf(run, version) {
 function withHolders(run, version, life) {
   life.forgot = forgettingOf(run, life);
   life.missing = missingOf(run, life);
+  life.late = life.end === 'lost' ? required(run, life, life.late) : [];
   life.missed = run.weight > 1 ? version.required - version.holding : life.missing.length;
   life.heard = run.weight > 1 ? Math.max(life.reached * run.weight, version.holding) : life.reached;
   life.span = spanOf(life);
@@ -147,8 +149,13 @@ function forgettingOf(run, life) {
 /** @param {Run} run @param {Life} life */
 function missingOf(run, life) {
   if (life.end === 'committed' || (life.end === 'open' && run.live)) return [];
-  const excused = run.commit === 'alive' ? nodesOff(run, life.published + run.deadline_us / 1000) : new Map();
-  return life.order.filter((node) => !knows(life, node, END) && excused.get(node) !== 'down');
+  return required(run, life, life.order).filter((node) => !knows(life, node, END));
+}
+
+/** Those of the nodes that had to hold the version at its deadline. @param {Run} run @param {Life} life @param {number[]} nodes */
+function required(run, life, nodes) {
+  const off = run.commit === 'alive' ? nodesOff(run, life.published + run.deadline_us / 1000) : new Map();
+  return nodes.filter((node) => off.get(node) !== 'down');
 }
 
 /**

@@ -34,13 +34,28 @@ function cutSentence({ live, faults, duration_us }) {
   return `${capital(counted(few, 'node'))} ${few === 1 ? 'is' : 'are'} cut off from ${inWords(many)}`;
 }
 
+/** The versions that wait for nodes which are down or paused, or nothing. @param {Run} run */
+function stuckSentence(run) {
+  const { stuck = 0, awaited = [] } = run.backlog ?? {};
+  if (!stuck) return '';
+  const off = nodesOff(run, END);
+  const states = [...new Set(awaited.flatMap((node) => off.get(node) ?? []))].sort().join(' or ') || 'off';
+  const who =
+    awaited.length === 1 ? `node ${awaited[0]}, which is` : `${counted(awaited.length, 'node')} that are`;
+  return `${capital(counted(stuck, 'version'))} ${stuck === 1 ? 'waits' : 'wait'} for ${who} ${states}`;
+}
+
+/** What holds up a running cluster now, or nothing. @param {Run} run */
+const obstacleSentence = (run) => cutSentence(run) || stuckSentence(run);
+
 /** @param {Run} run */
-export const headline = (run) => cutSentence(run) || versionsSentence(run) + backlog(run);
+export const headline = (run) => obstacleSentence(run) || versionsSentence(run) + backlog(run);
 
 /** Versions that neither commit nor reach their deadline would leave an old success in the headline. @param {Run} run */
-function backlog({ live, open, lives }) {
-  const waiting = live && open && lives.length ? open.id - lives[lives.length - 1].id : 0;
-  return waiting > 3 ? `; at least ${digits(waiting)} newer ones are on the way` : '';
+function backlog({ backlog: waiting, lives }) {
+  return lives.length && waiting && waiting.versions > 3
+    ? `; ${inWords(waiting.versions)} are on the way`
+    : '';
 }
 
 /** @param {Run} run */
@@ -48,7 +63,7 @@ function versionsSentence(run) {
   const lives = !run.lives.length && run.open ? [run.open] : run.lives;
   const over = lives.filter((life) => life.end === 'lost' || isCommitted(life));
   if (!lives.length) return run.live ? 'No version yet' : 'No version was published';
-  if (!over.length) return `${capital(counted(lives.length, 'version'))} on the way`;
+  if (!over.length) return `${capital(counted(run.backlog?.versions || lives.length, 'version'))} on the way`;
   const committed = over.filter(isCommitted).length;
   if (over.length === 1) return headlineOfOne(run, over[0]);
   const all = run.live ? `the last ${digits(over.length)} versions` : `${digits(over.length)} versions`;
@@ -162,8 +177,9 @@ export function summary(run) {
   const gossip = run.gossip && gossipSentence(run.gossip); // only the user's program knows how it gossips
   const reads =
     run.traffic && 'A version counts for a node from when a read shows it there, up to its deadline.';
-  const versions = cutSentence(run) && `${versionsSentence(run)}.`;
-  const about = [versions, gossip, reads, writesSentence(run), interruptionSentence(run)];
+  const versions = obstacleSentence(run) && `${versionsSentence(run)}.`;
+  const which = (run.runs ?? 1) > 1 && `This is seed ${run.seed}, one of ${digits(run.runs ?? 1)} runs.`;
+  const about = [versions, which, gossip, reads, writesSentence(run), interruptionSentence(run)];
   return `${latencySentence(run)}\n${about.filter(Boolean).join(' ')}`.trim();
 }
 
@@ -212,6 +228,25 @@ export function presentSentence(run, life, moment, age) {
   return age < 3000
     ? `Now: ${know} know version ${life.id}`
     : `Version ${life.id}, ${Math.round(age / 1000)} s old, reached ${know}`;
+}
+
+/** The target and the values of a fault, in the words of a scenario. @param {Fault} fault */
+export function keysSentence({ parameters }) {
+  const keys = Object.entries(parameters).filter(([key]) => key !== 'at' && key !== 'probability');
+  const isAimed = ['nodes', 'between', 'from', 'to'].some((key) => key in parameters);
+  return [...(isAimed ? [] : ['all nodes']), ...keys.map(([key, value]) => `${key} = ${value}`)].join(', ');
+}
+
+/** Whether a fault has begun, and which nodes it has hit. @param {Fault} fault */
+export function progressSentence({ windows, next_us: next, lasts, victims }) {
+  const at = (/** @type {number} */ us) => duration(us / 1000);
+  const [opened, closed] = windows.at(-1) ?? [];
+  if (opened === undefined) return next === null ? 'has not begun' : `begins at ${at(next)}`;
+  const time =
+    lasts && closed === null ? `since ${at(opened)}` : `${lasts ? 'opened' : 'acted'} at ${at(opened)}`;
+  const again = next === null || (lasts && closed === null) ? '' : `, again at ${at(next)}`;
+  const nodes = victims.slice(0, 4).join(', ') + (victims.length > 4 ? ', …' : '');
+  return `${time}${again}${nodes && `; hit ${victims.length === 1 ? 'node' : 'nodes'} ${nodes}`}`;
 }
 
 /** The disc in words. @param {Run} run @param {Life} life @param {string} sentence @param {number} time of the run */

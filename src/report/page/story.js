@@ -1,6 +1,7 @@
-// Explains what happened to a version or a node. The text contains faults as objects, to be shown in colour.
+// Tells what happened to a version or a node. Counts come from the recording, and causes from its remedies.
+// The text contains faults as objects, to be shown in colour.
 
-import { END, isCommitted, isOpen, knowing, knows, nodesOff } from './recording.js';
+import { END, isCommitted, knowing, knows, nodesOff } from './recording.js';
 import { absence, everyone } from './sentences.js';
 import { capital, counted, digits, duration, inWords, listed, shortened } from './text.js';
 
@@ -12,49 +13,19 @@ import { capital, counted, digits, duration, inWords, listed, shortened } from '
  */
 export function storyOf(run, life, node) {
   const story = storyOfLife(run, life, node);
-  return { ...story, text: [...wroteWhat(run, life), ...story.text, ...heldUp(run, life, node)] };
+  const isBehind = node < 0 || life.missing.includes(node) || life.late.includes(node);
+  const more = [...(node < 0 ? alsoLate(run, life) : []), ...(isBehind ? causes(run, life) : [])];
+  return { ...story, text: [...wroteWhat(run, life), ...story.text, ...more] };
 }
 
-/**
- * What the faults do that keep a version from a node although they drop no message.
- * @type {Record<string, string>}
- */
-const HINDERS = {
-  corrupt: 'damaged messages',
-  delay: 'delayed messages',
-  hold: 'held messages back',
-  pause: 'paused nodes',
-  reorder: 'held messages back',
-  skew: 'changed the speed of clocks',
-  slow: 'slowed nodes down',
-  throttle: 'limited the traffic',
-};
-
-/** The pauses and the faults that stood between a lost version and a node, or all nodes. @param {Run} run @param {Life} life @param {number} node @returns {Part[]} */
-function heldUp(run, life, node) {
-  const deadline = run.deadline_us / 1000;
-  const late = life.order.filter((each) => life.learned[each] > deadline && (node < 0 || each === node));
-  if (life.end !== 'lost' || !late.length) return [];
-  const [from, to] = [life.published, life.published + deadline];
-  const pauses = run.outages.filter((each) => each.state === 'paused' && each.from <= to && from < each.to);
-  const paused = run.weight > 1 ? [] : [...new Set(pauses.map((pause) => pause.node))];
-  const who = paused.length === 1 ? `node ${paused[0]} was` : `${counted(paused.length, 'node')} were`;
-  const isDropped = droppedOnWayTo(life, late).length > 0;
-  /** @param {Fault} fault */
-  const mayExplain = ({ kind, parameters: { to: receiver, nodes: target = receiver } }) =>
-    kind === 'pause' ? !paused.length : !isDropped && (typeof target !== 'number' || late.includes(target));
-  const acted = run.faults.filter(
-    (fault) =>
-      HINDERS[fault.kind] &&
-      (fault.on_nodes || fault.hit > 0) &&
-      isOpen(fault, from, to) &&
-      mayExplain(fault),
-  );
-  const reasons = [
-    ...(paused.length ? [[`${who} paused`]] : []),
-    ...acted.map((fault) => [fault, ` ${HINDERS[fault.kind]}`]),
-  ];
-  return reasons.length ? [' Before the deadline, ', ...listed(reasons), '.'] : [];
+/** The faults without which the same run does not lose the version. @param {Run} run @param {Life} life @returns {Part[]} */
+function causes({ remedies, faults }, life) {
+  const saving = remedies.filter(({ without, saves }) => without.length && saves.includes(life.id));
+  const parts = saving.flatMap(({ without }, i) => [
+    i ? ', or without ' : ' Without ',
+    ...listed(faults.filter(({ name }) => without.includes(name)).map((fault) => [fault])),
+  ]);
+  return parts.length ? [...parts, ', the same run does not lose it.'] : [];
 }
 
 /** "Node 7 set key1 to “6”. ". @param {Run} run @param {Life} life @returns {Part[]} */
@@ -105,9 +76,10 @@ function storyOfOpen(run, life) {
 
 /** @param {Run} run @param {Life} life @returns {Story} */
 function storyOfNoEntry(run, life) {
-  const dropped = droppedOnWayTo(life, [...life.learned.keys()]);
-  const sent = `The initiator sent ${counted(dropped.length, 'message')}: `;
-  const text = dropped.length ? [sent, ...whoDropped(run, dropped), '.'] : ['No node received it.'];
+  const fates = countsOf(life.fates, [...life.learned.keys()]);
+  const text = fates.size
+    ? [`The initiator sent ${counted(sumOf(fates), 'message')}: `, ...fatesInWords(run, life, fates), '.']
+    : ['No node received it.'];
   return { title: `Version ${life.id} reached no node`, text, way: -1 };
 }
 
@@ -117,52 +89,45 @@ function storyOfDelay(run, life) {
     const text = [`Reads showed it on all nodes after ${duration(life.span)}. Nodes may have had it sooner.`];
     return { title: `Version ${life.id} was read after its deadline`, text, way: -1 };
   }
-  const text = [`It took ${duration(life.span)}. The deadline is ${duration(run.deadline_us / 1000)}.`];
-  return { title: `Version ${life.id} came too late`, text, way: life.order[life.reached - 1] };
+  const { late } = life;
+  const text = [`It took ${duration(life.span)}. ${deadlineOf(run)}`];
+  return {
+    title: `Version ${life.id} came too late${late.length ? ` to ${named(run, late)}` : ''}`,
+    text: late.length ? [...text, ' ', ...whatCameTo(run, life, late)] : text,
+    way: life.order[life.reached - 1],
+  };
 }
 
 /** @param {Run} run @param {Life} life @returns {Story} */
 function storyOfLoss(run, life) {
-  const { id, missing, missed } = life;
-  const few = missed <= 3 && run.weight === 1;
-  const names = listed(missing.map((node) => [String(node)])).join('');
-  const who = few ? `Nodes ${names}` : capital(counted(missed, 'node'));
   const lacks = absence(life) === 'never heard' ? 'never received' : 'ended without';
-  const title = `${who} ${lacks} version ${id}`;
-  if (run.weight > 1) return { title, text: [], way: -1 };
-  const sent = droppedOnWayTo(life, missing);
-  const text = sent.length
-    ? [`${wereSent(sent)} to them: `, ...whoDropped(run, sent), '.']
-    : [run.traffic ? '' : 'No message with it was dropped on its way to them.'];
-  return { title, text: [...text, downToTheEnd(run, life)], way: -1 };
+  const title = `${capital(named(run, life.missing, life.missed))} ${lacks} version ${life.id}`;
+  return { title, text: run.weight > 1 ? [] : whatCameTo(run, life, life.missing), way: -1 };
 }
 
-/** @param {Run} run @param {Life} life */
-function downToTheEnd(run, life) {
-  const off = nodesOff(run, life.published + run.deadline_us / 1000);
-  const down = life.missing.filter((node) => off.get(node) === 'down').length;
-  if (!down) return '';
-  const who = down === life.missing.length ? 'All' : capital(inWords(down));
-  return ` ${who} of them ${down === 1 ? 'was' : 'were'} down to the end.`;
+/** The nodes that a story about missing nodes would leave out. @param {Run} run @param {Life} life */
+function alsoLate(run, { missed, late }) {
+  if (!missed || !late.length) return [];
+  return [` ${capital(named(run, late))} ${run.traffic ? 'showed' : 'received'} it after the deadline.`];
 }
 
 /** @param {Run} run @param {Life} life @param {number} node @returns {Story} */
 function storyOfNode(run, life, node) {
-  const sent = droppedOnWayTo(life, [node]);
   const [id, heard] = [life.id, life.learned[node]];
   if (heard === Infinity)
     return {
       title: `Node ${node} ${run.live && life.end === 'open' ? 'has not' : 'never'} received version ${id}`,
-      text: unheard(run, life, node, sent),
+      text: whatCameTo(run, life, [node]),
       way: -1,
     };
   const title = knows(life, node, END)
     ? `Node ${node} received version ${id} after ${duration(heard)}`
     : `Node ${node} forgot version ${id}`;
-  const earlier = `${capital(counted(sent.length, 'earlier message'))} to it never came: `;
-  const text = sent.length
-    ? [earlier, ...whoDropped(run, sent, true), '.']
-    : [life.write && node === life.order[0] ? '' : 'The first message to it arrived.'];
+  const text = life.late.includes(node)
+    ? [`${deadlineOf(run)} `, ...whatCameTo(run, life, [node])]
+    : life.missing.includes(node)
+      ? whatCameTo(run, life, [node])
+      : lostBefore(run, life, node);
   return { title, text: [...text, forgetting(life, node)], way: node };
 }
 
@@ -174,54 +139,80 @@ function forgetting(life, node) {
   return ` After ${duration(gap[0])} it lost its state, and ${back}.`;
 }
 
-/** @param {Run} run @param {Life} life @param {number} node @param {number[]} sent @returns {Part[]} */
-function unheard(run, life, node, sent) {
-  const down = nodesOff(run, life.published + run.deadline_us / 1000).get(node) === 'down';
-  if (run.live && life.end === 'open')
-    return sent.length
-      ? [`${wereSent(sent)} to it: `, ...whoDropped(run, sent, true), '.']
-      : [down ? 'It is down.' : 'No message with it was dropped on its way there.'];
-  if (!sent.length)
-    return [down ? 'It was down.' : run.traffic ? '' : 'No message with it was dropped on its way there.'];
-  const end = down ? ' It was down to the end.' : sent.length > 1 ? ' One would have been enough.' : '';
-  return [`${wereSent(sent)} to it: `, ...whoDropped(run, sent, true), `.${end}`];
+/** @param {Run} run */
+const deadlineOf = (run) => `The deadline is ${duration(run.deadline_us / 1000)}.`;
+
+/** "node 3", "nodes 2 and 3", "seven nodes". @param {Run} run @param {number[]} nodes @param {number} [count] */
+function named({ weight }, nodes, count = nodes.length) {
+  if (count > 3 || weight > 1) return counted(count, 'node');
+  return `${count === 1 ? 'node' : 'nodes'} ${listed(nodes.map((node) => [String(node)])).join('')}`;
 }
 
 /**
- * Which fault dropped each message on its way to these nodes, even if the page does not draw it.
- * @param {Life} life
- * @param {number[]} nodes
- * @returns {number[]}
+ * All messages to nodes that did not have the version in time, and the state of these nodes.
+ * @param {Run} run @param {Life} life @param {number[]} nodes @returns {Part[]}
  */
-function droppedOnWayTo({ losses, unshown }, nodes) {
-  const receivers = new Set(nodes);
-  return [
-    ...losses.filter((loss) => receivers.has(loss.to)).map(({ fault }) => fault),
-    ...unshown.flatMap(([fault, counts]) => nodes.flatMap((node) => Array(counts[node]).fill(fault))),
-  ];
+function whatCameTo(run, life, nodes) {
+  const fates = countsOf(life.fates, nodes);
+  const [sent, them] = [sumOf(fates), nodes.length === 1 ? 'it' : 'them'];
+  const were = `${capital(counted(sent, 'message'))} ${sent === 1 ? 'was' : 'were'} sent to ${them}`;
+  const none = run.traffic ? [] : [`No message was sent to ${them}.`]; // Those of programs may hide a version.
+  const messages = sent ? [`${were}: `, ...fatesInWords(run, life, fates, nodes.length === 1), '.'] : none;
+  return [...messages, offSentence(run, life, nodes, 'down'), offSentence(run, life, nodes, 'paused')];
 }
 
-/** "Three messages were sent". @param {number[]} sent */
-const wereSent = ({ length }) =>
-  `${capital(counted(length, 'message'))} ${length === 1 ? 'was' : 'were'} sent`;
+/** @param {Run} run @param {Life} life @param {number[]} nodes @param {Outage['state']} state */
+function offSentence(run, life, nodes, state) {
+  const off = nodesOff(run, life.published + run.deadline_us / 1000);
+  const count = nodes.filter((node) => off.get(node) === state).length;
+  if (!count) return '';
+  const who =
+    nodes.length === 1 ? 'It' : `${count === nodes.length ? 'All' : capital(inWords(count))} of them`;
+  if (run.live && life.end === 'open') return ` ${who} ${count === 1 ? 'is' : 'are'} ${state}.`;
+  return ` ${who} ${count === 1 ? 'was' : 'were'} ${state} to the end.`;
+}
+
+/** The messages that would have told a node sooner. @param {Run} run @param {Life} life @param {number} node @returns {Part[]} */
+function lostBefore(run, life, node) {
+  const faults = countsOf(life.unshown, [node]);
+  for (const { to, fault } of life.losses) if (to === node) faults.set(fault, (faults.get(fault) ?? 0) + 1);
+  if (!faults.size) return life.write || run.traffic ? [] : ['No earlier message to it was dropped.'];
+  const fates = new Map([...faults].map(([fault, count]) => [fault === -1 ? 'refused' : fault, count]));
+  const earlier = `${capital(counted(sumOf(fates), 'earlier message'))} to it never came: `;
+  return [earlier, ...fatesInWords(run, life, fates, true), '.'];
+}
+
+/** How many messages to these nodes had each fate. @param {Fates} fates @param {number[]} nodes */
+function countsOf(fates, nodes) {
+  const all = fates.map(
+    ([fate, counts]) => /** @type {const} */ ([fate, nodes.reduce((sum, node) => sum + counts[node], 0)]),
+  );
+  return new Map(all.filter(([, count]) => count > 0));
+}
+
+/** @param {Map<Fate, number>} fates */
+const sumOf = (fates) => [...fates.values()].reduce((sum, count) => sum + count, 0);
 
 /**
- * Which faults dropped these messages, the worst first: "bad wifi dropped six and split dropped two".
- * @param {Run} run
- * @param {number[]} dropped the fault of each
+ * The most frequent fate comes first: "bad wifi dropped six and two missed the deadline".
+ * @param {Run} run @param {Life} life @param {Map<Fate, number>} fates
  * @param {boolean} toOne whether all went to one node
  * @returns {Part[]}
  */
-function whoDropped(run, dropped, toOne = false) {
-  /** @type {Map<number, number>} */
-  const counts = new Map();
-  for (const fault of dropped) counts.set(fault, (counts.get(fault) ?? 0) + 1);
-  const ranked = [...counts].sort(([, a], [, b]) => b - a);
-  const items = ranked.map(([fault, count]) => {
+function fatesInWords(run, life, fates, toOne = false) {
+  const ranked = [...fates].sort(([, a], [, b]) => b - a);
+  const items = ranked.map(([fate, count]) => {
     const many = ranked.length > 1 ? inWords(count) : allOf(count);
+    if (typeof fate === 'number') return [run.faults[fate] ?? 'a new fault', ` dropped ${many}`];
+    const [is, was] = count === 1 ? ['is', 'was'] : ['are', 'were'];
     const receiver = toOne ? 'the node was' : count === 1 ? 'its receiver was' : 'their receivers were';
-    if (fault < 0) return [`${many} came while ${receiver} down`];
-    return [run.faults[fault] ?? 'a new fault', ` dropped ${many}`];
+    const ends = {
+      arrived: 'arrived',
+      refused: `came while ${receiver} down`,
+      rejected: `${was} damaged`,
+      under_way: life.end === 'lost' ? 'missed the deadline' : `${run.live ? is : was} still on the way`,
+    };
+    return [`${many} ${ends[fate]}`];
   });
   return listed(items);
 }
