@@ -15,6 +15,7 @@ ClusterControl::ClusterControl(const ControlOptions& options, const scenario::Sc
                                std::function<Tick()> now, std::function<void()> changed)
     : engine_(engine),
       nodes_(scenario.cluster.nodes),
+      awaits_down_nodes_(scenario.cluster.commit == scenario::CommitRule::all),
       now_(std::move(now)),
       changed_(std::move(changed)),
       latencies_(latencies),
@@ -23,6 +24,22 @@ ClusterControl::ClusterControl(const ControlOptions& options, const scenario::Sc
       viewers_([this] { return feed_->recording(state()); }),
       server_(options.port, loop, api_, recorder_ != nullptr ? &viewers_ : nullptr) {
   if (recorder_ != nullptr) feed_.emplace(scenario, *recorder_, !options.watch_only);
+}
+
+void ClusterControl::log_node_changes() {
+  using Type = engine::Engine::NodeChange::Type;
+  const Tick now = engine_.now();
+  for (const auto [what, node] : engine_.changes()) {
+    const Incarnation incarnation = engine_.commit_counter().incarnation(node);
+    if (what == Type::down)
+      outage_logs_.kills.begin(node, now, std::exchange(incarnations_[node], incarnation) != incarnation);
+    else if (what == Type::up)
+      outage_logs_.kills.end(node, now);
+    else if (engine_.nodes().is_paused(node))
+      outage_logs_.pauses.begin(node, now);
+    else
+      outage_logs_.pauses.end(node, now);
+  }
 }
 
 void ClusterControl::update_viewers() {
@@ -34,9 +51,7 @@ void ClusterControl::update_viewers() {
     if (const auto index = counter.find(version)) spreading.push_back(*index);
   for (const VersionIndex index : spreading) {
     metrics::VersionRecord record = counter.record(index);
-    // A version is lost at its deadline, although its messages may still be on their way.
-    if (!counter.is_settled(index) && !counter.is_committed(index) &&
-        engine_.progress().now > counter.deadline(index)) {
+    if (is_overdue(index)) {
       record.end = metrics::VersionEnd::lost;
       record.required = nodes_;
       record.holding = counter.holders(index);
@@ -51,7 +66,38 @@ void ClusterControl::update_viewers() {
 
 page::Feed::Now ClusterControl::state() {
   const control::Status now = status();
-  return {.at = now.now, .down = now.down, .hits = fault_hits(), .latencies = &latencies()};
+  return {.at = now.now,
+          .down = now.down,
+          .hits = fault_hits(),
+          .latencies = &latencies(),
+          .backlog = backlog(now)};
+}
+
+page::Feed::Backlog ClusterControl::backlog(const control::Status& status) const {
+  const metrics::CommitCounter& counter = engine_.commit_counter();
+  std::vector<NodeId> off = status.paused;
+  std::erase_if(off, [this](NodeId node) { return !engine_.nodes().is_up(node); });
+  if (awaits_down_nodes_) off.append_range(status.down);
+  page::Feed::Backlog backlog;
+  for (const VersionIndex index : counter.unsettled()) {
+    if (counter.is_settled(index) || counter.is_committed(index) || is_overdue(index)) continue;
+    bool is_stuck = false;
+    for (const NodeId node : off) {
+      if (counter.holds(index, node)) continue;
+      backlog.awaited.insert(node);
+      is_stuck = true;
+    }
+    ++backlog.versions;
+    backlog.stuck += is_stuck ? 1 : 0;
+  }
+  return backlog;
+}
+
+/// A version is lost at its deadline, although its messages may still be on their way.
+bool ClusterControl::is_overdue(VersionIndex index) const {
+  const metrics::CommitCounter& counter = engine_.commit_counter();
+  return !counter.is_settled(index) && !counter.is_committed(index) &&
+         engine_.now() > counter.deadline(index);
 }
 
 control::Status ClusterControl::status() {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -37,6 +38,9 @@ class ClusterControl final : private control::ControlledCluster {
 
   std::uint16_t port() const { return server_.port(); }
 
+  /// Call this once after each step of the engine, and from `changed`.
+  void log_node_changes();
+
   /// Sends updates of versions and the cluster's status to browsers. Call it several times a second.
   void update_viewers();
 
@@ -44,6 +48,7 @@ class ClusterControl final : private control::ControlledCluster {
   control::Status status() override;
   const metrics::CommitLatencies& latencies() override;
   std::vector<metrics::FaultHits> fault_hits() override;
+  const control::OutageLogs& outage_logs() override { return outage_logs_; }
   void replace_faults(const std::vector<scenario::Fault>& faults, Tick since) override;
   bool kill(NodeId node, bool wipe) override;
   bool restart(NodeId node) override;
@@ -52,12 +57,17 @@ class ClusterControl final : private control::ControlledCluster {
   std::optional<Version> publish() override;
   void act(const std::function<void(faults::NodeControl&)>& act);
   page::Feed::Now state();
+  page::Feed::Backlog backlog(const control::Status& status) const;
+  bool is_overdue(VersionIndex index) const;
 
   engine::Engine& engine_;
   NodeId nodes_;
+  bool awaits_down_nodes_;
   std::function<Tick()> now_;
   std::function<void()> changed_;
   metrics::CommitLatencies& latencies_;
+  control::OutageLogs outage_logs_;
+  std::map<NodeId, Incarnation> incarnations_;  // as of the last change of each node
   control::Api api_;
   page::Recorder* recorder_;
   std::optional<page::Feed> feed_;  // if there is a recorder

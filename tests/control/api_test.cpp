@@ -55,6 +55,10 @@ class ApiTest : public ::testing::Test {
 
   Json faults() { return Json::parse(ask("GET", "/faults").body)["faults"]; }
 
+  scenario::Scenario saved() {
+    return scenario::read_text(ask("GET", "/scenario").body, "again.toml", known());
+  }
+
   scenario::Scenario scenario_;
   FakeCluster cluster_;
   Api api_;
@@ -123,19 +127,16 @@ TEST_F(ApiTest, WritesTheOpeningsThatThereWere) {
       R"({"name": "once", "kind": "drop", "probability": "10%", "at": "5s", "for": "60s"})");
   ask("POST", "/faults",
       R"({"name": "often", "kind": "drop", "probability": "10%", "at": "10s", "for": "2s", "every": "10s"})");
-  ask("POST", "/faults", R"({"name": "crash", "kind": "kill", "nodes": 1, "at": "8s", "every": "20s"})");
   cluster_.now = 31 * kSecond;
   ask("PATCH", "/faults/once", R"({"probability": "50%"})");
   ask("PATCH", "/faults/often", R"({"probability": "50%"})");
   cluster_.now = 40 * kSecond;
-  ask("DELETE", "/faults/crash");
   cluster_.on_schedule = 60;
-  const scenario::Scenario again = scenario::read_text(ask("GET", "/scenario").body, "again.toml", known());
+  const scenario::Scenario again = saved();
   std::map<std::string, Window> windows;
   for (const scenario::Fault& fault : again.faults) windows.emplace(fault.name, fault.window);
   windows.erase("bad wifi");
-  EXPECT_THAT(windows, ElementsAre(Pair("crash", Window{8 * kSecond}), Pair("crash 2", Window{28 * kSecond}),
-                                   Pair("often", Window{10 * kSecond, 2 * kSecond}),
+  EXPECT_THAT(windows, ElementsAre(Pair("often", Window{10 * kSecond, 2 * kSecond}),
                                    Pair("often 2", Window{20 * kSecond, 2 * kSecond}),
                                    Pair("often 3", Window{30 * kSecond, kSecond}),
                                    Pair("often 4", Window{31 * kSecond, kSecond}),
@@ -144,24 +145,44 @@ TEST_F(ApiTest, WritesTheOpeningsThatThereWere) {
                                    Pair("once 2", Window{31 * kSecond, 34 * kSecond})));
 }
 
-TEST_F(ApiTest, WritesTheRestartAndTheResumeOfANodeThatAFaultHasHit) {
-  using scenario::Window;
+TEST_F(ApiTest, WritesTheOutagesThatThereWereOnceSomebodyInterferes) {
   ask("DELETE", "/faults/bad wifi");
-  ask("POST", "/faults", R"({"name": "crash", "kind": "kill", "nodes": "1..2", "at": "1s"})");
-  ask("POST", "/faults",
-      R"({"name": "nap", "kind": "pause", "nodes": 3, "at": "2s", "for": "5s", "every": "10s"})");
-  cluster_.down = {1, 2};
-  cluster_.paused = {3};
+  ask("POST", "/faults", R"({"name": "crash", "kind": "kill", "nodes": {"count": 3}, "at": "1s"})");
+  ask("POST", "/faults", R"({"name": "nap", "kind": "pause", "nodes": 3, "for": "5s", "every": "10s"})");
+  cluster_.now = kSecond;
+  for (const NodeId node : {4U, 1U, 2U}) cluster_.kill(node, true);
+  EXPECT_THAT(scenario::names(saved().faults), ElementsAre("crash", "nap"));
   cluster_.now = 4 * kSecond;
   ask("POST", "/nodes/2/restart");
-  ask("POST", "/nodes/3/resume");
-  cluster_.on_schedule = 20;
-  const scenario::Scenario again = scenario::read_text(ask("GET", "/scenario").body, "again.toml", known());
-  ASSERT_THAT(scenario::names(again.faults), ElementsAre("crash", "crash 2", "nap", "nap 2"));
-  EXPECT_FALSE(again.faults[0].has("restart_after"));
+  const scenario::Scenario again = saved();
+  ASSERT_THAT(scenario::names(again.faults), ElementsAre("nap", "kill node 2", "kill 2 nodes"));
   EXPECT_EQ(scenario::longest_downtime(again.faults[1]), 3 * kSecond);
-  EXPECT_EQ(again.faults[2].window, (Window{2 * kSecond, 2 * kSecond}));
-  EXPECT_EQ(again.faults[3].window, (Window{12 * kSecond, 5 * kSecond, 10 * kSecond}));
+  EXPECT_FALSE(again.faults[2].has("restart_after"));
+  EXPECT_THAT(ask("GET", "/scenario").body, HasSubstr("nodes = [1, 4]\n"));
+}
+
+TEST_F(ApiTest, AChangedFaultKeepsTheNodesThatItDrew) {
+  ask("POST", "/faults:replace",
+      R"({"faults": [{"name": "cut", "kind": "partition", "between": [{"count": 2}, "*"],
+                      "for": "1s", "every": "2s"}]})");
+  const scenario::Fault cut = cluster_.faults.at(0);
+  cluster_.now = 9 * kSecond;
+  ask("DELETE", "/faults/cut");
+  const scenario::Scenario again = saved();
+  ASSERT_EQ(again.faults.size(), 5U);
+  for (std::size_t k = 0; k < 5; ++k)
+    EXPECT_EQ(faults::sides_of(again.faults[k], again.seed, 6), faults::sides_of(cut, scenario_.seed, 6, k));
+}
+
+TEST_F(ApiTest, TheScenarioReachesTheLastChangeAndHasNoFaultThatHasNotBegun) {
+  ask("POST", "/faults", R"({"name": "later", "kind": "drop", "probability": 0.1, "at": "1h"})");
+  cluster_.on_schedule = 2;
+  cluster_.now = kMinute;
+  EXPECT_THAT(saved().publish.extra, IsEmpty());
+  ask("POST", "/nodes/2/kill");
+  const scenario::Scenario again = saved();
+  EXPECT_THAT(scenario::names(again.faults), ElementsAre("bad wifi", "kill node 2"));
+  EXPECT_THAT(again.publish.extra, ElementsAre(kMinute));
 }
 
 TEST(ExtraVersions, ComeBetweenThoseOnSchedule) {
@@ -184,9 +205,9 @@ TEST_F(ApiTest, WritesWhatWasDoneToEachNode) {
     cluster_.now += kSecond;
     ask("POST", std::string("/nodes/3/") + verb);
   }
-  const scenario::Scenario again = scenario::read_text(ask("GET", "/scenario").body, "again.toml", known());
-  EXPECT_EQ(again.faults.at(1).window, (scenario::Window{kSecond, 2 * kSecond})) << "the pause";
-  EXPECT_FALSE(again.faults.at(2).has("restart_after")) << "the kill";
+  const scenario::Scenario again = saved();
+  EXPECT_EQ(again.faults.at(2).window, (scenario::Window{kSecond, 2 * kSecond})) << "the pause";
+  EXPECT_FALSE(again.faults.at(1).has("restart_after")) << "the kill";
 }
 
 TEST_F(ApiTest, AChangeReplacesValuesAndRemovesKeys) {
@@ -524,16 +545,13 @@ TEST(Tokens, AreLongAndNeverTheSame) {
   EXPECT_NE(make_token(), make_token());
 }
 
-TEST_F(ApiTest, TheScenarioKeepsARangeARampAndALongName) {
+TEST_F(ApiTest, TheScenarioKeepsARampAndALongName) {
   const std::string name(64, 'x');
-  ask("POST", "/faults", R"({"name": "k", "kind": "kill", "nodes": 1, "restart_after": "100ms..200ms"})");
   ask("POST", "/faults",
       R"({"name": ")" + name + R"(", "kind": "drop", "ramp": {"from": "0%", "to": "100%", "over": "4s"}})");
   cluster_.now = kSecond;
-  ask("DELETE", "/faults/k");
   ask("PATCH", "/faults/" + name, R"({"to": "0..1"})");
-  const scenario::Scenario again = scenario::read_text(ask("GET", "/scenario").body, "again.toml", known());
-  EXPECT_EQ(scenario::longest_downtime(again.faults.at(1)), 200 * kMillisecond);
+  const scenario::Scenario again = saved();
   EXPECT_EQ(again.faults.back().ramp, (scenario::Ramp{"probability", 0.25, 1, 3 * kSecond}));
 }
 

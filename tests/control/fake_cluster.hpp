@@ -24,17 +24,28 @@ class FakeCluster final : public ControlledCluster {
   }
   const metrics::CommitLatencies& latencies() override { return measured; }
   std::vector<metrics::FaultHits> fault_hits() override { return seen; }
+  const OutageLogs& outage_logs() override { return logs; }
   void replace_faults(const std::vector<scenario::Fault>& next, Tick) override {
     faults = next;
     ++replaced;
   }
   bool kill(NodeId node, bool wipe) override {
     wiped = wipe;
+    logs.kills.begin(node, now, wipe);
     return down.insert(node).second;
   }
-  bool restart(NodeId node) override { return down.erase(node) == 1; }
-  bool pause(NodeId node) override { return paused.insert(node).second; }
-  bool resume(NodeId node) override { return paused.erase(node) == 1; }
+  bool restart(NodeId node) override {
+    logs.kills.end(node, now);
+    return down.erase(node) == 1;
+  }
+  bool pause(NodeId node) override {
+    logs.pauses.begin(node, now);
+    return paused.insert(node).second;
+  }
+  bool resume(NodeId node) override {
+    logs.pauses.end(node, now);
+    return paused.erase(node) == 1;
+  }
   std::optional<Version> publish() override {
     if (full) return std::nullopt;
     return static_cast<Version>(++published);
@@ -44,6 +55,7 @@ class FakeCluster final : public ControlledCluster {
   std::vector<scenario::Fault> faults;
   std::vector<metrics::FaultHits> seen;
   metrics::CommitLatencies measured;
+  OutageLogs logs;
   int replaced = 0;
   std::set<NodeId> down;
   std::set<NodeId> paused;

@@ -16,6 +16,7 @@ namespace hearsay::control {
 namespace {
 
 using scenario::Array;
+using scenario::Effect;
 using scenario::Member;
 using scenario::Node;
 using scenario::Table;
@@ -131,18 +132,19 @@ bool without_parameters(ControlledCluster& cluster, NodeId node, std::string_vie
 /// An action on a node, and the error if the node is in that state already.
 struct Verb {
   std::string_view name;
+  Effect effect;  // that it begins or ends
   std::string_view refusal;
   bool (*act)(ControlledCluster& cluster, NodeId node, std::string_view body);
 };
 
 constexpr Verb kVerbs[] = {
-    {"kill", "is down already",
+    {"kill", Effect::stops, "is down already",
      [](ControlledCluster& cluster, NodeId node, std::string_view body) {
        return cluster.kill(node, wipes(body));
      }},
-    {"restart", "is up already", without_parameters<&ControlledCluster::restart>},
-    {"pause", "is paused or down already", without_parameters<&ControlledCluster::pause>},
-    {"resume", "is not paused", without_parameters<&ControlledCluster::resume>},
+    {"restart", Effect::stops, "is up already", without_parameters<&ControlledCluster::restart>},
+    {"pause", Effect::pauses, "is paused or down already", without_parameters<&ControlledCluster::pause>},
+    {"resume", Effect::pauses, "is not paused", without_parameters<&ControlledCluster::resume>},
 };
 
 }  // namespace
@@ -261,7 +263,8 @@ Response Api::metrics() {
 }
 
 Response Api::as_scenario() {
-  std::optional<std::string> toml = history_.to_toml(cluster_.status().on_schedule);
+  const Status now = cluster_.status();
+  std::optional<std::string> toml = history_.to_toml(now.now, now.on_schedule, cluster_.outage_logs());
   if (toml) return {.body = *std::move(toml), .type = "application/toml"};
   return error(507, "the faults changed too often for one scenario", "/scenario",
                fmt::format("at most {} faults", scenario::kMaxFaults));
@@ -342,7 +345,7 @@ Response Api::act_on_node(std::string_view id, std::string_view verb, std::strin
     if (known.name != verb) continue;
     if (!known.act(cluster_, node, body))
       return error(409, fmt::format("node {} {}", node, known.refusal), id, "another node");
-    history_.act_on_node(node, verb, verb == "kill" && wipes(body), cluster_.status().now);
+    history_.interfere(known.effect);
     return ok({{"node", node}, {"done", verb}});
   }
   return error(404, "unknown action for a node", verb, "kill, restart, pause or resume");

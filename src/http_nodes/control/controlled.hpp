@@ -8,6 +8,7 @@
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "http_nodes/control/outage_log.hpp"
 #include "metrics/commit_latencies.hpp"
 #include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
@@ -38,6 +39,8 @@ class ControlledCluster {
 
   /// What each fault has hit so far, in the order of the rules.
   virtual std::vector<metrics::FaultHits> fault_hits() = 0;
+
+  virtual const OutageLogs& outage_logs() = 0;
 
   /// Replaces all faults at once. A fault that did not change goes on. What a removed fault did to nodes is
   /// undone. A new fault skips what it would have done to nodes before `since`.

@@ -4,8 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <iterator>
-#include <set>
+#include <span>
 #include <utility>
 
 #include "base/units.hpp"
@@ -13,28 +12,20 @@
 #include "faults/restarts.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
-#include "scenario/fault_times.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::control {
 namespace {
 
 using scenario::Array;
+using scenario::Effect;
 using scenario::Node;
+using scenario::Selector;
 using scenario::Table;
 using scenario::Text;
 
 void put_span(Table& table, std::string key, Duration span) {
   table.set_text(std::move(key), format_duration(span));
-}
-
-/// Makes a fault last as long as `span`. One that acts at one moment keeps its nodes down at most that long.
-void end_after(Table& rule, Duration span, bool lasts, Duration longest_downtime) {
-  if (lasts) {
-    rule.erase("until");
-    return put_span(rule, "for", span);
-  }
-  if (span < longest_downtime) put_span(rule, std::string(faults::kRestart), span);
 }
 
 /// Lets the ramp of `rule` begin at the value that it has after `passed`.
@@ -49,132 +40,184 @@ void advance_ramp(Table& rule, const scenario::Ramp& ramp, Duration passed) {
   if (passed < ramp.over) put_span(written, "over", ramp.over - passed);
 }
 
-struct Opening {
-  Tick opened;  // may lie before `begin`
-  Tick begin;
-  Tick end;
-  bool repeats;  // it stands for all later openings, too
-};
-
-/// The openings of a window between two instants, but not more than a scenario can have. A fault that lasts
-/// may be open already at `from`. If a fault with `every` was changed or removed, each repetition becomes a
-/// fault of its own, with the whole `limit`.
-std::vector<Opening> openings(const scenario::Window& times, bool lasts, Tick from, Tick until) {
-  std::vector<Opening> all;
-  if (until <= from) return all;
-  const faults::Window window(times);
-  const std::uint64_t next = window.first_from(from);
-  for (std::uint64_t k = lasts ? window.opening(from).value_or(next) : next;
-       window.begin(k) < until && all.size() <= scenario::kMaxFaults; ++k) {
-    const Tick begin = window.begin(k);
-    const Tick end = times.length == kNever ? kNever : begin + times.length;
-    const bool repeats = times.every > 0 && until == kNever && begin >= from;
-    all.push_back({begin, std::max(begin, from), std::min(end, until), repeats});
-    if (repeats) break;
-  }
+scenario::NodeValue list_of(std::span<const NodeId> nodes) {
+  if (nodes.size() == 1) return std::int64_t{nodes.front()};
+  Array all;
+  for (const NodeId node : nodes) all.push_back({{}, std::int64_t{node}});
   return all;
 }
 
-/// Makes the rule's name unique: "split", "split 2", … A name has at most 64 letters.
-void rename(Table& rule, std::set<std::string>& names) {
-  const std::string name = rule["name"].text();
-  std::string free = name;
-  for (int i = 2; !names.insert(free).second; ++i) free = fmt::format("{:.60} {}", name, i);
-  rule.set_text("name", free);
+/// "*" and "initiator" stay as they are, since no list has the initiator.
+Node side_of(const Selector& written, std::span<const NodeId> nodes) {
+  if (written.kind == Selector::Kind::all) return {{}, Text{"*", {}}};
+  if (written.kind == Selector::Kind::initiator) return {{}, Text{"initiator", {}}};
+  return {{}, list_of(nodes)};
 }
+
+/// Replaces each random choice of the rule by the nodes that it drew for this opening. Returns false if those
+/// leave the fault nothing to hit.
+bool name_drawn_nodes(Table& rule, const faults::Context& context, std::uint64_t opening) {
+  const scenario::Fault& fault = context.rule;
+  faults::LinkEnds ends(context);
+  if (fault.from.random()) rule.set("from", list_of(ends.from.nodes(opening)));
+  if (fault.to.random()) rule.set("to", list_of(ends.to.nodes(opening)));
+  if (fault.has("nodes") && fault.get<Selector>("nodes").random())
+    rule.set("nodes",
+             list_of(faults::NodeSelection(fault.get<Selector>("nodes"), context, "nodes").nodes(opening)));
+  if (!fault.has("between")) return true;
+  const auto& written = fault.get<std::vector<scenario::PartitionSides>>("between");
+  const auto drawn = faults::sides_of(fault, context.seed, context.nodes, opening);
+  Array pairs;
+  for (std::size_t i = 0; i < drawn.size(); ++i)
+    if (!drawn[i][1].empty() || !written[i].b.random())
+      pairs.push_back({{}, Array{side_of(written[i].a, drawn[i][0]), side_of(written[i].b, drawn[i][1])}});
+  const bool cuts = !pairs.empty();
+  rule.set("between", std::move(pairs));
+  return cuts;
+}
+
+Table rule_of(const OutageLog::Outage& outage, std::span<const NodeId> nodes, Effect effect) {
+  const bool kills = effect == Effect::stops;
+  const std::string kind = kills ? "kill" : "pause";
+  Table rule;
+  rule.set_text("name", nodes.size() == 1 ? fmt::format("{} node {}", kind, nodes.front())
+                                          : fmt::format("{} {} nodes", kind, nodes.size()));
+  rule.set_text("kind", kind).set("nodes", list_of(nodes));
+  if (kills && !outage.wipes) rule.set_text("state", "keep");
+  if (outage.until != kNever)
+    put_span(rule, std::string(kills ? faults::kRestart : "for"), outage.until - outage.from);
+  return rule;
+}
+
+bool is_logged(Effect effect) { return effect == Effect::stops || effect == Effect::pauses; }
 
 }  // namespace
 
+/// The faults of the saved scenario.
+class ControlHistory::RuleList {
+ public:
+  /// Random numbers follow from the name of a fault, so a rule that must draw the same ones keeps its name.
+  void reserve(const std::string& name) { names_.insert(name); }
+
+  void add(Table rule, Tick at) {
+    put_span(rule, "at", at);
+    rules.push_back({{}, std::move(rule)});
+    last_begin = std::max(last_begin, at);
+  }
+
+  /// Makes the rule's name unique: "split", "split 2", … A name has at most 64 letters.
+  void add_renamed(Table rule, Tick at) {
+    const std::string name = rule["name"].text();
+    std::string free = name;
+    for (int i = 2; !names_.insert(free).second; ++i) free = fmt::format("{:.60} {}", name, i);
+    rule.set_text("name", free);
+    add(std::move(rule), at);
+  }
+
+  bool has_too_many() const { return rules.size() > scenario::kMaxFaults; }
+
+  Array rules;
+  Tick last_begin = 0;
+
+ private:
+  std::set<std::string> names_;
+};
+
 void ControlHistory::replace_faults(const Array& rules, const std::vector<scenario::Fault>& faults,
                                     Tick now) {
-  std::set<std::string> in_force;
-  for (const Node& rule : rules) in_force.insert(scenario::to_toml(rule.table()));
-  std::set<std::string> old;
-  for (Done& done : done_) {
-    if (done.until != kNever || !done.fault) continue;
-    old.insert(done.written);
-    if (!in_force.contains(done.written)) done.until = now;
+  std::vector<std::size_t> places;  // of the rules in `done_`
+  for (std::size_t i = 0; i < rules.size(); ++i) {
+    std::string written = scenario::to_toml(rules[i].table());
+    const auto goes_on = [&](const Done& done) { return done.until == kNever && done.written == written; };
+    const auto place = static_cast<std::size_t>(std::ranges::find_if(done_, goes_on) - done_.begin());
+    if (place == done_.size()) done_.push_back({rules[i].table(), std::move(written), faults.at(i), now});
+    // Faults of one instant act in their order.
+    if (!places.empty() && place < std::ranges::max(places)) interfere(faults[i].effect);
+    places.push_back(place);
   }
-  for (std::size_t i = 0; i < rules.size(); ++i)
-    if (std::string written = scenario::to_toml(rules[i].table()); !old.contains(written))
-      done_.push_back({rules[i].table(), std::move(written), faults.at(i).window,
-                       faults::is_lasting(faults[i]), now, kNever, faults[i]});
+  for (std::size_t place = 0; place < done_.size(); ++place) {
+    Done& done = done_[place];
+    if (done.until == kNever && !std::ranges::contains(places, place)) done.until = now;
+    if (!done.is_intact() && done.fault.window.at <= done.until) interfere(done.fault.effect);
+  }
 }
 
-void ControlHistory::act_on_node(NodeId node, std::string_view verb, bool wipes, Tick now) {
-  if (verb == "restart") return end("kill", node, now);
-  if (verb == "resume") return end("pause", node, now);
-  Table rule;
-  rule.set_text("name", fmt::format("{} node {}", verb, node));
-  rule.set_text("kind", std::string(verb));
-  rule.set("nodes", std::int64_t{node});
-  if (verb == "kill" && !wipes) rule.set_text("state", "keep");
-  done_.push_back({std::move(rule), "", {.at = now}, verb != "kill", now, kNever, {}, node});
-}
-
-/// If the last opening of a fault has hit the node, each of its nodes gets an entry. So one can end alone.
-void ControlHistory::split(std::string_view kind, NodeId node, Tick now) {
-  std::vector<Done> parts;
-  for (Done& whole : done_) {
-    if (whole.until != kNever || !whole.fault || whole.node || whole.fault->kind != kind) continue;
-    const faults::Window window(whole.window);
-    const std::uint64_t next = window.first_from(now + 1);
-    if (next == 0 || (whole.lasts ? !window.opening(now) : window.begin(next - 1) < whole.from)) continue;
-    const std::vector<NodeId> victims =
-        faults::NodeSelection(whole.fault->get<scenario::Selector>("nodes"),
-                              faults::context_of(*whole.fault, seed_, nodes_), "nodes")
-            .nodes(next - 1);
-    if (!std::ranges::contains(victims, node)) continue;
-    const Tick begin = std::max(window.begin(next - 1), whole.from);
-    for (const NodeId victim : victims) {
-      Done& part = parts.emplace_back(whole);
-      part.rule.set("nodes", std::int64_t{victim});
-      part.window = {.at = window.begin(next - 1), .length = whole.window.length};
-      part.from = begin;
-      part.node = victim;
+/// Each opening becomes a fault of its own, with the whole `limit`. If the later openings are all alike, one
+/// fault stands for them. A fault that lasts may have been open before it came in force.
+void ControlHistory::add_openings(const Done& done, Tick now, RuleList& rules) const {
+  if (done.until <= done.from) return;
+  const scenario::Fault& fault = done.fault;
+  const faults::Window window(fault.window);
+  const bool lasts = faults::is_lasting(fault);
+  const bool draws = std::ranges::any_of(scenario::selectors_in(fault), &Selector::random);
+  const std::uint64_t next = window.first_from(done.from);
+  for (std::uint64_t k = lasts ? window.opening(done.from).value_or(next) : next;
+       window.begin(k) < std::min(done.until, now + 1) && !rules.has_too_many(); ++k) {
+    const Tick opened = window.begin(k);
+    const Tick begin = std::max(opened, done.from);
+    const Tick end =
+        std::min(fault.window.length == kNever ? kNever : opened + fault.window.length, done.until);
+    const bool repeats = fault.window.every > 0 && done.until == kNever && opened == begin && !draws;
+    Table rule = done.rule;
+    if (draws && !name_drawn_nodes(rule, faults::context_of(fault, seed_, nodes_), k)) continue;
+    if (fault.ramp && begin > opened) advance_ramp(rule, *fault.ramp, begin - opened);
+    if (!repeats) rule.erase("every");
+    if (lasts && end != kNever) {
+      rule.erase("until");
+      put_span(rule, "for", end - begin);
     }
-    parts.emplace_back(whole).from = window.begin(next);  // the later openings
-    whole.until = begin;
+    rules.add_renamed(std::move(rule), begin);
+    if (repeats) return;
   }
-  std::ranges::move(parts, std::back_inserter(done_));
 }
 
-/// Ends all that keeps the node down, or paused.
-void ControlHistory::end(std::string_view kind, NodeId node, Tick now) {
-  split(kind, node, now);
-  for (Done& done : done_)
-    if (done.until == kNever && done.node == node && done.rule["kind"].text() == kind) done.until = now;
+/// A run ends with its last version. So if none came after the last change, the scenario has one more, now.
+void ControlHistory::set_versions(Table& publish, std::uint64_t scheduled, Tick last_change, Tick now) const {
+  scenario::PublishConfig config = publish_;
+  std::erase_if(config.extra, [now](Tick at) { return at > now; });
+  config.extra.append_range(requested_);
+  std::ranges::sort(config.extra);
+  std::uint64_t versions = scheduled + requested_.size();
+  if (versions == 0 || config.time_of(versions) < last_change) {
+    config.extra.push_back(now);
+    ++versions;
+  }
+  publish.set("versions", static_cast<std::int64_t>(versions));
+  Array extra;
+  for (const Tick at : config.extra) extra.push_back({{}, Text{format_duration(at), {}}});
+  if (extra.empty())
+    publish.erase("extra");
+  else
+    publish.set("extra", std::move(extra));
 }
 
-std::optional<std::string> ControlHistory::to_toml(std::uint64_t versions) const {
-  Table tree = *scenario_;
-  std::set<std::string> names;
-  Array rules;
+std::optional<std::string> ControlHistory::to_toml(Tick now, std::uint64_t scheduled,
+                                                   const OutageLogs& logs) const {
+  const auto is_by_log = [this](Effect effect) { return is_logged(effect) && disturbed_.contains(effect); };
+  std::vector<const Done*> begun;
   for (const Done& done : done_)
-    for (const auto& [opened, begin, end, repeats] :
-         openings(done.window, done.lasts, done.from, done.until)) {
-      Table rule = done.rule;
-      rename(rule, names);
-      if (begin > 0) put_span(rule, "at", begin);
-      if (done.fault && done.fault->ramp && begin > opened)
-        advance_ramp(rule, *done.fault->ramp, begin - opened);
-      if (!repeats) rule.erase("every");
-      if (end != kNever)
-        end_after(rule, end - begin, done.lasts,
-                  done.fault ? scenario::longest_downtime(*done.fault).value_or(kNever) : kNever);
-      rules.push_back({{}, std::move(rule)});
-    }
-  if (rules.size() > scenario::kMaxFaults) return {};
+    if (done.fault.window.at <= now && !is_by_log(done.fault.effect)) begun.push_back(&done);
+  RuleList rules;
+  for (const Done* done : begun)
+    if (done->is_intact()) rules.reserve(done->fault.name);
+  for (const Done* done : begun)
+    done->is_intact() ? rules.add(done->rule, done->fault.window.at) : add_openings(*done, now, rules);
+  for (const auto& [effect, log] : {std::pair(Effect::stops, &logs.kills), {Effect::pauses, &logs.pauses}})
+    if (is_by_log(effect))
+      for (const auto& [outage, nodes] : log->outages())
+        rules.add_renamed(rule_of(outage, nodes, effect), outage.from);
+  if (rules.has_too_many()) return {};
+
+  Table tree = *scenario_;
   tree.erase("expect");  // `up` judges nothing, and the phase of an expectation may be gone
-  if (rules.empty())
+  if (tree.find("run") != nullptr) tree.table_at("run").erase("settle");  // an endless run never settles
+  tree.table_at("cluster").erase("start_port");  // the cluster may still have those ports
+  set_versions(tree.table_at("publish"), scheduled,
+               std::max({rules.last_begin, logs.kills.last_change(), logs.pauses.last_change()}), now);
+  if (rules.rules.empty())
     tree.erase("fault");
   else
-    tree.set("fault", std::move(rules));
-  Table& publish = tree.table_at("publish");
-  publish.set("versions", static_cast<std::int64_t>(std::max<std::uint64_t>(versions + published_, 1)));
-  Array extra;
-  for (const Tick at : extra_) extra.push_back({{}, Text{format_duration(at), {}}});
-  if (!extra.empty()) publish.set("extra", std::move(extra));
+    tree.set("fault", std::move(rules.rules));
   return scenario::to_toml(tree);
 }
 

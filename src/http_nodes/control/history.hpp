@@ -1,16 +1,22 @@
 #pragma once
 
 // Records what was done to a running cluster, and writes a scenario that repeats it.
+//
+// A fault that nobody has interfered with repeats by itself, and is written as it was given. Of any other
+// fault, the scenario has what it did: its openings, with the nodes that they drew. Which node a kill hits
+// depends on all other kills. So after one interference, the log of outages replaces all kills, or all
+// pauses.
 
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "http_nodes/control/outage_log.hpp"
 #include "scenario/scenario.hpp"
 #include "scenario/tree.hpp"
 
@@ -23,45 +29,45 @@ class ControlHistory {
       : scenario_(scenario.written),
         seed_(scenario.seed),
         nodes_(scenario.cluster.nodes),
-        extra_(scenario.publish.extra) {}
+        publish_(scenario.publish) {}
 
   /// From `now` on, the faults are exactly `rules`. `faults` has the same ones, as they were read.
   void replace_faults(const scenario::Array& rules, const std::vector<scenario::Fault>& faults, Tick now);
 
-  /// Somebody did `verb` to a node: "kill", "restart", "pause" or "resume". `wipes`: the kill wiped the node.
-  void act_on_node(NodeId node, std::string_view verb, bool wipes, Tick now);
+  /// Somebody began or ended this effect on a node.
+  void interfere(scenario::Effect effect) { disturbed_.insert(effect); }
 
   /// Somebody had the initiator publish a version.
-  void publish(Tick now) {
-    extra_.push_back(now);
-    ++published_;
-  }
+  void publish(Tick now) { requested_.push_back(now); }
 
-  /// The scenario as TOML. It publishes those, and `versions` more on schedule. Nothing if it would have too
-  /// many faults.
-  std::optional<std::string> to_toml(std::uint64_t versions) const;
+  /// Returns what has happened until `now`, as TOML. `scheduled` versions came without a request. Returns
+  /// nothing if the scenario would have too many faults.
+  std::optional<std::string> to_toml(Tick now, std::uint64_t scheduled, const OutageLogs& logs) const;
 
  private:
+  /// A rule, and the time in which it was in force.
   struct Done {
     scenario::Table rule;
-    std::string written;  // the rule as it was given; empty for an action on a node
-    scenario::Window window;
-    bool lasts;  // it acts as long as its window is open
+    std::string written;  // the rule as TOML
+    scenario::Fault fault;
     Tick from;
     Tick until = kNever;
-    std::optional<scenario::Fault> fault = {};  // An action on a node has none.
-    std::optional<NodeId> node = {};            // It is set if this entry is about one node only.
-  };
 
-  void split(std::string_view kind, NodeId node, Tick now);
-  void end(std::string_view kind, NodeId node, Tick now);
+    bool is_intact() const { return from <= fault.window.at && until == kNever; }
+  };
+  class RuleList;
+
+  void add_openings(const Done& done, Tick now, RuleList& rules) const;
+  void set_versions(scenario::Table& publish, std::uint64_t scheduled, Tick last_change, Tick now) const;
 
   std::shared_ptr<const scenario::Table> scenario_;
   std::uint64_t seed_;
   NodeId nodes_;
-  std::vector<Tick> extra_;      // the times of the versions beside the interval
-  std::uint64_t published_ = 0;  // by requests
+  scenario::PublishConfig publish_;
+  std::vector<Tick> requested_;  // when versions were published by requests
   std::vector<Done> done_;
+  std::set<scenario::Effect>
+      disturbed_;  // The rules with these effects do not explain what happened to nodes.
 };
 
 }  // namespace hearsay::control

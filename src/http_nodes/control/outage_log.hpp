@@ -1,0 +1,45 @@
+#pragma once
+
+// When the nodes of a running cluster were down or paused, whoever caused it.
+
+#include <map>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+
+namespace hearsay::control {
+
+class OutageLog {
+ public:
+  struct Outage {
+    Tick from;
+    Tick until = kNever;
+    bool wipes = false;
+
+    friend auto operator<=>(const Outage&, const Outage&) = default;
+  };
+
+  /// Each does nothing if the node is in that state already. An outage lasts at least one tick, so that those
+  /// of one node keep their order.
+  void begin(NodeId node, Tick now, bool wipes = false);
+  void end(NodeId node, Tick now);
+
+  /// Returns the outages with their nodes, in the order of time. The log stops growing once it has more of
+  /// them than a scenario can have faults.
+  std::map<Outage, std::vector<NodeId>> outages() const;
+
+  Tick last_change() const { return last_change_; }
+
+ private:
+  std::map<Outage, std::vector<NodeId>> ended_;
+  std::map<NodeId, Outage> latest_;
+  Tick last_change_ = 0;
+};
+
+struct OutageLogs {
+  OutageLog kills;
+  OutageLog pauses;
+};
+
+}  // namespace hearsay::control
