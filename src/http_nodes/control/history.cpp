@@ -76,7 +76,7 @@ bool name_drawn_nodes(Table& rule, const faults::Context& context, std::uint64_t
   return cuts;
 }
 
-Table rule_of(const OutageLog::Outage& outage, std::span<const NodeId> nodes, Effect effect) {
+Table rule_of(const OutageLog::Period& outage, std::span<const NodeId> nodes, Effect effect) {
   const bool kills = effect == Effect::stops;
   const std::string kind = kills ? "kill" : "pause";
   Table rule;

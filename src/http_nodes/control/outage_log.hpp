@@ -12,12 +12,12 @@ namespace hearsay::control {
 
 class OutageLog {
  public:
-  struct Outage {
+  struct Period {
     Tick from;
     Tick until = kNever;
     bool wipes = false;
 
-    friend auto operator<=>(const Outage&, const Outage&) = default;
+    friend auto operator<=>(const Period&, const Period&) = default;
   };
 
   /// Each does nothing if the node is in that state already. An outage lasts at least one tick, so that those
@@ -27,13 +27,13 @@ class OutageLog {
 
   /// Returns the outages with their nodes, in the order of time. The log stops growing once it has more of
   /// them than a scenario can have faults.
-  std::map<Outage, std::vector<NodeId>> outages() const;
+  std::map<Period, std::vector<NodeId>> outages() const;
 
   Tick last_change() const { return last_change_; }
 
  private:
-  std::map<Outage, std::vector<NodeId>> ended_;
-  std::map<NodeId, Outage> latest_;
+  std::map<Period, std::vector<NodeId>> ended_;
+  std::map<NodeId, Period> latest_;
   Tick last_change_ = 0;
 };
 
