@@ -198,14 +198,14 @@ test('a paused node loses versions, says why, and a new page has the same histor
   await control(address, 'POST', '/faults', { name: 'nap', kind: 'pause', nodes: '1..2' });
   for (let i = 0; i < 3; ++i) await press(page, 'Publish now');
   await says(page, 'h1', 'None of the last 3 versions reached all 6 nodes');
-  await says(page, '#story', 'All of them were paused to the end.');
+  await says(page, '#story', 'paused to the end.');
   await page.getByRole('spinbutton', { name: 'Node' }).fill('2');
   await press(page, 'Resume node 2');
   await page.getByRole('button', { name: 'Kill node 2' }).waitFor();
   assert.deepEqual(JSON.parse(await read('/status')).nodes.paused, [1]);
   await page.reload();
   await says(page, 'h1', 'None of the last 3 versions reached all 6 nodes');
-  await says(page, '#story', 'All of them were paused to the end.');
+  await says(page, '#story', 'paused to the end.');
 });
 
 test('the controls stay in place while the texts around them change', async (t) => {

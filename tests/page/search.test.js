@@ -26,7 +26,7 @@ test('the page of a search links to the folder of a failure, whatever its name',
   ]);
   const page = await open(`file://${folder}/try.html`);
   await says(page, 'h1', 'examples/flawed.py selfish: 1 failure in 1 run');
-  await says(page, '#outlook', /The search stopped there/);
+  await says(page, '#outlook', /^Fix the failure/);
   await page.setViewportSize({ width: 390, height: 800 });
   const story = await page.locator('#signatures td:has(code)').boundingBox();
   assert.ok(story && story.width > 340, 'on a phone, the text of a row has the whole width');
