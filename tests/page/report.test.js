@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { barriers, openReport, says, workOf } from './browser.js';
 import { recording } from './harness.js';
-import { letters, losses, made, version } from './made.js';
+import { letters, losses, made, version as versionOf } from './made.js';
 
 const lossy = recording('lossy');
 
@@ -30,8 +30,8 @@ test('a report opens within a second, at a lost version', async () => {
 
 test('a report opens at a late version, and not at the one that the end of the run has cut short', async () => {
   const fates = /** @type {Fates} */ ([['under_way', [0, 0, 0, 5]]]);
-  const late = version(1, [1, 2, 3, 150], { end: 'lost', committed_us: null, late: [3], fates });
-  const page = await openReport(made({ versions: [late, version(2, [1, 2, 3, -1], { fates })] }));
+  const late = versionOf(1, [1, 2, 3, 150], { end: 'lost', committed_us: null, late: [3], fates });
+  const page = await openReport(made({ versions: [late, versionOf(2, [1, 2, 3, -1], { fates })] }));
   await says(page, 'h2', 'Version 1 came too late to node 3');
 });
 

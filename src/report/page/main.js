@@ -120,7 +120,7 @@ function frame(now) {
 
 /** Whether the run may have ended just before the missing nodes got the version. @param {Life} life */
 const isCutShort = ({ fates, missing }) =>
-  fates.some(([fate, counts]) => fate === 'under_way' && missing.every((node) => counts[node] > 0));
+  fates.some(([end, counts]) => end === 'under_way' && missing.every((node) => counts[node] > 0));
 
 /**
  * The most interesting version: in a live run the newest, else a lost one that entered, else the slowest.
