@@ -156,7 +156,7 @@ void Cluster::apply_events(Tick at, std::span<engine::Event> events) {
 /// Does to the HTTP servers what faults have done to the engine's nodes.
 void Cluster::apply_node_changes() {
   using Type = engine::Engine::NodeChange::Type;
-  if (control_) control_->log_node_changes();
+  if (control_) control_->log_step();
   for (const auto [what, node] : engine_.changes()) {
     nodes_[node].held_until = engine_.now();
     switch (what) {

@@ -26,9 +26,10 @@ ClusterControl::ClusterControl(const ControlOptions& options, const scenario::Sc
   if (recorder_ != nullptr) feed_.emplace(scenario, *recorder_, !options.watch_only);
 }
 
-void ClusterControl::log_node_changes() {
+void ClusterControl::log_step() {
   using Type = engine::Engine::NodeChange::Type;
   const Tick now = engine_.now();
+  api_.note_step(now);
   for (const auto [what, node] : engine_.changes()) {
     const Incarnation incarnation = engine_.commit_counter().incarnation(node);
     if (what == Type::down)

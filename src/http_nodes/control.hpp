@@ -39,7 +39,7 @@ class ClusterControl final : private control::ControlledCluster {
   std::uint16_t port() const { return server_.port(); }
 
   /// Call this once after each step of the engine, and from `changed`.
-  void log_node_changes();
+  void log_step();
 
   /// Sends updates of versions and the cluster's status to browsers. Call it several times a second.
   void update_viewers();

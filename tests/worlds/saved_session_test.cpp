@@ -88,13 +88,13 @@ class Session {
         engine_(scenario_, {.latency = engine::kUsualLatency, .min_latency = kMicrosecond}, timeline),
         control_(
             {.token = "secret", .known = known_in_session(true)}, scenario_, loop_, engine_, latencies_,
-            [this] { return now; }, [this] { control_.log_node_changes(); }) {}
+            [this] { return now; }, [this] { control_.log_step(); }) {}
 
   void wait(Duration span) {
     now += span;
     for (auto due = engine_.take_due(now); !due.empty(); due = engine_.take_due(now)) {
       engine_.apply_events(std::max(due.front().at, engine_.now()), due);
-      control_.log_node_changes();
+      control_.log_step();
     }
   }
 
@@ -172,6 +172,21 @@ class RandomUser {
 
   std::mt19937 random_;
 };
+
+TEST(SavedSession, TheOpeningsOfAFaultShareItsLimit) {
+  Session session("cluster.nodes = 6\npublish.interval = '100ms'");
+  session.ask(
+      "POST", "/faults",
+      R"({"name": "few", "kind": "drop", "probability": "100%", "limit": 3, "every": "500ms", "for": "200ms"})");
+  session.wait(3 * kSecond);
+  session.ask("DELETE", "/faults/few");
+  const std::string saved = session.ask("GET", "/scenario").body;
+  NodeTimeline repeated;
+  EXPECT_EQ(
+      sim::run(scenario::read_text(saved, "saved.toml", known_in_session(false)), repeated).messages.dropped,
+      3U)
+      << saved;
+}
 
 TEST(SavedSession, HasTheSameNodesDownAtTheSameTimes) {
   constexpr std::uint32_t kSessions = 50;

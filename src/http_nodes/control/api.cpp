@@ -366,6 +366,7 @@ void Api::put_in_force(Array rules, Tick now) {
   scenario::Scenario next = scenario_;
   next.faults = scenario::read_faults(rules, scenario_, known_);
   if (auto problems = faults::problems(next); !problems.empty()) throw InputError(std::move(problems));
+  history_.count_hits(cluster_.fault_hits(), now);
   cluster_.replace_faults(next.faults, now);
   scenario_ = std::move(next);
   rules_ = std::move(rules);

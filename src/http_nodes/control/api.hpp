@@ -43,6 +43,11 @@ class Api {
 
   Response answer(const Request& request);
 
+  /// Call this after each step of the cluster.
+  void note_step(Tick now) {
+    if (history_.needs_hits()) history_.count_hits(cluster_.fault_hits(), now);
+  }
+
   /// Returns the refusal if the request has a wrong host, origin or token; else nothing.
   std::optional<Response> refusal(const Request& request) const { return refusal_of(request, token_); }
 

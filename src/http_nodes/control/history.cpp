@@ -89,6 +89,8 @@ Table rule_of(const OutageLog::Period& outage, std::span<const NodeId> nodes, Ef
   return rule;
 }
 
+bool shares_a_limit(const scenario::Fault& fault) { return fault.limit && fault.window.every > 0; }
+
 bool is_logged(Effect effect) { return effect == Effect::stops || effect == Effect::pauses; }
 
 }  // namespace
@@ -125,6 +127,7 @@ class ControlHistory::RuleList {
 
 void ControlHistory::replace_faults(const Array& rules, const std::vector<scenario::Fault>& faults,
                                     Tick now) {
+  needs_hits_ = std::ranges::any_of(faults, shares_a_limit);
   std::vector<std::size_t> places;  // of the rules in `done_`
   for (std::size_t i = 0; i < rules.size(); ++i) {
     std::string written = scenario::to_toml(rules[i].table());
@@ -142,8 +145,18 @@ void ControlHistory::replace_faults(const Array& rules, const std::vector<scenar
   }
 }
 
-/// Each opening becomes a fault of its own, with the whole `limit`. If the later openings are all alike, one
-/// fault stands for them. A fault that lasts may have been open before it came in force.
+void ControlHistory::count_hits(const std::vector<metrics::FaultHits>& hits, Tick now) {
+  for (const metrics::FaultHits& each : hits) {
+    const std::uint64_t more = each.hit - std::exchange(hits_[each.name], each.hit);
+    if (more == 0) continue;
+    for (Done& done : done_)
+      if (done.until == kNever && done.fault.name == each.name && shares_a_limit(done.fault))
+        done.hits[faults::Window(done.fault.window).first_from(now + 1) - 1] += more;
+  }
+}
+
+/// Each opening becomes a fault of its own, with what was left of the `limit`. If the later openings are all
+/// alike, one fault stands for them. A fault that lasts may have been open before it came in force.
 void ControlHistory::add_openings(const Done& done, Tick now, RuleList& rules) const {
   if (done.until <= done.from) return;
   const scenario::Fault& fault = done.fault;
@@ -151,6 +164,7 @@ void ControlHistory::add_openings(const Done& done, Tick now, RuleList& rules) c
   const bool lasts = faults::is_lasting(fault);
   const bool draws = std::ranges::any_of(scenario::selectors_in(fault), &Selector::random);
   const std::uint64_t next = window.first_from(done.from);
+  std::uint64_t limit_left = fault.limit.value_or(0);
   for (std::uint64_t k = lasts ? window.opening(done.from).value_or(next) : next;
        window.begin(k) < std::min(done.until, now + 1) && !rules.has_too_many(); ++k) {
     const Tick opened = window.begin(k);
@@ -159,6 +173,12 @@ void ControlHistory::add_openings(const Done& done, Tick now, RuleList& rules) c
         std::min(fault.window.length == kNever ? kNever : opened + fault.window.length, done.until);
     const bool repeats = fault.window.every > 0 && done.until == kNever && opened == begin && !draws;
     Table rule = done.rule;
+    if (shares_a_limit(fault)) {
+      if (limit_left == 0) return;
+      rule.set("limit", static_cast<std::int64_t>(limit_left));
+      if (const auto hit = done.hits.find(k); hit != done.hits.end())
+        limit_left -= std::min(limit_left, hit->second);
+    }
     if (draws && !name_drawn_nodes(rule, faults::context_of(fault, seed_, nodes_), k)) continue;
     if (fault.ramp && begin > opened) advance_ramp(rule, *fault.ramp, begin - opened);
     if (!repeats) rule.erase("every");

@@ -8,6 +8,7 @@
 // pauses.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -17,6 +18,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "http_nodes/control/outage_log.hpp"
+#include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 #include "scenario/tree.hpp"
 
@@ -37,6 +39,11 @@ class ControlHistory {
   /// Somebody began or ended this effect on a node.
   void interfere(scenario::Effect effect) { disturbed_.insert(effect); }
 
+  /// Whether the openings of some fault in force share a `limit`. Then `count_hits` must follow each step.
+  /// It must also precede each change of the faults.
+  bool needs_hits() const { return needs_hits_; }
+  void count_hits(const std::vector<metrics::FaultHits>& hits, Tick now);
+
   /// Somebody had the initiator publish a version.
   void publish(Tick now) { requested_.push_back(now); }
 
@@ -52,6 +59,7 @@ class ControlHistory {
     scenario::Fault fault;
     Tick from;
     Tick until = kNever;
+    std::map<std::uint64_t, std::uint64_t> hits = {};  // of each opening, if those share a limit
 
     bool is_intact() const { return from <= fault.window.at && until == kNever; }
   };
@@ -66,6 +74,8 @@ class ControlHistory {
   scenario::PublishConfig publish_;
   std::vector<Tick> requested_;  // when versions were published by requests
   std::vector<Done> done_;
+  bool needs_hits_ = false;
+  std::map<std::string, std::uint64_t> hits_;  // by name, as last counted
   std::set<scenario::Effect>
       disturbed_;  // The rules with these effects do not explain what happened to nodes.
 };
