@@ -284,6 +284,7 @@ void CommitCounter::note_absent_nodes(Entry& entry) const {
   for (NodeId node = 0; node < nodes_; ++node) {
     if (!must_hold(node) || !entry.lacked_by(node) || (is_up(node) && record.end != VersionEnd::lost))
       continue;
+    if (is_up(node) && !state_.serves(node)) continue;  // A paused node lacks it without any downtime, too.
     const bool is_named = record.down_nodes.size() < VersionRecord::kMaxDownNodes;
     if (is_up(node) || is_named) {
       const std::vector<FaultId> causes = downtimes_.causes(

@@ -58,6 +58,7 @@ class KeyValueState {
 
   /// From `at` on, the node serves what it holds, if `serves` is true. Else it is down or paused.
   void serve(NodeId node, bool serves, Tick at);
+  bool serves(NodeId node) const;
 
   /// The node is about to forget all that it holds.
   void wipe(NodeId node, Tick at, const Holds& holds);
@@ -89,7 +90,6 @@ class KeyValueState {
   static const std::string* seen(const Written* served);  // what a client sees; null: no value
   static Tick overwritten(const Key& key, const Written* served);
   void end_service(NodeId node, Tick at, const Holds& holds, std::vector<Duration>& staleness) const;
-  bool serves(NodeId node) const;
   Duration time_served(NodeId node, Tick from, Tick to) const;
 
   NodeId nodes_;

@@ -136,6 +136,12 @@ TEST_F(AsTheFileSays, AResultTellsWhatAKillCost) {
               HasSubstr("node 3 was down for a while (fault \"nap\")"));
 }
 
+TEST_F(AsTheFileSays, AKillIsNotBlamedForAPause) {
+  EXPECT_THAT(told_of("{ kind = 'pause', nodes = 3, at = '100ms' }, "
+                      "{ kind = 'kill', nodes = 3, at = '2s', restart_after = '10ms', state = 'keep' }"),
+              AllOf(HasSubstr("lost version"), ::testing::Not(HasSubstr("down for a while"))));
+}
+
 TEST_F(AsTheFileSays, ALaterKillDoesNotHideAPartition) {
   EXPECT_THAT(told_of("{name = 'cut', kind = 'partition', between = [3, '*'], at = '1.5s', for = '3s'}, "
                       "{kind = 'kill', nodes = 3, at = '8.01s', restart_after = '10ms', state = 'keep'}"),
