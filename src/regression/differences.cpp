@@ -8,13 +8,12 @@ namespace {
 
 double log_cosh(double x) { return x + std::log1p(std::exp(-2 * x)) - std::log(2.0); }
 
-/// Student's distribution: 95 % of it lie within so many standard errors on each side.
+}  // namespace
+
 double student(double freedom) {
   if (freedom <= 2) return freedom == 2 ? 4.303 : 12.71;
   return 1.96 + 2.372 / freedom + 2.823 / (freedom * freedom) + 2.87 / (freedom * freedom * freedom);
 }
-
-}  // namespace
 
 void Differences::add(double difference) {
   ++count_;

@@ -44,6 +44,9 @@ class Differences {
   std::map<double, std::uint64_t> sizes_;  // how often each nonzero size of difference came
 };
 
+/// Student's distribution: 95 % of it lie within so many standard errors on each side.
+double student(double freedom);
+
 /// Two fractions differ by at most 1, so the interval ends there.
 verdict::Interval interval_of_difference(double difference, double margin);
 

@@ -104,7 +104,10 @@ class PairedTest {
                                      ? differences.count_to_show(error_)
                                      : 2 * Differences::min_count(error_) * statistics_.pairs /
                                            std::max<std::uint64_t>(statistics_.worse_pairs, 1);
-    if (statistics_.loss == Strength::likely) statistics_.runs_to_prove = statistics_.runs_to_decide;
+    if (statistics_.loss == Strength::likely)
+      statistics_.runs_to_prove = statistics_.runs_to_decide;
+    else if (exceeds_margin && differences.mean() <= -kShareThatMatters)
+      statistics_.runs_to_prove = differences.count_to_show(error_) * 5 / 4;  // Few runs overstate a loss.
     return differences;
   }
 

@@ -203,10 +203,12 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
   // A signature has only one threshold, so its score is a true p-value.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
     statistics.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;
-  if (const double spread =
-          metric.is_fraction() ? 1.96 * std::sqrt(variance_of_mean(before) + variance_of_mean(now)) : 0;
-      spread > 0)
-    statistics.interval = interval_of_difference(metric.now - metric.before, spread);
+  if (const double error =
+          metric.is_fraction() ? std::sqrt(variance_of_mean(before) + variance_of_mean(now)) : 0;
+      error > 0)
+    statistics.interval =
+        interval_of_difference(metric.now - metric.before,
+                               student(static_cast<double>(std::min(before.size(), now.size())) - 1) * error);
   return statistics;
 }
 
