@@ -62,6 +62,24 @@ TEST_F(SeenAndProven, AllAgainstNothingLooksWorseAndFails) {
               ::testing::EndsWith("0 worse, 0 better, 1 without a clear difference"));
 }
 
+TEST_F(SeenAndProven, ARowThatIsProvenWorseFailsToo) {
+  EXPECT_THAT(
+      report::counts_in_words(beside_healthy(losing, 20)),
+      ::testing::EndsWith("1 worse, 0 better, 0 without a clear difference. 1 row fails an expectation"));
+}
+
+TEST_F(SeenAndProven, FurtherRowsDoNotHideWhatWasSeen) {
+  const auto late = [](const scenario::Scenario& each) {
+    metrics::Outcome outcome = healthy(each);
+    for (metrics::VersionRecord& version : outcome.versions) version.committed += kSecond;
+    return outcome;
+  };
+  report::ComparisonResult comparison = beside_healthy(late, 4);
+  for (int more = 0; more < 8; ++more) comparison.rows.push_back(comparison.rows.front());
+  set_against(comparison, 0);
+  EXPECT_THAT(report::counts_in_words(comparison), ::testing::HasSubstr("1 looks worse, 0 proven worse"));
+}
+
 TEST_F(SeenAndProven, TheAdvisedRunsAreFewAndDecide) {
   const auto runs = static_cast<std::uint32_t>(find_undecided(beside_healthy(losing, 4)).runs);
   EXPECT_LE(runs, 20U);

@@ -119,8 +119,9 @@ TEST(Charts, DrawAMarkForAnEndlessTimeAndNoBarWithoutAValue) {
 }
 
 TEST(Charts, BreakALongWord) {
-  EXPECT_THAT(lines_within("a ABCDEFGHIJKLMNOPQRSTUVWX", 100),
-              ElementsAre("a", "ABCDEFGHIJK", "LMNOPQRSTUV", "WX"));
+  EXPECT_THAT(lines_within("a abcdefghijklmnopqrstuvwx", 100),
+              ElementsAre("a", "abcdefghijk", "lmnopqrstuv", "wx"));
+  EXPECT_THAT(lines_within("ABCDEFGH 0%", 100), ElementsAre("ABCDEFGH", "0%")) << "capitals are wider";
 }
 
 TEST(Charts, OnAPageHaveTheValuesOfTheirPoints) {

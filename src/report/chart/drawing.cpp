@@ -20,17 +20,24 @@ std::string_view colour_of(std::size_t index) {
 }
 
 std::vector<std::string> lines_within(const std::string& text, double room, double size) {
-  constexpr double kWidthOfLetter = 0.6;
-  const auto columns = static_cast<std::size_t>(room / (kWidthOfLetter * size));
+  const auto fits = [&](std::string_view line) {
+    constexpr double kWidthOfLetter = 0.6;
+    constexpr double kMoreIfWide = 0.2;
+    const auto wide =
+        std::ranges::count_if(line, [](char each) { return (each >= 'A' && each <= 'Z') || each == '%'; });
+    return (kWidthOfLetter * static_cast<double>(width(line)) + kMoreIfWide * static_cast<double>(wide)) *
+               size <=
+           room;
+  };
   std::vector<std::string> lines;
   std::istringstream words(text);
   for (std::string word; words >> word;) {
-    if (!lines.empty() && width(lines.back()) + width(word) < columns)
+    if (!lines.empty() && fits(lines.back() + ' ' + word))
       lines.back() += ' ';
     else
       lines.emplace_back();
     for (const char byte : word) {
-      if (starts_character(byte) && width(lines.back()) >= columns) lines.emplace_back();
+      if (starts_character(byte) && !fits(lines.back() + byte)) lines.emplace_back();
       lines.back() += byte;
     }
   }

@@ -55,7 +55,10 @@ std::string_view build_in(const std::vector<Setting>& settings);
 /// Returns "loss=30%", or "wifi loss=30%" if `scenario` is not empty.
 std::string name_of_row(std::string scenario, const std::vector<Setting>& settings);
 
-/// Fail if the row is worse than the reference, or fails an expectation. An old build may fail those.
+/// An old build may fail its expectations.
+bool fails_an_expectation(const VariantResult& row);
+
+/// Fail if the row is worse than the reference, or fails an expectation.
 verdict::Verdict verdict_on(const VariantResult& row);
 
 /// Says which expectations stop the gate since no run has judged them. Those of the old build never do.

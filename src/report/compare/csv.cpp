@@ -3,6 +3,7 @@
 
 #include "checks/kinds.hpp"
 #include "report/compare/cells.hpp"
+#include "report/compare/choice.hpp"
 #include "report/compare/comparison.hpp"
 #include "report/csv_field.hpp"
 #include "verdict/rates.hpp"
@@ -36,7 +37,8 @@ std::vector<std::string> header(const ComparisonResult& comparison) {
     names.push_back(std::string(metric->name) +
                     (metric->unit == checks::MetricSpec::Unit::time ? "_ms" : ""));
   for (const LossName& unit : kLossNames) names.emplace_back(unit.key);
-  names.insert(names.end(), {"dropping_faults", "loss_without_partitions", "failing_runs", "clock_wait_ms"});
+  names.insert(names.end(), {"dropping_faults", "loss_without_partitions", "failing_runs", "clock_wait_ms",
+                             "unacknowledged", "bytes_per_write"});
   return names;
 }
 
@@ -88,6 +90,9 @@ std::vector<std::string> values(const ComparisonResult& comparison,
   all.push_back(or_empty(losses_without_cuts(row.result).begin()->second.rate()));
   all.push_back(fmt::to_string(failing_runs(row.result).size()));
   all.push_back(in_ms(outcome.waited()));
+  all.push_back(outcome.programs ? fmt::to_string(outcome.programs->unanswered) : "");
+  const std::optional<RowCost> cost = cost_of(row);
+  all.push_back(cost && cost->unit == kBytesPerWrite ? fmt::to_string(cost->amount) : "");
   return all;
 }
 

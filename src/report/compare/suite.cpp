@@ -52,11 +52,15 @@ std::vector<std::string> unjudged_in(const VariantResult& row) {
   return build_in(row.settings) == kOldBuild ? std::vector<std::string>() : row.result.judgement.unjudged;
 }
 
+bool fails_an_expectation(const VariantResult& row) {
+  return build_in(row.settings) != kOldBuild &&
+         std::ranges::any_of(row.result.judgement.expectations, fails_the_gate);
+}
+
 verdict::Verdict verdict_on(const VariantResult& row) {
   if (row.relative && row.relative->is == RelativeResult::Status::worse) return verdict::Verdict::fail;
   const verdict::ScenarioResult& judgement = row.result.judgement;
-  if (build_in(row.settings) != kOldBuild && std::ranges::any_of(judgement.expectations, fails_the_gate))
-    return verdict::Verdict::fail;
+  if (fails_an_expectation(row)) return verdict::Verdict::fail;
   const bool sound = judgement.reasons.empty() && judgement.bugs.empty() && unjudged_in(row).empty();
   return sound ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
 }

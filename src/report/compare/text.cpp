@@ -166,11 +166,8 @@ std::string counts_in_words(const ComparisonResult& comparison) {
         has_builds(comparison) ? "the old build"
                                : fmt::format("row {}", reference - comparison.rows.begin() + 1),
         worse, count(RelativeResult::Status::better), count(RelativeResult::Status::alike) - unproven);
-  const auto only_fails = [](const VariantResult& row) {
-    return verdict_on(row) == verdict::Verdict::fail &&
-           !(row.relative && row.relative->is == RelativeResult::Status::worse);
-  };
-  if (const auto failing = static_cast<std::uint64_t>(std::ranges::count_if(comparison.rows, only_fails));
+  if (const auto failing =
+          static_cast<std::uint64_t>(std::ranges::count_if(comparison.rows, fails_an_expectation));
       failing > 0)
     text +=
         fmt::format(". {} {} an expectation", format_count(failing, "row"), failing == 1 ? "fails" : "fail");

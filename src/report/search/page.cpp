@@ -121,6 +121,14 @@ class PageOfHistory {
         steps, marks, trends.size(), format_count(history_.runs, "run"));
   }
 
+  std::string steps_for(const record::Reproducer& about) const {
+    std::string files;
+    for (const char* file : {"report.md", "page.html", "scenario.toml"})
+      files += about.folder.empty() ? "" : link_to(about.folder, file, path_);
+    return (files.empty() ? "" : fmt::format("<small>{}:{}</small>", markup(about.folder), files)) +
+           (about.repeat.empty() ? "" : fmt::format("<small><code>{}</code></small>", markup(about.repeat)));
+  }
+
   std::string signatures() const {
     std::string html = fmt::format(
         "<table{}><tr><th>result{}<th>signature<th class=\"number\">runs<th class=\"number\">first in run\n",
@@ -133,17 +141,19 @@ class PageOfHistory {
       const record::Reproducer& about = trend.reproducer;
       std::string more = about.text.empty() ? "" : fmt::format("<small>{}</small>", markup(about.text));
       if (has_nights_) more += fmt::format("<small>{}.</small>", markup(capitalized(trend.text)));
-      std::string files;
-      for (const char* file : {"report.md", "page.html", "scenario.toml"})
-        files += about.folder.empty() ? "" : link_to(about.folder, file, path_);
-      if (!files.empty()) more += fmt::format("<small>{}:{}</small>", markup(about.folder), files);
-      if (!about.repeat.empty()) more += fmt::format("<small><code>{}</code></small>", markup(about.repeat));
+      const bool is_symptom = std::ranges::any_of(last_.bugs, [&](const record::Bug& bug) {
+        return bug.is_new() && !bug.is_distinct() && bug.reproducer.signature == about.signature;
+      });
+      more += !is_symptom ? steps_for(about)
+                          : fmt::format("<small>A further symptom of <code>{}</code>.</small>",
+                                        markup(about.same_as));
       html += fmt::format(
           "<tr><td class=\"word {}\">{}{}<td><code>{}</code>{}<td class=\"number\">{}<td "
           "class=\"number\">{}\n",
           trend.is == record::Trend::Status::not_seen ? "quiet" : word_of(trend.standing),
-          word_of(trend.standing), has_nights_ ? fmt::format("<td class=\"word\">{}", trend.word()) : "",
-          markup(about.signature), more, trend.count, trend.first_run);
+          is_symptom ? "also" : word_of(trend.standing),
+          has_nights_ ? fmt::format("<td class=\"word\">{}", trend.word()) : "", markup(about.signature),
+          more, trend.count, trend.first_run);
     }
     return html + "</table>\n";
   }
