@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 4.4)
 if("$ENV{CXX}" STREQUAL "" AND NOT CMAKE_TOOLCHAIN_FILE)
   find_program(CMAKE_CXX_COMPILER NAMES g++-16 c++) # The system's own c++ may be older.
 endif()
-project(hearsay VERSION 0.13.0 DESCRIPTION "Fault-injection chaos testing for gossip" LANGUAGES CXX)
+project(hearsay VERSION 0.14.0 DESCRIPTION "Fault-injection chaos testing for gossip" LANGUAGES CXX)
 
 include(cmake/compiler.cmake)
 include(cmake/modules.cmake)

@@ -6,7 +6,7 @@ hearsay:
   timeout: 3 hours                 # for a nightly search; without a release, the first job also builds Hearsay
   variables:
     HEARSAY_SOURCE: $CI_SERVER_URL/OWNER/hearsay.git
-    HEARSAY_VERSION: v0.13.0
+    HEARSAY_VERSION: v0.14.0
     HEARSAY_ARGUMENTS: check gossip --baseline gossip/baseline.json
   cache:
     - key: hearsay
