@@ -78,7 +78,7 @@ nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
   EXPECT_EQ(hearsay({"report", store(), "--markdown=-"}).out, swept.out);
   EXPECT_THAT(
       hearsay({"report", store(), "--csv=-"}).out,
-      ::testing::AllOf(HasSubstr(",failing_runs,clock_wait_ms,unacknowledged,bytes_per_write\r\n"), ::testing::EndsWith(",2,0,,\r\n")));
+      ::testing::AllOf(HasSubstr(",failing_runs,clock_wait_ms,unacknowledged,bytes_per_write\r\n"), ::testing::EndsWith(",2,0,0,\r\n")));
   EXPECT_EQ(hearsay({"run", folder_.path("it.toml")}).exit_code, 64);
 }
 

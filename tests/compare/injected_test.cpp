@@ -164,7 +164,7 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
   if (faults.contains("partition")) {  // A comparison leaves it out.
     const double uncut = losses_without_cuts(result.scenario, result.outcome).begin()->second.rate().value();
     RC_ASSERT(uncut <= rate);
-    RC_ASSERT(to_csv(comparison).ends_with(fmt::format(",{},0,0\r\n", uncut)));
+    RC_ASSERT(to_csv(comparison).ends_with(fmt::format(",{},0,0,,\r\n", uncut)));
     shown = fmt::format("{:.1f}%", 100 * uncut);
   }
   RC_ASSERT(to_svg(chart_of(comparison)).contains("radio"));

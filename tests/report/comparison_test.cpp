@@ -90,8 +90,8 @@ TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
 TEST(ComparisonCsv, HasOneLineARow) {
   const std::string text = to_csv(three());
   EXPECT_THAT(text, StartsWith("scenario,fault.bad wifi.probability,gossip.fanout,world,runs,"));
-  EXPECT_THAT(text, AllOf(HasSubstr(",0.5,,,,reference,no,0.2994011976047904,,,,0.2994011976047904,0,0\r\n"),
-                          HasSubstr(",-0.4,-0.1,worse,no,0.2994011976047904,,,,0.2994011976047904,0,0\r\n")));
+  EXPECT_THAT(text, AllOf(HasSubstr(",0.5,,,,reference,no,0.2994011976047904,,,,0.2994011976047904,0,0,,\r\n"),
+                          HasSubstr(",-0.4,-0.1,worse,no,0.2994011976047904,,,,0.2994011976047904,0,0,,\r\n")));
 }
 
 TEST(ComparisonMarkdown, IsATableWhoseTextIsEscaped) {

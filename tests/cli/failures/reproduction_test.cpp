@@ -50,9 +50,11 @@ TEST_F(FoundFailures, AReplayThatPassesIsNamed) {
 TEST_F(FoundFailures, AReportAcceptsAllThatItShows) {
   const std::string it = pair("if back: status = '-'", kInvariants);
   EXPECT_EQ(command("try", it, {"--only=partition"}).exit_code, 1);
-  std::string entries = text_of(folder_.path("hearsay-failure/report.md"));
-  entries.erase(0, entries.find("[[known]]"));
-  EXPECT_EQ(command("try", it + entries.substr(0, entries.find("```")), {"--only=partition"}).exit_code, 0);
+  const std::string report = text_of(folder_.path("hearsay-failure/report.md"));
+  std::string entries;
+  for (auto at = report.find("[[known]]\n"); at != std::string::npos; at = report.find("[[known]]\n", at + 1))
+    entries += report.substr(at, report.find("```", at) - at);
+  EXPECT_EQ(command("try", it + entries, {"--only=partition"}).exit_code, 0);
 }
 
 TEST_F(FoundFailures, ShrinkKeepsTheSavedSignature) {
