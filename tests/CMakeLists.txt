@@ -247,7 +247,7 @@ if(NOT HEARSAY_SANITIZE)
     set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000 LABELS gate)
   endforeach()
   set_tests_properties(docs/tutorial.md docs/maelstrom.md docs/servers.md docs/failures.md docs/recipes.md
-                       docs/your-server.md
+                       docs/your-server.md tests/outputs/maelstrom.md tests/outputs/lost-writes.md
                        PROPERTIES LABELS slow)
   add_test(NAME docs/reference.md COMMAND bash -c
            "'${PROJECT_SOURCE_DIR}/tools/reference' '$<TARGET_FILE:hearsay>' | diff - '${PROJECT_SOURCE_DIR}/docs/reference.md'")
