@@ -184,7 +184,7 @@ add_custom_target(quick_test_programs)
 add_dependencies(quick_test_programs hearsay ${base_tests} ${runner_tests} ${quick_tests})
 add_dependencies(${quick_tests} hearsay)
 
-# A library that tampers with the sockets of live nodes.
+# A library that tampers with the sockets of live nodes, and with trapped calls.
 add_library(tamper MODULE cli/preload/tamper.cpp)
 target_compile_definitions(${cli_tests} PRIVATE HEARSAY_TAMPER="$<TARGET_FILE:tamper>")
 add_dependencies(${cli_tests} tamper)

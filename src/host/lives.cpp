@@ -10,6 +10,7 @@
 
 #include "host/disk.hpp"
 #include "host/errors.hpp"
+#include "host/next_call.hpp"
 #include "host/python_runtime.hpp"
 #include "host/supervisor.hpp"
 #include "host/syscalls/files.hpp"
@@ -138,8 +139,7 @@ void Supervisor::wake_vforked(const Process& child) {
 ProcessStatus Supervisor::await_sleep(const Thread& thread) const {
   for (;; sched_yield()) {
     ProcessStatus status = status_of(thread.id);
-    if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0 &&
-        errno != EINTR)
+    if (ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0)
       return {};
     if (status.state != 'R') return status;
   }

@@ -2,6 +2,7 @@
 
 #include <sys/ioctl.h>
 #include <unistd.h>
+#include <cerrno>
 #include <csignal>
 #include <ctime>
 
@@ -85,5 +86,9 @@ std::optional<seccomp_notif> wait_for_call(int listener, int milliseconds) {
 }
 
 void stop_waiting_for_calls() { alarm_of_thread().clear(); }
+
+int ask_listener(int listener, unsigned long request, const void* argument) {
+  return static_cast<int>(TEMP_FAILURE_RETRY(ioctl(listener, request, argument)));
+}
 
 }  // namespace hearsay::host

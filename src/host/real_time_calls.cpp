@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "host/errors.hpp"
+#include "host/next_call.hpp"
 #include "host/proc.hpp"
 #include "host/syscalls/table.hpp"
 #include "host/syscalls/threads.hpp"
@@ -82,8 +83,7 @@ void RealTimeCalls::receive() {
 bool RealTimeCalls::tries_to_answer(Thread& thread) {
   const ProcessStatus status = status_of(thread.id);
   if (status.has_ended() ||
-      (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0 &&
-       errno != EINTR))
+      ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0)
     return true;
   thread.process = &process_with(status.process);
   thread.has_signal = status.state == 'D';
@@ -97,8 +97,7 @@ bool RealTimeCalls::tries_to_answer(Thread& thread) {
     answer.error = static_cast<std::int32_t>(result->result);
   else
     answer.val = result->result;
-  while (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &answer) != 0 && errno == EINTR) {
-  }
+  ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &answer);
   return true;
 }
 

@@ -16,6 +16,7 @@
 #include "host/errors.hpp"
 #include "host/go_runtime.hpp"
 #include "host/net/stack.hpp"
+#include "host/next_call.hpp"
 #include "host/supervisor.hpp"
 #include "host/syscalls/table.hpp"
 
@@ -152,7 +153,7 @@ const Thread* Supervisor::looping_thread() const {
 
 void Supervisor::release(const Thread& thread) const {
   seccomp_notif_resp response = {.id = thread.call.id, .val = 0, .error = -EINTR, .flags = 0};
-  ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response);
+  ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 
 /// The thread that spins may wait for one that sleeps briefly, as when Erlang starts. A server cannot fall

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "host/next_call.hpp"
 #include "host/proc.hpp"
 
 namespace hearsay::host {
@@ -61,9 +62,7 @@ int Syscall::add_file(const std::shared_ptr<File>& added, int flags, std::option
   request.srcfd = static_cast<std::uint32_t>(added->ours.number());
   request.newfd = static_cast<std::uint32_t>(as.value_or(0));
   request.newfd_flags = static_cast<std::uint32_t>(flags & O_CLOEXEC);
-  int descriptor = -1;
-  do descriptor = ioctl(machine.listener.number(), SECCOMP_IOCTL_NOTIF_ADDFD, &request);
-  while (descriptor < 0 && errno == EINTR);
+  const int descriptor = ask_listener(machine.listener.number(), SECCOMP_IOCTL_NOTIF_ADDFD, &request);
   if (descriptor < 0) return -errno;
   process.files.set(descriptor, added);
   return descriptor;

@@ -1,13 +1,19 @@
-// Tampers with the sockets of libcurl, by LD_PRELOAD. Variables of the environment say how:
+// Tampers with the sockets of libcurl, and with trapped calls, by LD_PRELOAD. Variables of the environment
+// say how:
 //
 //   TAMPER_REQUESTS, TAMPER_RESPONSES   "old|new" replaces a text by another one of the same length
 //   TAMPER_STALL                        every 7th request stalls the process for so many microseconds
 //   TAMPER_SWALLOW, TAMPER_FAIL         requests vanish, or fail
+//   TAMPER_INTERRUPT                    a signal interrupts every 7th answer to a trapped call
 
+#include <linux/seccomp.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdarg>
 #include <cstdlib>
 #include <string>
 #include <string_view>
@@ -45,4 +51,18 @@ extern "C" ssize_t recv(int socket, void* bytes, std::size_t size, int flags) {
   if (received > 0)
     replace("TAMPER_RESPONSES", static_cast<char*>(bytes), static_cast<std::size_t>(received));
   return received;
+}
+
+extern "C" int ioctl(int descriptor, unsigned long request, ...) noexcept {
+  static int answers = 0;
+  if (request == SECCOMP_IOCTL_NOTIF_SEND && std::getenv("TAMPER_INTERRUPT") != nullptr &&
+      ++answers % 7 == 0) {
+    errno = EINTR;
+    return -1;
+  }
+  va_list rest;
+  va_start(rest, request);
+  void* const argument = va_arg(rest, void*);
+  va_end(rest);
+  return static_cast<int>(syscall(SYS_ioctl, descriptor, request, argument));
 }

@@ -114,6 +114,13 @@ read = { log = 'has (\d+)' }
   EXPECT_THAT(ran.out + ran.err, AllOf(HasSubstr("lack"), Not(HasSubstr("is blocked in"))));
 }
 
+TEST_F(Threads, GoOnAfterASignalHasInterruptedTheirAnswer) {
+  const Ended ran = hearsay(
+      {"run", folder_.write("it.toml", "run.length = '2s'\n" + server("", kMembers)), "--repeat", "1"},
+      {.environment = {"LD_PRELOAD=" + std::string(HEARSAY_TAMPER), "TAMPER_INTERRUPT=1"}});
+  EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
+}
+
 TEST_F(Threads, AStallEndsWithItsFault) {
   const Ended ran =
       command("run",
