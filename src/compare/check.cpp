@@ -148,7 +148,7 @@ class SuiteCheck {
       else
         run_ahead(runner_, all_, looks, plan_, [&](std::size_t /*look*/, std::vector<runner::Runs> made) {
           begin(next++, std::move(made));
-          return next < all_.size() && scouts_as_planned(next);
+          return !has_dear_runs_ && next < all_.size() && scouts_as_planned(next);
         });
       if (std::exchange(has_dear_runs_, false)) decide_at_once(next - 1);
     }
@@ -180,8 +180,8 @@ class SuiteCheck {
       else
         runs.begin();
       if (!runs.has_both_sides()) return plan_.finish(i);
-      has_dear_runs_ = all_[i].stops_early &&
-                       (runs.has_storm() || (runs.has_become_costly() && !costly_.contains(program)));
+      has_dear_runs_ = all_[i].stops_early && (runs.has_storm() || runs.has_become_restless() ||
+                                               (runs.has_become_costly() && !costly_.contains(program)));
       if (runs.has_storm()) storming_.insert(program);
       if (runs.has_become_costly()) costly_.insert(program);
       lasting_[program].insert_range(runs.lasting());
@@ -338,7 +338,7 @@ class SuiteCheck {
   std::set<std::string> costly_;    // Their later scenarios begin with one run.
   std::map<std::string, LastingFindings> lasting_;
   std::map<std::size_t, std::set<std::string>> new_in_suite_;
-  bool has_dear_runs_ = false;  // The last scenario that has begun is the first with a storm, or costly.
+  bool has_dear_runs_ = false;  // The last scenario that has begun has a storm, or is restless or costly.
   std::size_t parts_ = 0;       // They share the chance of a false alarm.
   int suspects_left_ = 2;       // So many suspicious scenarios still get their first runs in a red job.
 };

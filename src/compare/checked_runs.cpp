@@ -9,6 +9,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
+#include "checks/rest.hpp"
 #include "compare/check_sides.hpp"
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"
@@ -118,6 +119,16 @@ bool CheckedRuns::has_become_costly() const {
   const regression::Samples::PerRun& before = work_.before.value().samples.sent;
   return outcome().programs && !before.empty() &&
          outcome().messages.sent / outcome().runs > regression::kSeveralTimes * std::ranges::max(before);
+}
+
+bool CheckedRuns::has_become_restless() const {
+  const regression::Samples& before = work_.before.value().samples;
+  const regression::Samples now = regression::samples_of(work_.scenario, outcome());
+  const auto was = before.named.find(std::string(checks::kTraffic));
+  const auto is = now.named.find(std::string(checks::kTraffic));
+  if (was == before.named.end() || is == now.named.end()) return false;
+  const std::uint64_t least = std::ranges::min(is->second);
+  return least != regression::kNotJudged && least / regression::kSeveralTimes > std::ranges::max(was->second);
 }
 
 bool CheckedRuns::has_storm() const { return now_.merged && checks::storm_in(outcome()) != nullptr; }

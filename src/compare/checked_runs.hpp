@@ -65,6 +65,10 @@ class CheckedRuns {
   /// Whether a program sends several times as much as before, which makes its runs as much slower.
   bool has_become_costly() const;
 
+  /// Whether each run ends with several times the traffic of any earlier run. Many writes can hide that in
+  /// the traffic of the whole run.
+  bool has_become_restless() const;
+
   const LastingFindings& lasting() const { return lasting_; }
   const metrics::Outcome& outcome() const { return now_.merged.value(); }
   Duration spent() const { return spent_; }

@@ -142,6 +142,17 @@ TEST_F(RunsOfTwoBuilds, ADearBuildIsDecidedByOldRunsOfItsFirstScenario) {
   EXPECT_EQ(runs_of("new"), Counts({6, 0, 0}));
 }
 
+TEST_F(RunsOfTwoBuilds, ABuildThatNeverRestsIsDecidedInItsFirstScenario) {
+  const auto with_idle_packets = [](std::int64_t packets) {
+    return [packets](const scenario::Scenario& each, metrics::Outcome& run) {
+      if (packets > 100) differ(each, run);
+      run.programs.value().measure("traffic").add(packets);
+    };
+  };
+  EXPECT_EQ(checked(with_idle_packets(700), with_idle_packets(100)), Verdict::fail);
+  EXPECT_EQ(runs_of("new"), Counts({13, 0, 0}));
+}
+
 TEST_F(RunsOfTwoBuilds, ACrashIsNewOnlyIfFiftyOldRunsLackIt) {
   const auto crashing_with = [](std::uint64_t seed) {
     return [seed](const scenario::Scenario& each, metrics::Outcome& run) {
