@@ -15,8 +15,8 @@ std::optional<seccomp_notif> wait_for_call(int listener, int milliseconds);
 
 void stop_waiting_for_calls();
 
-/// Makes an ioctl about a call that was received. The kernel does not restart it if a signal, such as that
-/// SIGURG, comes while it waits for the listener's lock. So this does.
+/// Makes an ioctl about a call that was received, and repeats it after EINTR. The kernel returns that error
+/// if a signal, such as the timer's SIGURG, comes while the ioctl waits for the listener's lock.
 int ask_listener(int listener, unsigned long request, const void* argument);
 
 }  // namespace hearsay::host
