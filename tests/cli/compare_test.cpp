@@ -52,6 +52,12 @@ TEST_F(Compare, StatisticsOfLossAgreeWithTheExactLawInEveryRow) {
   }
 }
 
+TEST_F(Compare, AClearLossNeedsFewRuns_AndTheAdvisedOnesProveIt) {
+  const std::string ten = "cluster.nodes = 10\npublish.versions = 20\n";
+  EXPECT_THAT(compare({"--loss", "0,80%", "--repeat", "5"}, ten).out, HasSubstr("give --repeat 20 or more"));
+  EXPECT_THAT(compare({"--loss", "0,80%", "--repeat", "20"}, ten).out, HasSubstr("worse: commits"));
+}
+
 TEST_F(Compare, RowsHaveTheirSettingsAndAreSetAgainstTheFirst) {
   const Json all =
       rows({"--vary", "gossip.fanout=3,2", "--vary", "fault.bad wifi.probability=0,60%", "--repeat", "20"},

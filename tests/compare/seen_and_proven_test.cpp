@@ -113,6 +113,16 @@ TEST_F(SeenAndProven, AWriteCostsTheBytesUntilItsDelivery) {
   EXPECT_EQ(report::cost_of(beside_healthy(queued, 2).rows[1]).value().amount, 100);
 }
 
+TEST_F(SeenAndProven, TheCsvEndsWithRefusedWritesAndTheCostOfAWrite) {
+  const auto refusing = [](const scenario::Scenario& each) {
+    metrics::Outcome outcome = healthy(each);
+    outcome.programs.value().unanswered = 3;
+    outcome.programs.value().measure(checks::kBytesUntilDelivery).add(500);
+    return outcome;
+  };
+  EXPECT_THAT(report::to_csv(beside_healthy(refusing, 2)), ::testing::EndsWith(",6,100\r\n"));
+}
+
 TEST_F(SeenAndProven, AChartHasItsProgramAndEachAttemptedWrite) {
   const auto refusing = [](const scenario::Scenario& each) {
     metrics::Outcome outcome = healthy(each);

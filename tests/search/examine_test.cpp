@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "report/search/result.hpp"
 #include "runner/load.hpp"
 #include "tests/search/searching.hpp"
 
@@ -224,6 +225,11 @@ TEST_F(OneBug, HasBothSidesOfItsSplit) {
             (std::map<std::string, std::string>{
                 {"never-merges: left (with partition)", ""},
                 {"never-merges: right (with partition)", "never-merges: left (with partition)"}}));
+
+  const record::Nights nights = {{{searched.record}}};
+  EXPECT_THAT(report::to_html(nights, record::histories_of(nights), ""),
+              ::testing::ContainsRegex(">also<td><code>never-merges: right[^\n]*A further symptom of "
+                                       "<code>never-merges: left"));
 }
 
 TEST_F(OneBug, HasASymptomThatShrinksToTheSameRun_ButNoneThatNeedsLess) {
