@@ -73,8 +73,10 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt)
 file(STRINGS slow.txt slow REGEX "^[^#]")
 list(JOIN slow : slow)
 set(not_in_shards *Statistics*)
+set(time_of_shard 1800) # Under the sanitizers, the shards have the slow tests, too.
 if(NOT HEARSAY_SANITIZE)
   string(APPEND not_in_shards :${slow})
+  set(time_of_shard 600)
 endif()
 
 # Most tests of commands start whole clusters, so they belong to the gate. These are quick.
@@ -90,7 +92,7 @@ function(shards name program count filter cost label)
   math(EXPR last "${count} - 1")
   foreach(shard RANGE ${last})
     add_test(NAME ${name}/${shard} COMMAND ${program} --gtest_filter=${filter})
-    set_tests_properties(${name}/${shard} PROPERTIES TIMEOUT 600 COST ${cost} LABELS "${label}" ENVIRONMENT
+    set_tests_properties(${name}/${shard} PROPERTIES TIMEOUT ${time_of_shard} COST ${cost} LABELS "${label}" ENVIRONMENT
                          "RC_PARAMS=seed=1;GTEST_TOTAL_SHARDS=${count};GTEST_SHARD_INDEX=${shard}")
   endforeach()
 endfunction()
