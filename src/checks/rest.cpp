@@ -5,8 +5,6 @@
 // A correct node may keep calling a peer that is down or has moved. So only the packets among the other nodes
 // count.
 
-#include "checks/rest.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -30,6 +28,7 @@
 namespace hearsay::checks {
 namespace {
 
+constexpr std::string_view kTraffic = "traffic";
 constexpr std::string_view kSteadyTraffic = "steady_traffic";
 
 class Rest final : public Check {

@@ -180,10 +180,10 @@ class SuiteCheck {
       else
         runs.begin();
       if (!runs.has_both_sides()) return plan_.finish(i);
-      has_dear_runs_ = all_[i].stops_early && (runs.has_storm() || runs.has_become_restless() ||
-                                               (runs.has_become_costly() && !costly_.contains(program)));
+      const bool is_costly = runs.has_become_costly();
+      has_dear_runs_ = all_[i].stops_early && (runs.has_storm() || is_costly);
       if (runs.has_storm()) storming_.insert(program);
-      if (runs.has_become_costly()) costly_.insert(program);
+      if (is_costly) costly_.insert(program);
       lasting_[program].insert_range(runs.lasting());
       parts_ += regression::parts_of_error(runs.work().before.value().samples, runs.outcome());
       begun_.insert(waiting_.extract(i));
@@ -338,7 +338,7 @@ class SuiteCheck {
   std::set<std::string> costly_;    // Their later scenarios begin with one run.
   std::map<std::string, LastingFindings> lasting_;
   std::map<std::size_t, std::set<std::string>> new_in_suite_;
-  bool has_dear_runs_ = false;  // The last scenario that has begun has a storm, or is restless or costly.
+  bool has_dear_runs_ = false;  // The last scenario that has begun has a storm, or is costly.
   std::size_t parts_ = 0;       // They share the chance of a false alarm.
   int suspects_left_ = 2;       // So many suspicious scenarios still get their first runs in a red job.
 };

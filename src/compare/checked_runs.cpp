@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <ranges>
 
 #include "base/errors.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/kinds.hpp"
-#include "checks/rest.hpp"
 #include "compare/check_sides.hpp"
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"
@@ -34,6 +34,13 @@ bool may_have_stem(const regression::Samples& before, const std::string& stem) {
   return !before.findings || std::ranges::any_of(*before.findings, [&](const auto& each) {
     return each.first.starts_with(stem);
   });
+}
+
+/// Whether the mean of the new runs is several times the most of any old one.
+bool has_multiplied(const regression::Samples::PerRun& before, const regression::Samples::PerRun& now) {
+  if (before.empty() || now.empty() || std::ranges::contains(now, regression::kNotJudged)) return false;
+  return std::ranges::fold_left(now, std::uint64_t{0}, std::plus()) / now.size() / regression::kSeveralTimes >
+         std::ranges::max(before);
 }
 
 }  // namespace
@@ -116,19 +123,14 @@ std::uint32_t CheckedRuns::equal_traces() const {
 }
 
 bool CheckedRuns::has_become_costly() const {
-  const regression::Samples::PerRun& before = work_.before.value().samples.sent;
-  return outcome().programs && !before.empty() &&
-         outcome().messages.sent / outcome().runs > regression::kSeveralTimes * std::ranges::max(before);
-}
-
-bool CheckedRuns::has_become_restless() const {
+  if (!outcome().programs) return false;
   const regression::Samples& before = work_.before.value().samples;
   const regression::Samples now = regression::samples_of(work_.scenario, outcome());
-  const auto was = before.named.find(std::string(checks::kTraffic));
-  const auto is = now.named.find(std::string(checks::kTraffic));
-  if (was == before.named.end() || is == now.named.end()) return false;
-  const std::uint64_t least = std::ranges::min(is->second);
-  return least != regression::kNotJudged && least / regression::kSeveralTimes > std::ranges::max(was->second);
+  return has_multiplied(before.sent, now.sent) || std::ranges::any_of(now.named, [&](const auto& each) {
+           const checks::MetricSpec* const metric = checks::metric_named(each.first);
+           return metric != nullptr && metric->is_traffic && before.named.contains(each.first) &&
+                  has_multiplied(before.named.at(each.first), each.second);
+         });
 }
 
 bool CheckedRuns::has_storm() const { return now_.merged && checks::storm_in(outcome()) != nullptr; }

@@ -62,12 +62,9 @@ class CheckedRuns {
   /// Returns how many runs have the same trace as the older build with their seed.
   std::uint32_t equal_traces() const;
 
-  /// Whether a program sends several times as much as before, which makes its runs as much slower.
+  /// Whether a program sends several times as much as before, by any measure of its traffic. That makes its
+  /// runs as much slower, in this scenario or in another.
   bool has_become_costly() const;
-
-  /// Whether each run ends with several times the traffic of any earlier run. Many writes can hide that in
-  /// the traffic of the whole run.
-  bool has_become_restless() const;
 
   const LastingFindings& lasting() const { return lasting_; }
   const metrics::Outcome& outcome() const { return now_.merged.value(); }

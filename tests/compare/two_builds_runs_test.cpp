@@ -153,6 +153,19 @@ TEST_F(RunsOfTwoBuilds, ABuildThatNeverRestsIsDecidedInItsFirstScenario) {
   EXPECT_EQ(runs_of("new"), Counts({13, 0, 0}));
 }
 
+TEST_F(RunsOfTwoBuilds, OneBusyRunDoesNotPutOffALaterDearScenario) {
+  const auto older = [](const scenario::Scenario& each, metrics::Outcome& run) {
+    if (each.name == "a" && each.seed == 5) run.messages.sent *= 10;
+  };
+  const auto newer = [](const scenario::Scenario& each, metrics::Outcome& run) {
+    differ(each, run);
+    if (each.name == "b" || (each.name == "a" && each.seed == 1)) run.messages.sent *= 10;
+  };
+  EXPECT_EQ(checked(newer, older), Verdict::fail);
+  EXPECT_GT(runs_of("new").at(1), 0);
+  EXPECT_EQ(runs_of("new").at(2), 0);
+}
+
 TEST_F(RunsOfTwoBuilds, ACrashIsNewOnlyIfFiftyOldRunsLackIt) {
   const auto crashing_with = [](std::uint64_t seed) {
     return [seed](const scenario::Scenario& each, metrics::Outcome& run) {
