@@ -155,7 +155,7 @@ class ScenarioReader {
     if (own == scenario_.expectations.end()) return;
     for (Expectation& each : scenario_.expectations)
       if (each.condition.metric != MetricId::signature && each.that != own->condition.field)
-        each.severity = Severity::warn;
+        each.is_weakened = std::exchange(each.severity, Severity::warn) == Severity::fail;
   }
 
   void take_defaults_of_servers() {

@@ -255,6 +255,10 @@ struct Expectation {
   enum class Source : std::uint8_t { written, by_default, optional } source = Source::written;
   Condition condition = {};
   bool others_warn = false;  ///< With `absent`: no other bug fails the run.
+
+  /// It would fail, but only warns because another one has `others_warn`. The run still examines its findings
+  /// as failures, since only that gives them their signatures.
+  bool is_weakened = false;
 };
 
 /// The expectation with this text. Throws as `parse_condition` does.

@@ -20,7 +20,8 @@ scenario::Table table_of_expectation(const scenario::Expectation& expectation) {
     table.set_text("that", expectation.that);
   if (expectation.others_warn) table.set_text("others", "warn");
   if (!expectation.during.empty()) table.set_text("during", expectation.during);
-  if (expectation.severity == scenario::Severity::warn) table.set_text("severity", "warn");
+  if (expectation.severity == scenario::Severity::warn && !expectation.is_weakened)
+    table.set_text("severity", "warn");
   return table;
 }
 

@@ -9,6 +9,7 @@
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
+#include "checks/judging/judge.hpp"
 #include "verdict/caveats.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/during.hpp"
@@ -170,16 +171,17 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
     judgement.reasons.push_back("not everything was checked: " + outcome.programs->description_error);
   if (std::string why = why_nothing_is_checked(scenario); !why.empty())
     judgement.reasons.push_back(std::move(why));
-  const bool has_whole_run =
-      scenario::is_regression_test(scenario) && accept_known_failures(scenario, outcome, judgement);
+  const bool do_others_warn = std::ranges::any_of(scenario.expectations, &Expectation::others_warn);
+  const bool has_whole_run = scenario::is_regression_test(scenario) && !do_others_warn &&
+                             accept_known_failures(scenario, outcome, judgement);
   if (outcome.programs && outcome.programs->unjudged_steps > 0 && !has_whole_run)
     judgement.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
                     format_count(outcome.programs->unjudged_steps, "step")));
   // A scenario that was never shrunk has faults that its bug does not need.
-  if (std::ranges::none_of(scenario.expectations, &Expectation::others_warn))
+  if (!do_others_warn)
     add_faults_without_hit(scenario, outcome, judgement);
-  else if (worst(judgement) == Verdict::pass && is_ended_by_crashes(scenario, outcome))
+  else if (worst(judgement) == Verdict::pass && checks::judge(scenario, outcome).fell_at != kNever)
     judgement.reasons.emplace_back("another crash has ended the run, so it may hide the bug of this test");
   judgement.bugs = faults_off_their_chance(outcome);
   // A reason, such as an interruption, already says why nothing was seen.

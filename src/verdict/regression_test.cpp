@@ -52,9 +52,4 @@ bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Ou
   return false;
 }
 
-bool is_ended_by_crashes(scenario::Scenario scenario, const metrics::Outcome& outcome) {
-  for (scenario::Expectation& each : scenario.expectations) each.severity = scenario::Severity::fail;
-  return checks::judge(scenario, outcome).fell_at != kNever;
-}
-
 }  // namespace hearsay::verdict

@@ -11,7 +11,4 @@ namespace hearsay::verdict {
 bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                            ScenarioResult& judgement);
 
-/// Whether crashes have left too few nodes for the cluster to go on, also if they only warn.
-bool is_ended_by_crashes(scenario::Scenario scenario, const metrics::Outcome& outcome);
-
 }  // namespace hearsay::verdict

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -80,16 +81,16 @@ FindingStatus status_of_count(std::uint64_t count, const MetricSpec& metric,
                               const scenario::Scenario& scenario) {
   if (scenario::expectation_on(metric.name, scenario) == nullptr)
     return metric.zero == MetricSpec::Zero::always ? FindingStatus::fails : FindingStatus::warns;
-  FindingStatus status = FindingStatus::allowed;
+  std::optional<FindingStatus> status;
   for (const scenario::Expectation& each : scenario.expectations) {
     const auto seen = static_cast<double>(count);
     if (each.condition.spec != &metric || each.condition.holds(seen) || each.condition.holds(seen + 1) ||
         seen < each.condition.bound)
       continue;
     if (each.severity == scenario::Severity::fail) return FindingStatus::fails;
-    status = FindingStatus::warns;
+    status = each.is_weakened ? FindingStatus::known : status.value_or(FindingStatus::warns);
   }
-  return status;
+  return status.value_or(FindingStatus::allowed);
 }
 
 FindingStatus JudgedFindings::gravest() const {

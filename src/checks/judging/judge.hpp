@@ -17,7 +17,7 @@ namespace hearsay::checks {
 /// The gravest comes first. `run` fails by the first three, and `try` only by the first.
 enum class FindingStatus : std::uint8_t {
   fails,
-  known,    ///< an entry of [[known]] accepts it
+  known,    ///< an entry of [[known]] accepts it, or its expectation is weakened
   follows,  ///< a finding that fails or is known has caused it
   excused,  ///< it lies in the scope of an excuse
   allowed,  ///< the bound of an expectation allows so many

@@ -93,6 +93,16 @@ TEST_F(Threads, AStallShowsADeadlockAndTheReportHasTheStacks) {
                               HasSubstr("tick("), Not(HasSubstr("Node 0 runs, but"))));
 }
 
+TEST_F(Threads, ATestOfADeadlockSeesItAlsoIfAllOtherBugsOnlyWarn) {
+  const std::string scenario =
+      built("") + fault("late", "stall", "nodes = 1\nprobability = '50%'\nfor = '10s'");
+  const auto without = [&](const std::string& signature) {
+    return play(scenario + "[[expect]]\nothers = 'warn'\nabsent = '" + signature + "'\n").exit_code;
+  };
+  EXPECT_EQ(without("deadlock in serve and tick"), 1);
+  EXPECT_NE(without("deadlock in compact"), 1);
+}
+
 TEST_F(Threads, AnIdleNodeThatRefusesWritesIsNoDeadlock) {
   folder_.write("idle.py", R"py(import os, select, socket
 door = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
