@@ -47,7 +47,7 @@ class SuiteCheck {
       return runs.work().fills_cache ? runs.work().runs : scouting_runs(runs.work());
     });
     begin();
-    run_older(begun_, older_runs_to_judge);
+    if (!is_red()) run_older(begun_, older_runs_to_judge);
     suspect_rare_differences();
     for (const auto& [i, runs] : begun_) judge(i);
     pool_failures();
@@ -134,7 +134,7 @@ class SuiteCheck {
   /// Whether the earlier scenarios of its program have left its first runs as they were planned.
   bool scouts_as_planned(std::size_t i) {
     const std::string& program = program_of(i);
-    return scouts(i) && waiting_.contains(i) && waiting_.at(i).work().before &&
+    return scouts(i) && waiting_.contains(i) && waiting_.at(i).work().before && !is_red() &&
            !storming_.contains(program) && !costly_.contains(program) && lasting_[program].empty();
   }
 
@@ -154,15 +154,12 @@ class SuiteCheck {
     }
   }
 
-  /// The other scenarios would be as dear, so they run only if this one has not regressed.
+  /// The other scenarios would be as dear. If this one has regressed, each of them gets only a glance.
   void decide_at_once(std::size_t i) {
     const std::size_t parts = std::exchange(parts_, regression::kPartsOfProgram * all_.size());
     for (judge(i); begun_.contains(i) && is_open(i) && !runner_.interrupted();) extend(i, {});
     parts_ = parts;
-    if (is_red())
-      storming_.insert(program_of(i));
-    else
-      storming_.erase(program_of(i));
+    if (!is_red()) storming_.erase(program_of(i));
   }
 
   /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
@@ -173,7 +170,10 @@ class SuiteCheck {
     try {
       CheckedRuns& runs = waiting_.at(i);
       runs.supply(std::move(made));
-      if (costly_.contains(program))
+      const bool is_glance = all_[i].stops_early && is_red();
+      if (is_glance)
+        runs.glance(lasting_[program]);
+      else if (costly_.contains(program) && all_[i].adds_runs)
         runs.scout(1, lasting_[program]);
       else if (scouts(i))
         runs.scout(scouting_runs(all_[i]), lasting_[program]);
@@ -181,7 +181,7 @@ class SuiteCheck {
         runs.begin();
       if (!runs.has_both_sides()) return plan_.finish(i);
       const bool is_costly = runs.has_become_costly();
-      has_dear_runs_ = all_[i].stops_early && (runs.has_storm() || is_costly);
+      has_dear_runs_ = all_[i].stops_early && !is_glance && (runs.has_storm() || is_costly);
       if (runs.has_storm()) storming_.insert(program);
       if (is_costly) costly_.insert(program);
       lasting_[program].insert_range(runs.lasting());
@@ -301,20 +301,21 @@ class SuiteCheck {
     });
   }
 
-  /// Once the job is red, more runs only serve to explain it. A frequent new failure may be the cause, unless
-  /// one is proved already.
+  /// Once the job is red, more runs only serve to explain it. A new failure may be the cause, unless one is
+  /// proved already.
   bool may_explain(std::size_t i) const {
-    if (costly_.contains(program_of(i))) return false;  // The runs are slow, and the traffic explains enough.
-    if (begun_.at(i).lacks_first_runs()) return suspects_left_ > 0 && has_news_beside_traffic(i);
-    const auto has_proved_failure = [this](const auto& each) {
-      return has_change(each.first, [](const Change& change) {
+    const bool has_proved_failure = std::ranges::any_of(begun_, [this](const auto& each) {
+      return !is_open(each.first) && has_change(each.first, [](const Change& change) {
         return change.is_worse() && change.kind == regression::Kind::signature;
       });
-    };
-    return std::ranges::none_of(begun_, has_proved_failure) && has_change(i, [](const Change& each) {
-             return each.reason == regression::Reason::new_failure &&
-                    each.statistics.loss == regression::Strength::likely;
-           });
+    });
+    if (begun_.at(i).older_may_fail_alike(check_of(i))) return !has_proved_failure;
+    if (costly_.contains(program_of(i))) return false;  // The runs are slow, and the traffic explains enough.
+    if (begun_.at(i).lacks_first_runs()) return suspects_left_ > 0 && has_news_beside_traffic(i);
+    return !has_proved_failure && has_change(i, [](const Change& each) {
+      return each.reason == regression::Reason::new_failure &&
+             each.statistics.loss == regression::Strength::likely;
+    });
   }
 
   std::optional<std::size_t> most_urgent() const {

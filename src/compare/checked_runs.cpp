@@ -75,6 +75,11 @@ void CheckedRuns::scout(std::uint32_t runs, const LastingFindings& lasting) {
   borrowed_ = nullptr;
 }
 
+void CheckedRuns::glance(const LastingFindings& lasting) {
+  if (older_runs() > 0) budget_ = 10 * older_work() / older_runs();
+  scout(1, lasting);
+}
+
 bool CheckedRuns::extend_to(std::uint32_t runs) {
   const runner::Stopwatch stopwatch;
   if (!work_.scenario.programs.command.empty()) {
@@ -175,7 +180,8 @@ bool CheckedRuns::has_shortened_runs() const {
 }
 
 void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& lasting) {
-  const Side newer = {scenario_to_check(work_, lasting), &now_};
+  Side newer = {scenario_to_check(work_, lasting), &now_};
+  if (!newer.scenario.clients.budget) newer.scenario.clients.budget = budget_;
   bool goes_on = true;
   for (runner::Runs& run : std::exchange(supplied_, {})) {
     spent_ += run.spent;
@@ -247,7 +253,6 @@ std::uint32_t CheckedRuns::max_runs(std::size_t scenarios) const {
       {now.lag ? regression::kFirstRuns : regression::affordable_runs(work), now.runs, of_baseline});
 }
 
-/// One run proves a failure to be new only if the older build has had its chance to show it.
 bool CheckedRuns::older_may_fail_alike(const report::CheckResult& check) const {
   const auto is_by_statistics = [](const regression::Change& each) {
     return each.is_worse() && each.statistics.loss == regression::Strength::significant;

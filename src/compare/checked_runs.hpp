@@ -27,6 +27,9 @@ class CheckedRuns {
   /// Makes only a few of them. These do not wait in full for what `lasting` has.
   void scout(std::uint32_t runs, const LastingFindings& lasting);
 
+  /// Makes one run that may show a crash. It ends once it has cost as much as ten runs of the older build.
+  void glance(const LastingFindings& lasting);
+
   /// Whether its next runs are those of `scenario_to_check` without lasting findings.
   bool waits_in_full() const { return lasting_.empty() && !has_shortened_runs(); }
 
@@ -50,6 +53,9 @@ class CheckedRuns {
 
   /// Returns the runs of the newer side at the next look, or 0 if the check has its verdict.
   std::uint32_t next_look(const report::CheckResult& check, std::size_t scenarios) const;
+
+  /// One run proves a failure to be new only if the older build has had its chance to show it.
+  bool older_may_fail_alike(const report::CheckResult& check) const;
 
   const CheckJob& work() const { return work_; }
   bool has_both_sides() const { return now_.merged && work_.before; }
@@ -83,7 +89,6 @@ class CheckedRuns {
     MadeRuns* made;
   };
 
-  bool older_may_fail_alike(const report::CheckResult& check) const;
   bool lacks_a_metric(const report::CheckResult& check) const;
   std::uint32_t older_runs_as_dear_as(std::uint32_t runs) const;
   void run_older(std::uint32_t runs);
@@ -106,6 +111,7 @@ class CheckedRuns {
   MadeRuns now_;
   MadeRuns older_;
   bool is_suspect_ = false;
+  std::optional<std::uint64_t> budget_;  // of each newer run, after a glance
   std::vector<runner::Runs> supplied_;
   Duration spent_ = 0;
   LastingFindings lasting_;                    // Runs of this scenario have shown them.

@@ -139,7 +139,7 @@ TEST_F(RunsOfTwoBuilds, ADearBuildIsDecidedByOldRunsOfItsFirstScenario) {
   };
   EXPECT_EQ(checked(ten_times_as_busy), Verdict::fail);
   EXPECT_EQ(runs_of("old"), Counts({50, 2, 2}));
-  EXPECT_EQ(runs_of("new"), Counts({6, 0, 0}));
+  EXPECT_EQ(runs_of("new"), Counts({6, 1, 1}));
 }
 
 TEST_F(RunsOfTwoBuilds, ABuildThatNeverRestsIsDecidedInItsFirstScenario) {
@@ -150,7 +150,7 @@ TEST_F(RunsOfTwoBuilds, ABuildThatNeverRestsIsDecidedInItsFirstScenario) {
     };
   };
   EXPECT_EQ(checked(with_idle_packets(700), with_idle_packets(100)), Verdict::fail);
-  EXPECT_EQ(runs_of("new"), Counts({13, 0, 0}));
+  EXPECT_EQ(runs_of("new"), Counts({13, 1, 1}));
 }
 
 TEST_F(RunsOfTwoBuilds, OneBusyRunDoesNotPutOffALaterDearScenario) {
@@ -162,8 +162,21 @@ TEST_F(RunsOfTwoBuilds, OneBusyRunDoesNotPutOffALaterDearScenario) {
     if (each.name == "b" || (each.name == "a" && each.seed == 1)) run.messages.sent *= 10;
   };
   EXPECT_EQ(checked(newer, older), Verdict::fail);
-  EXPECT_GT(runs_of("new").at(1), 0);
-  EXPECT_EQ(runs_of("new").at(2), 0);
+  EXPECT_GT(runs_of("new").at(1), 1);
+  EXPECT_EQ(runs_of("new").at(2), 1);
+}
+
+TEST_F(RunsOfTwoBuilds, ADearBuildStillShowsTheCrashOfALaterScenario) {
+  const auto busy_and_crashing = [](const scenario::Scenario& each, metrics::Outcome& run) {
+    differ(each, run);
+    run.messages.sent *= 10;
+    if (each.name != "a") add_finding(run, checks::kCrashes, {.text = "node 0 hangs", .kind = checks::kHang});
+  };
+  EXPECT_EQ(checked(busy_and_crashing), Verdict::fail);
+  EXPECT_EQ(runs_of("old").at(1) + runs_of("old").at(2), 50 + 2) << "one scenario proves that it is new";
+  for (const scenario::Scenario& each : started_)
+    EXPECT_EQ(each.clients.budget.value_or(0),
+              each.programs.command == "new" && each.name != "a" ? 10'000U : 0U);
 }
 
 TEST_F(RunsOfTwoBuilds, ACrashIsNewOnlyIfFiftyOldRunsLackIt) {
