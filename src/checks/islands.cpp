@@ -87,7 +87,8 @@ class Islands final : public Check {
 
 Kind islands() {
   static const std::string meaning = fmt::format(
-      "1 if no packet passes between two parts of the cluster for {} after the faults, though without faults "
+      "1 if a run ends with {} in which no packet passes between two parts of the cluster, though without "
+      "faults "
       "packets connect all servers within {}",
       format_time(Islands::kToMerge), format_time(Islands::kLastStretch));
   MetricSpec metric = wished(kIslands, meaning, "traffic connects all nodes again", "The cluster stays split",
