@@ -72,7 +72,8 @@ std::vector<Expectation> expectations_for(const verdict::Failure& target,
   std::vector<Expectation> all;
   const auto add = [&](const Expectation& each, const checks::MetricSpec* metric) {
     const bool is_default = metric != nullptr && metric->zero == checks::MetricSpec::Zero::always &&
-                            each.that == metric->expectation() && each.severity == scenario::Severity::fail &&
+                            each.that == metric->expectation() &&
+                            (each.severity == scenario::Severity::fail || each.is_weakened) &&
                             !(metric->is_optional && each.source == Expectation::Source::written);
     if (!is_default) all.push_back(each);
   };

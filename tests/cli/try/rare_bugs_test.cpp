@@ -89,8 +89,13 @@ TEST_F(HiddenByAPass, OnlyItsOwnBugFailsTheUnshrunkScenarioOfAKeptTest) {
   describe("gap > 25 and print('BUG of another kind'); beat(now)");
   EXPECT_EQ(here({"run", "kept_unshrunk.toml"}).exit_code, 0);
   describe("gap > 25 and sys.exit(3); beat(now)");
-  EXPECT_THAT(here({"run", "kept_unshrunk.toml"}).out,
-              AllOf(HasSubstr("another crash has ended the run"), HasSubstr("verdict: inconclusive")));
+  EXPECT_THAT(
+      here({"run", "kept_unshrunk.toml"}).out,
+      AllOf(HasSubstr("another crash or hang has ended the run"), HasSubstr("verdict: inconclusive")));
+  folder_.write("small.toml", here({"shrink", "kept_unshrunk.toml"}).out);
+  EXPECT_EQ(here({"run", "small.toml"}).exit_code, 1);
+  describe("beat(now)");
+  EXPECT_EQ(here({"run", "small.toml"}).exit_code, 0);
 }
 
 TEST_F(HiddenByAPass, AKnownCrashInAllLongRunsIsNoPass) {
