@@ -182,7 +182,8 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
   if (!do_others_warn)
     add_faults_without_hit(scenario, outcome, judgement);
   else if (worst(judgement) == Verdict::pass && checks::judge(scenario, outcome).fell_at != kNever)
-    judgement.reasons.emplace_back("another crash has ended the run, so it may hide the bug of this test");
+    judgement.reasons.emplace_back(
+        "another crash or hang has ended the run, so it may hide the bug of this test");
   judgement.bugs = faults_off_their_chance(outcome);
   // A reason, such as an interruption, already says why nothing was seen.
   if (judgement.reasons.empty()) judgement.unjudged = unjudged_in(scenario, judgement);

@@ -113,7 +113,8 @@ metrics::Finding finding_of_deadlock(const SilentNode& silent, const std::string
           .node = silent.node,
           .at = silent.since > 0 ? silent.since : kNever,
           .scope = {{metrics::Symptom::crash}},
-          .frame = functions};
+          .frame = functions,
+          .takes_out = silent.node};
 }
 
 }  // namespace

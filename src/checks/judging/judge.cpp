@@ -60,7 +60,7 @@ Tick find_consequences(const std::vector<JudgedFinding*>& judged_findings,
     if (!node) continue;
     const bool is_end = cause->spec->name == kCrashes;
     if (is_end && crashed.insert(*node).second && cannot_go_on(scenario, crashed)) {
-      fell_at = std::min(fell_at, cause->finding.at);
+      fell_at = std::min({fell_at, cause->finding.at, kNever - 1});  // A deadlock may have no known time.
       node.reset();
     }
     absences.push_back({Excuse::Cause::failure, {}, node, "", is_end ? cause->finding.at : 0});

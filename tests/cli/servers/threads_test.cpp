@@ -100,7 +100,7 @@ TEST_F(Threads, ATestOfADeadlockSeesItAlsoIfAllOtherBugsOnlyWarn) {
     return play(scenario + "[[expect]]\nothers = 'warn'\nabsent = '" + signature + "'\n").exit_code;
   };
   EXPECT_EQ(without("deadlock in serve and tick"), 1);
-  EXPECT_NE(without("deadlock in compact"), 1);
+  EXPECT_EQ(without("deadlock in compact"), 2) << "the blocked node may hide that one";
 }
 
 TEST_F(Threads, AnIdleNodeThatRefusesWritesIsNoDeadlock) {
