@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 
+#include "base/message_batch.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::harness::questions {

@@ -13,6 +13,7 @@
 #include "base/units.hpp"
 #include "faults/aim.hpp"
 #include "faults/wording.hpp"
+#include "metrics/loss.hpp"
 #include "report/metric_cells.hpp"
 #include "report/run/result_tables.hpp"
 #include "scenario/secrets.hpp"
