@@ -154,7 +154,7 @@ class SuiteCheck {
     }
   }
 
-  /// The other scenarios would be as dear. If this one has regressed, each of them gets only a glance.
+  /// The other scenarios would be as dear. If this one has regressed, each of them gets only one run.
   void decide_at_once(std::size_t i) {
     const std::size_t parts = std::exchange(parts_, regression::kPartsOfProgram * all_.size());
     for (judge(i); begun_.contains(i) && is_open(i) && !runner_.interrupted();) extend(i, {});
