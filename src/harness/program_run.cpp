@@ -307,7 +307,7 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
   found_.unjudged_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
         return each.effect != scenario::Effect::settles &&
-               (too_many_nodes_crashed() ? each.window.at > fell_at_ : control_.is_settling());
+               (fell_at_ ? each.window.at > *fell_at_ : control_.is_settling());
       }));
   VersionHistory spread = timeline_.spread(found_.findings);
   metrics::Outcome outcome = outcome_of(scenario_, spread, {network_, commit_counter_, observer_, events_},

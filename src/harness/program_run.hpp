@@ -66,7 +66,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   void give_up_round();
 
   /// Whether so many nodes have crashed that the rest of the run would judge nothing.
-  bool too_many_nodes_crashed() const { return fell_at_ != kNever; }
+  bool too_many_nodes_crashed() const { return fell_at_.has_value(); }
   bool has_lost_a_node() const { return has_lost_a_node_; }
 
   /// Lets the later faults and the clients go on. Returns by how much they are later than before.
@@ -204,7 +204,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   std::set<std::string> inner_signatures_;  // of those crashes
   std::set<std::string> programs_;          // the paths of those that got ready
   bool has_lost_a_node_ = false;            // by a crash
-  Tick fell_at_ = kNever;
+  std::optional<Tick> fell_at_;
   std::size_t stacks_in_report_ = 0;
   bool has_waited_ = false;                        // The quiet time was over when the run ended.
   std::map<NodeId, checks::SilentNode> suspects_;  // Their stacks are taken when they go down, or in the end.

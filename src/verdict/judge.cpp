@@ -181,7 +181,7 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
   // A scenario that was never shrunk has faults that its bug does not need.
   if (!do_others_warn)
     add_faults_without_hit(scenario, outcome, judgement);
-  else if (worst(judgement) == Verdict::pass && checks::judge(scenario, outcome).fell_at != kNever)
+  else if (worst(judgement) == Verdict::pass && checks::judge(scenario, outcome).fell_at)
     judgement.reasons.emplace_back(
         "another crash or hang has ended the run, so it may hide the bug of this test");
   judgement.bugs = faults_off_their_chance(outcome);

@@ -47,12 +47,12 @@ bool cannot_go_on(const scenario::Scenario& scenario, const std::set<NodeId>& cr
 /// A failure explains what a node lacks or withholds that it has taken out of the cluster. Once the cluster
 /// cannot go on, it explains that of all nodes. `judged_findings` are those of one run. Returns when that
 /// was.
-Tick find_consequences(const std::vector<JudgedFinding*>& judged_findings,
-                       const scenario::Scenario& scenario) {
+std::optional<Tick> find_consequences(const std::vector<JudgedFinding*>& judged_findings,
+                                      const scenario::Scenario& scenario) {
   std::set<std::pair<std::string_view, NodeId>> causes;
   std::vector<Excuse> absences;
   std::set<NodeId> crashed;
-  Tick fell_at = kNever;
+  std::optional<Tick> fell_at;
   for (const JudgedFinding* cause : judged_findings) {
     if (cause->status > FindingStatus::known) continue;
     causes.emplace(cause->spec->name, cause->finding.node);
@@ -60,7 +60,7 @@ Tick find_consequences(const std::vector<JudgedFinding*>& judged_findings,
     if (!node) continue;
     const bool is_end = cause->spec->name == kCrashes;
     if (is_end && crashed.insert(*node).second && cannot_go_on(scenario, crashed)) {
-      fell_at = std::min({fell_at, cause->finding.at, kNever - 1});  // A deadlock may have no known time.
+      fell_at = std::min(fell_at.value_or(kNever), cause->finding.at);
       node.reset();
     }
     absences.push_back({Excuse::Cause::failure, {}, node, "", is_end ? cause->finding.at : 0});
@@ -69,7 +69,7 @@ Tick find_consequences(const std::vector<JudgedFinding*>& judged_findings,
     if (const Finding& finding = judged_finding->finding;
         judged_finding->status <= FindingStatus::known &&
         ((finding.part_of && causes.contains(*finding.part_of)) ||
-         (judged_finding->spec->may_mend && fell_at != kNever && fell_at <= finding.scope.until) ||
+         (judged_finding->spec->may_mend && fell_at && *fell_at <= finding.scope.until) ||
          (!finding.takes_out && !excuses_for(finding, absences).empty())))
       judged_finding->status = FindingStatus::follows;
   return fell_at;
@@ -125,7 +125,8 @@ JudgedFindings judge(const scenario::Scenario& scenario, std::span<const Finding
     }
   for (const auto& [key, own] : of_metric) apply_bounds(own, scenario);
   for (const auto& [run, own] : of_run)
-    judged_findings.fell_at = std::min(judged_findings.fell_at, find_consequences(own, scenario));
+    if (const std::optional<Tick> at = find_consequences(own, scenario))
+      judged_findings.fell_at = std::min(judged_findings.fell_at.value_or(kNever), *at);
   return judged_findings;
 }
 

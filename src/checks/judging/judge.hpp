@@ -4,6 +4,7 @@
 // it. It never reads the text of a finding.
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -35,8 +36,9 @@ struct JudgedFindings {
   std::vector<JudgedFinding>
       all;  ///< by the gravity of their metrics, and then in the order in which they came
 
-  /// When failures had ended so many nodes that the cluster could not go on; kNever: they never did.
-  Tick fell_at = kNever;
+  /// When failures had ended so many nodes that the cluster could not go on, if they did. It is kNever if
+  /// the time is not known, as that of a deadlock may be.
+  std::optional<Tick> fell_at;
 
   /// The gravest status; `warns` if there is no judged finding.
   FindingStatus gravest() const;
