@@ -12,6 +12,7 @@
 
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/output/secrets.hpp"
 #include "report/table.hpp"
 
 namespace hearsay::cli {
@@ -59,9 +60,10 @@ std::string_view variable_text(const char* name) {
 
 }  // namespace
 
-std::string harmless(std::string_view text, bool colour) {
+std::string harmless(std::string_view plain, bool colour) {
+  const std::string masked = masked_for_terminal(plain);
   std::string out;
-  while (!text.empty()) {
+  for (std::string_view text = masked; !text.empty();) {
     const std::size_t code = colour ? own_colour(text) : 0;
     const std::string_view part = text.substr(0, code > 0 ? code : text.find('\x1b', 1));
     out += code > 0 ? std::string(part) : printable(part, "\n\t");

@@ -15,10 +15,10 @@ struct VerbatimText {
   std::string text;
 };
 
-/// `text` with nothing that a terminal or GitHub Actions would obey. Control characters are escaped, except
-/// line ends, tabs and, with `colour`, the colours of verdicts. A backslash breaks "::" at the beginning of a
-/// line, and "##[" anywhere.
-std::string harmless(std::string_view text, bool colour = false);
+/// The text without secrets, and with nothing that a terminal or GitHub Actions would obey. Control
+/// characters are escaped, except line ends, tabs and, with `colour`, the colours of verdicts. A backslash
+/// breaks "::" at the beginning of a line, and "##[" anywhere.
+std::string harmless(std::string_view plain, bool colour = false);
 
 /// Prints to standard output, and flushes it. If that fails, the text is lost, and `lost_output` returns
 /// true.

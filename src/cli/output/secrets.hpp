@@ -1,5 +1,8 @@
-// The secrets of all scenarios that this command has read. Each file that it writes masks them.
+// The secrets of all scenarios that this command has read. Each file and each text that it writes masks them.
 #pragma once
+
+#include <string>
+#include <string_view>
 
 #include "scenario/scenario.hpp"
 #include "scenario/secret_mask.hpp"
@@ -13,5 +16,9 @@ void note_secrets(const scenario::Scenario& scenario);
 void print_given_secrets();
 
 scenario::SecretMask noted_secrets();
+
+/// The terminal of a CI job is its log, so it masks secrets, too. A command gets a reference, with which it
+/// still gives the same run. A secret such as "pass" stays, since Hearsay's own words must not change.
+std::string masked_for_terminal(std::string_view text);
 
 }  // namespace hearsay::cli

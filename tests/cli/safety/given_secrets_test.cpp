@@ -116,6 +116,23 @@ TEST_F(GivenSecret, IsMaskedInACommand_ButThePathOfTheScenarioIsNot) {
   EXPECT_THAT(file("r.xml"), AllOf(HasSubstr("run gossip-service.toml"), Not(HasSubstr("Kq8"))));
 }
 
+TEST_F(GivenSecret, IsNotOnTheTerminal_WhoseCommandStillRepeatsTheFailure) {
+  const Ended ended = here({"run", "lone.toml", "--repeat=1", kSet, "--set=nodes.forbid=has.*made"});
+  ASSERT_EQ(ended.exit_code, 1);
+  const std::string saved = "nodes.env.API_TOKEN=<secret:API_TOKEN>";
+  EXPECT_THAT(ended.out + ended.err,
+              AllOf(HasSubstr(" ***\""), HasSubstr("--set '" + saved + "'"), Not(HasSubstr("Kq8"))));
+  const std::vector<std::string> again = {"run", "lone.toml", "--repeat=1", "--set=" + saved,
+                                          "--set=nodes.forbid=has.*made"};
+  EXPECT_EQ(here(again, {"API_TOKEN=made-up-Kq81"}).exit_code, 1);
+  EXPECT_EQ(here(again).exit_code, 64);
+}
+
+TEST_F(GivenSecret, ThatIsAWordOfHearsayLeavesTheTerminalAlone) {
+  EXPECT_THAT(here({"run", "lone.toml", "--repeat=1", "--set=nodes.env.PASSWORD=pass"}).out,
+              HasSubstr("verdict: pass"));
+}
+
 TEST_F(GivenSecret, IsInNoSavedFile_ButTheCheckerGetsIt) {
   folder_.write("lone.sh", R"(touch "$1/$API_TOKEN"
 bash -c 'printf "\0\377$API_TOKEN" >/dev/udp/n0/7001; printf "$API_TOKEN" >/dev/udp/n0/7001'
